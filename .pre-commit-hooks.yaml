@@ -17,3 +17,20 @@
   entry: herdc build --check
   language: system
   pass_filenames: false
+# The same hooks in the image of cmake/Dockerfile, for machines without herdc.
+- id: herdc-fmt-docker
+  name: herdc fmt
+  entry: herdc:latest herdc fmt
+  language: docker_image
+  files: \.herd$
+- id: herdc-check-docker
+  name: herdc check
+  entry: herdc:latest herdc check
+  args: ["."]
+  language: docker_image
+  pass_filenames: false
+- id: herdc-build-check-docker
+  name: herdc build --check
+  entry: herdc:latest herdc build --check
+  language: docker_image
+  pass_filenames: false

@@ -1,8 +1,10 @@
 """MkDocs hooks that turn Markdown written for the repository and the terminal into site pages."""
 import os
 import re
+import sys
 from pathlib import Path
 
+import pygments.lexers
 from mkdocs.structure.files import File
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -11,8 +13,10 @@ DOCS = ROOT / "docs"
 # Pages outside docs/, with their paths in the site.
 EXTERNAL_PAGES = {ROOT / "stdlib/README.md": "reference/stdlib.md", ROOT / "CONTRIBUTING.md": "contributing/index.md"}
 
-# Pygments has no lexer for herd. Ruby's handles its comments, strings, numbers and most keywords.
-LEXERS = {"herd": "ruby", "layers": "text"}
+# Pygments finds other lexers only in installed packages.
+sys.path.append(str(ROOT / "editors/pygments"))
+pygments.lexers.LEXERS["HerdLexer"] = ("herd_lexer", "herd", ("herd",), ("*.herd",), ())
+LEXERS = {"layers": "text"}
 
 # Titles for the tags of code blocks, which tests/cli/docs.py describes. Any other tag is a file name.
 TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerpt": "From", "host": "On the host",

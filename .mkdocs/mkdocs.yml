@@ -37,6 +37,7 @@ nav:
       - tutorial/cluster.md
   - How-to guides:
       - how-to/install.md
+      - how-to/editors.md
       - how-to/local.md
       - how-to/images.md
       - how-to/dockerfile.md

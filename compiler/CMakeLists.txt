@@ -45,8 +45,10 @@ herdc_layer(deploy/executor INCLUDES planner secrets transport)
 herdc_layer(tools/diagram INCLUDES topology)
 herdc_layer(tools/import INCLUDES pipeline)
 herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
+herdc_layer(tools/project INCLUDES tools plan)
+herdc_layer(tools/lsp INCLUDES project format FENCE nlohmann_json::nlohmann_json)
 
-herdc_layer(cli FOLDERS commands INCLUDES tools format diagram import executor local FENCE CLI11::CLI11)
+herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import executor local FENCE CLI11::CLI11)
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 

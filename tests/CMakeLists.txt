@@ -24,7 +24,7 @@ foreach(layer base diagnostics syntax format schema dockerfile oci model validat
   endif()
 endforeach()
 
-foreach(topic support output blame integration golden diagnostics language cli architecture scenarios fuzz)
+foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${topic}/CMakeLists.txt)
     add_subdirectory(${topic})
   endif()

@@ -2,7 +2,7 @@
 # Prints the directory of a program that Debian does not package. A program that is not in PATH is installed from
 # conda-forge into build/conda, or into $HERDC_CONDA.
 #
-#   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24
+#   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24 | zig
 #
 # Exit status: 0 on success, 77 if neither the program nor micromamba is installed, and 2 for other errors.
 set -euo pipefail
@@ -14,6 +14,7 @@ case $program in
     name=kubernetes packages=(kubernetes-{client,server,node}"=1.34.3")
     ;;
   node24) name=node24 packages=(nodejs=24) ;;
+  zig) name=zig packages=(zig=0.15.2) ;;
   java8) name=java8 packages=(openjdk=8) ;;
   etcd | actionlint | rclone) name=$program packages=("$program") ;;
   *) printf 'tests/conda.sh: unknown program %s\n' "$program" >&2 && exit 2 ;;

@@ -27,6 +27,7 @@ int run_job(const Options& options, Environment& environment);
 int run_lineage(const Options& options, Environment& environment);
 int run_lock(const Options& options, Environment& environment);
 int run_logs(const Options& options, Environment& environment);
+int run_lsp(const Options& options, Environment& environment);
 int run_man(const Options& options, Environment& environment);
 int run_plan(const Options& options, Environment& environment);
 int run_reboot(const Options& options, Environment& environment);

@@ -6,10 +6,9 @@
 #include <map>
 #include <set>
 
-#include "compiler/cli/overlay_file_system.h"
 #include "compiler/support/base/line_diff.h"
+#include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_pxe.h"
 #include "compiler/support/platform/disk.h"
 
 namespace herdc::cli {
@@ -117,25 +116,6 @@ Status apply_fixes(Project& project, const tools::Selection& selection, const Op
       return status.failure();
   environment.err << join(done, "") << (done.empty() ? "" : "\n");
   return success();
-}
-
-bool upgrade_old_spellings(Project& project, const CompiledProject& run) {
-  const auto& sources = run.compilation.sources;
-  std::map<FileId, std::map<Span, Edit>> files;
-  for (const auto& error : run.sink.sorted())
-    if (error.code.number == catalog::renamed.code.number ||
-        error.code.number == catalog::removed_installer_field.code.number)
-      for (const auto& edit : run.resolve_fix(error.fixes.front()).value_or(std::vector<Edit>{}))
-        files[edit.span.file].emplace(edit.span, edit);
-  if (files.empty()) return false;
-  auto upgraded = std::make_unique<OverlayFileSystem>(std::move(project.files));
-  for (const auto& [file, by_span] : files) {
-    std::vector<Edit> edits;
-    for (const auto& [span, edit] : by_span) edits.push_back(edit);
-    upgraded->contents[sources[file].path] = diagnostics::edited(sources[file].text, edits);
-  }
-  project.files = std::move(upgraded);
-  return true;
 }
 
 bool is_fixable(const CheckedDiagnostic& found) {

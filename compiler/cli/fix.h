@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/cli/check_project.h"
+#include "compiler/cli/project.h"
 
 namespace herdc::cli {
 
@@ -9,11 +9,6 @@ namespace herdc::cli {
 /// `project` reads the fixed contents.
 Status apply_fixes(Project& project, const tools::Selection& selection, const Options& options,
                    Environment& environment);
-
-/// Replaces the old spellings (HERD3041) that `run` reported with the current ones, in memory only.
-///
-/// Returns whether `project` changed. The next compilation may report further old spellings.
-bool upgrade_old_spellings(Project& project, const CompiledProject& run);
 
 /// Returns true if `apply_fixes` would fix the diagnostic.
 bool is_fixable(const CheckedDiagnostic& found);

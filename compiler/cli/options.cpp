@@ -251,6 +251,10 @@ void add_completion(CLI::App& app, Options& options) {
 
 void add_man(CLI::App&, Options&) {}
 
+void add_lsp(CLI::App& app, Options&) {
+  app.add_flag("--stdio")->description("Has no effect; some editors pass it");
+}
+
 void add_explain(CLI::App& app, Options& options) {
   app.add_option("QUERY", options.codes,
                  "Diagnostic codes, such as HERD3001, or keywords to search for; omit to list all codes")
@@ -399,6 +403,7 @@ constexpr std::array commands = {
     Command{"lock", "Pin third-party images and packages in herd.lock (uses the network)", add_lock,
             run_lock},
     Command{"logs", "Show the logs of a service, an app or a job", add_logs, run_logs, true},
+    Command{"lsp", "Run the language server for an editor on standard input and output", add_lsp, run_lsp},
     Command{"man", "Print the man page in roff format", add_man, run_man},
     Command{"plan", "Preview what a source change will do to the running cluster", add_plan, run_plan},
     Command{"reboot", "Drain, reboot and undrain each host in turn, optionally with upgraded packages",

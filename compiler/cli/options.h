@@ -6,14 +6,13 @@
 
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/platform/environment.h"
-#include "compiler/tools/report/selection.h"
+#include "compiler/tools/project/project.h"
 
 namespace herdc::cli {
 
 using platform::Environment;
 
-/// The entry file that is used if the command line names none.
-inline constexpr const char* default_entry = "cluster.herd";
+using tools::default_entry;
 
 enum class Color { automatic, always, never };
 

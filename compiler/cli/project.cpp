@@ -74,10 +74,6 @@ std::optional<Project> open_project(const std::string& file, Environment& enviro
   return project;
 }
 
-std::string path_in(const Project& project, std::string_view name) {
-  return project.root == "." ? std::string(name) : fmt::format("{}/{}", project.root, name);
-}
-
 pipeline::Inputs inputs_for(const Project& project, const FileSystem& files, const Options& options) {
   return {files, pipeline::standard_library(), project.entry, options.choices, options.limits};
 }
@@ -100,20 +96,22 @@ output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& 
   return facts;
 }
 
+tools::CompileSettings settings_of(const Options& options, Environment& environment) {
+  return {options.choices,
+          options.limits,
+          options.selection,
+          options.today,
+          options.print.value_or(pipeline::Phase::artifacts),
+          stopwatch(options, environment)};
+}
+
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
                                                  Environment& environment, ProvenanceGraph* origins) {
-  auto run = std::make_unique<CompiledProject>();
-  run->root = path_in(project, "");
-  run->sink.set_today(options.today);
-  run->sink.hide(tools::hidden_codes(options.selection));
-  auto inputs = inputs_for(project, *project.files, options);
-  inputs.origins = origins;
-  inputs.selected = tools::enabled_optional_rules(options.selection);
-  run->compilation = pipeline::compile(inputs, options.print.value_or(pipeline::Phase::artifacts), run->sink,
-                                       stopwatch(options, environment));
-  // Recompile without provenance, so that errors look the same as in other commands.
-  if (origins != nullptr && run->sink.has_errors()) return compile_project(project, options, environment);
-  return run;
+  return tools::compile_project(project, settings_of(options, environment), origins);
+}
+
+ProjectCheck check_project(const Project& project, const Options& options, Environment& environment) {
+  return tools::check_project(project, settings_of(options, environment));
 }
 
 int save_lock(const Project& project, const sema::Lock& lock, const sema::Lock& previous,

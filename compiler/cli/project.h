@@ -5,36 +5,29 @@
 #include "compiler/backend/output/manifest.h"
 #include "compiler/cli/options.h"
 #include "compiler/support/diagnostics/render_text.h"
-#include "compiler/tools/fix/fix_resolver.h"
+#include "compiler/tools/project/check.h"
 #include "compiler/tools/report/report.h"
 
 namespace herdc::cli {
 
-/// An opened project: a root directory and an entry file in it.
-struct Project {
-  std::string root;  ///< "." if the entry file was given without a directory
-  std::string entry;
-  std::unique_ptr<FileSystem> files;
-};
+using tools::CheckedDiagnostic;
+using tools::CompiledProject;
+using tools::Project;
+using tools::ProjectCheck;
 
 /// Opens the project of `file`, which is an entry file or a directory with a cluster.herd. Prints an error
 /// and returns std::nullopt on failure.
 std::optional<Project> open_project(const std::string& file, Environment& environment);
 
-/// Converts a path in the project to one relative to the working directory.
-std::string path_in(const Project& project, std::string_view name);
-
-/// A compilation together with its diagnostics.
-struct CompiledProject {
-  pipeline::Compilation compilation;
-  DiagnosticSink sink;
-  std::string root = "";  ///< prefix for project paths in messages, such as "east/"
-  tools::FixResolver resolve_fix{compilation.sources};
-};
+/// Returns the settings that `options` specify.
+tools::CompileSettings settings_of(const Options& options, Environment& environment);
 /// Compiles `project` as `options` specify. Records provenance in `origins` unless it is null.
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
                                                  Environment& environment,
                                                  ProvenanceGraph* origins = nullptr);
+
+/// Calls `tools::check_project` as `options` specify.
+ProjectCheck check_project(const Project& project, const Options& options, Environment& environment);
 
 /// Returns the compiler inputs for `project`, reading from `files`.
 pipeline::Inputs inputs_for(const Project& project, const FileSystem& files, const Options& options);

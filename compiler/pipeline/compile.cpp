@@ -148,14 +148,20 @@ std::string dump_artifacts(const Compilation& c) {
 
 Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, const PhaseObserver& observe,
                     const SessionCallback& finish) {
+  Compilation compilation;
+  compile_into(compilation, inputs, last, sink, observe, finish);
+  return compilation;
+}
+
+void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSink& sink,
+                  const PhaseObserver& observe, const SessionCallback& finish) {
   const auto ended = [&](std::string_view phase) {
     if (observe) observe(phase);
   };
-  Compilation c;
 
   c.program = sema::load(inputs.entry, inputs.project, inputs.standard, c.sources, sink, inputs.limits);
   ended("read, parse, load");
-  if (last <= Phase::program || c.program.files.empty()) return c;
+  if (last <= Phase::program || c.program.files.empty()) return;
 
   c.lock = read_lock(inputs, c.sources, sink);
   const auto session = std::make_shared<sema::Session>(c.program, inputs.choices, c.lock, inputs.project,
@@ -201,7 +207,6 @@ Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, cons
     drop_outdated_builds(c);
   }
   if (finish && c.lowered.project_model().cluster.valid()) finish(*session, c);
-  return c;
 }
 
 std::string path_prefix(const Compilation& compilation, const Cluster& cluster) {

@@ -58,8 +58,8 @@ struct Compilation {
   sema::Lock lock;  ///< herd.lock as it was read; `lowered.lock` has the new contents
   sema::Lowered lowered;
   std::vector<Cluster> clusters;  ///< sorted by the name of the generated directory
-  /// Kept alive only because destroying the evaluator of a large project takes noticeable time.
-  std::shared_ptr<const void> session;
+  /// Null if nothing was evaluated. It refers to the other members, so it must not be used after a move.
+  std::shared_ptr<sema::Session> session;
 };
 
 /// A callback that receives the name of each phase when it ends.
@@ -73,6 +73,11 @@ using SessionCallback = std::function<void(sema::Session& session, const Compila
 /// `sink` has no errors. Calls `finish` at the end, unless lowering produced no cluster.
 Compilation compile(const Inputs& inputs, Phase last, DiagnosticSink& sink, const PhaseObserver& observe = {},
                     const SessionCallback& finish = {});
+
+/// Works like `compile`, but fills the empty `compilation`, whose session can then evaluate further
+/// expressions as long as the file systems and `sink` exist.
+void compile_into(Compilation& compilation, const Inputs& inputs, Phase last, DiagnosticSink& sink,
+                  const PhaseObserver& observe = {}, const SessionCallback& finish = {});
 
 /// Returns the prefix that distinguishes the files of `cluster`: "NAME/", or "" if it is the only cluster.
 std::string path_prefix(const Compilation& compilation, const Cluster& cluster);

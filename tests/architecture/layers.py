@@ -18,7 +18,7 @@ PAGE = "docs/architecture.md"
 FENCES = {
     "antlr4-runtime.h": ["compiler/frontend/syntax/antlr/"],
     "Herd.h": ["compiler/frontend/syntax/antlr/"],
-    "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp"],
+    "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp", "compiler/tools/lsp/server.cpp"],
     "nettle/": ["compiler/support/base/hash.cpp", "compiler/deploy/secrets/vault.cpp"],
     "boost/": ["compiler/model/graph/dependency_graph.cpp"],
     "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp", "compiler/cli/option_sets.h"],

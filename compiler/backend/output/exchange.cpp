@@ -16,6 +16,7 @@
 #include "compiler/backend/output/stage.h"
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/support/base/parallel.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::output {
 namespace {
@@ -262,10 +263,7 @@ class StagedTree {
 };
 
 bool swap(const Directory& stage, const WriteJob& work) {
-  const unsigned flags = work.tree != nullptr ? RENAME_EXCHANGE : RENAME_NOREPLACE;
-  const auto* name = work.name.c_str();
-  return platform::uninterrupted(
-             [&] { return ::renameat2(stage.fd(), name, work.output.fd(), name, flags); }) == 0;
+  return platform::exchange_entries(stage, work.output, work.name, work.tree != nullptr);
 }
 
 /// Swaps the staged tree in. Restores the old tree on failure.

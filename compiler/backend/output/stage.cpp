@@ -3,37 +3,19 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
-#include <fstream>
-#include <sstream>
 #include <thread>
 
 #include "compiler/backend/output/paths.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/random.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::output {
 namespace {
-
-/// Describes the process that holds a flock on `entry`, as " (process 4711, `herdc`)". Returns "" if unknown.
-/// Source: proc(5), /proc/locks.
-std::string holder_of(const Entry& entry) {
-  std::ifstream locks("/proc/locks");
-  const auto suffix = fmt::format(":{}", entry.inode);
-  for (std::string line; std::getline(locks, line);) {
-    std::istringstream words(line);  // "1: FLOCK  ADVISORY  WRITE 4711 fe:00:131073 0 EOF"
-    std::string number, kind, advisory, access, process, file;
-    words >> number >> kind >> advisory >> access >> process >> file;
-    if (kind != "FLOCK" || !file.ends_with(suffix)) continue;
-    std::string name = "?";
-    std::ifstream(fmt::format("/proc/{}/comm", process)) >> name;
-    return fmt::format(" (process {}, `{}`)", process, printable(name));
-  }
-  return "";
-}
 
 Status lock(const Directory& directory, int how, LockWait wait) {
   for (int attempt = 1;; ++attempt) {
@@ -43,9 +25,10 @@ Status lock(const Directory& directory, int how, LockWait wait) {
     if (attempt >= wait.attempts) break;
     std::this_thread::sleep_for(std::chrono::milliseconds(wait.milliseconds));
   }
+  const auto holder = platform::lock_holder(directory.self());
   return Failure{fmt::format(
       "cannot write to `{}`: it is locked by another process{}; try again when that process has finished",
-      directory.display_path(), holder_of(directory.self()))};
+      directory.display_path(), holder.empty() ? "" : " (" + holder + ")")};
 }
 
 /// Gives a clear message for a symbolic link, for which O_DIRECTORY reports only ENOTDIR.
@@ -111,14 +94,8 @@ Result<LockedOutput> LockedOutput::for_reading(const std::string& named, LockWai
 
 namespace {
 
-Result<std::string> random_name() {
-  constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-  unsigned char bytes[6];
-  if (platform::uninterrupted([&] { return ::getrandom(bytes, sizeof bytes, 0); }) != sizeof bytes)
-    return platform::system_failure("generate a name for", ".herdc-XXXXXX");
-  std::string name = ".herdc-";
-  for (const unsigned char byte : bytes) name += alphabet[byte % alphabet.size()];
-  return name;
+std::string random_name() {
+  return ".herdc-" + platform::random_hex(6);
 }
 
 bool is_left_over(const std::string& name, const Entry& entry) {
@@ -131,15 +108,14 @@ bool is_left_over(const std::string& name, const Entry& entry) {
 Result<Stage> Stage::create(const Directory& parent) {
   for (;;) {
     const auto name = random_name();
-    if (!name) return name.failure();
-    if (const auto status = parent.create_directory(*name, 0700); !status) {
+    if (const auto status = parent.create_directory(name, 0700); !status) {
       if (status.failure().error_number == EEXIST) continue;
-      (void)parent.remove_directory(*name);  // it may have been created before opening it failed
+      (void)parent.remove_directory(name);  // it may have been created before opening it failed
       return status.failure();
     }
-    auto directory = parent.open_below(*name);
-    if (directory) return Stage(parent, *name, std::move(*directory));
-    (void)parent.remove_directory(*name);
+    auto directory = parent.open_below(name);
+    if (directory) return Stage(parent, name, std::move(*directory));
+    (void)parent.remove_directory(name);
     return directory.failure();
   }
 }

@@ -6,7 +6,6 @@
 #include <ostream>
 
 #include "compiler/backend/output/content.h"
-#include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/json.h"

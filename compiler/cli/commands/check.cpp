@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/file_discovery.h"
 #include "compiler/cli/fix.h"

@@ -5,16 +5,16 @@
 #include <ostream>
 #include <set>
 
-#include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/git_packages.h"
 #include "compiler/cli/lock_steps.h"
-#include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/pin_addresses.h"
 #include "compiler/cli/pin_images.h"
 #include "compiler/cli/pin_packages.h"
+#include "compiler/cli/project.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/pipeline/node_ports.h"
+#include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/random.h"
 

@@ -3,9 +3,9 @@
 #include <ostream>
 #include <ranges>
 
-#include "compiler/cli/check_project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/pin_images.h"
+#include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 

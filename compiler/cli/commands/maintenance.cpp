@@ -9,6 +9,7 @@
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/random.h"
 #include "compiler/support/platform/streams.h"
+#include "compiler/support/platform/system.h"
 
 /// `herdc restart`, `herdc drain`, `herdc undrain` and `herdc reboot`.
 namespace herdc::cli {
@@ -44,8 +45,7 @@ Result<deploy::Names> find_targets(const Remote& remote, const std::vector<std::
 }
 
 std::string own_machine() {
-  const auto boot = platform::read_file("/proc/sys/kernel/random/boot_id");
-  return fmt::format("{} {}", boot ? trim(*boot, "\n") : "", platform::this_process().machine);
+  return fmt::format("{} {}", platform::boot_id(), platform::this_process().machine);
 }
 
 int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, const Options& options,

@@ -5,8 +5,8 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/overlay_file_system.h"
 #include "compiler/cli/project.h"
+#include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
 #include "compiler/support/diagnostics/render_text.h"

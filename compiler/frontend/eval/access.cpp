@@ -467,12 +467,13 @@ EvalResult apply_entry_step(Evaluator& ev, DeclId id, const schema::Field& field
 
 }  // namespace
 
-EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame& frame) {
+EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame& frame,
+                           std::size_t max_steps) {
   const ScopedContext scope(ev);
   // In `unordered(x).y`, the read of `y` is unordered too.
   if (const auto* call = std::get_if<ast::Call>(&access.object->node))
     ev.context().unordered |= call->function.text == "unordered";
-  const auto& steps = access.steps;
+  const auto steps = std::span(access.steps).first(std::min(max_steps, access.steps.size()));
   std::size_t next = 0;
   const auto mark = ev.provenance().mark();
   auto value = access_root(ev, access, next, frame);

@@ -11,7 +11,10 @@ namespace herdc::sema {
 ///
 /// Reading from another instance records a dependency on it. Reports an error for an unknown or private
 /// member, for a missing element, and for a value that varies over hosts other than the reader's.
-EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame& frame);
+///
+/// Applies at most `max_steps` steps, but always those that `std`, `environment` or a package need.
+EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame& frame,
+                           std::size_t max_steps = SIZE_MAX);
 
 /// Reports that `object`, a noun phrase, has no member `name`, and suggests one of `candidates`. Returns an
 /// empty result.

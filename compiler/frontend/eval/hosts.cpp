@@ -404,6 +404,10 @@ EvalResult current_host(Evaluator& ev, Span span, const Frame& frame) {
   return std::nullopt;
 }
 
+std::vector<std::string> host_attributes() {
+  return {"name", "address", "public_address", "rack", "number", "mac", "ordinal"};
+}
+
 EvalResult host_attribute(Evaluator& ev, HostId id, const std::string& name, Span span, const Frame& frame) {
   const auto& host = ev.hosts()[id];
   ev.provenance().read(host.span);
@@ -424,10 +428,7 @@ EvalResult host_attribute(Evaluator& ev, HostId id, const std::string& name, Spa
     return own->second;
   }
   const auto object = describe(ev, Value{id, span});
-  if (name != "ordinal")
-    return report_unknown_member(ev, object, name,
-                                 {"name", "address", "public_address", "rack", "number", "mac", "ordinal"},
-                                 span, frame);
+  if (name != "ordinal") return report_unknown_member(ev, object, name, host_attributes(), span, frame);
   ev.report(frame, catalog::unknown_member, span, object, name)
       .with_hint("only the current host of a service has an ordinal: write `host.ordinal`");
   return std::nullopt;

@@ -40,6 +40,9 @@ EvalResult cluster_hosts(Evaluator& ev, DeclId cluster, Span span);
 /// result.
 EvalResult current_host(Evaluator& ev, Span span, const Frame& frame);
 
+/// Returns the names of the attributes that every host has.
+std::vector<std::string> host_attributes();
+
 /// Evaluates an attribute of a host, such as `name` or `address`.
 EvalResult host_attribute(Evaluator& ev, HostId host, const std::string& name, Span span, const Frame& frame);
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "compiler/frontend/eval/describe.h"
 #include "compiler/frontend/eval/expressions.h"
@@ -119,6 +120,14 @@ std::string shorten_source(std::string_view source) {
 bool has_key(const ast::Key& key, const std::string& expected) {
   const auto* constant = constant_key(key);
   return constant != nullptr && *constant == expected;
+}
+
+/// Returns an entry of a map or a field of a record, or null.
+const Value* find_entry(const Value& value, const std::string& key) {
+  if (const auto* map = value.get<model::Map>()) return map->contains(key) ? &map->at(key) : nullptr;
+  const auto* record = value.get<model::Record>();
+  const auto field = record != nullptr ? schema::find_field(record->shape, key) : std::nullopt;
+  return field ? record->find(*field) : nullptr;
 }
 
 /// A printer for the layers of one value.
@@ -273,11 +282,16 @@ class LayerPrinter {
     const auto* value = model_[query_.id].find(*query_.field);
     if (value == nullptr) return query_.name == "name" ? model_[query_.id].name : "none";
     if (!query_.entry.empty()) {
-      const auto* map = value->get<model::Map>();
-      if (map == nullptr || !map->contains(query_.entry)) return "none";
-      value = &map->at(query_.entry);
+      value = find_entry(*value, query_.entry);
+      if (value == nullptr) return "none";
     }
-    return value->get<model::PerHost>() != nullptr ? "(varies by host)" : format_value(ev_, *value);
+    const auto* table = value->get<model::PerHost>();
+    if (table == nullptr) return format_value(ev_, *value);
+    constexpr std::size_t max_hosts = 5;
+    std::string text = "(varies by host)";
+    for (const auto& [host, own] : table->values | std::views::take(max_hosts))
+      text += fmt::format("\n    {}: {}", ev_.hosts()[host].name, format_value(ev_, own));
+    return table->values.size() > max_hosts ? text + "\n    …" : text;
   }
 
   /// Evaluates `self.NAME`, or `NAME` at the top level.

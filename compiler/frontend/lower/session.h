@@ -30,6 +30,7 @@ class Session {
   /// intended.
   void report_unused_names();
 
+  Evaluator& evaluator() { return ev_; }
   const std::vector<TestBlock>& tests() const { return symbols_.project->tests; }
   /// Runs `test` against the model and the generated files. Returns its diagnostics; none if it passes.
   std::vector<diagnostics::Diagnostic> run(const TestBlock& test, const model::Model& model,

@@ -11,7 +11,8 @@ struct FunctionSignature {
   std::string_view name;
   std::size_t min_arguments;
   std::size_t max_arguments;
-  std::string_view usage;  ///< an example call, shown as a hint
+  std::string_view parameters;  ///< "list, separator"
+  std::string_view doc;
 };
 
 /// Returns the built-in function called `name`, or null if there is none.

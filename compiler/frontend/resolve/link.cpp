@@ -108,7 +108,7 @@ class TargetFinder {
           .with_note(entry.span, "declared here");
       return false;
     }
-    target.path.push_back({name.text, name.span, nullptr});
+    target.path.push_back({name.text, name.span, entry.span, nullptr});
     target.block_decl = entry.block_decl;
     return true;
   }

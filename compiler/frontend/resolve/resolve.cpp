@@ -56,10 +56,10 @@ bool fits_type(const ast::Expr& value, const schema::Type& type) {
 
 class Resolver {
  public:
-  Resolver(const SymbolTable& symbols, DiagnosticSink& sink)
+  Resolver(const SymbolTable& symbols, DiagnosticSink& sink, const ExpressionObserver& observe)
       : symbols_(symbols),
         sink_(sink),
-        expressions_(symbols, sink),
+        expressions_(symbols, sink, observe),
         sub_blocks_(symbols, expressions_, sink) {}
 
   void resolve_module(Module& module) {
@@ -158,9 +158,9 @@ class Resolver {
     }
     expr(loop->source, outside);
     loop_variable(loop->first, outside);
-    const Locals first{&loop->first, nullptr};
+    const Locals first{&loop->first, loop, nullptr};
     if (loop->second) loop_variable(*loop->second, outside.with(first));
-    const Locals second{loop->second ? &*loop->second : nullptr, &first};
+    const Locals second{loop->second ? &*loop->second : nullptr, loop, &first};
     if (block_decl.block->condition)
       expr(*block_decl.block->condition, outside.with(loop->second ? second : first));
   }
@@ -353,8 +353,8 @@ class Resolver {
 
 }  // namespace
 
-References resolve(const SymbolTable& symbols, DiagnosticSink& sink) {
-  Resolver resolver(symbols, sink);
+References resolve(const SymbolTable& symbols, DiagnosticSink& sink, const ExpressionObserver& observe) {
+  Resolver resolver(symbols, sink, observe);
   for (const auto& [module_name, module] : symbols.standard) resolver.resolve_module(*module);
   for (const auto& [root, module] : symbols.packages) resolver.resolve_module(*module);
   resolver.resolve_module(*symbols.project);

@@ -73,14 +73,6 @@ const ast::NameRef* protocol_of(const ast::Chain& chain) {
   return known && std::holds_alternative<ast::Number>(chain.first->node) ? name : nullptr;
 }
 
-bool is_environment_name(const ast::Expr& expr) {
-  const auto* access = std::get_if<ast::Access>(&expr.node);
-  const auto* object = access == nullptr ? nullptr : std::get_if<ast::NameRef>(&access->object->node);
-  if (object == nullptr || object->name != "environment" || access->steps.size() != 1) return false;
-  const auto* name = std::get_if<ast::Name>(&access->steps.front().value);
-  return name != nullptr && name->text == "name";
-}
-
 /// Returns whether `word` would be a valid value of `type` if it were quoted, as in `protocol = udp`.
 bool accepts_string(const schema::Type* type, const std::string& word) {
   if (type == nullptr) return false;
@@ -144,6 +136,7 @@ std::string argument_count(const FunctionSignature& function) {
 }  // namespace
 
 void ExpressionResolver::resolve(const ast::Expr& e, const Scope& scope) {
+  if (observe_) observe_(e, scope);
   std::visit([&](const auto& node) { visit(node, e.span, scope); }, e.node);
 }
 
@@ -225,7 +218,7 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
   if (function->name == "template" && count == 1) return resolve_template(call, span, scope);
   if (count >= function->min_arguments && count <= function->max_arguments) return;
   sink_.report(catalog::wrong_argument_count, span, function->name, argument_count(*function), count)
-      .with_hint(std::string(function->usage));
+      .with_hint(fmt::format("write `{}({})`", function->name, function->parameters));
 }
 
 void ExpressionResolver::resolve_template(const ast::Call& call, Span span, const Scope& scope) {
@@ -272,8 +265,8 @@ void ExpressionResolver::visit(const ast::Comprehension& c, Span, const Scope& s
   const auto& header = *c.header;
   resolve(header.source, scope);
   loop_variable(header.first, scope);
-  const Locals first{&header.first, scope.locals};
-  const Locals second{header.second ? &*header.second : nullptr, &first};
+  const Locals first{&header.first, &header, scope.locals};
+  const Locals second{header.second ? &*header.second : nullptr, &header, &first};
   if (header.second) loop_variable(*header.second, scope.with(first));
   const Scope inner = scope.with(header.second ? second : first);
   if (c.condition) resolve(**c.condition, inner);

@@ -12,7 +12,8 @@ namespace herdc::sema {
 /// A visitor that resolves the names and function calls in expressions, and records the references.
 class ExpressionResolver {
  public:
-  ExpressionResolver(const SymbolTable& symbols, DiagnosticSink& sink) : symbols_(symbols), sink_(sink) {}
+  ExpressionResolver(const SymbolTable& symbols, DiagnosticSink& sink, const ExpressionObserver& observe)
+      : symbols_(symbols), sink_(sink), observe_(observe) {}
 
   void resolve(const ast::Expr& e, const Scope& scope);
   void resolve(const ast::String& text, const Scope& scope) { visit(text, Span{}, scope); }
@@ -58,6 +59,7 @@ class ExpressionResolver {
 
   const SymbolTable& symbols_;
   DiagnosticSink& sink_;
+  const ExpressionObserver& observe_;
   References references_;
   Span template_call_;  ///< known while the text of a template is resolved
 };

@@ -97,9 +97,9 @@ void SubBlockResolver::entry_block(const ast::Block& block, const schema::Type& 
   const auto& loop = *block.for_clause;
   expressions_.resolve(loop.source, scope);
   expressions_.loop_variable(loop.first, scope);
-  const Locals first{&loop.first, scope.locals};
+  const Locals first{&loop.first, &loop, scope.locals};
   if (loop.second) expressions_.loop_variable(*loop.second, scope.with(first));
-  const Locals second{loop.second ? &*loop.second : nullptr, &first};
+  const Locals second{loop.second ? &*loop.second : nullptr, &loop, &first};
   entry_body(block, type, scope.with(loop.second ? second : first), written);
 }
 

@@ -6,6 +6,14 @@
 
 namespace herdc::sema {
 
+bool is_environment_name(const ast::Expr& expr) {
+  const auto* access = std::get_if<ast::Access>(&expr.node);
+  const auto* object = access == nullptr ? nullptr : std::get_if<ast::NameRef>(&access->object->node);
+  if (object == nullptr || object->name != "environment" || access->steps.size() != 1) return false;
+  const auto* name = std::get_if<ast::Name>(&access->steps.front().value);
+  return name != nullptr && name->text == "name";
+}
+
 const ast::ForClause* loop_of(const BlockDecl& block_decl) {
   if (block_decl.block == nullptr || !block_decl.block->for_clause) return nullptr;
   return &*block_decl.block->for_clause;

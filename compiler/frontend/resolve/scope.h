@@ -12,6 +12,7 @@ namespace herdc::sema {
 /// A linked list of the loop variables in scope, innermost first.
 struct Locals {
   const ast::Name* name = nullptr;
+  const ast::ForClause* loop = nullptr;  ///< declares `name`
   const Locals* outer = nullptr;
 };
 
@@ -27,6 +28,9 @@ struct Scope {
 
 /// Returns the kinds that the expected type can refer to, or null if it is unknown or not a reference.
 const std::vector<schema::BlockType>* wanted_kinds(const Scope& scope);
+
+/// Returns whether `expr` is `environment.name`.
+bool is_environment_name(const ast::Expr& expr);
 
 /// Returns the block's `for` clause, or null.
 const ast::ForClause* loop_of(const BlockDecl& block_decl);

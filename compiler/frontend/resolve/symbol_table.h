@@ -1,6 +1,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -34,7 +35,7 @@ using Names = std::map<std::string, NameEntry, std::less<>>;
 struct Target {
   struct Step {
     std::string name;
-    Span span;
+    Span span, declared;
     const ast::Expr* key = nullptr;  ///< selects an element of a collection
   };
   std::vector<Step> path;
@@ -165,8 +166,12 @@ std::vector<const BlockDecl*> lower_layers(const BlockDecl& block_decl);
 /// Returns the entry for `name` of `kind` in the highest layer below the block that has one, or null.
 const NameEntry* find_below(const BlockDecl& block_decl, std::string_view name, NameEntry::Kind kind);
 
+struct Scope;
+/// A callback that receives each expression before its parts. The scope is valid only during the call.
+using ExpressionObserver = std::function<void(const ast::Expr& expr, const Scope& scope)>;
+
 /// Checks that every name, field, function and type exists, including those in unused components. Returns the
 /// references that it found.
-References resolve(const SymbolTable& symbols, DiagnosticSink& sink);
+References resolve(const SymbolTable& symbols, DiagnosticSink& sink, const ExpressionObserver& observe = {});
 
 }  // namespace herdc::sema

@@ -1,7 +1,5 @@
 #include "compiler/frontend/syntax/parse.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <exception>
 #include <new>
@@ -23,18 +21,6 @@ namespace {
 constexpr std::size_t stack_per_level = 64u << 10;
 
 constexpr std::size_t max_cache_entries = 1000;  // a few megabytes
-
-/// Returns the unused bytes of this thread's stack, or 0 if that is unknown. The stack grows downwards.
-std::size_t stack_left() {
-  pthread_attr_t attributes;
-  if (pthread_getattr_np(pthread_self(), &attributes) != 0) return 0;
-  void* lowest = nullptr;
-  std::size_t size = 0;
-  const bool known = pthread_attr_getstack(&attributes, &lowest, &size) == 0;
-  pthread_attr_destroy(&attributes);
-  const auto* here = static_cast<const char*>(__builtin_frame_address(0));
-  return known ? static_cast<std::size_t>(here - static_cast<const char*>(lowest)) : 0;
-}
 
 /// Runs `work` with at least `bytes` of stack, on a new thread if necessary. Returns false if that fails.
 bool run_with_stack(std::size_t bytes, const std::function<void()>& work) {

@@ -11,6 +11,9 @@ inline constexpr int exit_internal_error = 70;
 /// with `exit_internal_error` without unwinding. Use the macros below instead of calling this directly.
 [[noreturn]] void internal_error(std::string_view message, std::string_view file, int line);
 
+/// Makes `internal_error` throw std::logic_error from now on, for a process that must outlive its bugs.
+void throw_on_internal_error();
+
 }  // namespace herdc
 
 /// Stops with an internal error. Marks code that no input can reach.

@@ -12,10 +12,18 @@
 namespace herdc {
 namespace {
 
+/// The lowest address that this thread's stack may grow down to, or 0.
+thread_local std::uintptr_t stack_limit = 0;
+
+std::uintptr_t stack_pointer() {
+  return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+}
+
 /// A thread that is joined on destruction. Uses pthreads because `std::thread` cannot set the stack size.
 class Thread {
  public:
-  Thread(std::size_t stack_bytes, const std::function<void()>& work) : work_(work) {
+  Thread(std::size_t stack_bytes, const std::function<void()>& work)
+      : work_(work), stack_bytes_(stack_bytes) {
     pthread_attr_t attributes;
     if (pthread_attr_init(&attributes) != 0) return;
     running_ = pthread_attr_setstacksize(&attributes, stack_bytes) == 0 &&
@@ -39,6 +47,8 @@ class Thread {
  private:
   static void* run(void* self) {
     auto& thread = *static_cast<Thread*>(self);
+    constexpr std::size_t reserved = 1u << 20;  // for thread-local storage and the guard page
+    stack_limit = stack_pointer() - thread.stack_bytes_ + reserved;
     try {
       thread.work_();
     } catch (...) {
@@ -48,6 +58,7 @@ class Thread {
   }
 
   const std::function<void()>& work_;
+  std::size_t stack_bytes_;
   std::exception_ptr exception_;
   pthread_t id_{};
   bool running_ = false;
@@ -78,6 +89,10 @@ void parallel_for_batches(std::size_t count, const std::function<void(std::size_
   constexpr std::size_t size = 256;
   parallel_for((count + size - 1) / size,
                [&](std::size_t i) { body(i * size, std::min(count, (i + 1) * size)); });
+}
+
+std::size_t stack_left() {
+  return stack_limit == 0 ? 0 : stack_pointer() - std::min(stack_limit, stack_pointer());
 }
 
 bool run_on_new_thread(std::size_t stack_bytes, const std::function<void()>& work) {

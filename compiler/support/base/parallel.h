@@ -22,4 +22,7 @@ void parallel_for_batches(std::size_t count, const std::function<void(std::size_
 /// Returns false without running `work` if the thread cannot be created. Rethrows what `work` throws.
 bool run_on_new_thread(std::size_t stack_bytes, const std::function<void()>& work);
 
+/// Returns the unused bytes of this thread's stack, or 0 for a thread that these functions did not start.
+std::size_t stack_left();
+
 }  // namespace herdc

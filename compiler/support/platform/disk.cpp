@@ -3,10 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/openat2.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,58 +13,10 @@
 #include <filesystem>
 #include <memory>
 
+#include "compiler/support/platform/system.h"
+
 namespace herdc::platform {
 namespace {
-
-FileKind kind_of(unsigned mode) {
-  if (S_ISREG(mode)) return FileKind::regular;
-  if (S_ISDIR(mode)) return FileKind::directory;
-  return S_ISLNK(mode) ? FileKind::symlink : FileKind::other;
-}
-
-/// Does what `open_beneath` does, one component at a time. Rejects all absolute paths and each `..`.
-int open_by_components(int directory, const std::string& path, int flags, unsigned mode) {
-  const auto slash = path.find('/');
-  const auto name = path.substr(0, slash);
-  if (slash == 0 || name == "..") return errno = EXDEV, -1;
-  const bool is_last = slash == std::string::npos;
-  const int own_flags = (is_last ? flags : O_PATH | O_DIRECTORY) | O_NOFOLLOW | O_CLOEXEC;
-  Descriptor fd(uninterrupted([&] { return ::openat(directory, name.c_str(), own_flags, mode); }));
-  if (fd.get() >= 0)
-    return is_last ? fd.release() : open_by_components(fd.get(), path.substr(slash + 1), flags, mode);
-  // With O_DIRECTORY, a link is reported like any other file.
-  if (struct stat status{}; errno == ENOTDIR)
-    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(status.st_mode))
-      errno = ELOOP;
-  return -1;
-}
-
-int open_beneath(int directory, const std::string& path, int flags, unsigned mode) {
-  open_how how{};
-  how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
-  how.mode = mode;
-  how.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS;
-  const auto fd = static_cast<int>(
-      uninterrupted([&] { return ::syscall(SYS_openat2, directory, path.c_str(), &how, sizeof how); }));
-  // Linux before 5.6, QEMU 7.2 and some sandboxes lack the call.
-  return fd < 0 && errno == ENOSYS ? open_by_components(directory, path, flags, mode) : fd;
-}
-
-bool stat_entry(int directory, const char* name, Entry& entry) {
-  struct statx st {};
-  constexpr int flags = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
-  if (uninterrupted([&] { return ::statx(directory, name, flags, STATX_BASIC_STATS, &st); }) != 0)
-    return false;
-  entry = {kind_of(st.stx_mode),
-           st.stx_mode & 07777u,
-           st.stx_uid,
-           st.stx_size,
-           st.stx_ino,
-           makedev(st.stx_dev_major, st.stx_dev_minor),
-           (st.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0,
-           st.stx_ctime.tv_sec * 1'000'000'000 + st.stx_ctime.tv_nsec};
-  return true;
-}
 
 bool write_all(int fd, std::string_view bytes) {
   while (!bytes.empty()) {
@@ -127,7 +76,7 @@ Result<Directory> Directory::open(const std::string& path) {
 }
 
 Result<Directory> Directory::open_below(const std::string& path) const {
-  Descriptor fd(open_beneath(descriptor_.get(), path.empty() ? "." : path, O_RDONLY | O_DIRECTORY, 0));
+  auto fd = open_beneath(descriptor_.get(), path.empty() ? "." : path, O_RDONLY | O_DIRECTORY);
   if (fd.get() < 0) return system_failure("open the directory", display_path(path));
   return Directory(std::move(fd), display_path(path));
 }
@@ -165,7 +114,7 @@ Result<Entry> Directory::entry(const std::string& name) const {
 
 Result<std::vector<ListEntry>> Directory::list() const {
   // Reopen instead of dup(2): duplicated descriptors share their read position.
-  Descriptor fd(open_beneath(descriptor_.get(), ".", O_RDONLY | O_DIRECTORY, 0));
+  auto fd = open_beneath(descriptor_.get(), ".", O_RDONLY | O_DIRECTORY);
   if (fd.get() < 0) return system_failure("list", display_path());
   const std::unique_ptr<DIR, CloseDirectory> directory(::fdopendir(fd.get()));
   if (!directory) return system_failure("list", display_path());
@@ -196,7 +145,7 @@ Result<bool> Directory::empty() const {
 
 Result<Descriptor> Directory::open_file(const std::string& name, int flags, unsigned mode,
                                         std::string_view what) const {
-  Descriptor fd(open_beneath(descriptor_.get(), name, flags, mode));
+  auto fd = open_beneath(descriptor_.get(), name, flags, mode);
   if (fd.get() < 0) return system_failure(what, display_path(name));
   return fd;
 }
@@ -292,14 +241,12 @@ Status Directory::remove_all(const std::string& name) const {
 }
 
 Status Directory::sync() const {
-  if (uninterrupted([&] { return ::fsync(fd()); }) != 0)
-    return system_failure("sync the directory", display_path());
+  if (flush_file(fd()) != 0) return system_failure("sync the directory", display_path());
   return success();
 }
 
 Status Directory::sync_file_system() const {
-  if (uninterrupted([&] { return ::syncfs(fd()); }) != 0)
-    return system_failure("sync the file system of", display_path());
+  if (!flush_tree(*this)) return system_failure("sync the file system of", display_path());
   return success();
 }
 
@@ -309,11 +256,21 @@ Result<DiskFileSystem> DiskFileSystem::open(const std::string& root) {
   return DiskFileSystem(Directory(std::move(fd), ""));
 }
 
+namespace {
+
+/// Opens the directory that contains `path`.
+Descriptor open_parent(const Directory& root, const std::string& path) {
+  if (base_name(path) == ".." || path.starts_with('/')) return errno = EXDEV, Descriptor(-1);
+  return open_for_lookup(root.fd(), path.find('/') == std::string::npos ? "." : parent_path(path));
+}
+
+}  // namespace
+
 FileStatus DiskFileSystem::status(const std::string& path) const {
-  const Descriptor fd(open_beneath(root_.fd(), path.empty() ? "." : path, O_PATH | O_NOFOLLOW, 0));
-  if (fd.get() < 0) return {errno == ELOOP ? FileKind::symlink : FileKind::missing, false, 0};
+  const auto parent = open_parent(root_, path);
+  if (parent.get() < 0) return {errno == ELOOP ? FileKind::symlink : FileKind::missing, false, 0};
   Entry entry;
-  if (!stat_entry(fd.get(), "", entry)) return {};
+  if (!stat_entry(parent.get(), base_name(path).c_str(), entry)) return {};
   return {entry.kind, (entry.mode & 0111) != 0, entry.size};
 }
 
@@ -322,7 +279,7 @@ Result<std::string> DiskFileSystem::read(const std::string& path, std::uint64_t 
 }
 
 Result<std::vector<std::string>> DiskFileSystem::list(const std::string& path) const {
-  Descriptor fd(open_beneath(root_.fd(), path.empty() ? "." : path, O_RDONLY | O_DIRECTORY, 0));
+  auto fd = open_beneath(root_.fd(), path.empty() ? "." : path, O_RDONLY | O_DIRECTORY);
   if (fd.get() < 0) return system_failure("list", path);
   return Directory(std::move(fd), path).names();
 }
@@ -347,10 +304,10 @@ Result<std::string> DiskFileSystem::read_part(const std::string& path, std::uint
 }
 
 Result<std::string> DiskFileSystem::read_link(const std::string& path) const {
-  const auto link = root_.open_file(path, O_PATH | O_NOFOLLOW, 0, "read the link");
-  if (!link) return link.failure();
+  const auto parent = open_parent(root_, path);
   char target[PATH_MAX];
-  const auto size = ::readlinkat(link->get(), "", target, sizeof target);
+  const auto size =
+      parent.get() < 0 ? -1 : ::readlinkat(parent.get(), base_name(path).c_str(), target, sizeof target);
   if (size < 0) return system_failure("read the link", path);
   return std::string(target, static_cast<std::size_t>(size));
 }
@@ -381,7 +338,7 @@ Result<std::string> stage(const std::string& path, std::string_view bytes, int (
 }
 
 Status publish(const std::string& path, std::string_view bytes, int (*put)(const char*, const char*),
-               int (*flush)(int) = ::fsync, const struct stat* old = nullptr) {
+               int (*flush)(int) = flush_file, const struct stat* old = nullptr) {
   const auto staged = stage(path, bytes, flush, old);
   if (!staged) return staged.failure();
   if (put(staged->c_str(), path.c_str()) == 0) {
@@ -402,7 +359,7 @@ Status rewrite_file(const std::string& path, std::string_view bytes) {
   struct stat old {};
   if (::access(path.c_str(), W_OK) != 0 || ::stat(path.c_str(), &old) != 0)
     return system_failure("write", path);
-  return publish(path, bytes, ::rename, ::fsync, &old);
+  return publish(path, bytes, ::rename, flush_file, &old);
 }
 Status replace_cache_file(const std::string& path, std::string_view bytes) {
   return publish(path, bytes, ::rename, [](int) { return 0; });

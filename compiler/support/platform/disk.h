@@ -93,7 +93,7 @@ class Directory {
   Status remove_all(const std::string& name) const;        ///< like `rm -r`
 
   Status sync() const;              ///< fsync(2)
-  Status sync_file_system() const;  ///< syncfs(2)
+  Status sync_file_system() const;  ///< at least everything below this directory
 
   int fd() const { return descriptor_.get(); }
   /// Returns the path of `name` for use in messages.

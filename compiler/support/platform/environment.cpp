@@ -1,7 +1,7 @@
 #include "compiler/support/platform/environment.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -12,6 +12,7 @@
 
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/subprocess.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::platform {
 namespace {
@@ -41,13 +42,12 @@ std::string input() {
 
 /// Identifies the executable by inode, size and ctime, and adds the working directory.
 std::vector<std::string> process_identity() {
-  struct stat st {};
   std::error_code error;
   const auto here = std::filesystem::current_path(error).string();
-  if (error || ::stat("/proc/self/exe", &st) != 0) return {};
-  const auto changed = st.st_ctim;
-  return {fmt::format("{} {} {} {}.{:09}", st.st_dev, st.st_ino, st.st_size, changed.tv_sec, changed.tv_nsec),
-          here};
+  const auto executable = std::filesystem::canonical(own_executable(), error);
+  Entry entry;
+  if (here.empty() || error || !stat_entry(AT_FDCWD, executable.c_str(), entry)) return {};
+  return {fmt::format("{} {} {} {}", entry.device, entry.inode, entry.size, entry.changed), here};
 }
 
 }  // namespace

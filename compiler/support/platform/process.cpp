@@ -1,8 +1,8 @@
 #include "compiler/support/platform/process.h"
 
 #include <fmt/format.h>
+#include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/utsname.h>
@@ -15,7 +15,7 @@
 #include <ctime>
 
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::platform {
 namespace {
@@ -28,18 +28,15 @@ void forward_signal(int signal, siginfo_t* info, void*) {
   const int saved = errno;
   received = signal;
   // The terminal sends Ctrl-C to the whole process group, and a second signal would abort the cleanup.
-  if (const pid_t pid = attached; pid != 0 && (signal != SIGINT || info->si_code != SI_KERNEL))
+  if (const pid_t pid = attached; pid != 0 && (signal != SIGINT || is_sent_by_process(*info)))
     ::kill(pid, signal);
   errno = saved;
 }
 
-Result<int> spawn_and_wait(std::vector<std::string> words) {
-  std::vector<char*> arguments;
-  for (auto& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  pid_t pid = 0;
-  errno = ::posix_spawnp(&pid, arguments[0], nullptr, nullptr, arguments.data(), ::environ);
-  if (errno != 0) return system_failure("run", words.front());
+Result<int> spawn_and_wait(const std::vector<std::string>& words) {
+  const auto started = spawn(words);
+  if (!started) return started.failure();
+  const auto pid = *started;
   attached = pid;
   if (received != 0) ::kill(pid, received);
   int status = 0;
@@ -57,6 +54,11 @@ bool input_is_terminal() {
 
 bool output_is_terminal() {
   return ::isatty(STDOUT_FILENO) == 1;
+}
+
+bool wait_for_input(std::chrono::milliseconds timeout) {
+  pollfd input{STDIN_FILENO, POLLIN, 0};
+  return ::poll(&input, 1, static_cast<int>(timeout.count())) > 0;
 }
 
 TerminalSize terminal_size() {

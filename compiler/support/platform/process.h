@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -15,6 +16,9 @@ inline constexpr int interrupted_status = 130;
 /// Each returns whether that standard stream is a terminal.
 bool input_is_terminal();
 bool output_is_terminal();
+
+/// Waits until standard input can be read without blocking. Returns false after `timeout`.
+bool wait_for_input(std::chrono::milliseconds timeout);
 
 struct TerminalSize {
   std::size_t rows, columns;

@@ -3,8 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
-#include <spawn.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,6 +10,7 @@
 #include <memory>
 
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::platform {
 namespace {
@@ -28,7 +27,7 @@ ByteStream descriptor_stream(Descriptor descriptor, std::string name) {
   };
 }
 
-/// A subprocess whose standard error goes to a file in memory, so that it never blocks.
+/// A subprocess whose standard error goes to a file, so that it never blocks.
 class StreamingChild {
  public:
   StreamingChild() = default;
@@ -41,20 +40,16 @@ class StreamingChild {
 
   Status start(const std::vector<std::string>& words, const Descriptor& output) {
     name_ = words.front();
-    std::vector<char*> arguments;
-    for (const auto& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
-    arguments.push_back(nullptr);
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_adddup2(&actions, output.get(), STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(&actions, errors_.get(), STDERR_FILENO);
-    const int error = ::posix_spawnp(&pid_, arguments[0], &actions, nullptr, arguments.data(), ::environ);
+    const auto started = spawn(words, &actions);
     posix_spawn_file_actions_destroy(&actions);
-    if (error == 0) return success();
-    pid_ = 0;
-    errno = error;
-    return system_failure("run", name_);
+    if (!started) return started.failure();
+    pid_ = *started;
+    return success();
   }
 
   Status finish() {
@@ -77,7 +72,7 @@ class StreamingChild {
   std::string name_;
   pid_t pid_ = 0;
   int status_ = 0;
-  Descriptor errors_{::memfd_create("stderr", MFD_CLOEXEC)};
+  Descriptor errors_ = open_anonymous_file();
 };
 
 }  // namespace
@@ -109,11 +104,11 @@ Result<ByteStream> open_stream(const Directory& directory, const std::string& pa
 }
 
 Result<ByteStream> program_stream(const std::vector<std::string>& words) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return system_failure("run", words.front());
-  auto output = descriptor_stream(Descriptor(ends[0]), words.front());
+  auto ends = open_pipe();
+  if (!ends) return system_failure("run", words.front());
+  auto output = descriptor_stream(std::move(ends->front()), words.front());
   auto child = std::make_shared<StreamingChild>();
-  if (const auto started = child->start(words, Descriptor(ends[1])); !started) return started.failure();
+  if (const auto started = child->start(words, ends->back()); !started) return started.failure();
   return ByteStream([child, output = std::move(output)]() -> Result<std::string_view> {
     const auto chunk = output();
     if (!chunk || !chunk->empty()) return chunk;

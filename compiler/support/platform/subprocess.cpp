@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <termios.h>
 #include <unistd.h>
@@ -13,8 +12,8 @@
 #include <iostream>
 #include <thread>
 
-#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/system.h"
 
 namespace herdc::platform {
 namespace {
@@ -47,12 +46,12 @@ class PipedChild {
   Status start() {
     std::vector<Descriptor> child_ends;
     for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-      int ends[2];
-      if (::pipe2(ends, O_CLOEXEC) != 0) return system_failure("run", program_.words.front());
-      if (stream == STDIN_FILENO) std::swap(ends[0], ends[1]);
-      ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
-      pipes_.emplace_back(ends[0]);
-      child_ends.emplace_back(ends[1]);
+      auto ends = open_pipe();
+      if (!ends) return system_failure("run", program_.words.front());
+      if (stream == STDIN_FILENO) std::swap(ends->front(), ends->back());
+      ::fcntl(ends->front().get(), F_SETFL, O_NONBLOCK);
+      pipes_.push_back(std::move(ends->front()));
+      child_ends.push_back(std::move(ends->back()));
     }
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
@@ -68,14 +67,12 @@ class PipedChild {
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
     posix_spawnattr_setsigmask(&attributes, &blocked);
 
-    std::vector<char*> arguments;
-    for (auto& word : program_.words) arguments.push_back(word.data());
-    arguments.push_back(nullptr);
-    const int error = ::posix_spawnp(&pid_, arguments[0], &actions, &attributes, arguments.data(), ::environ);
+    const auto started = spawn(program_.words, &actions, &attributes);
     posix_spawn_file_actions_destroy(&actions);
     posix_spawnattr_destroy(&attributes);
-    errno = error;
-    return error == 0 ? success() : system_failure("run", program_.words.front());
+    if (!started) return started.failure();
+    pid_ = *started;
+    return success();
   }
 
   /// Transfers data until the program has exited. A daemon that it has started may keep the pipes open.
@@ -207,7 +204,7 @@ std::string prompt(std::string_view question, bool is_secret) {
   std::string answer;
   char last = 0;
   while (interrupts == 0) {
-    if (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, tick.count()) <= 0) continue;
+    if (!wait_for_input(tick)) continue;
     if (::read(STDIN_FILENO, &last, 1) != 1 || last == '\n') break;
     answer += last;
   }

@@ -17,18 +17,6 @@ std::string squeezed(std::string_view text) {
   return join(words, " ");
 }
 
-/// Returns the comment on the lines directly above `offset`, as one line.
-std::string comment_above(std::string_view text, std::size_t offset) {
-  auto lines = split(text.substr(0, offset), "\n");
-  lines.pop_back();
-  std::string comment;
-  for (const auto& line : lines | std::views::reverse) {
-    if (!trim(line).starts_with('#')) break;
-    comment.insert(0, std::string(trim(line).substr(1)));
-  }
-  return squeezed(comment);
-}
-
 class ModuleReader {
  public:
   ModuleReader(const SourceMap& sources, const ast::File& file)
@@ -102,6 +90,18 @@ std::string value_table(std::string_view title, const std::vector<LibraryValue>&
 }
 
 }  // namespace
+
+std::string comment_above(std::string_view text, std::size_t offset) {
+  std::string comment;
+  for (auto end = text.substr(0, offset).rfind('\n'); end != text.npos;) {
+    const auto previous = text.substr(0, end).rfind('\n');
+    const auto line = trim(text.substr(previous + 1, end - previous - 1), " \t\r");
+    if (!line.starts_with('#')) break;
+    comment.insert(0, line.substr(1));
+    end = previous;
+  }
+  return squeezed(comment);
+}
 
 std::vector<LibraryModule> read_library(const FileSystem& standard) {
   SourceMap sources;

@@ -28,6 +28,9 @@ struct LibraryModule {
   std::vector<LibraryMember> members = {};  ///< in source order
 };
 
+/// Returns the comment on the lines directly above the line of `offset`, as one line.
+std::string comment_above(std::string_view text, std::size_t offset);
+
 /// Reads the modules of `standard`, sorted by name. The comment directly above an item documents it, and the
 /// first one of a file its module.
 std::vector<LibraryModule> read_library(const FileSystem& standard);

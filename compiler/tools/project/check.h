@@ -1,8 +1,8 @@
 #pragma once
 
-#include "compiler/cli/project.h"
+#include "compiler/tools/project/project.h"
 
-namespace herdc::cli {
+namespace herdc::tools {
 
 struct CheckedDiagnostic {
   diagnostics::Diagnostic diagnostic;
@@ -12,15 +12,16 @@ struct CheckedDiagnostic {
 /// The diagnostics of a project, merged across its environments.
 struct ProjectCheck {
   std::vector<std::unique_ptr<CompiledProject>> runs;
-  std::vector<CheckedDiagnostic> found;  ///< without duplicates
+  std::vector<std::string> environments;  ///< of each run; "" if the project has none
+  std::vector<CheckedDiagnostic> found;   ///< without duplicates
   std::size_t suppressed = 0;
 };
-/// Compiles `project`. If it has environments and `options` selects none, compiles each of them.
-/// Also reports conflicts between environments, unless `options.print` stops the compilation early.
-ProjectCheck check_project(const Project& project, const Options& options, Environment& environment);
+/// Compiles `project`. If it has environments and `settings` selects none, compiles each of them.
+/// Also reports conflicts between environments, unless `settings.last` stops the compilation early.
+ProjectCheck check_project(const Project& project, const CompileSettings& settings);
 
 /// Infers the environment from the path of a generated file: "staging" for `generated/shop-staging/x`.
 /// Returns "" unless `run` failed for lack of an environment and exactly one matches.
 std::string environment_of_tree(const CompiledProject& run, const std::string& path);
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

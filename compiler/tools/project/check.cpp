@@ -1,4 +1,4 @@
-#include "compiler/cli/check_project.h"
+#include "compiler/tools/project/check.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog_rules.h"
 
-namespace herdc::cli {
+namespace herdc::tools {
 namespace {
 
 using diagnostics::Diagnostic;
@@ -108,17 +108,16 @@ class DiagnosticMerger {
 
 using Runs = std::vector<std::unique_ptr<CompiledProject>>;
 
-/// Compiles the models of the environments other than the one that `options` selects, if it selects one.
-Runs compile_unselected(const Project& project, const sema::Program& program, Options options,
-                        Environment& environment) {
+/// Compiles the models of the environments other than the one that `settings` selects, if it selects one.
+Runs compile_unselected(const Project& project, const sema::Program& program, CompileSettings settings) {
   Runs runs;
-  const auto selected = options.choices.environment;
+  const auto selected = settings.choices.environment;
   if (selected.empty()) return runs;
-  options.print = pipeline::Phase::graph;
-  options.timings = false;
+  settings.last = pipeline::Phase::graph;
+  settings.observe = {};
   for (const auto& name : environments_of(program)) {
-    options.choices = {name, {}};  // `--param` belongs to the selected environment
-    if (name != selected) runs.push_back(compile_project(project, options, environment));
+    settings.choices = {name, {}};  // `--param` belongs to the selected environment
+    if (name != selected) runs.push_back(compile_project(project, settings));
   }
   return runs;
 }
@@ -141,22 +140,22 @@ void compare_environments(const Runs& runs, const Runs& unselected) {
 
 }  // namespace
 
-ProjectCheck check_project(const Project& project, const Options& options, Environment& environment) {
+ProjectCheck check_project(const Project& project, const CompileSettings& settings) {
   ProjectCheck result;
-  result.runs.push_back(compile_project(project, options, environment));
-  std::vector<std::string> names{options.choices.environment};
+  result.runs.push_back(compile_project(project, settings));
+  auto& names = result.environments = {settings.choices.environment};
   if (names.front().empty() && needs_environment(*result.runs.front())) {
     names = environments_of(result.runs.front()->compilation.program);
     result.runs.clear();
     for (const auto& name : names) {
-      auto chosen = options;
+      auto chosen = settings;
       chosen.choices.environment = name;
-      result.runs.push_back(compile_project(project, chosen, environment));
+      result.runs.push_back(compile_project(project, chosen));
     }
   }
-  if (!options.print)
-    compare_environments(result.runs, compile_unselected(project, result.runs.front()->compilation.program,
-                                                         options, environment));
+  if (settings.last == pipeline::Phase::artifacts)
+    compare_environments(result.runs,
+                         compile_unselected(project, result.runs.front()->compilation.program, settings));
   DiagnosticMerger merger;
   for (std::size_t i = 0; i < names.size(); ++i) {
     merger.add(*result.runs[i], names[i]);
@@ -176,4 +175,4 @@ std::string environment_of_tree(const CompiledProject& run, const std::string& p
   return names.size() == 1 ? names.front() : "";
 }
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

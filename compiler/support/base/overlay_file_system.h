@@ -6,7 +6,7 @@
 
 #include "compiler/support/base/file_system.h"
 
-namespace herdc::cli {
+namespace herdc {
 
 /// Overlays a project with files that have not been written.
 class OverlayFileSystem : public FileSystem {
@@ -58,4 +58,4 @@ class OverlayFileSystem : public FileSystem {
   std::unique_ptr<FileSystem> owned_;
 };
 
-}  // namespace herdc::cli
+}  // namespace herdc

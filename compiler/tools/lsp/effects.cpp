@@ -1,0 +1,173 @@
+#include "compiler/tools/lsp/effects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "compiler/tools/blame/blame_index.h"
+
+namespace herdc::lsp {
+namespace {
+
+using Steps = std::vector<const plan::Step*>;
+
+/// The steps and the diagnostics of a comparison.
+struct Plan {
+  std::vector<plan::ClusterPlan> clusters;
+  std::vector<diagnostics::Diagnostic> findings;      ///< about the new sources
+  std::vector<diagnostics::Diagnostic> old_findings;  ///< about the old ones
+
+  Plan(const tools::Traced& before, const tools::Traced& after) {
+    const auto old_mark = before.run->sink.mark(), mark = after.run->sink.mark();
+    clusters = tools::compare(before, after, {});
+    findings = after.run->sink.take_since(mark);
+    old_findings = before.run->sink.take_since(old_mark);
+  }
+
+  Steps steps() const {
+    Steps result;
+    for (const auto& cluster : clusters)
+      for (const auto& step : cluster.steps)
+        if (step.action != plan::Action::keep) result.push_back(&step);
+    return result;
+  }
+};
+
+std::string_view verb_of(plan::Action action) {
+  constexpr std::string_view verbs[] = {"is refused for", "removes", "replaces", "drains", "restarts",
+                                        "reloads",        "updates", "runs",     "adds",   "keeps"};
+  static_assert(std::size(verbs) == static_cast<std::size_t>(plan::Action::keep) + 1);
+  return verbs[static_cast<std::size_t>(action)];
+}
+
+/// Formats "replaces 3 containers, reloads 1 proxy", the most disruptive action first.
+std::string summarize(const Steps& steps) {
+  std::map<std::tuple<plan::Action, int, std::string_view>, std::size_t> counts;
+  for (const auto* step : steps) ++counts[{step->action, step->kind->summary_rank, step->kind->noun}];
+  std::vector<std::string> parts;
+  for (const auto& [key, count] : counts) {
+    const auto& [action, rank, noun] = key;
+    const auto plural = noun.ends_with("xy") ? fmt::format("{}ies", noun.substr(0, noun.size() - 1)) : "";
+    parts.push_back(fmt::format("{} {}", verb_of(action), count_noun(count, noun, plural)));
+  }
+  return join(parts, ", ");
+}
+
+std::vector<Span> top_level_items(const pipeline::Compilation& compilation) {
+  std::vector<Span> spans;
+  for (const auto& file : compilation.program.files)
+    for (const auto& item : file.items) spans.push_back(item.span);
+  return spans;
+}
+
+/// Returns whether an explanation of the plan, such as "db gained ops3, cluster.herd:12", names a line of
+/// `item`.
+bool mentions(std::string_view text, const SourceMap& sources, Span item) {
+  const auto prefix = sources[item.file].path + ":";
+  for (auto at = text.find(prefix); at != text.npos; at = text.find(prefix, at + 1)) {
+    auto rest = text.substr(at + prefix.size());
+    std::uint32_t line = 0;
+    for (; !rest.empty() && is_digit(rest.front()); rest.remove_prefix(1))
+      line = line * 10 + (rest.front() - '0');
+    if ((at == 0 || text[at - 1] == ' ' || text[at - 1] == '(') &&
+        !rest.starts_with(plan::old_revision_suffix) && sources.start(item).line <= line &&
+        line <= sources.end(item).line)
+      return true;
+  }
+  return false;
+}
+
+/// Returns the causes of a step as one text.
+std::string causes_of(const plan::Step& step) {
+  auto text = step.because.empty() ? step.location : step.because;
+  for (const auto& change : step.changes) text += fmt::format(" {} {}", change.location, change.because);
+  return text;
+}
+
+/// Returns the top-level declaration that a step concerns, or else the cluster.
+Span declaration_of(const plan::Step& step, const model::Model& model) {
+  for (const auto& declaration : model.declarations)
+    if (declaration.name == step.name && !declaration.library &&
+        std::ranges::count(step.kind->declared_by, declaration.kind) > 0) {
+      const auto* outermost = &declaration;
+      while (outermost->owner.valid() && model[outermost->owner].kind != schema::BlockType::cluster)
+        outermost = &model[outermost->owner];
+      return outermost->span;
+    }
+  return model[model.cluster].span;
+}
+
+}  // namespace
+
+std::vector<GeneratedLines> generated_lines(const tools::Traced& traced, const std::string& path,
+                                            std::uint32_t line) {
+  const auto& compilation = traced.run->compilation;
+  const auto file = compilation.sources.find(path);
+  const auto wanted = [&](Span span) {
+    return span.file == file && compilation.sources.start(span).line == line + 1;
+  };
+  std::vector<GeneratedLines> found;
+  for (const auto& cluster : compilation.clusters) {
+    const tools::BlameIndex index(compilation, cluster, traced.origins);
+    const tools::ImpactIndex impact(index, traced.origins, wanted);
+    for (const auto& [name, artifact] : cluster.tree.artifacts) {
+      GeneratedLines reached{join_path(cluster.tree.name, name), artifact, {}};
+      bool follows = false;
+      for (const auto& one : tools::lines_of(artifact))
+        if (!std::exchange(follows, impact.reaches(one)) && follows)
+          reached.lines.push_back(static_cast<std::uint32_t>(one.number));
+      if (!reached.lines.empty()) found.push_back(std::move(reached));
+    }
+  }
+  return found;
+}
+
+std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after) {
+  const auto &old = before.run->compilation, &now = after.run->compilation;
+  std::set<std::string_view> old_items;
+  for (const auto item : top_level_items(old)) old_items.insert(old.sources.text(item));
+  const auto items = top_level_items(now);
+  std::vector<Span> changed;
+  std::ranges::copy_if(items, std::back_inserter(changed),
+                       [&](Span item) { return !old_items.contains(now.sources.text(item)); });
+
+  const Plan plan(before, after);
+  std::map<Span, Steps> effects;
+  for (const auto* step : plan.steps()) {
+    const auto causes = causes_of(*step);
+    const auto declared = declaration_of(*step, now.lowered.project_model());
+    std::vector<Span> targets;
+    std::ranges::copy_if(changed, std::back_inserter(targets),
+                         [&](Span item) { return mentions(causes, now.sources, item); });
+    if (targets.empty())
+      std::ranges::copy_if(items, std::back_inserter(targets),
+                           [&](Span item) { return is_inside(declared, item); });
+    for (const auto item : targets) effects[item].push_back(step);
+  }
+  std::vector<Lens> result;
+  const auto add = [&](Span item, std::string title) {
+    result.push_back({location_of(now.sources, {item.file, item.begin, item.begin}), std::move(title)});
+  };
+  for (const auto& [item, steps] : effects) add(item, summarize(steps));
+  for (const auto item : changed)
+    if (!effects.contains(item))
+      add(item, effects.empty() ? "changes nothing on the hosts" : "changed; `herdc plan` shows the effects");
+  for (const auto& finding : plan.findings)
+    for (const auto item : items)
+      if (is_inside(finding.span, item))
+        add(item, fmt::format("{}: {}", code_text(finding.code), finding.message));
+  return result;
+}
+
+std::string summarize_plan(const tools::Traced& before, const tools::Traced& after) {
+  const Plan plan(before, after);
+  auto text = summarize(plan.steps());
+  for (const auto* findings : {&plan.findings, &plan.old_findings})
+    for (const auto& finding : *findings)
+      text += fmt::format("{}{} ({})", text.empty() ? "" : "; ", finding.message, code_text(finding.code));
+  return text;
+}
+
+}  // namespace herdc::lsp

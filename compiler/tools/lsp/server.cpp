@@ -1,0 +1,647 @@
+#include "compiler/tools/lsp/server.h"
+
+#include <fmt/format.h>
+
+#include <deque>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <ostream>
+
+#include "compiler/frontend/format/format.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/diagnostics/render_text.h"
+#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/streams.h"
+#include "compiler/support/platform/subprocess.h"
+#include "compiler/tools/lsp/completion.h"
+#include "compiler/tools/lsp/effects.h"
+#include "compiler/tools/lsp/hover.h"
+#include "compiler/tools/lsp/navigation.h"
+#include "compiler/tools/report/pages.h"
+
+namespace herdc::lsp {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Point, line, character)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Range, start, end)
+
+namespace {
+
+using Json = nlohmann::json;
+
+enum ErrorCode {
+  parse_error = -32700,
+  invalid_request = -32600,
+  method_not_found = -32601,
+  invalid_params = -32602,
+  internal = -32603,
+  request_cancelled = -32800,
+  request_failed = -32803
+};
+enum MessageType { error_message = 1, warning_message = 2 };
+
+/// Ends a request with an error response.
+struct RequestError {
+  ErrorCode code;
+  std::string message;
+};
+
+template <class T>
+T value_or_throw(Result<T> result) {
+  if (!result) throw RequestError{request_failed, result.failure().message};
+  return std::move(*result);
+}
+
+/// nlohmann/json copies and compares values recursively.
+constexpr int max_json_depth = 100;
+
+constexpr const char* capabilities = R"json({
+  "positionEncoding": "utf-16",
+  "textDocumentSync": {"openClose": true, "change": 2, "save": true},
+  "codeActionProvider": {"codeActionKinds": ["quickfix"]},
+  "codeLensProvider": {},
+  "completionProvider": {"triggerCharacters": [".", "\""]},
+  "definitionProvider": true,
+  "documentFormattingProvider": true,
+  "documentSymbolProvider": true,
+  "hoverProvider": true,
+  "implementationProvider": true,
+  "referencesProvider": true,
+  "renameProvider": {"prepareProvider": true},
+  "signatureHelpProvider": {"triggerCharacters": ["(", ","]}
+})json";
+
+Json markdown(const std::string& text) {
+  return {{"kind", "markdown"}, {"value", text}};
+}
+
+/// Returns the range of some bytes of `text`.
+Range range_in(const std::string& text, std::size_t begin, std::size_t end) {
+  SourceMap sources;
+  return location_of(sources, {sources.add("", text), static_cast<std::uint32_t>(begin),
+                               static_cast<std::uint32_t>(end)})
+      .range;
+}
+
+Json to_json(const std::vector<Heading>& headings) {
+  constexpr int class_kind = 5, property_kind = 7, interface_kind = 11, variable_kind = 13;  // `SymbolKind`
+  auto result = Json::array();
+  for (const auto& [name, detail, kind, range, name_range, children] : headings) {
+    using enum Symbol::Kind;
+    const auto number = kind == block       ? class_kind
+                        : kind == component ? interface_kind
+                        : kind == param     ? property_kind
+                                            : variable_kind;
+    result.push_back({{"name", name},
+                      {"detail", detail},
+                      {"kind", number},
+                      {"range", range},
+                      {"selectionRange", name_range},
+                      {"children", to_json(children)}});
+  }
+  return result;
+}
+
+/// Returns a fix that suppresses a diagnostic in the innermost block of the project that contains it.
+std::optional<diagnostics::Fix> suppression_of(const diagnostics::Diagnostic& diagnostic, Span place,
+                                               const sema::Program& program) {
+  if (diagnostic.code.severity == diagnostics::Severity::error) return std::nullopt;
+  const auto file = std::ranges::find(program.files, place.file, &ast::File::id);
+  if (file == program.files.end()) return std::nullopt;
+  const auto code = code_text(diagnostic.code);
+  const auto statement = fmt::format("allow {} because \"TODO: give the reason\"", code);
+  auto fix = diagnostics::replacement_fix({place.file, 0, 0}, statement + "\n\n");
+  for (const auto* items = &file->items; items != nullptr;) {
+    const auto item =
+        std::ranges::find_if(*items, [&](const ast::Item& one) { return is_inside(place, one.span); });
+    if (item == items->end()) break;
+    const auto* block = std::get_if<ast::Block>(&item->node);
+    const auto* component = std::get_if<ast::Component>(&item->node);
+    const bool is_declaration =
+        block != nullptr && block->label && (schema::find_kind(block->kind.text) || items == &file->items);
+    const auto* body = is_declaration ? &block->body : component != nullptr ? &component->body : nullptr;
+    if (body != nullptr) fix = diagnostics::insertion_fix(body->span, statement);
+    items = body != nullptr ? &body->items : nullptr;
+  }
+  fix.title = fmt::format("suppress {} with a reason", code);
+  return fix;
+}
+
+class Server {
+ public:
+  explicit Server(platform::Environment& environment) : out_(environment.out), workspace_(environment) {}
+
+  int run(const Input& input) {
+    for (MessageReader reader; !has_exited_;) {
+      if (is_stale_ && !input.is_ready()) guarded(nullptr, [&] { publish_diagnostics(); });
+      const auto bytes = input.read();
+      if (!bytes || bytes->empty()) break;
+      reader.append(*bytes);
+      std::deque<Json> queue;
+      while (const auto text = reader.next()) queue.push_back(parse(*text));
+      for (; !queue.empty() && !has_exited_; queue.pop_front()) handle(queue.front(), queue);
+    }
+    return is_shut_down_ ? 0 : 1;
+  }
+
+ private:
+  using Handler = Json (Server::*)(const Json& params);
+
+  /// The document of a request.
+  struct Document {
+    std::string entry;  ///< absolute
+    std::string path;   ///< in the project
+    const std::string& text;
+    std::uint32_t offset;  ///< of the request's position, if it has one
+  };
+
+  // Messages
+
+  static Json parse(const std::string& text) {
+    bool is_too_deep = false;
+    auto message = Json::parse(
+        text, [&](int depth, Json::parse_event_t, Json&) { return !(is_too_deep |= depth > max_json_depth); },
+        false);
+    return is_too_deep ? Json(Json::value_t::discarded) : message;
+  }
+
+  void send(Json message) {
+    message["jsonrpc"] = "2.0";
+    const auto text = message.dump(-1, ' ', false, Json::error_handler_t::replace);
+    out_ << "Content-Length: " << text.size() << "\r\n\r\n" << text << std::flush;
+  }
+
+  void notify(const char* method, Json params) { send({{"method", method}, {"params", std::move(params)}}); }
+
+  /// Runs `work`, and reports its failure as the response to `id`, or to the log if that is null.
+  void guarded(const Json* id, const std::function<void()>& work) {
+    RequestError error;
+    try {
+      return work();
+    } catch (const RequestError& thrown) {
+      error = thrown;
+    } catch (const Json::exception& thrown) {
+      error = {invalid_params, thrown.what()};
+    } catch (const std::exception& thrown) {
+      error = {internal, thrown.what()};
+      workspace_.invalidate();  // an evaluation may have stopped halfway
+    }
+    if (id != nullptr)
+      return send({{"id", *id}, {"error", {{"code", error.code}, {"message", error.message}}}});
+    notify(error.code == internal ? "window/showMessage" : "window/logMessage",
+           {{"type", error_message}, {"message", error.message}});
+  }
+
+  void handle(const Json& message, const std::deque<Json>& queue) {
+    static const Json null;
+    if (message.is_object() && !message.contains("method") &&
+        (message.contains("result") || message.contains("error")))
+      return;
+    const bool is_valid = message.is_object() && message.contains("method") && message["method"].is_string();
+    const auto* id = message.contains("id") ? &message["id"] : is_valid ? nullptr : &null;
+    guarded(id, [&] {
+      if (message.is_discarded()) throw RequestError{parse_error, "the message is not valid JSON"};
+      if (!is_valid) throw RequestError{invalid_request, "the message has no method"};
+      const auto handler = find_handler(message["method"].get<std::string>());
+      if (id != nullptr) {
+        const Json cancellation = {
+            {"jsonrpc", "2.0"}, {"method", "$/cancelRequest"}, {"params", {{"id", *id}}}};
+        if (handler == nullptr) throw RequestError{method_not_found, "unknown method"};
+        if (is_shut_down_) throw RequestError{invalid_request, "the server is shut down"};
+        if (std::find(queue.begin(), queue.end(), cancellation) != queue.end())
+          throw RequestError{request_cancelled, "cancelled"};
+      }
+      auto result =
+          handler != nullptr ? (this->*handler)(message.contains("params") ? message["params"] : null) : null;
+      if (id != nullptr) send({{"id", *id}, {"result", std::move(result)}});
+    });
+  }
+
+  static Handler find_handler(const std::string& method) {
+    static const std::map<std::string, Handler> handlers = {
+        {"initialize", &Server::initialize},
+        {"shutdown", &Server::shut_down},
+        {"exit", &Server::exit},
+        {"workspace/didChangeWatchedFiles", &Server::invalidate},
+        {"textDocument/didSave", &Server::invalidate},
+        {"textDocument/didOpen", &Server::open},
+        {"textDocument/didChange", &Server::change},
+        {"textDocument/didClose", &Server::close},
+        {"textDocument/codeAction", &Server::code_actions},
+        {"textDocument/codeLens", &Server::code_lenses},
+        {"textDocument/completion", &Server::completion},
+        {"textDocument/definition", &Server::definition},
+        {"textDocument/documentSymbol", &Server::document_symbols},
+        {"textDocument/formatting", &Server::formatting},
+        {"textDocument/hover", &Server::hover},
+        {"textDocument/implementation", &Server::implementation},
+        {"textDocument/prepareRename", &Server::prepare_rename},
+        {"textDocument/references", &Server::references},
+        {"textDocument/rename", &Server::rename},
+        {"textDocument/signatureHelp", &Server::signature_help}};
+    const auto found = handlers.find(method);
+    return found == handlers.end() ? nullptr : found->second;
+  }
+
+  Json initialize(const Json& params) {
+    const auto has = [&](const char* pointer) {
+      const Json::json_pointer path(pointer);
+      return params.contains(path) && params[path] != false && !params[path].is_null();
+    };
+    has_snippets_ = has("/capabilities/textDocument/completion/completionItem/snippetSupport");
+    has_annotations_ = has("/capabilities/workspace/workspaceEdit/changeAnnotationSupport") &&
+                       has("/capabilities/workspace/workspaceEdit/documentChanges");
+    return {{"capabilities", Json::parse(capabilities)},
+            {"serverInfo", {{"name", "herdc"}, {"version", pipeline::version()}}}};
+  }
+
+  Json shut_down(const Json&) { return is_shut_down_ = true, nullptr; }
+  Json exit(const Json&) { return has_exited_ = true, nullptr; }
+
+  // Documents
+
+  static std::string path_in(const Json& params) {
+    return path_of(params.at("textDocument").at("uri").get<std::string>());
+  }
+
+  Json invalidate(const Json&) {
+    workspace_.invalidate();
+    is_stale_ = true;
+    return nullptr;
+  }
+
+  Json open(const Json& params) {
+    const auto path = path_in(params);
+    if (path.empty()) return nullptr;
+    workspace_.documents[path] = params.at("textDocument").at("text").get<std::string>();
+    uris_[path] = params["textDocument"]["uri"].get<std::string>();
+    return invalidate(params);
+  }
+
+  Json change(const Json& params) {
+    auto& text = text_of(params);
+    invalidate(params);
+    for (const auto& edit : params.at("contentChanges")) {
+      const auto range = edit.value("range", Range{{}, {UINT32_MAX, 0}});
+      const auto begin = offset_of(text, range.start);
+      text.replace(begin, std::max(begin, offset_of(text, range.end)) - begin,
+                   edit.at("text").get<std::string>());
+    }
+    return nullptr;
+  }
+
+  Json close(const Json& params) {
+    workspace_.documents.erase(path_in(params));
+    entries_.erase(path_in(params));
+    return invalidate(params);
+  }
+
+  std::string& text_of(const Json& params) {
+    const auto found = workspace_.documents.find(path_in(params));
+    if (found == workspace_.documents.end())
+      throw RequestError{invalid_params, "the document is not an open file"};
+    return found->second;
+  }
+
+  static std::uint32_t offset_in(const std::string& text, const Json& params) {
+    return params.contains("position") ? offset_of(text, params["position"].get<Point>()) : 0;
+  }
+
+  /// A copy of a file of the standard library belongs to the project that was used last.
+  Document document_of(const Json& params) {
+    const auto& text = text_of(params);
+    const auto path = path_in(params);
+    if (is_copy(path))
+      return {last_entry_, std::string(standard_prefix) + relative_to(copies_->path() + "/std", path), text,
+              offset_in(text, params)};
+    if (!entries_.contains(path)) entries_[path] = workspace_.find_entry(path);
+    last_entry_ = entries_[path];
+    return {last_entry_, relative_to(parent_path(last_entry_) + "/", path), text, offset_in(text, params)};
+  }
+
+  bool is_copy(const std::string& path) const { return copies_ && is_within(path, copies_->path()); }
+
+  /// Returns the URI of a read-only copy of a file that exists only in memory.
+  std::string uri_of_copy(const std::string& name, std::string_view bytes) {
+    if (!copies_) copies_.emplace();
+    const auto path = join_path(copies_->path(), name);
+    if (const auto known = platform::read_file(path); !known || *known != bytes) {
+      (void)platform::make_directories(parent_path(path));
+      if (const auto status = platform::replace_cache_file(path, bytes); !status)
+        throw RequestError{request_failed, status.failure().message};
+      std::filesystem::permissions(path, std::filesystem::perms::owner_read);
+    }
+    return uri_of(path);
+  }
+
+  /// Returns the URI of a source file, as the editor spells it if it is open.
+  std::string uri_in(const Analysis& analysis, const std::string& path) {
+    if (path.starts_with(standard_prefix)) {
+      const auto name = path.substr(standard_prefix.size());
+      const auto bytes = pipeline::standard_library().read(name, UINT32_MAX);
+      return uri_of_copy("std/" + name, bytes ? *bytes : "");
+    }
+    const auto absolute = (std::filesystem::path(analysis.project.root) / path).lexically_normal().string();
+    return uris_.contains(absolute) ? uris_[absolute] : uri_of(absolute);
+  }
+
+  Json locations(const Analysis& analysis, const std::set<Location>& all) {
+    auto result = Json::array();
+    for (const auto& [path, range] : all)
+      result.push_back({{"uri", uri_in(analysis, path)}, {"range", range}});
+    return result;
+  }
+
+  // Diagnostics
+
+  /// A diagnostic, where the editor shows it.
+  struct Shown {
+    const tools::CheckedDiagnostic& found;
+    Span span;  ///< unknown if it has no place in the project's files
+    Location location;
+  };
+
+  static std::vector<Shown> shown_diagnostics(const Analysis& analysis) {
+    const bool is_project = analysis.project.entry == tools::default_entry || declares_cluster(analysis);
+    diagnostics::Quota quota(analysis.settings.limits.errors);
+    std::vector<Shown> result;
+    for (const auto& found : analysis.check.found) {
+      const auto& [diagnostic, run] = found;
+      if (!tools::is_selected(diagnostic.code, analysis.settings.selection) ||
+          !(is_project || is_syntax_error(diagnostic.code)) || !quota.admit(diagnostic))
+        continue;
+      const auto& sources = run->compilation.sources;
+      const auto is_own = [&](Span span) {
+        return span.known() && !sources[span.file].path.starts_with(standard_prefix);
+      };
+      auto span = diagnostic.span;
+      for (const auto& note : diagnostic.notes)
+        if (!is_own(span)) span = note.span;
+      result.push_back(is_own(span) ? Shown{found, span, location_of(sources, span)}
+                                    : Shown{found, {}, {analysis.project.entry, {}}});
+    }
+    return result;
+  }
+
+  Json describe(const Analysis& analysis, const Shown& shown) {
+    const auto& [diagnostic, run] = shown.found;
+    auto message = diagnostic.message + (diagnostic.label.empty() ? "" : "\n" + diagnostic.label);
+    for (const auto& part : diagnostic.parts) message += fmt::format("\n{} is {}", part.text, part.value);
+    auto related = Json::array();
+    const auto relate = [&](Span span, const std::string& text) {
+      related.push_back({{"location", locations(analysis, {location_of(run->compilation.sources, span)})[0]},
+                         {"message", text}});
+    };
+    if (diagnostic.span.known() && diagnostic.span != shown.span)
+      relate(diagnostic.span, "reported in the standard library");
+    for (const auto& note : diagnostic.notes)
+      if (note.span.known())
+        relate(note.span, note.text);
+      else
+        message += "\nnote: " + note.text;
+    for (const auto& hint : diagnostic.hints) message += "\nhelp: " + hint;
+    const auto code = code_text(diagnostic.code);
+    const int severity = tools::fails_check(diagnostic, analysis.settings.selection) ? 1
+                         : diagnostic.code.severity == diagnostics::Severity::note   ? 3
+                                                                                     : 2;
+    return {{"range", shown.location.range},
+            {"severity", severity},
+            {"source", "herdc"},
+            {"code", code},
+            {"codeDescription", {{"href", uri_of_copy(code + ".md", tools::page_of(diagnostic.code))}}},
+            {"message", message},
+            {"relatedInformation", std::move(related)}};
+  }
+
+  void publish_diagnostics() {
+    is_stale_ = false;
+    std::map<std::string, Json> by_uri;
+    for (const auto& uri : std::exchange(published_, {})) by_uri[uri] = Json::array();
+    std::set<std::string> entries;
+    for (const auto& [path, text] : workspace_.documents)
+      if (!is_copy(path)) {
+        entries.insert(entries_[path] = workspace_.find_entry(path));
+        by_uri[uris_[path]] = Json::array();
+      }
+    for (const auto& entry : entries) {
+      const auto& analysis = workspace_.analyze(entry);
+      for (const auto& shown : shown_diagnostics(analysis))
+        by_uri[uri_in(analysis, shown.location.path)].push_back(describe(analysis, shown));
+    }
+    for (auto& [uri, list] : by_uri) {
+      if (!list.empty()) published_.insert(uri);
+      notify("textDocument/publishDiagnostics", {{"uri", uri}, {"diagnostics", std::move(list)}});
+    }
+  }
+
+  Json code_actions(const Json& params) {
+    const auto document = document_of(params);
+    const auto range = params.at("range").get<Range>();
+    const auto& analysis = workspace_.analyze(document.entry);
+    auto actions = Json::array();
+    for (const auto& shown : shown_diagnostics(analysis)) {
+      const auto& [path, place] = shown.location;
+      if (path != document.path || place.end.line < range.start.line || range.end.line < place.start.line)
+        continue;
+      const auto& [diagnostic, run] = shown.found;
+      auto fixes = diagnostic.fixes;
+      if (auto suppression = suppression_of(diagnostic, shown.span, run->compilation.program))
+        fixes.push_back(std::move(*suppression));
+      for (const auto& fix : fixes) {
+        Json changes;
+        for (const auto& edit : run->resolve_fix(fix).value_or(std::vector<diagnostics::Edit>{})) {
+          const auto location = location_of(run->compilation.sources, edit.span);
+          changes[uri_in(analysis, location.path)].push_back(
+              {{"range", location.range}, {"newText", edit.text}});
+        }
+        if (!changes.empty())
+          actions.push_back({{"title", fix.title},
+                             {"kind", "quickfix"},
+                             {"isPreferred", fix.safe},
+                             {"diagnostics", Json::array({describe(analysis, shown)})},
+                             {"edit", {{"changes", std::move(changes)}}}});
+      }
+    }
+    return actions;
+  }
+
+  // Writing
+
+  Json completion(const Json& params) {
+    const auto document = document_of(params);
+    std::optional<tools::Project> project;
+    std::unique_ptr<tools::CompiledProject> run;
+    const auto completion = complete(document.path, document.text, document.offset,
+                                     [&](const std::string& text) -> const pipeline::Compilation& {
+                                       project = workspace_.open(document.entry, {{document.path, text}});
+                                       run = compile_for_completion(*project, document.path, document.offset);
+                                       return run->compilation;
+                                     });
+    // The protocol requires a range on one line that contains the position.
+    auto range = range_in(document.text, completion.begin, completion.end);
+    if (range.start.line != range.end.line) range = range_in(document.text, document.offset, document.offset);
+    auto items = Json::array();
+    for (const auto& [symbol, snippet] : completion.proposals) {
+      const bool is_snippet = has_snippets_ && !snippet.empty();
+      if (symbol.kind == Symbol::Kind::snippet && !is_snippet) continue;
+      Json item = {{"label", symbol.name},
+                   {"kind", symbol.kind},
+                   {"sortText", fmt::format("{:04}", items.size())},
+                   {"insertTextFormat", is_snippet ? 2 : 1},
+                   {"textEdit", {{"range", range}, {"newText", is_snippet ? snippet : symbol.name}}}};
+      if (!symbol.detail.empty()) item["detail"] = symbol.detail;
+      if (!symbol.doc.empty()) item["documentation"] = markdown(symbol.doc);
+      items.push_back(std::move(item));
+    }
+    return items;
+  }
+
+  Json signature_help(const Json& params) {
+    const auto& text = text_of(params);
+    const auto call = open_call(text, offset_in(text, params));
+    if (!call) return nullptr;
+    auto parameters = Json::array();
+    auto at = call->function.name.size() + 1;
+    for (const auto& name : split(call->function.parameters, ", ")) {
+      parameters.push_back({{"label", {at, at + name.size()}}});
+      at += name.size() + 2;
+    }
+    const Json signature = {{"label", fmt::format("{}({})", call->function.name, call->function.parameters)},
+                            {"documentation", markdown(std::string(call->function.doc))},
+                            {"parameters", parameters}};
+    return {{"signatures", Json::array({signature})},
+            {"activeSignature", 0},
+            {"activeParameter", std::min(call->argument, parameters.size() - 1)}};
+  }
+
+  Json formatting(const Json& params) {
+    const auto& text = text_of(params);
+    SourceMap sources;
+    DiagnosticSink published;
+    syntax::ParseCache cache;
+    const auto formatted = format::format(sources, sources.add("", text), published, cache);
+    if (!formatted || !formatted->valid || formatted->text == text) return Json::array();
+    return Json::array({{{"range", range_in(text, 0, text.size())}, {"newText", formatted->text}}});
+  }
+
+  Json prepare_rename(const Json& params) {
+    const auto document = document_of(params);
+    return value_or_throw(find_renamable(workspace_.analyze(document.entry), document.path, document.offset));
+  }
+
+  Json rename(const Json& params) {
+    const auto document = document_of(params);
+    const auto name = params.at("newName").get<std::string>();
+    auto& analysis = workspace_.analyze(document.entry);
+    const auto [places, warning] =
+        value_or_throw(lsp::rename(workspace_, analysis, document.path, document.offset, name));
+    const bool asks = has_annotations_ && !warning.empty();
+    Json changes;
+    for (const auto& [path, range] : places) {
+      Json edit = {{"range", range}, {"newText", name}};
+      if (asks) edit["annotationId"] = "deployment";
+      changes[uri_in(analysis, path)].push_back(std::move(edit));
+    }
+    if (!warning.empty()) notify("window/showMessage", {{"type", warning_message}, {"message", warning}});
+    if (!asks) return {{"changes", std::move(changes)}};
+    Json result = {
+        {"changeAnnotations",
+         {{"deployment",
+           {{"label", "Changes the deployment"}, {"description", warning}, {"needsConfirmation", true}}}}}};
+    for (const auto& [uri, edits] : changes.items())
+      result["documentChanges"].push_back(
+          {{"textDocument", {{"uri", uri}, {"version", nullptr}}}, {"edits", edits}});
+    return result;
+  }
+
+  // Reading
+
+  Json hover(const Json& params) {
+    const auto document = document_of(params);
+    const auto found =
+        lsp::hover(workspace_.analyze(document.entry).indexes(), document.path, document.offset);
+    return found ? Json{{"range", found->range}, {"contents", markdown(found->markdown)}} : Json();
+  }
+
+  Json definition(const Json& params) {
+    const auto document = document_of(params);
+    auto& analysis = workspace_.analyze(document.entry);
+    return locations(analysis, definitions(analysis, document.path, document.offset));
+  }
+
+  Json references(const Json& params) {
+    const auto document = document_of(params);
+    auto& analysis = workspace_.analyze(document.entry);
+    auto found = lsp::references(analysis, document.path, document.offset);
+    if (!params.value(Json::json_pointer("/context/includeDeclaration"), true))
+      for (const auto& declaration : definitions(analysis, document.path, document.offset))
+        found.erase(declaration);
+    return locations(analysis, found);
+  }
+
+  Json document_symbols(const Json& params) { return to_json(outline(text_of(params))); }
+
+  /// Lists the generated lines of a source line. If a file on disk is out of date, they are in a copy.
+  Json implementation(const Json& params) {
+    constexpr std::size_t max_locations = 500;
+    const auto document = document_of(params);
+    const auto& analysis = workspace_.analyze(document.entry);
+    auto result = Json::array();
+    for (const auto& settings : analysis.environments()) {
+      const auto traced = tools::trace(analysis.project, settings);
+      if (traced.run->sink.has_errors())
+        throw RequestError{request_failed, "nothing is generated while the project has errors"};
+      for (const auto& [name, file, lines] :
+           generated_lines(traced, document.path, params.at("position").get<Point>().line)) {
+        if (result.size() >= max_locations) break;
+        const auto path = "generated/" + name;
+        const auto written = analysis.project.files->read(path, file.bytes.size());
+        const auto uri =
+            written && *written == file.bytes ? uri_in(analysis, path) : uri_of_copy(path, file.bytes);
+        for (const auto line : lines)
+          result.push_back({{"uri", uri}, {"range", Range{{line, 0}, {line, 0}}}});
+      }
+    }
+    return result;
+  }
+
+  Json code_lenses(const Json& params) {
+    const auto document = document_of(params);
+    const auto& analysis = workspace_.analyze(document.entry);
+    auto result = Json::array();
+    if (std::ranges::any_of(analysis.check.runs, [](const auto& run) { return run->sink.has_errors(); }))
+      return result;
+    for (const auto& settings : analysis.environments()) {
+      const auto now = tools::trace(analysis.project, settings);
+      const auto* committed =
+          now.run->sink.has_errors() ? nullptr : workspace_.baseline(analysis, settings, now);
+      if (committed == nullptr) continue;
+      const auto& environment = settings.choices.environment;
+      for (const auto& [location, title] : lenses(*committed, now))
+        if (location.path == document.path)
+          result.push_back(
+              {{"range", location.range},
+               {"command",
+                {{"title", environment.empty() ? title : environment + ": " + title}, {"command", ""}}}});
+    }
+    return result;
+  }
+
+  std::ostream& out_;
+  Workspace workspace_;
+  std::map<std::string, std::string> uris_;  ///< by absolute path, because editors differ in what they escape
+  std::map<std::string, std::string> entries_;  ///< the entry file of each document, by absolute path
+  std::string last_entry_;
+  std::set<std::string> published_;  ///< the URIs that have diagnostics
+  std::optional<platform::TemporaryDirectory> copies_;
+  bool has_snippets_ = false, has_annotations_ = false;
+  bool is_stale_ = false, is_shut_down_ = false, has_exited_ = false;
+};
+
+}  // namespace
+
+int serve(const Input& input, platform::Environment& environment) {
+  throw_on_internal_error();
+  return Server(environment).run(input);
+}
+
+}  // namespace herdc::lsp

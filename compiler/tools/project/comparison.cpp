@@ -1,0 +1,256 @@
+#include "compiler/tools/project/comparison.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/backend/image/source_context.h"
+#include "compiler/frontend/load/paths.h"
+
+namespace herdc::tools {
+namespace {
+
+/// Returns the name under which `plan` attributes changes to a top-level item, or "" for declarations and
+/// unnamed items.
+std::string item_name(const ast::Item& item) {
+  if (const auto* binding = std::get_if<ast::Binding>(&item.node)) return binding->name.text;
+  if (const auto* param = std::get_if<ast::Param>(&item.node)) return param->name.text;
+  if (const auto* component = std::get_if<ast::Component>(&item.node))
+    return "component " + component->name.text;
+  const auto* block = std::get_if<ast::Block>(&item.node);
+  if (block == nullptr || block->kind.text != "environment" || !block->label) return "";
+  const auto* name = std::get_if<ast::Name>(&block->label->value);
+  return name == nullptr ? "" : "environment " + name->text;
+}
+
+std::map<std::string, Span> names_of(const sema::Program& program) {
+  std::map<std::string, Span> names;
+  for (const auto& file : program.files)
+    for (const auto& item : file.items)
+      if (auto name = item_name(item); !name.empty()) names.emplace(std::move(name), item.span);
+  return names;
+}
+
+/// Records the span of each `remove`, `change`, `from` and `use` in `side`.
+void add_layers(const std::vector<ast::Item>& items, plan::Revision& side) {
+  for (const auto& item : items) {
+    if (const auto* use = std::get_if<ast::Use>(&item.node);
+        use != nullptr && use->path.constant() != nullptr)
+      if (const auto path =
+              sema::resolve_relative_path(side.sources[item.span.file].path, *use->path.constant()))
+        side.uses[*path] = item.span;
+    if (const auto* remove = std::get_if<ast::Remove>(&item.node))
+      side.removals.push_back(remove->target.span);
+    if (const auto* block = std::get_if<ast::Block>(&item.node)) {
+      if (block->label && block->from)
+        side.froms[block->label->span] = {block->label->span, block->from->span};
+      add_layers(block->body.items, side);
+    }
+    if (const auto* part = std::get_if<ast::Component>(&item.node)) {
+      if (part->from) side.froms[part->body.span] = {part->name.span, part->from->span};
+      add_layers(part->body.items, side);
+    }
+    if (const auto* change = std::get_if<ast::Change>(&item.node)) {
+      const auto target = change->every ? change->every->span : change->target->span;
+      side.changes.push_back({cover(item.span, target), change->body.span});
+      add_layers(change->body.items, side);
+    }
+  }
+}
+
+class Comparison {
+ public:
+  Comparison(const Traced& before, const Traced& after, const std::vector<std::string>& changeable_volumes)
+      : scope_{.changeable_volumes = {changeable_volumes.begin(), changeable_volumes.end()}},
+        before_(before),
+        after_(after),
+        old_names_(names_of(before.run->compilation.program)),
+        names_(names_of(after.run->compilation.program)) {}
+
+  std::vector<plan::ClusterPlan> cluster_plans() {
+    Clusters clusters;
+    for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
+    for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
+    std::vector<plan::ClusterPlan> cluster_plans;
+    for (const auto& [name, pair] : clusters) cluster_plans.push_back(plan_cluster(pair.first, pair.second));
+    check_successors(clusters);
+    return cluster_plans;
+  }
+
+ private:
+  using Clusters = std::map<std::string, std::pair<const pipeline::Cluster*, const pipeline::Cluster*>>;
+
+  /// Pairs clusters by name instead of by directory, whose name also contains the environment.
+  static const std::string& name_of(const pipeline::Cluster& cluster) {
+    return cluster.model[cluster.model.cluster].name;
+  }
+
+  plan::Revision side(const pipeline::Cluster* cluster, const Traced& traced,
+                      const std::map<std::string, Span>& names) const {
+    const auto& [model, graph, third_party, images, tree] = cluster != nullptr ? *cluster : empty_;
+    plan::Revision side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
+    for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
+    side.removed = traced.run->compilation.lowered.removed;
+    return side;
+  }
+
+  plan::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
+    const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
+    if (old.tree.name != now.tree.name) plan::check_successor(old, now, after_.run->sink);
+    return plan::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
+  }
+
+  /// Detects renamed clusters, which their machines would treat as different ones.
+  void check_successors(const Clusters& clusters) {
+    for (const auto& [old_name, gone] : clusters)
+      for (const auto& [name, comes] : clusters)
+        if (!gone.second && !comes.first)
+          plan::check_successor(side(gone.first, before_, old_names_), side(comes.second, after_, names_),
+                                after_.run->sink);
+  }
+
+  const backend::PlanScope scope_;
+  const Traced& before_;
+  const Traced& after_;
+  const std::map<std::string, Span> old_names_, names_;
+  model::Model empty_model_;
+  const pipeline::Cluster empty_{empty_model_};  ///< the missing side of an added or removed cluster
+};
+
+bool declares_param(const sema::Program& program, const std::string& name) {
+  return std::any_of(program.files.begin(), program.files.end(), [&](const ast::File& file) {
+    return std::any_of(file.items.begin(), file.items.end(), [&](const ast::Item& item) {
+      const auto* param = std::get_if<ast::Param>(&item.node);
+      return param != nullptr && param->name.text == name;
+    });
+  });
+}
+
+bool reports(const CompiledProject& run, const diagnostics::Code& code) {
+  const auto list = run.sink.sorted();
+  return std::any_of(list.begin(), list.end(),
+                     [&](const auto& diagnostic) { return diagnostic.code.number == code.number; });
+}
+
+std::string undeclared_note(const std::string& from, std::string_view kind, const std::string& name) {
+  return fmt::format("{} does not declare {} `{}`, so it is compiled without it", from, kind, name);
+}
+
+/// Drops the `--param` values that the baseline does not declare, with a note for each.
+void drop_undeclared_params(const CompiledProject& failed, const std::string& from, CompileSettings& settings,
+                            Notes& notes) {
+  std::erase_if(settings.choices.params, [&](const auto& param) {
+    const bool known = declares_param(failed.compilation.program, param.first);
+    if (!known) notes.push_back(undeclared_note(from, "param", param.first));
+    return !known;
+  });
+}
+
+bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
+  std::set<std::pair<std::string, std::string>> machines;
+  for (const auto& cluster : before.compilation.clusters)
+    for (const auto& host : cluster.model.hosts) machines.emplace(host.name, host.address);
+  const auto& all = after.compilation.clusters;
+  return std::any_of(all.begin(), all.end(), [&](const pipeline::Cluster& cluster) {
+    return std::any_of(cluster.model.hosts.begin(), cluster.model.hosts.end(), [&](const auto& host) {
+      return machines.contains({host.name, host.address});
+    });
+  });
+}
+
+/// Detects a renamed environment: compiles each removed environment of the baseline, and returns the first
+/// that shares a machine with `now`.
+std::optional<Traced> trace_renamed(const Project& baseline, const std::string& from,
+                                    CompileSettings settings, const CompiledProject& failed,
+                                    const CompiledProject& now, Notes& notes) {
+  constexpr std::string_view kind = "environment ";
+  const auto chosen = settings.choices.environment;
+  const auto there = names_of(now.compilation.program);
+  for (const auto& [name, place] : names_of(failed.compilation.program)) {
+    if (!name.starts_with(kind) || there.contains(name)) continue;
+    settings.choices.environment = name.substr(kind.size());
+    auto traced = trace(baseline, settings);
+    if (traced.run->sink.has_errors() || !share_a_host(*traced.run, now)) continue;
+    notes.push_back(fmt::format("environment `{}` is compared with `{}` in {}, which has the same hosts",
+                                chosen, settings.choices.environment, from));
+    return traced;
+  }
+  return std::nullopt;
+}
+
+/// Returns an empty baseline, and adds a note that says why.
+Traced empty_baseline(std::string_view why, Notes& notes) {
+  notes.push_back(fmt::format("{}, so everything is new", why));
+  return {{}, std::make_unique<CompiledProject>()};
+}
+
+bool has_machines(const CompiledProject& run) {
+  const auto& all = run.compilation.clusters;
+  return std::any_of(all.begin(), all.end(),
+                     [](const pipeline::Cluster& cluster) { return cluster.model.hosts.size() > 0; });
+}
+
+/// Returns true if the baseline describes entirely different machines.
+bool has_other_machines(const CompiledProject& before, const CompiledProject& now) {
+  return !before.sink.has_errors() && has_machines(before) && !share_a_host(before, now);
+}
+
+}  // namespace
+
+Traced trace(const Project& project, const CompileSettings& settings) {
+  Traced traced;
+  traced.run = compile_project(project, settings, &traced.origins);
+  return traced;
+}
+
+Traced compile_baseline(Project& baseline, const std::string& from, const CompileSettings& settings,
+                        const CompiledProject& now, Notes& notes) {
+  if (baseline.files->status(baseline.entry).kind == FileKind::missing)
+    return empty_baseline(baseline.entry + " does not exist in " + from, notes);
+  auto traced = trace(baseline, settings);
+  if (reports(*traced.run, catalog::renamed.code))
+    notes.push_back(
+        fmt::format("{} uses old spellings (HERD3041) and is compiled with the current ones", from));
+  while (upgrade_old_spellings(baseline, *traced.run)) traced = trace(baseline, settings);
+  if (!traced.run->sink.has_errors()) return traced;
+  auto again = settings;
+  drop_undeclared_params(*traced.run, from, again, notes);
+  const bool is_new_environment = reports(*traced.run, catalog::unknown_environment.code);
+  if (is_new_environment) {
+    if (auto renamed = trace_renamed(baseline, from, again, *traced.run, now, notes))
+      return std::move(*renamed);
+    again.choices.environment = "";
+  }
+  if (again.choices == settings.choices) return traced;
+  traced = trace(baseline, again);
+  if (again.choices.environment.empty() && reports(*traced.run, catalog::environment_needed.code))
+    return empty_baseline(from + " declares only other environments", notes);
+  if (is_new_environment && has_other_machines(*traced.run, now))
+    return empty_baseline(
+        fmt::format("{} shares no host with environment `{}`", from, settings.choices.environment), notes);
+  if (is_new_environment) notes.push_back(undeclared_note(from, "environment", settings.choices.environment));
+  return traced;
+}
+
+Status hash_contexts(const Project& project, CompiledProject& run, bool is_baseline) {
+  for (auto& cluster : run.compilation.clusters) {
+    auto& contexts = cluster.images.contexts;
+    const auto is_recorded = [](const auto& entry) { return !entry.second.builds.empty(); };
+    if (!is_baseline || !std::ranges::all_of(contexts, is_recorded)) {
+      const auto status = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
+      if (!status && !is_baseline) return status;  // An unknown digest in the baseline is not a change.
+    }
+    for (auto& [id, context] : contexts)
+      if (const auto* build = context.any_build(); is_baseline && build != nullptr)
+        context.checkout_digest = build->context;
+  }
+  return success();
+}
+
+std::vector<plan::ClusterPlan> compare(const Traced& before, const Traced& after,
+                                       const std::vector<std::string>& changeable_volumes) {
+  return Comparison(before, after, changeable_volumes).cluster_plans();
+}
+
+}  // namespace herdc::tools

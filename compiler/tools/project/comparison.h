@@ -1,0 +1,33 @@
+#pragma once
+
+#include "compiler/deploy/plan/plan.h"
+#include "compiler/tools/project/project.h"
+
+/// Compiles two revisions of a project for `herdc plan`, and compares them.
+namespace herdc::tools {
+
+/// A compilation with provenance.
+struct Traced {
+  ProvenanceGraph origins;
+  std::unique_ptr<CompiledProject> run;
+};
+Traced trace(const Project& project, const CompileSettings& settings);
+
+/// Notes that tell the user about surprises in what was compared.
+using Notes = std::vector<std::string>;
+
+/// Compiles the baseline of `now`, which the notes call `from`. Falls back to an empty one if it lacks the
+/// entry file or has only unrelated environments.
+Traced compile_baseline(Project& baseline, const std::string& from, const CompileSettings& settings,
+                        const CompiledProject& now, Notes& notes);
+
+/// Computes the digests of the contexts in the checkout. In the baseline, a recorded digest takes precedence,
+/// because it describes what is deployed.
+Status hash_contexts(const Project& project, CompiledProject& run, bool is_baseline);
+
+/// Returns the steps for each cluster of two compilations without errors, and reports the diagnostics of the
+/// plan to their sinks. See `PlanScope` for `changeable_volumes`.
+std::vector<plan::ClusterPlan> compare(const Traced& before, const Traced& after,
+                                       const std::vector<std::string>& changeable_volumes);
+
+}  // namespace herdc::tools
