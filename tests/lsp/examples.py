@@ -6,7 +6,7 @@ import json
 import os
 import shutil
 
-from client import ServerCase, offset_of
+from client import Failed, ServerCase, offset_of
 from herdc import ROOT, main
 
 STRIDE = int(os.environ.get("STRIDE", "1"))
@@ -41,13 +41,12 @@ class Examples(ServerCase):
 
     def errors(self, project):
         result = self.herdc("check", "--format=json", str(project))
-        return sorted(found["code"] for found in json.loads(result.out)["findings"] if found["level"] == "error")
+        return sorted(found["code"] for found in json.loads(result.out)["findings"] if found["severity"] == "error")
 
     def test_renaming(self):
         for path, text in self.sources():
-            project = self.directory / "examples" / path.relative_to(self.directory).parts[1]
-            known = self.errors(project)
-            self.assertLessEqual(set(known), {"HERD7001", "HERD7002"})  # some images cannot be pinned offline
+            project = path if path.name == "as-posted.herd" else self.directory / "examples" / path.relative_to(self.directory).parts[1]
+            known = self.errors(project)  # the post's own mistakes, and images that cannot be pinned offline
             symbols = self.client.ask("documentSymbol", path, 0, text)
             for symbol in list(declarations(symbols))[::max(1, STRIDE // 4)]:
                 with self.subTest(path=path, name=symbol["name"]):
@@ -56,6 +55,8 @@ class Examples(ServerCase):
 
     def rename(self, path, offset, old, project, known, top_level):
         uses = self.client.ask("references", path, offset, context={"includeDeclaration": True})
+        if any("/std/" in use["uri"] for use in uses):  # an output that a standard component reads
+            return self.assertRaisesRegex(Failed, "cannot be changed", self.client.ask, "rename", path, offset, newName=old + "x")
         edit = self.client.ask("rename", path, offset, newName=old + "x")
         self.assertEqual(sum(map(len, edit["changes"].values())), len(uses))
         changed = self.client.edited(edit)
@@ -69,7 +70,7 @@ class Examples(ServerCase):
             self.assertNotIn((old, line), [(one["name"], one["range"]["start"]["line"]) for one in declarations(declared)])
             if old in top_level:
                 found = self.client.check(path, changed[path] + f"\nlet probe = {old}\n")
-                self.assertIn(f"unknown name `{old}`", str(found))
+                self.assertIn(f"cannot find `{old}` in this scope", [one["message"].split("\n")[0] for one in found])
         finally:
             for file, text in originals.items():
                 file.write_text(text)
