@@ -45,7 +45,7 @@ test_set=(
   zstd                                  # compresses layers for the tests of `herdc audit`
   strace ca-certificates curl
   graphviz                              # `herdc graph --format dot`
-  neovim                                # a client of `herdc lsp`
+  neovim python3-pygments               # consumers of `herdc lsp` and of editors/
   fish zsh mandoc                       # consumers of `herdc completion` and `herdc man`
   dpkg-dev file                         # CPack needs them for the dependencies of the package
   python3-jsonschema                    # validates Marathon apps and SARIF

@@ -70,6 +70,7 @@ set(subjects
     plan_reasons
     plan_several
     platforms
+    portability
     pre_commit
     pxe
     reads

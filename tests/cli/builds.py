@@ -50,7 +50,7 @@ class Builds(Case):
 
     def references(self):
         """Returns the image references from the generated images/build.d."""
-        return dict(re.search(r"images\+=\('\d+ (\S+) (\S+)'\)", path.read_text()).groups()
+        return dict(re.search(r"images\+=\('(\S+) (\S+)'\)", path.read_text()).groups()
                     for path in sorted((self.directory / TREE / "images/build.d").iterdir()))
 
     def built(self, tool="a", web="b", pushed="d"):

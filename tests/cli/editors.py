@@ -49,6 +49,20 @@ class Words(Case):
         self.assertEqual(set(re.findall(r'"include": "#([\w-]+)"', text)), set(json.loads(text)["repository"]))
 
 
+class Pygments(Case):
+    def test_tokens(self):
+        sys.path.append(str(ROOT / "editors/pygments"))
+        from herd_lexer import HerdLexer
+
+        found = {(text, str(token)) for token, text in HerdLexer().get_tokens(SAMPLE)}
+        self.assertLessEqual({("service", "Token.Keyword.Declaration"), ("memory", "Token.Name.Attribute"), ("2GiB", "Token.Literal.Number"),
+                              ("join", "Token.Name.Function"), (" end", "Token.Literal.String"), ("# behind", "Token.Comment.Single")}, found)
+        for path in [*ROOT.glob("examples/*/*.herd"), *ROOT.glob("stdlib/*/*.herd")]:
+            tokens = list(HerdLexer().get_tokens(path.read_text()))
+            self.assertNotIn("Token.Error", {str(token) for token, _ in tokens}, path)
+            self.assertEqual(str(tokens[-1][0]), "Token.Text.Whitespace", path)  # all strings are closed
+
+
 @unittest.skipUnless(shutil.which("vim"), "vim is not installed")
 class Vim(Case):
     def vim(self, *commands):

@@ -173,6 +173,13 @@ class ImagesAndServices(Repository):
                                          "ab": ("cluster.herd", "echo b1", "echo b2")})
         self.assert_pairs_merge_cleanly({"nginx": ("herd.lock", "a" * 64, "c" * 64), "redis": ("herd.lock", "b" * 64, "d" * 64)})
 
+    def test_new_tags_of_different_images(self):
+        for name, old, new in ("nginx", "1", "2"), ("redis", "7", "8"):
+            self.branch(name, ("cluster.herd", f'{name}", tag = "{old}"', f'{name}", tag = "{new}"'),
+                        ("herd.lock", f"{name}:{old}", f"{name}:{new}"))
+        self.assertEqual(self.merge("nginx", "redis"), set())
+        self.build("--check")
+
     def test_new_services_with_images_volumes_ports_and_dependencies(self):
         def new(name, port, after):
             return (f'image {name}-image {{ base = nginx, steps = [{{ run = "echo {name}" }}] }}\n'
@@ -182,6 +189,13 @@ class ImagesAndServices(Repository):
         self.assert_pairs_merge_cleanly({"a": ("cluster.herd", "# first", new("new-a", 8001, "one")),
                                          "b": ("cluster.herd", "# second", new("new-b", 8002, "two")),
                                          "bump": ("cluster.herd", "echo a1", "echo a2")})
+
+    def test_a_new_dependency_and_a_new_dependent_of_one_service(self):
+        self.assert_pairs_merge_cleanly({"job": ("cluster.herd", "# first", 'job seed { image = aa, on = "ops1", after = [two], before = [one] }'),
+                                         "user": ("cluster.herd", "# second", self.service("api", "aa", "after = [one]"))})
+        script = '. generated/demo/core/lib.sh; directory=generated/demo/core group=ops host=ops1; find_services; echo "${host_services[@]}"'
+        order = subprocess.run(["bash", "-euc", script], cwd=self.directory, capture_output=True, text=True)
+        self.assertEqual((order.stdout, order.stderr), ("four three two web seed one api\n", ""))
 
 
 class Conflicts(Apps):

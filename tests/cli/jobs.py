@@ -43,7 +43,7 @@ class Compiled(Case):
 class Order(Compiled):
     def order(self):
         files = [json.loads(path.read_text()) for path in sorted(self.directory.glob("generated/demo/ansible/cluster.d/*"))]
-        resources = [file["resources"][0] for file in sorted(files, key=lambda file: file["depth"])]
+        resources = [file["resources"][0] for file in sorted(files, key=lambda file: len(file["after"]))]
         return [(entry["name"], entry.get("before")) for entry in resources if entry["kind"] == "service"]
 
     def test_before_and_after_are_equivalent_and_override_reads(self):

@@ -139,6 +139,9 @@ class Completion(Project):
                 (service + "ports { http = { listen = 1, ‸", "allow_from", "listen"),
                 (service + 'ports { http = { protocol = "‸', '"udp"', "db"),
                 (service + 'ports { http { protocol = "t‸" } }\n}\n', '"tcp"', "db"),
+                (service + 'restart = "‸"\n}\n', '"always"', "db"),
+                (service + 'on = "‸', '"ops2"', "ops"),
+                ("component service user {\n  param to : service\n  env { A = to.‸ }\n}\n", "memory", "url"),
                 (service + "read_only = ‸\n}\n", "true", "memory"),
                 (service + "after = [‸", "db", "ops"),
                 (service + "memory = s‸", "size", "greeting"),
@@ -210,6 +213,9 @@ class Hover(Project):
         self.assertIn("\n5432\n", self.hover("sql.lis‸ten"))
         self.assertIn("listen = 5432", self.hover("ports.s‸ql"))
 
+    def test_a_value_with_an_error(self):
+        self.assertIn("(has an error)", self.hover("let a‸", PROJECT + "let a = nope\n"))
+
     def test_a_component_shows_the_values_of_its_instances(self):
         self.assertIn('"😀 db"', self.hover("= greet‸ing", PARTS, self.parts))
 
@@ -273,6 +279,16 @@ class Rename(Project):
         self.client.close()
         self.client = Client(capabilities={"workspace": {"workspaceEdit": {"documentChanges": True, "changeAnnotationSupport": {}}}})
         self.assertTrue(self.at("rename", "service d‸b", newName="pg")["changeAnnotations"]["deployment"]["needsConfirmation"])
+
+    def test_a_byte_order_mark_has_no_column(self):
+        self.write("parts.herd", "\ufeff" + PARTS)
+        edit, = self.at("rename", "from si‸te", newName="page")["changes"][self.parts.as_uri()]
+        self.assertEqual(edit["range"]["start"], {"line": 0, "character": PARTS.index("site")})
+
+    def test_another_open_project_would_break(self):
+        self.client.check(self.write("other.herd", PROJECT), PROJECT)
+        with self.assertRaisesRegex(Failed, "in the project .*other.herd"):
+            self.rename("from si‸te", "page")
 
     def test_refusals(self):
         for marked, name, text, reason in (("service d‸b", "web", PROJECT, "would cause an error"), ("service d‸b", "a b", PROJECT, "consists of"),

@@ -247,7 +247,7 @@ TEST_CASE("the output has service scripts, group scripts, libraries and setup sc
                                           "images/build.sh", "images/gc.sh", "images/lib.sh",
                                           "machines/cows/herd-farm-cows.service", "machines/cows/prepare.sh",
                                           "machines/deploy.sh"});
-  CHECK(tree.artifacts.at("core/cows-up.d/db.conf").bytes.find("services+=('0 db cow1 cow2')\n") !=
+  CHECK(tree.artifacts.at("core/cows-up.d/db.conf").bytes.find("services+=('db cow1 cow2')\n") !=
         std::string::npos);
   CHECK(tree.artifacts.at("machines/cows/prepare.sh").bytes.find("  '10.0.0.2 cow2'\n") != std::string::npos);
 }

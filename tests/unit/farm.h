@@ -90,7 +90,6 @@ struct Farm {
     declaration.span = span;
     for (auto& [id, value] : fields) declaration.fields.push_back({id, std::move(value)});
     const auto id = model.declarations.push(std::move(declaration));
-    graph.depths[id] = 0;
     if (kind == schema::BlockType::image) graph.build_order.push_back(id);
     if (kind == schema::BlockType::service) graph.start_order.push_back(id);
     return id;

@@ -104,12 +104,17 @@ void add_launcher(const Deployment& deployment, const Deployment::Launcher& laun
       .move_to(resources);
 }
 
-Document describe_service(const Deployment::Service& service, std::size_t depth, const std::string& pins) {
+Document describe_service(const backend::Input& input, const Deployment::Service& service,
+                          const std::string& pins) {
   const auto span = service.origins.front();
   auto root = Document::object(span);
   root.extra_origins = service.origins;
-  root.put("depth", Document::integer(static_cast<std::int64_t>(depth), span)).extra_origins =
-      service.origins;
+  auto& after = root.put("after", Document::array(span));
+  after.on_one_line = true;
+  after.extra_origins = service.origins;
+  if (const auto direct = input.graph.starts_after.find(service.id); direct != input.graph.starts_after.end())
+    for (const auto id : direct->second)
+      after.add(Document::string(input.model[id].name, input.model[id].span));
   auto& resources = root.put("resources", Document::array(span));
   resources.extra_origins = service.origins;
   add_service(service, pins, resources);
@@ -161,8 +166,7 @@ void add_resources(const backend::Input& input, artifact::Tree& tree) {
   tree.add(artifact::print_json(describe_cluster(model, deployment))
                .finish("ansible/cluster.json", "cluster " + model[model.cluster].name, false));
   for (const auto& service : deployment.services) {
-    const auto document =
-        describe_service(service, input.graph.depths.at(service.id), missing_pins(deployment, service.name));
+    const auto document = describe_service(input, service, missing_pins(deployment, service.name));
     const auto& owner = tree.artifacts.at("core/" + service.name + ".sh").owner;
     tree.add(
         artifact::print_json(document).finish("ansible/cluster.d/" + service.name + ".json", owner, false));

@@ -86,8 +86,7 @@ class Emitter {
   }
 
   void add_image(DeclId id, const image::Context& context) {
-    ImageBuild image{
-        model_[id].name, graph_.depths.at(id), image_origins(id), &context, {}, model::ImageView(model_[id])};
+    ImageBuild image{model_[id].name, image_origins(id), &context, {}, model::ImageView(model_[id])};
     for (const auto parent : context.parents) {
       image.parents.push_back(model_[parent].name);
       std::ranges::copy(image_origins(parent), std::back_inserter(image.origins));
@@ -106,7 +105,7 @@ class Emitter {
     }
   }
 
-  /// Returns the origins of an image's entry: its declaration, its only user, and whatever affects its depth
+  /// Returns the origins of an image's entry: its declaration, its only user, and whatever affects its order
   /// and its architectures.
   std::vector<Span> image_origins(DeclId id) const {
     auto spans = image::origins_of_only_user(model_, id);
@@ -216,7 +215,7 @@ class Emitter {
       const model::ServiceView view(model_[service]);
       GroupServices::Service row{view->name,
                                  owner_of(service),
-                                 graph_.depths.at(service),
+
                                  {view->span, view.name().span(), view.on().span(), view.after().span()},
                                  view.on().span()};
       row.runs_once = model::runs_once(model_, view);
@@ -228,9 +227,33 @@ class Emitter {
       if (row.hosts.empty()) continue;
       row.origins.insert(row.origins.end(), {group.span, view.config().span()});
       row.disks = disks_of(id, view);
+      row.after = dependencies_in(id, service, row.origins);
       group.services.push_back(std::move(row));
     }
     return group;
+  }
+
+  /// Returns the nearest dependencies of `service` in a group, which may be indirect ones through other
+  /// groups.
+  std::set<std::string> dependencies_in(DeclId machines, DeclId service, std::vector<Span>& origins) const {
+    std::set<std::string> names;
+    std::set<DeclId> seen;
+    for (std::vector pending{service}; !pending.empty();) {
+      const auto direct = graph_.starts_after.find(pending.back());
+      pending.pop_back();
+      if (direct == graph_.starts_after.end()) continue;
+      for (const auto id : direct->second) {
+        if (!seen.insert(id).second) continue;
+        const model::ServiceView view(model_[id]);
+        origins.insert(origins.end(), {view->span, view.name().span(), view.on().span()});
+        if (std::ranges::any_of(model_.hosts_of(id),
+                                [&](auto host) { return model_.hosts[host].machines == machines; }))
+          names.insert(view->name);
+        else
+          pending.push_back(id);
+      }
+    }
+    return names;
   }
 
   /// Returns the directories that `service` mounts on the hosts of a group, without duplicates.

@@ -55,7 +55,6 @@ Words assignments_of(const ImageBuild& image) {
     features.push_back({feature.name, std::string(feature.docker.empty() ? "0" : feature.docker),
                         std::string(feature.buildah.empty() ? "none" : feature.buildah)});
   Assignments assignments;
-  assignments.add_array("parents", {image.parents});
   assignments.add_array("image_flags", flags);
   assignments.add_array("features", features);
   if (image.is_host_image) assignments.add("is_host_image", "yes");
@@ -70,10 +69,10 @@ Words assignments_of(const ImageBuild& image) {
 artifact::Lines image_entry(const ImageBuild& image) {
   const auto& context = *image.context;
   const auto name = shell_line({image.directory});
-  auto lines = entry_head(image.origins.front(),
-                          "The depth of an image in the dependency graph, its directory and its reference.");
-  lines.add(fmt::format("images+=({})", shell_line({fmt::format("{} {} {}", image.depth, image.directory,
-                                                                context.reference)})));
+  auto lines = entry_head(image.origins.front(), "The directory and the reference of an image.");
+  lines.add(fmt::format("images+=({})", shell_line({image.directory + " " + context.reference})));
+  if (!image.parents.empty())
+    lines.add(fmt::format("comes_after[{}]={}", name, shell_line({join(image.parents, " ")})));
   if (!context.builds.empty()) lines.add("# The image ID, registry digest and checkout digest in herd.lock.");
   for (const auto& [architecture, build] : context.builds)
     lines.add(fmt::format("recorded[{}]={},{},{}",

@@ -408,10 +408,11 @@ artifact::Lines group_script(const GroupServices& group) {
 }
 
 artifact::Lines group_entry(const GroupServices::Service& service) {
-  auto lines = entry_head(service.origins.front(),
-                          "The depth of a service in the dependency graph, its name and its hosts.");
-  lines.add(fmt::format("services+=({})", literal(fmt::format("{} {} {}", service.depth, service.name,
-                                                              join(service.hosts, " ")))));
+  auto lines = entry_head(service.origins.front(), "A service and its hosts.");
+  lines.add("services+=(" + literal(service.name + " " + join(service.hosts, " ")) + ")");
+  if (!service.after.empty())
+    lines.add(fmt::format("comes_after[{}]={}", literal(service.name),
+                          literal(fmt::format("{}", fmt::join(service.after, " ")))));
   if (service.runs_once) lines.add("blocking_jobs+=(" + literal(service.name) + ")");
   return artifact::Lines(service.origins.front()).append(lines, service.origins);
 }

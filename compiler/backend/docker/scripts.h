@@ -57,12 +57,12 @@ struct GroupServices {
   struct Service {
     std::string name;
     std::string owner;  ///< See `Artifact::owner`.
-    std::size_t depth;  ///< See `DependencyGraph::depths`.
     std::vector<Span> origins;
     Span on;                 ///< The service's `on` field.
     bool runs_once = false;  ///< It is a job that a deployment runs.
     std::vector<std::string> hosts = {};
     std::vector<Disk> disks = {};
+    std::set<std::string> after = {};  ///< Its nearest dependencies in the group.
   };
   std::string cluster;
   Span cluster_span;
@@ -121,7 +121,6 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
 /// An image that images/build.sh builds.
 struct ImageBuild {
   std::string directory;
-  std::size_t depth;  ///< See `DependencyGraph::depths`.
   std::vector<Span> origins;
   const image::Context* context;
   std::vector<std::string> parents;  ///< Their directories.

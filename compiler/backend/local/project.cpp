@@ -450,7 +450,7 @@ class Generator {
       has_builds = has_builds || !context.builds.empty();
       context.architectures.assign(topology::all_architectures.begin(), topology::all_architectures.end());
       docker::ImageBuild image{model_[id].name,
-                               input_.graph.depths.at(id),
+
                                {model_[id].span},
                                &context,
                                {},

@@ -296,6 +296,8 @@ class LayerPrinter {
 
   /// Evaluates `self.NAME`, or `NAME` at the top level.
   std::string symbol_value() {
+    Dependencies dependencies;
+    const ScopedContext context(ev_, root_context(ev_, query_.id, dependencies));
     EvalResult value;
     if (query_.id.valid()) {
       ast::Access access{ast::Expr{{}, ast::NameRef{"self"}}, {}};
@@ -305,7 +307,7 @@ class LayerPrinter {
     } else {
       value = evaluate(ev_, ast::Expr{{}, ast::NameRef{query_.name}}, {ev_.symbols().project.get()});
     }
-    return value ? format_value(ev_, *value) : "(varies by host)";
+    return value ? format_value(ev_, *value) : dependencies.varies ? "(varies by host)" : "(has an error)";
   }
 
   std::string title() const {

@@ -123,13 +123,16 @@ bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink&
   return found;
 }
 
-/// Returns `vertices` sorted by depth, and records their depths.
+/// Returns `vertices` sorted by depth. Records their direct dependencies in `direct`, unless that is null.
 std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind,
-                          std::map<DeclId, std::size_t>& depths, DiagnosticSink& sink) {
+                          std::map<DeclId, std::vector<DeclId>>* direct, DiagnosticSink& sink) {
   const Subgraph subgraph(vertices, model.edges, kind);
   if (!subgraph.arcs.empty() && report_cycles(model, subgraph, sink)) return {};
   std::vector<std::size_t> sorted;
   boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
+  if (direct != nullptr)
+    for (const auto& [arc, edge] : subgraph.arcs) (*direct)[edge->from].push_back(edge->to);
+  std::map<DeclId, std::size_t> depths;
   for (const auto vertex : sorted) {
     auto& depth = depths[vertices[vertex]];
     for (const auto dependency : boost::make_iterator_range(adjacent_vertices(vertex, subgraph.graph)))
@@ -189,7 +192,8 @@ std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
 DependencyGraph build(const Model& model, DiagnosticSink& sink) {
   DependencyGraph graph;
   const auto order_of = [&](schema::BlockType type, EdgeKind kind) {
-    return order(model, valid_declarations(model, type), kind, graph.depths, sink);
+    return order(model, valid_declarations(model, type), kind,
+                 type == schema::BlockType::service ? &graph.starts_after : nullptr, sink);
   };
   graph.build_order = order_of(schema::BlockType::image, EdgeKind::builds);
   graph.start_order = order_of(schema::BlockType::service, EdgeKind::starts);

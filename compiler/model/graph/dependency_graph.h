@@ -7,15 +7,16 @@
 
 namespace herdc::graph {
 
-/// The orders in which generated scripts build, start and deploy. Each is sorted by depth and then by emitted
-/// name, so the result does not depend on the order of declarations in the source.
+/// The orders in which generated scripts build, start and deploy. Each is sorted by depth, which is the
+/// length of the longest chain of dependencies, and then by emitted name, so the result does not depend on
+/// the order of declarations in the source.
 struct DependencyGraph {
   std::vector<model::DeclId> build_order;   ///< Images, each after its base.
   std::vector<model::DeclId> start_order;   ///< Services, each after its dependencies.
   std::vector<model::DeclId> launch_order;  ///< Apps, each after its dependencies.
   std::vector<model::Edge> edges;           ///< A copy of `Model::edges`.
-  /// The length of the longest chain of dependencies of each declaration in these orders.
-  std::map<model::DeclId, std::size_t> depths;
+  /// The direct dependencies of each service among the services, sorted by emitted name.
+  std::map<model::DeclId, std::vector<model::DeclId>> starts_after;
   /// The spans that influence a declaration's depth: those of its direct and indirect dependencies.
   std::map<model::DeclId, std::vector<Span>> order_origins;
 

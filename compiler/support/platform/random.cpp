@@ -1,5 +1,6 @@
 #include "compiler/support/platform/random.h"
 
+#include <sys/random.h>
 #include <unistd.h>
 
 #include "compiler/support/base/assert.h"

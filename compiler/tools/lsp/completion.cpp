@@ -148,9 +148,16 @@ class Proposer {
         context_(field_context(index, point)),
         completion_(completion) {}
 
-  void add_choices() {
+  void add_choices(bool with_hosts) {
     if (context_.key.known() || !context_.type) return;
-    for (const auto& word : context_.type->words) add({fmt::format("\"{}\"", word), Kind::choice});
+    const auto* type = &*context_.type;
+    if (type->form == schema::Type::Form::list) type = &type->element.front();
+    auto words = type->words;
+    if (type->scalar == schema::Scalar::restart) words = {"always", "unless-stopped", "on-failure", "no"};
+    if (type->scalar == schema::Scalar::client_network) words = {"cluster"};
+    if (with_hosts && (type->scalar == schema::Scalar::hosts || type->scalar == schema::Scalar::host))
+      for (const auto& host : index_.compilation().lowered.project_model().hosts) words.push_back(host.name);
+    for (const auto& word : words) add({fmt::format("\"{}\"", word), Kind::choice});
   }
 
   void add_all() {
@@ -183,7 +190,7 @@ class Proposer {
               add(std::move(member));
           return;
         }
-    add_choices();
+    add_choices(false);
     const auto* type = context_.type ? &*context_.type : nullptr;
     if (type != nullptr && type->form == schema::Type::Form::scalar &&
         type->scalar == schema::Scalar::boolean)
@@ -337,7 +344,7 @@ Completion complete(const std::string& path, const std::string& text, std::uint3
     if (!file || compilation.session == nullptr) return completion;
     const Index index(compilation);
     Proposer proposer(index, {*file, at.begin + 1, at.begin + 1}, ends_line, completion);
-    at.is_in_string ? proposer.add_choices() : proposer.add_all();
+    at.is_in_string ? proposer.add_choices(true) : proposer.add_all();
   }
   std::set<std::string> seen;
   std::erase_if(proposals, [&](const Proposal& one) {

@@ -280,19 +280,26 @@ std::optional<std::vector<Symbol>> Index::library_members(const Site& site, std:
   return found;
 }
 
-/// Returns the block or component that the first name of an access is declared as, or null.
-const BlockDecl* Index::declared_type(const Site& site) const {
+/// Adds the members that follow from the declaration of the first name of an access.
+void Index::add_declared_members(const Site& site, std::vector<Symbol>& found) const {
   const auto& root = root_name(std::get<ast::Access>(site.expr->node));
-  if (root == "self") return site.scope.block_decl;
-  const auto found = declared_.find(sema::find_visible(root, site.scope).value_or(Span{}));
-  const auto* entry = found == declared_.end() ? nullptr : found->second.entry;
-  if (entry == nullptr) return nullptr;
-  DiagnosticSink ignored;
-  if (entry->param != nullptr && entry->param->type.name)
-    return sema::find_component(symbols(), *found->second.module, *entry->param->type.name, ignored);
-  return entry->kind == NameEntry::Kind::declaration && sema::loop_of(*entry->block_decl) == nullptr
-             ? entry->block_decl
-             : nullptr;
+  const auto declared = declared_.find(sema::find_visible(root, site.scope).value_or(Span{}));
+  const auto* entry = declared == declared_.end() ? nullptr : declared->second.entry;
+  const auto* block = root == "self" ? site.scope.block_decl : nullptr;
+  if (entry != nullptr && entry->kind == NameEntry::Kind::declaration &&
+      sema::loop_of(*entry->block_decl) == nullptr)
+    block = entry->block_decl;
+  if (entry != nullptr && entry->param != nullptr && entry->param->type.name) {
+    const auto& type = *entry->param->type.name;
+    if (const auto kind = schema::find_kind(type.first.text); kind && type.steps.empty())
+      return add_members(*kind, {}, found);
+    DiagnosticSink ignored;
+    block = sema::find_component(symbols(), *declared->second.module, type, ignored);
+  }
+  if (block == nullptr) return;
+  auto layers = sema::lower_layers(*block);
+  layers.push_back(block);
+  add_members(block->kind, layers, found);
 }
 
 std::vector<Symbol> Index::members(const Site& site, std::size_t step) const {
@@ -314,11 +321,7 @@ std::vector<Symbol> Index::members(const Site& site, std::size_t step) const {
   std::vector<Symbol> found;
   for (const auto& object : objects) add_members(object.value, found);
   // Without a value, as in a disabled block or an unused component, the declaration still tells the members.
-  if (const auto* block = objects.empty() && step == 0 ? declared_type(site) : nullptr) {
-    auto layers = sema::lower_layers(*block);
-    layers.push_back(block);
-    add_members(block->kind, layers, found);
-  }
+  if (objects.empty() && step == 0) add_declared_members(site, found);
   const bool is_self = step == 0 && root_name(access) == "self";
   std::erase_if(found, [&](const Symbol& one) {  // a `let` is private to its block
     const auto declared = declared_.find(one.declared);

@@ -115,7 +115,7 @@ class Index {
   void add_members(schema::BlockType kind, const std::vector<const sema::BlockDecl*>& layers,
                    std::vector<Symbol>& found) const;
   std::optional<std::vector<Symbol>> library_members(const Site& site, std::size_t step) const;
-  const sema::BlockDecl* declared_type(const Site& site) const;
+  void add_declared_members(const Site& site, std::vector<Symbol>& found) const;
 
   const pipeline::Compilation& compilation_;
   std::vector<const sema::Module*> modules_;

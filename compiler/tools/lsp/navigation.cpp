@@ -77,6 +77,27 @@ Status check_no_new_error(const tools::ProjectCheck& before, const tools::Projec
   return success();
 }
 
+/// Fails if the new contents `files` of a project would break another one that shares a file with it.
+Status check_other_projects(Workspace& workspace, const tools::Project& project, const Buffers& files) {
+  std::set<std::string> entries;
+  for (const auto& [path, text] : workspace.documents) entries.insert(workspace.find_entry(path));
+  entries.erase(join_path(project.root, project.entry));
+  for (const auto& entry : entries) {
+    const auto& other = workspace.analyze(entry);
+    Buffers shared;
+    for (const auto& [path, text] : files)
+      if (auto name = relative_to(other.project.root, project.root + "/" + path);
+          other.check.runs.front()->compilation.sources.find(name))
+        shared[name] = text;
+    if (shared.empty() || !declares_cluster(other)) continue;
+    const auto renamed = workspace.open(entry, shared);
+    if (const auto status = check_no_new_error(other.check, tools::check_project(renamed, other.settings));
+        !status)
+      return Failure{fmt::format("in the project {}, {}", entry, status.failure().message)};
+  }
+  return success();
+}
+
 std::string deployment_warning(const Analysis& analysis, const tools::Project& renamed, const Target& target,
                                const std::string& name) {
   std::vector<std::string> effects;
@@ -177,8 +198,8 @@ Result<Range> find_renamable(Analysis& analysis, const std::string& path, std::u
   return target.range;
 }
 
-Result<Rename> rename(const Workspace& workspace, Analysis& analysis, const std::string& path,
-                      std::uint32_t offset, const std::string& name) {
+Result<Rename> rename(Workspace& workspace, Analysis& analysis, const std::string& path, std::uint32_t offset,
+                      const std::string& name) {
   if (const auto range = find_renamable(analysis, path, offset); !range) return range.failure();
   if (name.empty() ||
       !std::ranges::all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '-'; }))
@@ -190,6 +211,8 @@ Result<Rename> rename(const Workspace& workspace, Analysis& analysis, const std:
   if (const auto status =
           check_no_new_error(analysis.check, tools::check_project(renamed, analysis.settings));
       !status)
+    return status.failure();
+  if (const auto status = check_other_projects(workspace, analysis.project, *files); !status)
     return status.failure();
   return Rename{std::move(locations),
                 deployment_warning(analysis, renamed, find_target(analysis, path, offset), name)};

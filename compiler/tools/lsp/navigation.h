@@ -22,9 +22,9 @@ struct Rename {
   std::set<Location> locations;
   std::string warning;  ///< what a deployment would do because of it, or ""
 };
-/// Plans to rename the name at a position. Fails if the result would have more errors than the project.
-Result<Rename> rename(const Workspace& workspace, Analysis& analysis, const std::string& path,
-                      std::uint32_t offset, const std::string& name);
+/// Plans to rename the name at a position. Fails if this or another open project would have more errors.
+Result<Rename> rename(Workspace& workspace, Analysis& analysis, const std::string& path, std::uint32_t offset,
+                      const std::string& name);
 
 /// A declaration in the outline of a file.
 struct Heading {

@@ -22,6 +22,7 @@ struct Character {
 /// An invalid byte counts as one code unit, because editors show a replacement character for it.
 Character character_at(std::string_view text, std::size_t at) {
   const auto [code_point, size] = utf8::decode(text, at);
+  if (at == 0 && size > 0 && code_point == 0xFEFF) return {3, 0};  // editors hide the byte order mark
   return {static_cast<std::uint32_t>(std::max<std::size_t>(size, 1)),
           size > 0 && code_point > 0xFFFF ? 2u : 1u};
 }
@@ -49,7 +50,7 @@ std::uint32_t offset_of(std::string_view text, Point point) {
     at = std::min(at + (text.substr(at).starts_with("\r\n") ? 2 : 1), text.size());
   }
   const auto end = line_end(at);
-  for (std::uint32_t units = 0; at < end && units < point.character;) {
+  for (std::uint32_t units = 0; at < end && (units < point.character || character_at(text, at).units == 0);) {
     const auto character = character_at(text, at);
     at += character.bytes;
     units += character.units;

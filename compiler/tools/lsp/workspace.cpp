@@ -10,7 +10,7 @@
 namespace herdc::lsp {
 
 std::string relative_to(const std::string& root, const std::string& absolute) {
-  return std::filesystem::path(absolute).lexically_relative(root).string();
+  return std::filesystem::path(absolute).lexically_normal().lexically_relative(root).string();
 }
 
 const std::deque<Index>& Analysis::indexes() {

@@ -66,11 +66,9 @@ report_done() { # IMAGE [RESOURCE]
 }
 
 read_images() {
-  local sorted
   source_entries "$images_directory/.." images/bases.d
   source_entries "$images_directory/.." images/build.d
-  sorted=$(sort_by_depth "${images[@]}")
-  [[ -z $sorted ]] || mapfile -t images <<<"$sorted"
+  sort_entries images
 }
 
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
@@ -93,8 +91,8 @@ select_image() { # ROW
   read -r directory reference <<<"$1"
   key=$directory$(architecture_suffix @)
   IFS=, read -r id digest recorded_context <<<"${recorded[$key]-}" || true
+  read -r -a parents <<<"${comes_after[$directory]-}" # directories of the images that it is built from
   architectures=(amd64) # of the hosts that need it
-  parents=()            # directories of the images that it is built from
   image_flags=()        # for the builder; the first one of a hermetic image is --network=none
   features=()           # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
   is_host_image=''      # set if it is the `os` of a group

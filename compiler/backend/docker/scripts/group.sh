@@ -5,7 +5,7 @@ group=''    # name of the machine group
 pruning=''  # set by --prune
 removing='' # set by --remove
 directory='' # directory of the service scripts
-services=() # "depth service host host ...", from GROUP-up.d
+services=() # "service host host ...", from GROUP-up.d
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
 group_usage() {
@@ -39,12 +39,12 @@ END
 # Sets `host_services` to the services that run on this host.
 host_services=()
 find_services() {
-  local row sorted
+  local row
   source_entries "$directory/.." "core/$group-up.d"
-  sorted=$(sort_by_depth "${services[@]}")
-  while read -r row; do
+  sort_entries services
+  for row in "${services[@]}"; do
     [[ " ${row#* } " != *" $host "* ]] || host_services+=("${row%% *}")
-  done <<<"$sorted"
+  done
 }
 
 # worse_of A B: prints the worse of two exit statuses, in the order 0, 3, 2, 1. Any other status, such as that of a

@@ -4429,15 +4429,17 @@ run_members() { # OPERATION
 
 # --- Lists with one file per entry ---
 
+declare -A comes_after=() # the names of the entries that each one depends on
+
 # Sources the files of a directory. The manifest decides which, if it is there, because a copy that was updated without
 # deleting anything still has the entries that were removed.
 source_entries() { # GENERATED_DIRECTORY PATH
-  local listed file
+  local manifest=$1/herd.manifest.json file
   local -a files=("$1/$2"/*.conf)
-  if [[ -e $1/herd.manifest.json ]]; then
-    listed=$(sed -n "s|^ *\"$2/\(.*\)\": {\$|\1|p" "$1/herd.manifest.json")
+  if [[ -e $manifest ]]; then
+    grep -qF '"machines/deploy.sh"' "$manifest" || grep -qF '"images/lib.sh"' "$manifest" || die "$could_not_run" "$manifest is damaged"
     files=()
-    for file in $listed; do files+=("$1/$2/$file"); done
+    while read -r file; do files+=("$1/${file//\"/}"); done < <(grep -o "\"$2/[^\"]*\"" "$manifest")
   elif [[ ! -e ${files[0]} ]]; then
     files=()
   fi
@@ -4447,9 +4449,29 @@ source_entries() { # GENERATED_DIRECTORY PATH
   done
 }
 
-# Prints entries of the form "DEPTH NAME ..." in dependency order, without their depths.
-sort_by_depth() { # ENTRY...
-  (($# == 0)) || printf '%s\n' "$@" | LC_ALL=C sort -k1,1n -k2,2V | cut -d ' ' -f 2-
+# Sorts an array of entries of the form "NAME ..." by their depth in the dependency graph, and then by name.
+sort_entries() { # ARRAY_NAME
+  local -n sorted=$1
+  local -A is_pending=()
+  local -a pending waiting_entries ready
+  local text entry name
+  ((${#sorted[@]} > 0)) || return 0
+  text=$(printf '%s\n' "${sorted[@]}" | LC_ALL=C sort -k1,1V) || die "$could_not_run" "cannot sort the $1"
+  mapfile -t pending <<<"$text"
+  sorted=()
+  for entry in "${pending[@]}"; do is_pending[${entry%% *}]=yes; done
+  while ((${#pending[@]} > 0)); do
+    ready=() waiting_entries=()
+    for entry in "${pending[@]}"; do
+      for name in ${comes_after[${entry%% *}]-}; do
+        [[ -z ${is_pending[$name]-} ]] || { waiting_entries+=("$entry") && continue 2; }
+      done
+      ready+=("$entry")
+    done
+    ((${#ready[@]} > 0)) || die "$could_not_run" "the $1 depend on each other; run \`herdc build\`"
+    for entry in "${ready[@]}"; do is_pending[${entry%% *}]=''; done
+    sorted+=("${ready[@]}") pending=("${waiting_entries[@]}")
+  done
 }
 
 # --- All services of a machine group ---
@@ -4458,7 +4480,7 @@ group=''    # name of the machine group
 pruning=''  # set by --prune
 removing='' # set by --remove
 directory='' # directory of the service scripts
-services=() # "depth service host host ...", from GROUP-up.d
+services=() # "service host host ...", from GROUP-up.d
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
 group_usage() {
@@ -4492,12 +4514,12 @@ END
 # Sets `host_services` to the services that run on this host.
 host_services=()
 find_services() {
-  local row sorted
+  local row
   source_entries "$directory/.." "core/$group-up.d"
-  sorted=$(sort_by_depth "${services[@]}")
-  while read -r row; do
+  sort_entries services
+  for row in "${services[@]}"; do
     [[ " ${row#* } " != *" $host "* ]] || host_services+=("${row%% *}")
-  done <<<"$sorted"
+  done
 }
 
 # worse_of A B: prints the worse of two exit statuses, in the order 0, 3, 2, 1. Any other status, such as that of a

@@ -549,15 +549,17 @@ check_host_image() {
 
 # --- Lists with one file per entry ---
 
+declare -A comes_after=() # the names of the entries that each one depends on
+
 # Sources the files of a directory. The manifest decides which, if it is there, because a copy that was updated without
 # deleting anything still has the entries that were removed.
 source_entries() { # GENERATED_DIRECTORY PATH
-  local listed file
+  local manifest=$1/herd.manifest.json file
   local -a files=("$1/$2"/*.conf)
-  if [[ -e $1/herd.manifest.json ]]; then
-    listed=$(sed -n "s|^ *\"$2/\(.*\)\": {\$|\1|p" "$1/herd.manifest.json")
+  if [[ -e $manifest ]]; then
+    grep -qF '"machines/deploy.sh"' "$manifest" || grep -qF '"images/lib.sh"' "$manifest" || die "$could_not_run" "$manifest is damaged"
     files=()
-    for file in $listed; do files+=("$1/$2/$file"); done
+    while read -r file; do files+=("$1/${file//\"/}"); done < <(grep -o "\"$2/[^\"]*\"" "$manifest")
   elif [[ ! -e ${files[0]} ]]; then
     files=()
   fi
@@ -567,9 +569,29 @@ source_entries() { # GENERATED_DIRECTORY PATH
   done
 }
 
-# Prints entries of the form "DEPTH NAME ..." in dependency order, without their depths.
-sort_by_depth() { # ENTRY...
-  (($# == 0)) || printf '%s\n' "$@" | LC_ALL=C sort -k1,1n -k2,2V | cut -d ' ' -f 2-
+# Sorts an array of entries of the form "NAME ..." by their depth in the dependency graph, and then by name.
+sort_entries() { # ARRAY_NAME
+  local -n sorted=$1
+  local -A is_pending=()
+  local -a pending waiting_entries ready
+  local text entry name
+  ((${#sorted[@]} > 0)) || return 0
+  text=$(printf '%s\n' "${sorted[@]}" | LC_ALL=C sort -k1,1V) || die "$could_not_run" "cannot sort the $1"
+  mapfile -t pending <<<"$text"
+  sorted=()
+  for entry in "${pending[@]}"; do is_pending[${entry%% *}]=yes; done
+  while ((${#pending[@]} > 0)); do
+    ready=() waiting_entries=()
+    for entry in "${pending[@]}"; do
+      for name in ${comes_after[${entry%% *}]-}; do
+        [[ -z ${is_pending[$name]-} ]] || { waiting_entries+=("$entry") && continue 2; }
+      done
+      ready+=("$entry")
+    done
+    ((${#ready[@]} > 0)) || die "$could_not_run" "the $1 depend on each other; run \`herdc build\`"
+    for entry in "${ready[@]}"; do is_pending[${entry%% *}]=''; done
+    sorted+=("${ready[@]}") pending=("${waiting_entries[@]}")
+  done
 }
 
 # --- Building images ---
@@ -639,11 +661,9 @@ report_done() { # IMAGE [RESOURCE]
 }
 
 read_images() {
-  local sorted
   source_entries "$images_directory/.." images/bases.d
   source_entries "$images_directory/.." images/build.d
-  sorted=$(sort_by_depth "${images[@]}")
-  [[ -z $sorted ]] || mapfile -t images <<<"$sorted"
+  sort_entries images
 }
 
 # Pulls the missing base images. They are pinned by digest, so their content cannot change.
@@ -666,8 +686,8 @@ select_image() { # ROW
   read -r directory reference <<<"$1"
   key=$directory$(architecture_suffix @)
   IFS=, read -r id digest recorded_context <<<"${recorded[$key]-}" || true
+  read -r -a parents <<<"${comes_after[$directory]-}" # directories of the images that it is built from
   architectures=(amd64) # of the hosts that need it
-  parents=()            # directories of the images that it is built from
   image_flags=()        # for the builder; the first one of a hermetic image is --network=none
   features=()           # triples: Dockerfile feature, minimum Docker version, minimum buildah version or `none`
   is_host_image=''      # set if it is the `os` of a group

@@ -53,7 +53,9 @@ download() {
   fetch machines/deploy.sh deploy.sh >/dev/null || return
   jq --raw-output '.files | add | keys[] | select(startswith("ansible/cluster."))' manifest.json |
     while read -r path; do fetch "$path" part.json >/dev/null && cat part.json || exit; done |
-    jq --slurp 'sort_by(.depth // infinite, .resources[0].name) | {name: last.name, resources: map(.resources[])}' >cluster.json || return
+    jq --slurp 'def ordered: map(.resources[0].name) as $waiting | map(select(.after - $waiting == .after)) as $ready
+        | if $ready == [] then . else ($ready | sort_by(.resources[0].name)) + (. - $ready | ordered) end;
+      (map(select(.after)) | ordered) + map(select(.name)) | {name: last.name, resources: map(.resources[])}' >cluster.json || return
   [[ $(query 'any(own; .kind == "setup")') == true ]] || { echo "the cluster has no group $group" >&2 && return 1; }
   query '[own.files[] + "/"] as $wanted | $manifest[0].files | add | keys[] | select([. + "/" | startswith($wanted[])] | any)' |
     while read -r path; do fetch "$path" "tree/$path" || exit; done >tree/SHA256SUMS

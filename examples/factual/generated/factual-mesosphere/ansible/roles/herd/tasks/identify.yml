@@ -13,12 +13,17 @@
 - name: Put the resources in order # noqa: run-once[task]
   ansible.builtin.set_fact:
     herd_cluster: >-
-      {%- set cluster, services = lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json, [] -%}
+      {%- set cluster, pending, sorted = lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json, [], [] -%}
       {%- for path in herd_manifest | select('match', 'ansible/cluster[.]d/') -%}
-        {%- set _ = services.append(lookup('ansible.builtin.file', herd_tree ~ '/' ~ path) | from_json) -%}
+        {%- set _ = pending.append(lookup('ansible.builtin.file', herd_tree ~ '/' ~ path) | from_json) -%}
       {%- endfor -%}
-      {{ dict(cluster, resources=cluster.resources | selectattr('kind', '==', 'setup') | list
-                                 + services | sort(attribute='depth,resources.0.name') | map(attribute='resources') | flatten
+      {%- for round in range(pending | length) if pending -%}
+        {%- set waiting = pending | map(attribute='resources.0.name') | list -%}
+        {%- for service in pending | sort(attribute='resources.0.name') if not service.after | intersect(waiting) -%}
+          {%- set _ = [sorted.extend(service.resources), pending.remove(service)] -%}
+        {%- endfor -%}
+      {%- endfor -%}
+      {{ dict(cluster, resources=cluster.resources | selectattr('kind', '==', 'setup') | list + sorted
                                  + cluster.resources | rejectattr('kind', '==', 'setup') | list) }}
   run_once: true
 
@@ -72,6 +77,10 @@
            and lookup('ansible.builtin.file', herd_tree ~ '/' ~ path, rstrip=false) | hash('sha256') != herd_manifest[path].sha256 %}
       {{ path }} differs from the manifest.
       {% endfor %}
+      {% if herd_cluster.resources | selectattr('kind', '==', 'service') | list | length
+            < herd_manifest | select('match', 'ansible/cluster[.]d/') | list | length %}
+      The services depend on each other; run `herdc build`.
+      {% endif %}
       {% for job in herd_cluster.resources if 'before' in job and job.hosts[0] not in herd_selected
            and herd_resources | selectattr('name', 'in', job.before) | list %}
       The job {{ job.name }} must succeed first, but --limit excludes its host {{ job.hosts[0] }}.
