@@ -1,5 +1,6 @@
 """Tests how image IDs from images/build.sh are recorded in herd.lock, and how long they stay valid."""
 import json
+import os
 import re
 
 from archives import BASE, docker_archive
@@ -105,7 +106,7 @@ class Taken(Builds):
         before = self.files()
         self.source("another")
         result = self.fine("build")
-        self.assertNotIn("one by one", result.out)  # replaced as a whole despite the foreign directory
+        self.assertEqual("one by one" in result.out, "HERDC_POSIX" in os.environ)  # replaced as a whole despite the foreign directory
         for name in ("images/built.json", "images/bundle/web.tar", "images/bundle/.gitignore"):
             self.assertEqual(self.files()[TREE + name][0], before[TREE + name][0])
         self.assertNotIn("built.json", self.text(TREE + "herd.manifest.json"))

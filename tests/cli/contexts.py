@@ -203,8 +203,8 @@ class Contexts(Case):
         for command in "check", "build", "build", "plan":  # The second build uses the cache.
             self.herdc(command, shell='strace -f -e trace=open,openat,openat2 -o trace "$@"', ASAN_OPTIONS="detect_leaks=0")
             trace = (self.directory / "trace").read_text()
-            self.assertIn("app/.dockerignore", trace)
-            self.assertNotIn("app/hidden", trace)
+            self.assertIn('.dockerignore"', trace)
+            self.assertNotRegex(trace, r'("|app/)hidden')
 
     def test_patterns(self):
         for name in "a.md", "README.md", "docs/b.md", "docs/deep/c.txt", "src/main.go":

@@ -23,7 +23,10 @@ install_stubs() {
   local machine=$1 tree=$1/var/lib/herd/tree service
   mkdir -p "$tree"
   cp -r "$WORK/generated/factual-mesosphere" "$tree/"
-  cp "$tree/factual-mesosphere/machines/ops/$unit" "$machine/etc/systemd/system/"
+  cat "$tree/factual-mesosphere/machines/ops"/{"$unit",boot.d/*.conf} >"$machine/etc/systemd/system/$unit" # as prepare.sh does
+  for service in "$tree/factual-mesosphere/core/ops-up.d"/*.conf; do
+    echo '#!/bin/sh' >"$tree/factual-mesosphere/core/$(basename "$service" .conf).sh"
+  done
   for service in edge zookeeper mesos-master marathon; do
     # shellcheck disable=SC2016 # expanded in the booted system
     printf '#!/bin/sh\nmountpoint -q /disk/ssd && disk=" with its disk"\necho "%s$disk" >>/var/log/order\nexit 3\n' "$service" |

@@ -10,6 +10,7 @@
 #include "compiler/backend/output/exchange.h"
 #include "compiler/backend/output/write.h"
 #include "compiler/support/base/hash.h"
+#include "compiler/support/platform/system.h"
 #include "tests/unit/catch.h"
 
 using namespace herdc;
@@ -168,7 +169,7 @@ TEST_CASE("unmanaged links, special files and empty directories are preserved") 
   const auto link = w.status("link"), pipe = w.status("core/pipe"), empty = w.status("core/empty");
   w.put("top", "other\n");
   const auto report = w.build();
-  CHECK(report.method == "exchange");
+  CHECK(report.method == (platform::uses_linux_calls() ? "exchange" : "journal"));
   CHECK(report.changes.foreign == Paths{"core/empty/", "core/pipe", "link"});
   CHECK(fs::read_symlink(w.at("link")) == "/etc/passwd");
   CHECK(w.status("link").st_ino == link.st_ino);
@@ -320,7 +321,7 @@ TEST_CASE("a file becomes a directory and a directory a file") {
     w.tree.artifacts.clear();
     w.put("a/x/y", "deep");
     w.put("b", "file");
-    CHECK(w.build().method == (by_journal ? "journal" : "exchange"));
+    CHECK(w.build().method == (by_journal || !platform::uses_linux_calls() ? "journal" : "exchange"));
     CHECK(w.read("a/x/y") == "deep");
     CHECK(w.read("b") == "file");
     fs::remove(w.at("a/x/y"));  // its empty directories are still managed
