@@ -52,6 +52,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, openssh-client, skopeo")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS graphviz)
 include(CPack)
 add_custom_target(
   deb

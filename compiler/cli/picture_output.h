@@ -10,17 +10,17 @@ struct PictureFormat {
   std::string_view name;
   std::string_view extension;
   std::string (*write)(const diagram::Pictures& pictures);
+  bool is_drawn = false;  ///< `write` produces DOT, which Graphviz converts to this format
 };
 
 /// Returns the values of `--format`.
 std::vector<std::string> picture_formats();
 
 /// Selects the format from `--format` or the extension of `--output`, and defaults to text.
-///
-/// Prints an error and returns null if `--output` names an unsupported image format.
-const PictureFormat* select_picture_format(const Options& options, Environment& environment);
+const PictureFormat& select_picture_format(const Options& options);
 
-/// Writes `text` to `--output` or to standard output. Returns the exit status.
-int write_picture(const std::string& text, const Options& options, Environment& environment);
+/// Writes `text`, the result of `format.write`, to `--output` or to standard output. Returns the exit status.
+int write_picture(std::string text, const PictureFormat& format, const Options& options,
+                  Environment& environment);
 
 }  // namespace herdc::cli

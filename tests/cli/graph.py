@@ -1,7 +1,6 @@
-"""Tests the content, filters and layout of `herdc graph`, which also generates docs/factual.svg."""
+"""Tests the content and filters of `herdc graph`, which also generates docs/factual.svg."""
 import json
 import os
-import re
 import xml.etree.ElementTree as xml
 
 from herdc import CLUSTER, ROOT, Case, main
@@ -9,7 +8,6 @@ from herdc import CLUSTER, ROOT, Case, main
 PICTURE = ROOT / "docs/factual.svg"
 FACTUAL = str(ROOT / "examples/factual/cluster.herd")
 SVG = "{http://www.w3.org/2000/svg}"
-NUMBER = re.compile(r"-?\d+")
 
 MANY = """
 machines node { hosts = "node[1..300]", address = "10.\\(if host.number > 250 then 2 else 1).0.\\(mod(host.number, 250) + 1)",
@@ -20,27 +18,6 @@ service cache { image = debian, on = "node[1..40]", memory = 8GiB, cpus = 15, af
 app shop for n in 1..60 { name = "shop\\(n)", cmd = "true", cpus = 0.25, memory = 1GiB, env { WEB = join(web.hosts, ",") } }
 app job for n in 1..140 { name = "job\\(n)", cmd = "true", cpus = 0.5, memory = 1GiB }
 """
-
-
-def curve(a, b, c, d):
-    """Yields points on a Bézier curve."""
-    for step in range(1, 20):
-        t = step / 20
-        yield tuple((1 - t) ** 3 * p + 3 * (1 - t) ** 2 * t * q + 3 * (1 - t) * t * t * r + t ** 3 * s
-                    for p, q, r, s in zip(a, b, c, d))
-
-
-def points(path):
-    """Samples points along a path of the form `M x y Cx y x y x y Lx y`."""
-    at = None
-    for command, numbers in re.findall(r"([MLC])([^MLC]*)", path):
-        values = [int(number) for number in NUMBER.findall(numbers)]
-        pairs = list(zip(values[::2], values[1::2]))
-        if command == "C":
-            yield from curve(at, *pairs)
-        elif command == "L":
-            yield ((at[0] + pairs[0][0]) / 2, (at[1] + pairs[0][1]) / 2)
-        at = pairs[-1]
 
 
 class Graph(Case):
@@ -58,7 +35,8 @@ class Graph(Case):
         drawn = self.graph("--format=svg", FACTUAL)
         if os.environ.get("HERDC_UPDATE") == "1":
             PICTURE.write_text(drawn)
-        self.assertEqual(PICTURE.read_text(), drawn, "HERDC_UPDATE=1 draws docs/factual.svg anew")
+        words = lambda svg: sorted(text.text for text in xml.fromstring(svg).iter(SVG + "text"))  # the layout depends on the fonts
+        self.assertEqual(words(PICTURE.read_text()), words(drawn), "HERDC_UPDATE=1 draws docs/factual.svg anew")
 
     def test_text(self):
         text = self.graph(FACTUAL)
@@ -116,7 +94,6 @@ service reader { image = debian, on = far, memory = 64MiB, cpus = 1, env { STORE
         self.assertRegex(text, r"\n  near .*\n    starts after store\n")
         self.assertRegex(text, r"\n  apart .*\n    relies on store\n")
         self.assertRegex(text, r"\n  reader .*\n    reads values of store\n")
-        self.assertIn(">apart relies on store<", self.graph("--format=svg"))
 
     def test_servers_outside(self):
         """A proxy with only external backends still has an outgoing edge."""
@@ -156,9 +133,6 @@ service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(
         self.assertRegex(text, r"job\[…\] .*\n    partly starts after site\[…\]\n")
         self.assertIn("partly starts", self.graph("--format=mermaid"))
         self.assertIn("label=partly", self.graph("--format=dot"))
-        svg = self.graph("--format=svg")
-        self.assertIn(">site[…] partly starts after job[…]<", svg)
-        self.assertEqual(svg.count('opacity="0.4"'), 2)
 
     def test_around(self):
         text = self.graph("--around=marathon", FACTUAL)
@@ -210,14 +184,6 @@ proxy edge {
         self.assertNotIn("other", around)
         self.assertEqual(self.graph("--around", "demo"), self.graph())
 
-    def test_names_that_differ_at_their_end(self):
-        """Truncated names stay distinguishable."""
-        self.cluster(more="".join(f"service payment-gateway-of-{colour} {{ image = debian, on = ops, memory = 64MiB, "
-                                  "cpus = 0.1 }\n" for colour in ("blue", "green")))
-        texts = [text.text or "" for text in xml.fromstring(self.graph("--format=svg")).iter(SVG + "text")]
-        cut = {text for text in texts if text.startswith("payment") and "…" in text}
-        self.assertEqual({text[-2:] for text in cut}, {"ue", "en"}, texts)
-
     def test_machines_with_too_much(self):
         self.cluster(more='machines small { hosts = "small[1..2]", address = "10.9.0.\\(host.number)", cpus = 1 }\n'
                           "service first { image = debian, on = small, memory = 64MiB, cpus = 1 }\n"
@@ -239,13 +205,13 @@ proxy edge {
 
     def test_the_ending_says_the_format(self):
         self.cluster()
-        for name, first in ("a.svg", "<svg"), ("a.dot", "digraph"), ("a.mmd", "flowchart"), ("a.json", "{"), ("a", "cluster"):
+        for name, first in ("a.svg", "<?xml"), ("a.dot", "digraph"), ("a.mmd", "flowchart"), ("a.json", "{"), ("a", "cluster"):
             self.assertEqual(self.graph("-o", name), "")
             self.assertTrue((self.directory / name).read_text().startswith(first), name)
         self.graph("-o", "a.svg", "--format=dot")
         self.assertTrue((self.directory / "a.svg").read_text().startswith("digraph"))
-        self.assert_code(self.herdc("graph", "-o", "a.png"), 2)
-        self.assertFalse((self.directory / "a.png").exists())
+        self.graph("-o", "a.png")
+        self.assertTrue((self.directory / "a.png").read_bytes().startswith(b"\x89PNG"))
         self.assert_code(self.herdc("graph", "-q", "-o", "missing/a.svg"), 2)
         self.assertIn("did you mean `svg`?", self.herdc("graph", "--format=svgg").err)
 
@@ -265,30 +231,11 @@ proxy edge {
         west = self.graph("--around=canary", two)
         self.assertNotIn("cluster east", west)
 
-    def test_pictures_can_be_read(self):
-        self.many()
-        for words in ([], ["--all"], [FACTUAL], ["--all", FACTUAL], [str(ROOT / "examples/two-datacentres/cluster.herd")]):
-            with self.subTest(words):
-                self.look_at(xml.fromstring(self.graph("--format=svg", *words)))
-
-    def look_at(self, picture):
-        """Checks that the SVG has no scripts or links, fits the page, and has no line or box that overlaps a box."""
-        text = xml.tostring(picture, encoding="unicode")
-        self.assertNotRegex(text, r"<[^>]*:?script|href|@import|url\((?!#)")
-        width, height = int(picture.get("width")), int(picture.get("height"))
-        boxes = []
-        for group in picture.iter(SVG + "g"):
-            *_, box = [one for one in group.iter(SVG + "rect") if one.get("class") == "box"]
-            boxes.append(tuple(int(box.get(side)) for side in ("x", "y", "width", "height")))
-        self.assertGreater(len(boxes), 3)
-        for number, (x, y, w, h) in enumerate(boxes):
-            self.assertTrue(0 <= x and x + w <= width and 0 <= y and y + h <= height)
-            for left, top, other_w, other_h in boxes[:number]:
-                self.assertTrue(x >= left + other_w or left >= x + w or y >= top + other_h or top >= y + h)
-        for line in picture.iter(SVG + "path"):
-            if line.get("class", "").startswith("edge"):
-                for px, py in points(line.get("d")):
-                    self.assertFalse(any(x < px < x + w and y < py < y + h for x, y, w, h in boxes), line.get("d"))
+    def test_without_graphviz(self):
+        result = self.herdc("graph", "--quiet", "-o", "a.svg", FACTUAL, PATH="/nowhere")
+        self.assert_code(result, 2)
+        self.assertIn("install Graphviz", result.err)
+        self.assert_code(self.herdc("graph", "--quiet", "--format=mermaid", FACTUAL, PATH="/nowhere"), 0)
 
 
 main()

@@ -59,8 +59,7 @@ int report_unknown_name(const std::string& name, const diagram::Pictures& all, E
 }  // namespace
 
 int run_graph(const Options& options, Environment& environment) {
-  const auto* format = select_picture_format(options, environment);
-  if (format == nullptr) return exit_fatal;
+  const auto& format = select_picture_format(options);
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   auto compiled = options;
@@ -71,8 +70,8 @@ int run_graph(const Options& options, Environment& environment) {
   const auto& c = run->compilation;
   auto all = options.around.empty() ? draw(c, options, options.everything) : pictures_around(c, options);
   if (all.empty()) return report_unknown_name(options.around, draw(c, options, true), environment);
-  if (format->name != "json") std::for_each(all.begin(), all.end(), diagram::fold);
-  return write_picture(format->write(all), options, environment);
+  if (format.name != "json") std::for_each(all.begin(), all.end(), diagram::fold);
+  return write_picture(format.write(all), format, options, environment);
 }
 
 }  // namespace herdc::cli

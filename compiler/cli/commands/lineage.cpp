@@ -251,8 +251,7 @@ std::string render_lineage(const std::vector<LineageReport>& reports, const Pict
 }  // namespace
 
 int run_lineage(const Options& options, Environment& environment) {
-  const auto* format = select_picture_format(options, environment);
-  if (format == nullptr) return exit_fatal;
+  const auto& format = select_picture_format(options);
   // As in the other commands, the only argument may be the entry file.
   const bool names_file = options.image.ends_with(".herd") && options.file == default_entry;
   const auto project = open_project(names_file ? options.image : options.file, environment);
@@ -262,7 +261,7 @@ int run_lineage(const Options& options, Environment& environment) {
   const auto& c = run->compilation;
   const auto reports = select_lineage(c, names_file ? "" : options.image);
   if (reports.empty()) return report_unknown_image(c, options.image, environment);
-  return write_picture(render_lineage(reports, *format, c.sources), options, environment);
+  return write_picture(render_lineage(reports, format, c.sources), format, options, environment);
 }
 
 }  // namespace herdc::cli

@@ -283,7 +283,6 @@ std::optional<Resources> total_capacity(const std::vector<const Group*>& pools) 
 /// Returns one box for all pools, because Mesos may place a task on any suitable agent.
 Box slaves(const Picture& picture, const std::vector<const Group*>& pools) {
   Box result;
-  result.wide = true;
   for (const auto* pool : pools) result.machines.push_back(pool->name);
   result.title = join(result.machines, ", ");
   std::int64_t tasks = 0;

@@ -43,7 +43,6 @@ struct Box {
   std::vector<Row> rows;
   std::vector<Usage> usages;
   std::vector<std::string> machines;  ///< The names of all machines in the box.
-  bool wide = false;                  ///< Spans a whole row.
 };
 
 /// Formats the utilization: "31 %", "<1 %". Returns "" if the capacity is unknown.

@@ -92,13 +92,18 @@ std::string_view edge_style(Dependency kind) {
   HERDC_UNREACHABLE("every kind of dependency must be handled");
 }
 
+std::string_view node_style(const Node& node) {
+  if (node.flagged) return ", color=\"#bf8700\", penwidth=2";
+  if (node.selected) return ", penwidth=2";
+  return node.external ? ", style=\"rounded,dashed\"" : "";
+}
+
 std::string dot_dependencies(const Picture& picture, std::size_t cluster) {
   std::string text;
   for (std::size_t i = 0; i < picture.nodes.size(); ++i) {
     auto label = dot_escaped(title(picture.nodes[i]));
     for (const auto& line : lines_below_title(picture.nodes[i])) label += "\\n" + dot_escaped(line);
-    text += fmt::format("    n{}_{} [label=\"{}\"{}]\n", cluster, i, label,
-                        picture.nodes[i].flagged ? ", color=\"#bf8700\", penwidth=2" : "");
+    text += fmt::format("    n{}_{} [label=\"{}\"{}]\n", cluster, i, label, node_style(picture.nodes[i]));
   }
   for (const auto& edge : picture.edges)
     text += fmt::format("    n{0}_{1} -> n{0}_{2} [tooltip=\"{3}\", {4}{5}]\n", cluster, edge.from, edge.to,
@@ -110,7 +115,7 @@ std::string dot_dependencies(const Picture& picture, std::size_t cluster) {
 std::string dot_label(const Box& box) {
   auto text = dot_escaped(box.title) + "\\l";
   for (const auto& row : box.rows) text += fmt::format("  {}\\l", dot_escaped(row.name));
-  for (const auto& usage : box.usages) text += usage.text + "\\l";
+  for (const auto& one : box.usages) text += dot_escaped(usage(one)) + "\\l";
   return text;
 }
 
@@ -122,10 +127,10 @@ std::string dot_placement(const Section& section, std::size_t cluster, std::size
   auto text = fmt::format("    subgraph cluster_{}_{} {{\n      label=\"{}: {}\"\n", cluster, number,
                           dot_escaped(section.title), section.subtitle);
   for (std::size_t i = 0; i < section.boxes.size(); ++i)
-    text +=
-        fmt::format("      m{}_{}_{} [shape=box3d, label=\"{}\", tooltip=\"{}\"{}]\n", cluster, number, i,
-                    dot_label(section.boxes[i]), dot_escaped(join(ranges(section.boxes[i].machines), ", ")),
-                    is_overloaded(section.boxes[i]) ? ", color=\"#dc2626\", fontcolor=\"#dc2626\"" : "");
+    text += fmt::format(
+        "      m{}_{}_{} [style=filled, fillcolor=\"#f3f4f6\", label=\"{}\", tooltip=\"{}\"{}]\n", cluster,
+        number, i, dot_label(section.boxes[i]), dot_escaped(join(ranges(section.boxes[i].machines), ", ")),
+        is_overloaded(section.boxes[i]) ? ", color=\"#dc2626\", fontcolor=\"#dc2626\"" : "");
   for (std::size_t i = boxes_per_row; i < section.boxes.size(); ++i)
     text += fmt::format("      m{0}_{1}_{2} -> m{0}_{1}_{3} [style=invis]\n", cluster, number,
                         i - boxes_per_row, i);
@@ -135,7 +140,9 @@ std::string dot_placement(const Section& section, std::size_t cluster, std::size
 }  // namespace
 
 std::string write_dot(const Pictures& pictures) {
-  std::string text = "digraph herd {\n  node [shape=box, style=rounded, fontname=sans]\n  fontname=sans\n";
+  std::string text =
+      "digraph herd {\n  node [shape=box, style=rounded, fontname=sans, fontsize=12, color=\"#6b7280\"]\n"
+      "  graph [fontname=sans, style=rounded, color=\"#d1d5db\"]\n";
   for (std::size_t cluster = 0; cluster < pictures.size(); ++cluster) {
     text += fmt::format("  subgraph cluster_{} {{\n    label=\"{}\"\n", cluster,
                         dot_escaped(title(pictures[cluster])));

@@ -15,6 +15,5 @@ std::string write_text(const Pictures& pictures);
 std::string write_dot(const Pictures& pictures);
 std::string write_mermaid(const Pictures& pictures);
 std::string write_json(const Pictures& pictures);
-std::string write_svg(const Pictures& pictures);
 
 }  // namespace herdc::diagram
