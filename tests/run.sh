@@ -4,7 +4,7 @@
 #   tests/run.sh                  The compiler's tests and quick checks by real consumers
 #   tests/run.sh --integration    Tests with real daemons, and the slow fault-injection loops
 #   tests/run.sh --e2e            Scenarios on several machines with real Docker engines
-#   tests/run.sh --all            All three tiers
+#   tests/run.sh --all            All three tiers; skips the tests that have passed with the same sources
 #   tests/run.sh --smoke          The subset of --integration and --e2e that CI runs
 #
 #   -R REGEX, -L LABEL            Select tests as in ctest; from all tiers, unless a tier is given
@@ -61,11 +61,27 @@ tests/build.sh "$preset"
 
 report=$PWD/build/$preset/report.xml
 rm -f "$report"
+# An interrupted --all continues where it stopped. The record is named after the sources, so any edit starts anew.
+record=/dev/null earlier=0
+if $all && ((${#selection[@]} == 0)) && [[ $excluded == '^$' ]] && git rev-parse --git-dir &>/dev/null; then
+  record=build/$preset/passed-$({ git rev-parse HEAD && git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r sha256sum; } | sha256sum | cut -c 1-16)
+  touch "$record"
+  earlier=$(wc -l <"$record")
+  remaining=$(ctest --test-dir "build/$preset" --show-only | awk 'FILENAME != "-" { passed[$0]; next }
+    $1 == "Test" && $2 ~ /^#/ && !($3 in passed) { printf ",%d", substr($2, 2) }' "$record" -)
+  ((earlier == 0)) || printf '%d tests have already passed; delete %s to repeat them\n' "$earlier" "$record"
+  [[ -n $remaining ]] || { printf '%d passed, 0 failed, 0 skipped\n' "$earlier" && exit 0; }
+  selection=(-I "0,0,0$remaining")
+fi
+
 # ctest's own exit code says only "something failed"; the report says what.
 ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure --no-tests=error --output-junit "$report" \
-  --test-output-size-passed 100000 -LE "$excluded" "${selection[@]}" || true
+  --test-output-size-passed 100000 -LE "$excluded" "${selection[@]}" | while IFS= read -r line; do
+  printf '%s\n' "$line"
+  [[ ! $line =~ ^\ *[0-9]+/[0-9]+\ Test\ +#[0-9]+:\ ([^ ]+)\ [.\ ]*\ Passed\  ]] || echo "${BASH_REMATCH[1]}" >>"$record"
+done || true
 [[ -s $report ]] || { printf 'tests/run.sh: ctest wrote no report\n' >&2 && exit 2; }
 
 ci=0
 if [[ ${CI-} == true ]]; then ci=1; fi
-awk -v ci="$ci" -f tests/summary.awk "$report"
+awk -v ci="$ci" -v passes="$earlier" -f tests/summary.awk "$report"

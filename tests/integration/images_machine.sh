@@ -25,7 +25,14 @@ engine() {
 engines=()
 trap 'for pid in "${engines[@]}"; do stop "$pid"; done' EXIT
 here() { DOCKER_HOST=unix:///run/here.sock "$@"; }
-there() { DOCKER_HOST=unix:///run/there.sock "$@"; }
+there() { # a host also has its own record of the containers that it manages
+  local status=0
+  mkdir -p /var/lib/herd /var/lib/herd-there
+  mount --bind /var/lib/herd-there /var/lib/herd
+  DOCKER_HOST=unix:///run/there.sock "$@" || status=$?
+  umount /var/lib/herd
+  return "$status"
+}
 
 # base CONTENT: pushes a minimal base with a shell as docker.io/library/tiny:1. CONTENT makes the image unique.
 base() {
@@ -224,7 +231,7 @@ wait_for 20 "the registry" bash -c ": </dev/tcp/127.0.0.1/${registry#*:}"
 base second
 herdc lock --refresh docker.io/library/tiny:1 "$project/cluster.herd"
 compile
-! grep -rqF "$first" "$tree" --include='*.sh' "$project/herd.lock" || fail "the ID of the previous image is still referenced"
+! grep -rqF "$first" "$tree" --include='*.sh' --include='*.conf' "$project/herd.lock" || fail "the ID of the previous image is still referenced"
 expect 0 here "$tree/images/build.sh" --push
 record_builds
 compile

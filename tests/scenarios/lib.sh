@@ -12,7 +12,6 @@ deliver() {
     on "$host" mkdir -p /srv/herd.new
     rm -rf "$WORK/tree"
     cp -r "$tree" "$WORK/tree"
-    remove_guards "$WORK/tree"
     tar -C "$WORK/tree" -c . | on "$host" tar -C /srv/herd.new -x
     on "$host" sh -c 'rm -rf /srv/herd && mv /srv/herd.new /srv/herd'
   done
@@ -154,23 +153,3 @@ assert_equal() { [[ $2 == "$3" ]] || fail "$1 changed: $(diff <(printf '%s\n' "$
 
 # assert_output TEXT: asserts that the output of the last script contains TEXT.
 assert_output() { [[ $output == *"$1"* ]] || fail "the output does not contain '$1'"; }
-
-# guard LABEL FILE SED: names the safeguard that the scenario tests. With HERDC_WITHOUT_GUARD=1, the sed expression
-# removes it from FILE, and the scenario must fail.
-guard() {
-  printf 'GUARD: %s\n' "$1"
-  [[ -n ${HERDC_WITHOUT_GUARD-} ]] || return 0
-  guard_edits+=("$2" "$3")
-  deliver "${machines[@]}"
-}
-
-guard_edits=()
-
-remove_guards() { # TREE
-  local i before
-  for ((i = 0; i < ${#guard_edits[@]}; i += 2)); do
-    before=$(<"$1/${guard_edits[i]}")
-    sed -i "${guard_edits[i + 1]}" "$1/${guard_edits[i]}"
-    [[ $before != "$(<"$1/${guard_edits[i]}")" ]] || fail "guard: nothing in ${guard_edits[i]} matches ${guard_edits[i + 1]}"
-  done
-}

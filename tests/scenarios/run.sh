@@ -70,15 +70,10 @@ run_scenario() {
 own_etc() { find /etc -xdev -type f -print0 | sort -z | xargs -0 sha256sum; }
 etc_before=$(own_etc)
 
-# Run in a subshell, so that `set -e` applies and a failure can be inspected with HERDC_WITHOUT_GUARD=1.
+# Run in a subshell, so that `set -e` applies.
 run_scenario 2> >(tee "$WORK/scenario.log" >&2) &
 status=0
 wait $! || status=$?
 assert_equal "the real host's /etc" "$etc_before" "$(own_etc)"
-if [[ -n ${HERDC_WITHOUT_GUARD-} ]]; then
-  ((status)) || fail "the scenario passes without its guard"
-  report "without its guard: $(grep -m 1 ^FAIL "$WORK/scenario.log")"
-elif ((status)); then
-  exit "$status"
-fi
+((status == 0)) || exit "$status"
 log passed

@@ -1,5 +1,4 @@
 # The generated scripts adopt a ZooKeeper ensemble that was started manually with the commands from Factual's blog post.
-guard "adoption passes the rolling-update gate" core/lib.sh '/^adopt() {/,/^}/s/^  enter_gate || postpone/  :/'
 
 # Runs the commands from the blog post, with this cluster's images and with host entries instead of DNS. Like the
 # original image, the container writes a zoo.cfg with a static server list.

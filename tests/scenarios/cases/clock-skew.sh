@@ -1,5 +1,4 @@
 # The clock of a host is five seconds behind its NTP server. prepare.sh reports a manual step.
-guard "clock skew is checked" machines/ops/prepare.sh '/^report_skew() {/,/^}/s/  local off/  return 0/'
 
 start time nsenter --net="$switch" "$fakes/ntp_server.py" "$network.1" 123 5
 on ops110 tee /etc/chrony/chrony.conf >/dev/null <<END

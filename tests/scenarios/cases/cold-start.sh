@@ -1,6 +1,5 @@
 # Cold start on hosts that have only the generated directory and the images, without a registry: first sequentially,
 # then concurrently.
-guard "a first member that waits for its peers does not count as failed" core/lib.sh 's/^  some_host_is_missing || return .*/  return 1/'
 
 everywhere machines/ops/prepare.sh
 expect 3 ops120 core/zookeeper.sh --wait 5

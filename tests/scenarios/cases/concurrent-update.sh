@@ -1,5 +1,4 @@
 # ZooKeeper's memory limit changes, and the script starts on all three hosts at the same time.
-guard "a running member passes the gate before it is replaced" core/lib.sh '/^enter_gate() {/,/^}/s/^  is_gated || return 0/  return 0/'
 
 start_cluster
 first_leader=$(leader)

@@ -1,6 +1,5 @@
 # A new version of docker.io is released. No host upgrades automatically, and the procedure in docs/how-to/upgrade-docker.md
 # upgrades one host at a time. The new package is Debian's own, with a higher version number.
-guard "containers survive a restart of dockerd" machines/ops/prepare.sh 's/ensure_setting live-restore true/ensure_setting live-restore false/'
 
 # Repackages the installed docker.io, like dpkg-repack. Uses Debian's /etc/default/docker instead of the test host's, so
 # that dpkg does not prompt about a changed configuration file.

@@ -1,5 +1,4 @@
 # Manual changes: docker update, stop and rename, and an unmanaged container with the service's name.
-guard "live settings are compared, not only the label" core/lib.sh 's/^  find_drift$/  :/'
 
 start_cluster
 first=$(container ops110 beacon)

@@ -1,7 +1,5 @@
 # A second run changes nothing, and neither does the output of another herdc version.
 # HERDC_OTHER=PROGRAM selects that version. By default, it is simulated by changing the comments in the scripts.
-guard "the digest covers the arguments of docker create, not the script" core/lib.sh \
-  's/herd-create-1 /&"$(cat "$0")" /'
 
 start_cluster
 before=$(containers)

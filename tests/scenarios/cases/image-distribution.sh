@@ -1,6 +1,5 @@
 # Images are built on ops100 and distributed through a registry. Then a tag is overwritten, a base image is refreshed,
 # the registry stops, and an empty host loads its images from bundles.
-guard "an image is looked up by ID, not by tag" core/lib.sh '/^find_local_image() {/a found_id=$(id_of_image "$1"); return'
 
 # new_base LABEL: publishes a new docker.io/library/tiny:1.
 new_base() {

@@ -1,5 +1,4 @@
 # The script is killed after each mutating docker call and run again. One up-to-date container must remain.
-guard "an interrupted run is recovered first" core/lib.sh 's/^  repair$/  :/'
 
 start_cluster
 

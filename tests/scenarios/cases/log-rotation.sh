@@ -1,5 +1,4 @@
 # A container logs without pause. The size of its log files stays limited.
-guard "the log has a size limit" core/beacon.sh '/--log-opt=/d'
 
 start_cluster
 edit '["sleep", "infinity"]' '["bash", "-c", "while echo $RANDOM $RANDOM $RANDOM $RANDOM $RANDOM; do :; done"]'

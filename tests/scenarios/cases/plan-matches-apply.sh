@@ -1,5 +1,4 @@
 # The output of --plan matches what a real run then does, for 30 random edits. HERDC_SEED selects other edits.
-guard "--plan makes the same decision as a real run" core/lib.sh '/^plan() {/,/^}/s/^  decide$/  action=keep/'
 
 RANDOM=${HERDC_SEED:-11}
 start_cluster

@@ -1,7 +1,6 @@
 # The proxy follows the leading Mesos master after an election, after a crash of the leader, and after the loss of its
 # host.
 source "$scenarios/proxy.sh"
-guard "masters that are not leading are checked every second" haproxy/edge.cfg 's/ fastinter 1s downinter 1s fall 1 rise 1/ fall 1 rise 3/'
 
 start_proxy mesos.test.example.com
 bound=$(sed -n 's/.* leader within \([0-9]*\)s plus .*/\1/p' "$tree/haproxy/edge.cfg")

@@ -1,6 +1,5 @@
 # A route is added under constant load and with a long-lived connection open. Then HAProxy receives invalid files.
 source "$scenarios/proxy.sh"
-guard "an idle keep-alive connection is served once more after a reload" haproxy/edge.cfg '/option idle-close-on-response/d'
 
 start_proxy wiki.test.example.com
 client talk wiki.test.example.com

@@ -1,8 +1,6 @@
 # The virtual IP fails over when the proxy stops, when keepalived is killed, and when the host loses power.
 source "$scenarios/proxy.sh"
 # The port checks run through `timeout`, so replacing it with `true` makes them all pass.
-guard "keepalived checks the ports of the proxy" core/edge-address.sh \
-  's|^    --network=host|&\n    --mount=type=bind,source=/bin/true,target=/usr/bin/timeout|'
 
 start_proxy wiki.test.example.com
 

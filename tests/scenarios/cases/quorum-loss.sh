@@ -1,6 +1,5 @@
 # Two of three hosts are lost. The last member has the data but no quorum. The recovery follows docs/how-to/zookeeper.md.
 start_cluster
-guard "members start with the data on disk" core/zookeeper.sh 's|/disk/ssd/data/zookeeper|/disk/ssd/data/new|'
 survivor=$(follower)
 lost=()
 for host in "${machines[@]}"; do

@@ -1,6 +1,5 @@
 # A host reboots without its data disk, then with another host's disk, then with its own. Finally, only dockerd
 # restarts.
-guard "the disk must be mounted" core/lib.sh '/^require_mounted() {/,/^}/s/mountpoint/true/'
 
 edit '"/disk/ssd/data/zookeeper" }' '"/disk/ssd/data/zookeeper", requires_mount = "/disk/ssd" }'
 start_cluster

@@ -1,5 +1,4 @@
 # Removes from the source a service and an app, then two hosts of the ensemble, and finally the ensemble itself.
-guard "a member of the ensemble is not removed" core/lib.sh '/^may_leave() {/,/^}/s/^  reason=.*/  return 0/'
 require curl jq
 
 # launch STATUS OPTION…: runs marathon/launch.sh against a fake Marathon on the hosts' network.

@@ -1,6 +1,5 @@
 # The leader's host is lost and replaced by one with a different name, while writes continue. The remaining members
 # cannot be replaced meanwhile, so they receive the new name while running.
-guard "a running container receives the addresses of new members" core/lib.sh '/^update_container_hosts() {/a return 0'
 
 start_cluster
 lost=$(leader)

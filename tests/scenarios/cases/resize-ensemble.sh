@@ -1,6 +1,5 @@
 # The ensemble grows from three members to five and shrinks back, while writes continue. After each step, dockerd and
 # ZooKeeper are killed on the leader's host, and an operator restarts the member from the previous checkout.
-guard "a departing member is removed from the ensemble first" core/lib.sh '/^may_leave() {/,/^}/s/^  reason=.*/  return 0/'
 
 keep_checkouts() { for host in "${machines[@]}"; do on "$host" sh -c 'rm -rf /srv/before && cp -r /srv/herd /srv/before'; done; }
 

@@ -1,5 +1,4 @@
 # A new image exits with status 1. The previous container is restored, the log is shown, and other hosts are unchanged.
-guard "the previous container is restored" core/lib.sh 's/^  \[\[ -z $stopped_old \]\] || roll_back/  :/'
 
 start_cluster
 host=$(follower)

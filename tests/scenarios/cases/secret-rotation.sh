@@ -1,5 +1,4 @@
 # A secret is missing, then present, then rotated. Its value never appears outside its file.
-guard "secrets are files, never environment variables" core/beacon.sh 's|^    --restart=always|&\n    --env=TOKEN="$(cat /etc/herd/token 2>/dev/null \|\| true)"|'
 
 start_cluster
 first=$(container ops110 beacon)

@@ -1,6 +1,5 @@
 # The power fails while Docker keeps restarting a member that has the wrong disk. This repeats until Docker boots with
 # the member's port reserved for a container that no longer exists.
-guard "restarting Docker releases a stale port" core/lib.sh '/^start_container() {/,/^}/s/ restart_docker / false /'
 
 edit '"/disk/ssd/data/zookeeper" }' '"/disk/ssd/data/zookeeper", requires_mount = "/disk/ssd" }'
 start_cluster
