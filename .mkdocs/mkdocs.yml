@@ -32,50 +32,58 @@ nav:
   - Home:
       - index.md
       - limitations.md
+      - changelog.md
+      - compatibility.md
   - Tutorials:
       - tutorial/first-service.md
       - tutorial/cluster.md
   - How-to guides:
-      - how-to/install.md
-      - how-to/editors.md
-      - how-to/local.md
-      - how-to/images.md
-      - how-to/dockerfile.md
-      - how-to/registry.md
-      - how-to/arm64.md
-      - how-to/audit.md
-      - how-to/config.md
-      - how-to/secrets.md
-      - how-to/jobs.md
-      - how-to/apps.md
-      - how-to/chronos.md
-      - how-to/kubernetes.md
-      - how-to/nomad.md
-      - how-to/proxy.md
-      - how-to/certificates.md
-      - how-to/databases.md
-      - how-to/backups.md
-      - how-to/ensemble.md
-      - how-to/updates.md
-      - how-to/plan.md
-      - how-to/blame.md
-      - how-to/graph.md
-      - how-to/lineage.md
-      - how-to/survive.md
-      - how-to/test.md
-      - how-to/ci.md
-      - how-to/merge.md
-      - how-to/deploy.md
-      - how-to/operations.md
-      - how-to/leave-mesos.md
-      - how-to/empty-rack.md
-      - how-to/replace-machine.md
-      - how-to/import.md
-      - how-to/adopt.md
-      - how-to/zookeeper.md
-      - how-to/upgrade-debian.md
-      - how-to/upgrade-docker.md
-      - how-to/troubleshoot.md
+      - Set up:
+          - how-to/install.md
+          - how-to/editors.md
+          - how-to/local.md
+          - how-to/import.md
+          - how-to/adopt.md
+          - how-to/empty-rack.md
+      - Configure:
+          - how-to/images.md
+          - how-to/dockerfile.md
+          - how-to/registry.md
+          - how-to/arm64.md
+          - how-to/config.md
+          - how-to/secrets.md
+          - how-to/jobs.md
+          - how-to/proxy.md
+          - how-to/certificates.md
+          - how-to/databases.md
+          - how-to/backups.md
+          - how-to/ensemble.md
+      - Use a scheduler:
+          - how-to/nomad.md
+          - how-to/kubernetes.md
+          - how-to/apps.md
+          - how-to/chronos.md
+          - how-to/leave-mesos.md
+      - Review:
+          - how-to/plan.md
+          - how-to/blame.md
+          - how-to/graph.md
+          - how-to/lineage.md
+          - how-to/survive.md
+          - how-to/audit.md
+      - Automate:
+          - how-to/test.md
+          - how-to/ci.md
+          - how-to/merge.md
+          - how-to/updates.md
+      - Operate:
+          - how-to/deploy.md
+          - how-to/operations.md
+          - how-to/replace-machine.md
+          - how-to/zookeeper.md
+          - how-to/upgrade-debian.md
+          - how-to/upgrade-docker.md
+          - how-to/troubleshoot.md
   - Reference:
       - reference/language.md
       - reference/types.md

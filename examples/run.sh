@@ -23,16 +23,31 @@ tests/packages.sh build
 tests/build.sh release herdc
 
 herdc=build/release/herdc
-examples/build.sh "$herdc" "examples/$example"
+examples/build.sh "$herdc" "examples/$example" --quiet
 
-# List the generated files with their sizes, then show the beginning of one service script.
-for tree in "examples/$example/generated"/*/; do
-  printf '\n%s\n' "$tree"
-  (cd "$tree" && find . -type f -printf '%P\t%s\n' | LC_ALL=C sort | awk -F '\t' '{ printf "  %-48s %7d bytes\n", $1, $2 }')
+# shellcheck disable=SC2016 # the backquotes are printed
+declare -A contents=(
+  [ansible]='a playbook, for those who do not use `herdc deploy`'
+  [chronos]='jobs for Chronos' [kubernetes]='manifests for Kubernetes' [marathon]='apps for Marathon' [nomad]='jobs for Nomad'
+  [core]='a `docker run` script for each service'
+  [dhcp]='the configuration of Kea' [dns]='zones for BIND' [haproxy]='the configuration of HAProxy'
+  [images]='a Dockerfile for each image'
+  [machines]='scripts that prepare a host' [pxe]='network boot and installation' [slaves]='the configuration of the agents'
+)
+trees=("examples/$example/generated"/*/)
+printf '\nherdc compiled examples/%s/cluster.herd into %s\n\n' "$example" "${trees[0]}"
+for directory in "${trees[0]}"*/; do
+  name=$(basename "$directory")
+  printf '  %-12s %4d files  %s\n' "$name/" "$(find "$directory" -type f | wc -l)" "${contents[$name]-}"
 done
-for script in "examples/$example/generated"/*/core/*.sh; do
-  case $script in */lib.sh | *-up.sh) continue ;; esac
-  printf '\nThe first lines of %s:\n\n' "$script"
-  sed -n '1,40{s/^/  /;p}' "$script"
-  break
-done
+read -r flags < <(sed -n '1s/^# herdc //p' "examples/$example/cluster.herd") || true
+cat <<END
+
+Try next:
+
+  export PATH=$root/build/release:\$PATH
+  herdc graph ${flags:+$flags }examples/$example   # what runs where
+  herdc init shop && cd shop && herdc deploy   # your own web app, database and proxy
+
+The tutorial is docs/tutorial/first-service.md.
+END

@@ -16,6 +16,10 @@ namespace {
 
 constexpr const char* help_summary = "Show this help and exit";
 
+/// Indexed by `Topic`.
+constexpr std::array headings = {"Start a project", "Write and compile", "Review",
+                                 "Deploy",          "Operate",           "Get help"};
+
 std::vector<std::string> command_names() {
   std::vector<std::string> names;
   for (const auto& command : all_commands()) names.emplace_back(command.name);
@@ -129,8 +133,8 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   Options options;
   options.line = words;
   CLI::App app(
-      "Compile a cluster definition into Dockerfiles, container scripts, and Mesos, Marathon and HAProxy "
-      "configuration, and deploy it.",
+      "Check a description of hosts, images and services, compile it into files that you review, and deploy "
+      "it over SSH.",
       "herdc");
   app.set_version_flag("--version", fmt::format("herdc {}", pipeline::version()),
                        "Show the version and exit");
@@ -142,8 +146,11 @@ int run(const std::vector<std::string>& words, Environment& environment) {
       "command could not run\n\n"
       "Run `herdc init` to create a project, and `herdc explain CODE` for help with a diagnostic.");
   const Command* selected = nullptr;
-  for (const auto& command : all_commands()) {
+  std::vector commands(all_commands().begin(), all_commands().end());
+  std::ranges::stable_sort(commands, {}, &Command::topic);
+  for (const auto& command : commands) {
     auto* subcommand = app.add_subcommand(std::string(command.name), std::string(command.summary));
+    subcommand->group(headings[static_cast<std::size_t>(command.topic)]);
     command.add_options(*subcommand, options);
     // Each version of CLI11 prints defaults differently.
     for (auto* option : subcommand->get_options())

@@ -11,7 +11,11 @@ class App;
 
 namespace herdc::cli {
 
+/// The headings of `herdc --help`, in order.
+enum class Topic { start, write, review, deploy, operate, help };
+
 struct Command {
+  Topic topic;
   std::string_view name;
   std::string_view summary;
   void (*add_options)(CLI::App& app, Options& options);

@@ -82,7 +82,7 @@ class Completion(Case):
         self.assertEqual(found, [])
         text = subprocess.run(["mandoc", "-T", "utf8", "-O", "width=200", page], capture_output=True, text=True).stdout
         text = re.sub(".\b", "", text)
-        for command in subprocess.run([HERDC, "--help"], capture_output=True, text=True).stdout.split("Subcommands:")[1].split("\n  "):
+        for command in subprocess.run([HERDC, "--help"], capture_output=True, text=True).stdout.split("Start a project:")[1].split("\n  "):
             name = command.split()
             if name and name[0].isalpha() and command[0] != " ":
                 self.assertIn(f"herdc {name[0]}", text)

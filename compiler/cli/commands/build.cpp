@@ -95,7 +95,10 @@ void show_report(const output::Report& report, const std::string& tree, const Op
   const auto& changes = report.changes;
   if (!report.wrote) return show_up_to_date(tree, changes.unchanged.size(), options, environment);
   if (options.quiet) return;
-  list_changes(changes, tree, environment.out);
+  constexpr std::size_t max_listed_files = 20;  // `git status` lists any number
+  if (changes.added.size() + changes.changed.size() + changes.modes.size() + changes.removed.size() <=
+      max_listed_files)
+    list_changes(changes, tree, environment.out);
   environment.out << fmt::format("{}: {} new, {} changed, {} removed, {} unchanged\n", tree,
                                  changes.added.size(), changes.changed.size() + changes.modes.size(),
                                  changes.removed.size(), changes.unchanged.size());
