@@ -1,6 +1,7 @@
 """Tests the content and filters of `herdc graph`, which also generates docs/factual.svg."""
 import json
 import os
+import re
 import xml.etree.ElementTree as xml
 
 from herdc import CLUSTER, ROOT, Case, main
@@ -122,7 +123,7 @@ proxy edge {
 machines node { hosts = "node[1..300]", address = "10.1.\\(div(host.number, 250)).\\(mod(host.number, 250) + 1)" }
 service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(n)", memory = 64MiB, cpus = 0.1 }
 """)
-        self.assertEqual(self.graph("--format=dot").count("style=invis"), 300 - 12)
+        self.assertEqual(len(re.findall(r"m\w+ -> m", self.graph("--format=dot"))), 300 - 12)
 
     def test_what_only_some_need(self):
         """When the collections are collapsed, their edges would look like a cycle."""

@@ -134,7 +134,21 @@ std::string dot_placement(const Section& section, std::size_t cluster, std::size
   for (std::size_t i = boxes_per_row; i < section.boxes.size(); ++i)
     text += fmt::format("      m{0}_{1}_{2} -> m{0}_{1}_{3} [style=invis]\n", cluster, number,
                         i - boxes_per_row, i);
-  return text + "    }\n";
+  text += "    }\n";
+  for (std::size_t i = 0; i < std::min(boxes_per_row, section.boxes.size()); ++i)
+    text += fmt::format("    divider{0} -> m{0}_{1}_{2} [style=invis]\n", cluster, number, i);
+  return text;
+}
+
+/// Declares an invisible node below the dependencies, so that the machines can be put below it.
+std::string dot_divider(const Picture& picture, std::size_t cluster) {
+  auto text = fmt::format("    divider{} [shape=point, style=invis]\n", cluster);
+  std::vector<bool> has_dependency(picture.nodes.size());
+  for (const auto& edge : picture.edges) has_dependency[edge.from] = true;
+  for (std::size_t i = 0; i < picture.nodes.size(); ++i)
+    if (!has_dependency[i])
+      text += fmt::format("    n{0}_{1} -> divider{0} [style=invis, weight=0]\n", cluster, i);
+  return text;
 }
 
 }  // namespace
@@ -148,6 +162,7 @@ std::string write_dot(const Pictures& pictures) {
                         dot_escaped(title(pictures[cluster])));
     text += dot_dependencies(pictures[cluster], cluster);
     const auto all = sections(pictures[cluster]);
+    if (!all.empty()) text += dot_divider(pictures[cluster], cluster);
     for (std::size_t i = 0; i < all.size(); ++i) text += dot_placement(all[i], cluster, i);
     text += "  }\n";
   }
