@@ -280,6 +280,7 @@ there "$docker" image prune --force >/dev/null
   fail "expected the images ${builds[*]:1}: $(cat "$WORK/out") $(there "$docker" image ls --digests)"
 
 log "images/gc.sh removes older images, and builds that have lost their tag"
+expect 0 here "$service" # its fourth image
 untagged=$(here "$docker" build --quiet --label org.herdc.built-for=demo - <<<"FROM $registry/library/tiny:1")
 expect 0 here "$tree/images/gc.sh" --plan
 assert_output "remove"
@@ -288,7 +289,7 @@ expect 0 here "$tree/images/gc.sh"
 for image in "$first" "$untagged"; do
   ! here "$docker" image inspect "$image" >/dev/null 2>&1 || fail "$image was not removed: $(cat "$WORK/out")"
 done
-for image in "$third" "${builds[@]:1}" mine:latest "$registry/library/tiny:1"; do
+for image in "$second" "$third" "${builds[-1]}" mine:latest "$registry/library/tiny:1"; do
   here "$docker" image inspect "$image" >/dev/null || fail "$image is gone: $(cat "$WORK/out")"
 done
 
