@@ -6,7 +6,8 @@ ARG BASE=docker.io/library/debian:bookworm-20260824-slim@sha256:88200866dfff7ea7
 FROM $BASE AS build
 WORKDIR /src
 COPY tests/packages.sh tests/
-RUN tests/packages.sh build
+# Java, which runs the parser generator, cannot be installed without this directory, and slim images lack it.
+RUN mkdir -p /usr/share/man/man1 && tests/packages.sh build
 COPY . .
 RUN cmake --preset release -DBUILD_TESTING=OFF && cmake --build build/release --target herdc_static --parallel "$(nproc)"
 
