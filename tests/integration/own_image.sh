@@ -33,6 +33,6 @@ pre-commit try-repo --all-files "$WORK/hooks" herdc-build-check-docker
 docker run --rm --user 1000 --volume "$PWD:/src" herdc herdc plan
 echo 'let broken = unknown' >>cluster.herd
 ! pre-commit try-repo --all-files "$WORK/hooks" herdc-check-docker >"$WORK/out" || fail "the hook accepts an error"
-grep -q 'unknown name' "$WORK/out" || fail "$(cat "$WORK/out")"
+grep -q HERD2002 "$WORK/out" || fail "$(cat "$WORK/out")"
 stop "$dockerd"
 log passed

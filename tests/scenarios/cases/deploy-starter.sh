@@ -97,8 +97,10 @@ rows=$(on ops100 docker inspect --format '{{range .Mounts}}{{if eq .Destination 
 on ops100 sh -c "docker stop db && find $rows -mindepth 1 -delete"
 refused herdc deploy --yes
 assert_output "which is now empty"
-refused herdc deploy --yes --service-option=--init-volume # the tables are missing
-expect 0 workstation herdc run migrate
+refused herdc deploy --yes --service-option=--init-volume
+assert_output "the volume is empty, but db has backups"
+change cluster.herd '  backup   = backups' '  backup   = backups, restore = "latest"'
+deploy --wait 300 --service-option=--init-volume
 assert_site_works
 
 log "a service that crashes after its first health check, and a job that hangs"
