@@ -20,5 +20,6 @@ jq --raw-output '.[] | select(.command | test(" -o compiler/")) | select(.file |
   | [.file, (.command | match("(-[ID]|-isystem )[^ ]+"; "g").string | select(. != "-isystem /usr/include"))] | join(" ")' \
   "${HERDC%/*}/compile_commands.json" >"$WORK/units"
 (($(wc -l <"$WORK/units") > 30)) || fail "compile_commands.json lists too few sources"
+cd "$WORK" # zig writes the objects here
 # Debian 12's Boost would use std::unary_function, which libc++ has removed.
-xargs -L 1 -P "$(nproc)" "$zig" c++ -target aarch64-macos -std=c++20 -O0 -g0 -fno-sanitize=all -w -DBOOST_NO_CXX98_FUNCTION_BASE -isystem "$WORK/include" -c -o /dev/null <"$WORK/units"
+xargs -L 1 -P "$(nproc)" "$zig" c++ -target aarch64-macos -std=c++20 -O0 -g0 -fno-sanitize=all -w -DBOOST_NO_CXX98_FUNCTION_BASE -isystem "$WORK/include" -c <"$WORK/units"
