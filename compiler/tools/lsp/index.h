@@ -85,7 +85,7 @@ class Index {
 
   /// Returns the symbol that is declared at `span`, or one without a name.
   Symbol declared_at(Span span) const;
-  /// Returns the symbols that can stand for `access.steps[step]` in the `ast::Access` at `site`. There is one
+  /// Returns the symbols that `access.steps[step]` can refer to in the `ast::Access` at `site`. There is one
   /// for each declaration that the object can be.
   std::vector<Symbol> members(const Site& site, std::size_t step) const;
   /// Returns the occurrences that `wanted` accepts, in all files. An occurrence whose object varies is listed
