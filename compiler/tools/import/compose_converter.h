@@ -1,0 +1,99 @@
+#pragma once
+
+#include "compiler/tools/import/import.h"
+
+/// The parts of `add_compose_projects`.
+/// Source of the keys and their defaults: the Compose Specification, as compose-go 2 normalizes it.
+namespace herdc::importer {
+
+using StringPair = std::pair<std::string_view, std::string_view>;
+
+/// What the services of all projects share.
+struct ComposeContext {
+  Draft& draft;
+  const ComposeSettings& settings;
+  std::map<std::string, std::string> volumes = {};  ///< the blocks, by host path or by Docker's name
+  std::set<std::string> external_networks = {};     ///< Docker's names
+  std::map<const Block*, std::vector<std::string>> networks = {};
+  std::vector<std::pair<Block*, Field>> widened_aliases =
+      {};  ///< those that had a smaller scope in the input
+  std::set<std::string> declared_networks = {};
+  bool has_several_projects = false;
+  Block* proxy = nullptr;
+};
+
+/// An alias applies to all networks and clients of a container. Drops those that would then lead to two
+/// services.
+void drop_ambiguous_aliases(ComposeContext& context);
+
+class ServiceConverter {
+ public:
+  ServiceConverter(ComposeContext& context, const ComposeProject& project,
+                   const std::map<std::string, Block*>& blocks, const Input& service)
+      : context_(context),
+        draft_(context.draft),
+        project_(project),
+        blocks_(blocks),
+        service_(service),
+        block_(*blocks.at(service.key())) {}
+
+  void run();
+
+ private:
+  struct Port {
+    std::int64_t listen, last, published;  ///< `published` is 0 for a private port
+    std::string protocol, address, source;
+  };
+
+  bool is_job() const { return block_.kind == "job"; }
+  void copy(std::string field, const Input& value, const std::string& text);
+  std::string relative(const std::string& path) const;
+
+  // compose_image.cpp
+  void add_image();
+  std::string add_build(const Input& build);
+
+  // compose_process.cpp
+  void add_words(const char* field, const Input& words);
+  void add_process();
+  void add_environment();
+  void add_labels();
+  std::string with_variables(std::string command) const;
+  void add_health_check();
+
+  // compose_options.cpp
+  void flag(std::string_view name, const Input& value);
+  void add_limits();
+  void add_gpus(const Input& device);
+  void add_host_options();
+  void add_flags();
+
+  // compose_network.cpp
+  std::string declare_network(const std::string& key);
+  void add_networks();
+  void add_alias(const std::string& name, const std::string& source);
+  void add_dependencies();
+  const Block* add_links(const std::string& variable, const std::string& value);
+  std::vector<Port> read_ports();
+  void add_ports();
+
+  // compose_storage.cpp
+  std::string declare_named_volume(const std::string& key);
+  std::string declare_host_path(const std::string& path, const std::string& type);
+  void add_mount(const Input& mount);
+  void add_tmpfs(const std::string& path, std::int64_t size, bool is_executable, const std::string& source);
+  void add_files();
+  void add_secret_file(const Input& use);
+
+  ComposeContext& context_;
+  Draft& draft_;
+  const ComposeProject& project_;
+  const std::map<std::string, Block*>& blocks_;  ///< by the name in the project
+  const Input service_;
+  Block& block_;
+  std::string mode_;
+  bool has_outside_network_ = false;
+  std::map<std::string, std::string> port_names_;  ///< by TCP port in the container
+};
+
+}  // namespace herdc::importer

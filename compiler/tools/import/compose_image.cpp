@@ -1,0 +1,62 @@
+// Converts the `image` and the `build` of a Compose service.
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "compiler/formats/dockerfile/image_name.h"
+#include "compiler/tools/import/compose_converter.h"
+
+namespace herdc::importer {
+
+/// Compose builds an image only if it cannot pull it.
+void ServiceConverter::add_image() {
+  const auto built = service_["build"] ? add_build(service_["build"]) : "";
+  const auto policy = service_["pull_policy"];
+  if (policy) draft_.approximate(policy.path(), "herd.lock pins the image");
+  if (service_["platform"].text().starts_with("linux/"))
+    draft_.approximate(service_["platform"].path(), "the `architecture` of the hosts selects the image");
+  auto reference = service_["image"].text();
+  if (policy.text() == "build" || reference.empty())
+    return block_.set("image", {built, {built}}, service_["build"].path());
+  if (const auto digest = service_["x-herd-digest"]; digest) {
+    const auto name = dockerfile::parse_image_name(reference);
+    if (!name || digest.text().empty()) {
+      const auto skeleton =
+          draft_.add_skeleton(block_.name, service_["image"].path(), reference + " is in no registry");
+      return block_.set("image", {skeleton, {skeleton}});
+    }
+    if (name->digest.empty() &&
+        draft_.pins.emplace(name->text(), digest.text()).first->second != digest.text())
+      reference += "@" + digest.text();
+  }
+  block_.set("image", image_literal(reference), service_["image"].path());
+  block_.fields.back().fallback = built;
+}
+
+std::string ServiceConverter::add_build(const Input& build) {
+  auto& image = draft_.add("image", block_.name + "-image", build.path());
+  const std::filesystem::path context = build["context"].text();
+  auto dockerfile = (context / build["dockerfile"].text("Dockerfile")).lexically_normal();
+  if (const auto text = build["dockerfile_inline"].text(); !text.empty()) {
+    dockerfile = fmt::format("{}images/{}/Dockerfile", context_.settings.directory, image.name);
+    image.files[relative(dockerfile)] = text;
+  }
+  image.dockerfile = relative(dockerfile);
+  image.context = relative(context);
+  image.set("dockerfile", quote(image.dockerfile));
+  if (relative(dockerfile.parent_path()) != image.context) image.set("context", quote(image.context));
+  if (build["target"]) image.set("target", quote(build["target"].text()));
+  for (const auto& argument : build["args"].items())
+    if (argument) image.put("build_args", argument.key(), quote(argument.text()), argument.path());
+  for (const auto& label : build["labels"].items())
+    image.put("labels", label.key(), quote(label.text()), label.path());
+  for (const auto* key : {"cache_from", "cache_to", "no_cache", "pull", "network", "tags"})
+    if (build[key]) {
+      build[key].accept();
+      draft_.approximate(build[key].path(), "herdc decides how to build and name an image");
+    }
+  return image.name;
+}
+
+}  // namespace herdc::importer

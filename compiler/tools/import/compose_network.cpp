@@ -1,0 +1,213 @@
+// Converts the networks, the aliases, the dependencies and the ports of a Compose service.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/tools/import/compose_converter.h"
+#include "compiler/tools/import/traefik.h"
+
+namespace herdc::importer {
+namespace {
+
+constexpr auto port_names = std::to_array<StringPair>({{"22", "ssh"},
+                                                       {"25", "smtp"},
+                                                       {"80", "http"},
+                                                       {"443", "https"},
+                                                       {"3306", "mysql"},
+                                                       {"5432", "sql"},
+                                                       {"6379", "redis"}});
+
+}  // namespace
+
+/// Declares a network of the project. Returns its name in the source.
+std::string ServiceConverter::declare_network(const std::string& key) {
+  const auto network = project_.model["networks"][key];
+  const auto docker_name = network["name"].text(key);
+  // Other projects may join a network that has a name of its own, so it keeps that.
+  const bool is_external = context_.external_networks.contains(docker_name) ||
+                           (docker_name != key && docker_name != project_.model["name"].text() + "_" + key);
+  if (is_external && !network["external"].is_true())
+    draft_.approximate(network.path(), "the network is external, so create it on a host that lacks it");
+  const bool is_internal = network["internal"].is_true();
+  if (const auto driver = network["driver"]; driver && driver.text() != "bridge")
+    draft_.lose(driver.path(), "the network is a bridge; create it yourself, and declare it as `external`");
+  network["attachable"].accept();
+  if (network["ipam"]["driver"].is_string() && network["ipam"]["driver"].text() != "default")
+    draft_.lose(network["ipam"]["driver"].path(), "herd has no equivalent");
+  const auto name = is_external || context_.has_several_projects ? docker_name
+                    : key == "default" && is_internal            ? "internal"
+                                                                 : key;
+  if (!is_external && name != "default")
+    draft_.approximate(network.path(), "the network has another name in Docker");
+  if (name != "default" && context_.declared_networks.insert(name).second)
+    draft_.blocks.front().put("networks", name,
+                              is_external   ? "{ external = true }"
+                              : is_internal ? "{ internal = true }"
+                                            : "{}",
+                              network.path());
+  if (!is_internal) has_outside_network_ = true;
+  return name;
+}
+
+void ServiceConverter::add_networks() {
+  const auto mode = service_["network_mode"];
+  mode_ = mode.text("bridge");
+  if (mode_ == "host" || mode_ == "none") return copy("network", mode, quote(mode_));
+  if (mode_ != "bridge" && mode_ != "default") {
+    draft_.lose(mode.path(), "containers cannot share a network namespace, so this one has no network");
+    return block_.set("network", quote(mode_ = "none"));
+  }
+  if (mode)
+    draft_.approximate(mode.path(), "it is on the cluster's network instead of Docker's default bridge");
+  std::vector<std::string> names;
+  for (const auto& network : service_["networks"].items()) {
+    names.push_back(declare_network(network.key()));
+    for (const auto& alias : network["aliases"].items()) {
+      add_alias(alias.text(), alias.path());
+      if (service_["networks"].items().size() > 1)
+        context_.widened_aliases.push_back({&block_, {"aliases", "", quote(alias.text()), alias.path()}});
+    }
+  }
+  if (names.empty()) has_outside_network_ = true;
+  if (context_.proxy != nullptr && has_routes(service_["labels"]) &&
+      std::ranges::count(names, "default") == 0) {
+    names.emplace_back("default");
+    has_outside_network_ = true;
+  }
+  context_.networks[&block_] = names.empty() ? std::vector<std::string>{"default"} : names;
+  if (!names.empty() && names != std::vector<std::string>{"default"})
+    block_.set("networks", quote_all(names), service_["networks"].path());
+  add_alias(service_["x-herd-name"].text(service_.key()), service_.path());
+  add_alias(service_["container_name"].text(), service_["container_name"].path());
+}
+
+void ServiceConverter::add_alias(const std::string& name, const std::string& source) {
+  if (!name.empty() && name != block_.name && !is_job()) block_.append("aliases", quote(name), source);
+}
+
+void ServiceConverter::add_dependencies() {
+  if (const auto name = service_["container_name"]; name && name.text() != block_.name)
+    draft_.approximate(name.path(),
+                       "the container is named after its service, and has this name as an alias");
+  for (const auto& dependency : service_["depends_on"].items()) {
+    dependency.accept();  // `after` waits for the health check or the job, which is the strictest condition
+    if (const auto other = blocks_.find(dependency.key()); other != blocks_.end())
+      block_.append("after", other->second->name, dependency.path());
+  }
+  for (const auto& link : service_["links"].items()) {
+    const auto names = split(link.text(), ":");
+    const auto other = blocks_.find(names.front());
+    if (other == blocks_.end()) draft_.lose(link.path(), "that container is not imported");
+    if (other == blocks_.end() || names.back() == other->second->name) continue;
+    other->second->append("aliases", quote(names.back()), link.path());
+    context_.widened_aliases.push_back({other->second, {"aliases", "", quote(names.back()), link.path()}});
+  }
+}
+
+/// Refers to the services whose names a variable uses as a host. Returns one that is the whole value.
+const Block* ServiceConverter::add_links(const std::string& variable, const std::string& value) {
+  static const Regex host_variable("(?i).*(host|hostname|server|addr|address)");
+  for (const auto& [key, other] : blocks_) {
+    if (other == &block_ || other->name != key || other->kind != "service") continue;
+    const bool is_whole = value == key && host_variable.matches(variable);
+    if (service_["depends_on"][key] && is_whole) return other;
+    if (!service_["depends_on"][key] &&
+        (is_whole || Regex(fmt::format("(.*[/@ ,=])?{0}:[0-9].*|.*(//|@){0}(/.*)?", key)).matches(value)))
+      block_.append("links", other->name);
+  }
+  return nullptr;
+}
+
+std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
+  std::vector<Port> ports;
+  for (const auto& entry : service_["ports"].items()) {
+    const auto listen = integer_of(entry["target"].text());
+    Port port{listen,
+              listen,
+              integer_of(entry["published"].text()),
+              entry["protocol"].text("tcp"),
+              entry["host_ip"].text("0.0.0.0"),
+              entry.path()};
+    for (const auto* key : {"mode", "name", "app_protocol"}) entry[key].accept();
+    if (port.published == 0)
+      draft_.approximate(entry.path(), "it is published under its own number instead of a random one");
+    port.published = !has_outside_network_ ? 0 : port.published == 0 ? listen : port.published;
+    auto* previous = ports.empty() ? nullptr : &ports.back();
+    // Compose expands ranges. Two neighbors are probably not one.
+    if (previous != nullptr && previous->last + 1 == listen &&
+        previous->published - previous->listen == port.published - listen &&
+        previous->protocol == port.protocol && previous->address == port.address &&
+        service_["ports"].items().size() > 8)
+      previous->last = listen;
+    else
+      ports.push_back(port);
+  }
+  const auto add_private = [&](const std::string& text, const std::string& source) {
+    const auto parts = split(text, "/"), range = split(parts.front(), "-");
+    const Port port{integer_of(range.front()),
+                    integer_of(range.back()),
+                    0,
+                    parts.size() > 1 ? parts[1] : "tcp",
+                    "",
+                    source};
+    if (std::ranges::none_of(ports, [&](const Port& other) {
+          return other.listen <= port.listen && port.listen <= other.last && other.protocol == port.protocol;
+        }))
+      ports.push_back(port);
+  };
+  for (const auto& entry : service_["expose"].items()) add_private(entry.text(), entry.path());
+  if (context_.proxy != nullptr && has_routes(service_["labels"]))
+    for (const auto& route : traefik_routes(service_["labels"]))
+      if (!route.port.empty()) add_private(route.port, route.source);
+  return ports;
+}
+
+void ServiceConverter::add_ports() {
+  if (mode_ == "host" || mode_ == "none") {  // Docker ignores them
+    service_["ports"].accept();
+    return service_["expose"].accept();
+  }
+  std::set<std::string> names;
+  for (const auto& port : read_ports()) {
+    const auto known = std::ranges::find(port_names, std::to_string(port.listen), &StringPair::first);
+    auto name = known != port_names.end() && port.protocol == "tcp"
+                    ? std::string(known->second)
+                    : fmt::format("{}{}", port.protocol, port.listen);
+    while (!names.insert(name).second) name += fmt::format("-{}", names.size());
+    std::vector entries{fmt::format("listen = {}", port.listen)};
+    if (port.last != port.listen) entries.push_back(fmt::format("last = {}", port.last));
+    if (port.protocol != "tcp") entries.push_back("protocol = " + quote(port.protocol));
+    if (port.published != 0 && port.published != port.listen)
+      entries.push_back(fmt::format("host_port = {}", port.published));
+    entries.push_back(port.published == 0 ? "publish = false" : "address = " + quote(port.address));
+    if (port.published != 0 && port.address == "0.0.0.0")
+      draft_.approximate(port.source, "it is published on all IPv4 addresses, but not on IPv6");
+    block_.put("ports", name, record(entries), port.source);
+    if (port.protocol == "tcp") port_names_.emplace(std::to_string(port.listen), name);
+  }
+}
+
+void drop_ambiguous_aliases(ComposeContext& context) {
+  std::vector<std::pair<Block*, Field>> ambiguous;
+  for (const auto& [block, alias] : context.widened_aliases)
+    for (const auto& [other, networks] : context.networks) {
+      const auto is_same = [&](const Field& f) {
+        return f.group == "aliases" && f.value.text == alias.value.text;
+      };
+      if (other != block && context.networks.contains(block) &&
+          std::ranges::find_first_of(networks, context.networks.at(block)) != networks.end() &&
+          (quote(other->name) == alias.value.text || std::ranges::any_of(other->fields, is_same)))
+        ambiguous.emplace_back(block, alias);
+    }
+  for (const auto& [block, alias] : ambiguous) {
+    std::erase_if(block->fields,
+                  [&](const Field& f) { return f.group == "aliases" && f.value.text == alias.value.text; });
+    context.draft.lose(alias.source, "the name would also lead to another service");
+  }
+}
+
+}  // namespace herdc::importer

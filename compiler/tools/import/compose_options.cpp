@@ -1,0 +1,143 @@
+// Converts the resource limits of a Compose service, and its other options for the container runtime.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/tools/import/compose_converter.h"
+
+namespace herdc::importer {
+namespace {
+
+/// Keys with the flag of `docker create` that takes each of their values.
+constexpr auto flag_keys = std::to_array<StringPair>({
+    {"cgroup", "cgroupns"},
+    {"cgroup_parent", "cgroup-parent"},
+    {"cpu_shares", "cpu-shares"},
+    {"cpuset", "cpuset-cpus"},
+    {"device_cgroup_rules", "device-cgroup-rule"},
+    {"dns_opt", "dns-option"},
+    {"dns_search", "dns-search"},
+    {"domainname", "domainname"},
+    {"group_add", "group-add"},
+    {"ipc", "ipc"},
+    {"mac_address", "mac-address"},
+    {"mem_reservation", "memory-reservation"},
+    {"mem_swappiness", "memory-swappiness"},
+    {"oom_kill_disable", "oom-kill-disable"},
+    {"oom_score_adj", "oom-score-adj"},
+    {"pid", "pid"},
+    {"runtime", "runtime"},
+    {"security_opt", "security-opt"},
+    {"stdin_open", "interactive"},
+    {"tty", "tty"},
+    {"userns_mode", "userns"},
+    {"uts", "uts"},
+});
+
+}  // namespace
+
+void ServiceConverter::flag(std::string_view name, const Input& value) {
+  const auto text = value.text();
+  if (text.empty() || text == "false") return;
+  block_.append("docker_flags",
+                quote(text == "true" ? fmt::format("--{}", name) : fmt::format("--{}={}", name, text)),
+                value.path());
+}
+
+void ServiceConverter::add_limits() {
+  const auto resources = service_["deploy"]["resources"], limits = resources["limits"];
+  std::int64_t memory = 0;
+  for (const auto& value : {service_["mem_limit"], limits["memory"]})
+    if (const auto bytes = integer_of(value.text()); bytes > 0)
+      copy("memory", value, size_literal(memory = bytes));
+  if (const auto total = service_["memswap_limit"]; total && integer_of(total.text()) != memory)
+    copy("swap", total, size_literal(integer_of(total.text()) - memory));
+  for (const auto& value : {service_["cpus"], limits["cpus"]})
+    if (value.text() != "0") copy("cpus", value, value.text());
+  for (const auto& value : {service_["pids_limit"], limits["pids"]}) copy("pids", value, value.text());
+  copy("shm_size", service_["shm_size"], size_literal(integer_of(service_["shm_size"].text())));
+  flag("memory-reservation", resources["reservations"]["memory"]);
+  resources["reservations"]["cpus"].accept();  // only Swarm reads it
+  for (const auto& request : {resources["reservations"]["devices"], service_["gpus"]})
+    for (const auto& device : request.items()) add_gpus(device);
+  for (const auto& limit : service_["ulimits"].items()) {
+    static const Regex sizes("memlock|core|stack|data|fsize|msgqueue");
+    const auto literal = [&](const Input& value) {
+      const auto number = integer_of(value.text());
+      return number < 0                   ? quote("unlimited")
+             : sizes.matches(limit.key()) ? size_literal(number)
+                                          : std::to_string(number);
+    };
+    const auto soft = literal(limit.is_map() ? limit["soft"] : limit),
+               hard = literal(limit.is_map() ? limit["hard"] : limit);
+    block_.put("ulimits", limit.key(), soft == hard ? soft : record({"soft = " + soft, "hard = " + hard}),
+               limit.path());
+  }
+}
+
+void ServiceConverter::add_gpus(const Input& device) {
+  if (device["driver"] && device["driver"].text() != "nvidia")
+    return draft_.lose(device.path(), "only NVIDIA's GPUs are supported");
+  auto capabilities = strings_of(device["capabilities"]);
+  std::erase(capabilities, "gpu");
+  const auto count = integer_of(device["count"].text());
+  std::vector entries{device["device_ids"] ? "ids = " + quote_all(strings_of(device["device_ids"]))
+                                           : "count = " + (count > 0 ? std::to_string(count) : quote("all"))};
+  if (!capabilities.empty()) entries.push_back("capabilities = " + quote_all(capabilities));
+  block_.set("gpus", record(entries), device.path());
+}
+
+void ServiceConverter::add_host_options() {
+  for (const auto& [key, field] : {StringPair{"cap_add", "add"}, StringPair{"cap_drop", "drop"}}) {
+    auto names = strings_of(service_[key]);
+    for (auto& name : names) name = replace_all(to_upper(name), "CAP_", "");
+    if (!names.empty())
+      block_.put("capabilities", std::string(field), quote_all(names), service_[key].path());
+  }
+  for (const auto& device : service_["devices"].items()) {
+    const auto source = device["source"].text(), target = device["target"].text(source),
+               permissions = device["permissions"].text("rwm");
+    std::vector entries{"host_path = " + quote(source)};
+    if (target != source) entries.push_back("to = " + quote(target));
+    if (permissions != "rwm") entries.push_back("permissions = " + quote(permissions));
+    block_.append("devices", entries.size() == 1 ? quote(source) : record(entries), device.path());
+  }
+  for (const auto& server : service_["dns"].items())
+    block_.append("dns", quote(server.text()), server.path());
+  for (const auto& entry : service_["extra_hosts"].items()) {
+    const auto text = entry.text();
+    const auto separator = std::min(text.find_first_of("=:"), text.size());
+    block_.put("extra_hosts", text.substr(0, separator), quote(trim(text.substr(separator), "=:")),
+               entry.path());
+  }
+  for (const auto& sysctl : service_["sysctls"].items())
+    block_.put("sysctls", sysctl.key(), quote(sysctl.text()), sysctl.path());
+  const auto logging = service_["logging"];
+  const auto driver = logging["driver"].text("json-file");
+  if (driver != "json-file") block_.put("log", "driver", quote(driver), logging["driver"].path());
+  for (const auto& option : logging["options"].items()) {
+    const auto text = to_lower(option.text());
+    const auto unit = std::string_view("kmg").find(text[std::min(text.find_first_of("kmg"), text.size())]);
+    if (option.key() == "max-file")
+      block_.put("log", "files", std::to_string(integer_of(text)), option.path());
+    else if (option.key() == "max-size" && unit != std::string_view::npos)
+      block_.put("log", "max_size", fmt::format("{}{}iB", integer_of(text), "KMG"[unit]), option.path());
+    else
+      block_.put("log.options", option.key(), quote(option.text()), option.path());
+  }
+}
+
+void ServiceConverter::add_flags() {
+  for (const auto& [key, name] : flag_keys)
+    for (const auto& value : service_[key].items())
+      if (const auto text = value.text(); text.starts_with("service:") || text.starts_with("container:"))
+        draft_.lose(value.path(), "containers cannot share a namespace");
+      else if (!text.starts_with("no-new-privileges") || text.ends_with("false"))
+        flag(name, value);
+}
+
+}  // namespace herdc::importer

@@ -1,0 +1,146 @@
+// Converts the command, the environment, the labels and the health check of a Compose service.
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/support/base/text.h"
+#include "compiler/tools/import/compose_converter.h"
+#include "compiler/tools/import/traefik.h"
+
+namespace herdc::importer {
+namespace {
+
+/// Keys with the field that takes the same value.
+constexpr auto string_fields = std::to_array<StringPair>(
+    {{"hostname", "hostname"}, {"stop_signal", "stop_signal"}, {"user", "user"}, {"working_dir", "workdir"}});
+constexpr std::array switch_fields = {"init", "privileged", "read_only"};
+
+/// Converts a duration in Go's syntax, such as "1m30s", to milliseconds.
+std::int64_t milliseconds_of(std::string_view text) {
+  double total = 0;
+  while (!text.empty()) {
+    double number = 0;
+    const auto* end =
+        std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed).ptr;
+    if (end == text.data()) break;
+    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    const auto unit = text.substr(0, text.find_first_of("0123456789"));
+    total += number * (unit == "h" ? 3600e3 : unit == "m" ? 60e3 : unit == "s" ? 1e3 : unit == "ms" ? 1 : 0);
+    text.remove_prefix(unit.size());
+  }
+  return static_cast<std::int64_t>(std::min(total, 1e15));
+}
+
+}  // namespace
+
+void ServiceConverter::add_words(const char* field, const Input& words) {
+  Expression list("");
+  std::string option;
+  for (const auto& word : strings_of(words)) {
+    auto item =
+        draft_.hide_secrets(block_.name, std::exchange(option, dockerfile::pending_option(word)), word);
+    if (!item.text.starts_with('"')) item.text = "\"\\(" + item.text + ")\"";
+    list.text += (list.text.empty() ? "" : ", ") + item.text;
+    list.uses.insert(list.uses.end(), item.uses.begin(), item.uses.end());
+  }
+  // An empty `entrypoint` removes that of the image, whereas an empty `command` has no effect.
+  if (!list.text.empty() || (words && words.key() == "entrypoint"))
+    block_.set(field, {"[" + list.text + "]", list.uses}, words.path());
+}
+
+void ServiceConverter::add_process() {
+  const auto policy = service_["deploy"]["restart_policy"];
+  auto restart = service_["restart"].text("no");
+  if (const auto condition = policy["condition"].text(policy ? "any" : ""); !condition.empty())
+    restart = condition == "any" ? "always" : condition == "none" ? "no" : condition;
+  if (restart == "on-failure" && policy["max_attempts"]) restart += ":" + policy["max_attempts"].text();
+  for (const auto* ignored_by_compose : {"delay", "window", "max_attempts"})
+    policy[ignored_by_compose].accept();
+  if (is_job())
+    draft_.approximate(
+        service_.path(),
+        "it is a job, which runs again only after a change, with 512MiB and 1 CPU unless it has limits");
+  else if (restart != "always")
+    block_.set("restart", quote(restart), service_["restart"].path());
+  add_words("entrypoint", service_["entrypoint"]);
+  add_words("args", service_["command"]);
+  for (const auto& [key, field] : string_fields)
+    if (const auto text = service_[key].text(); !text.empty())
+      copy(std::string(field), service_[key], quote(text));
+  for (const auto* key : switch_fields)
+    if (service_[key].is_true()) copy(key, service_[key], "true");
+  copy("stop_timeout", service_["stop_grace_period"],
+       duration_literal(milliseconds_of(service_["stop_grace_period"].text())));
+  for (const auto& count : {service_["scale"], service_["deploy"]["replicas"]})
+    if (count.text() != "1") copy("replicas", count, count.text());
+  for (const auto* only_for_swarm :
+       {"endpoint_mode", "labels", "mode", "placement", "rollback_config", "update_config"})
+    service_["deploy"][only_for_swarm].accept();
+  service_["profiles"].accept();  // Compose has applied them
+}
+
+void ServiceConverter::add_environment() {
+  for (const auto& variable : service_["environment"].items()) {
+    if (!variable) continue;  // it is not set
+    const auto* other = add_links(variable.key(), variable.text());
+    block_.put("env", variable.key(),
+               other != nullptr ? other->name + ".name"
+                                : draft_.hide_secrets(block_.name, variable.key(), variable.text()),
+               variable.path());
+  }
+}
+
+void ServiceConverter::add_labels() {
+  const auto labels = service_["labels"];
+  if (context_.proxy != nullptr) add_routes(draft_, *context_.proxy, block_.name, labels, port_names_);
+  for (const auto& label : labels.items()) {
+    if (context_.proxy != nullptr && label.key().starts_with("traefik.")) continue;
+    if (draft_.has_secret(label.key(), label.text()))
+      draft_.lose(label.path(), "a label cannot contain a secret");
+    else
+      block_.put("labels", label.key(), quote(label.text()), label.path());
+  }
+}
+
+/// Replaces each secret in a shell command with a variable of the container that has it as its value.
+std::string ServiceConverter::with_variables(std::string command) const {
+  if (command.find('\'') != std::string::npos) return command;
+  for (const auto& variable : service_["environment"].items())
+    if (const auto value = variable.text(); draft_.secrets.contains(value) && draft_.has_secret("", command))
+      command = replace_all(command, value, "${" + variable.key() + "}");
+  return command;
+}
+
+void ServiceConverter::add_health_check() {
+  const auto check = service_["healthcheck"];
+  if (!check) return;
+  auto words = strings_of(check["test"]);
+  if (check["disable"].is_true() || (!words.empty() && words.front() == "NONE")) {
+    check.accept();
+    return block_.append("docker_flags", quote("--no-healthcheck"), check.path());
+  }
+  if (words.size() < 2) return;
+  if (words.front() == "CMD-SHELL")
+    words = {"/bin/sh", "-c", with_variables(join({words.begin() + 1, words.end()}, " "))};
+  else
+    words.erase(words.begin());
+  if (draft_.has_secret("", join(words, " "))) {
+    check.accept();
+    return draft_.lose(check.path(),
+                       "a health check cannot contain a secret; let a shell read it from a variable");
+  }
+  block_.put("health", "command", quote_all(words), check.path());
+  // Each key with Docker's default, and then herd's.
+  for (const auto& [key, theirs, ours] : std::to_array<std::array<const char*, 3>>(
+           {{"interval", "30s", "10s"}, {"timeout", "30s", "5s"}, {"start_period", "0s", "30s"}}))
+    if (const auto value = duration_literal(milliseconds_of(check[key].text(theirs))); value != ours)
+      block_.put("health", key, value, check[key].path());
+  if (const auto retries = check["retries"].text("3"); retries != "3")
+    block_.put("health", "retries", retries, check["retries"].path());
+  flag("health-start-interval", check["start_interval"]);
+}
+
+}  // namespace herdc::importer

@@ -1,0 +1,148 @@
+// Converts the volumes, the tmpfs mounts, the secrets and the configs of a Compose service.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+#include "compiler/tools/import/compose_converter.h"
+
+namespace herdc::importer {
+namespace {
+
+bool is_absolute_below(const std::string& path, const std::string& directory) {
+  return (path + "/").starts_with(directory);
+}
+
+}  // namespace
+
+/// Keeps Docker's name of the volume, so that the service finds the data.
+std::string ServiceConverter::declare_named_volume(const std::string& key) {
+  const auto volume = project_.model["volumes"][key];
+  const auto docker_name = volume["name"].text(key), driver = volume["driver"].text("local");
+  volume["external"].accept();
+  std::vector<std::string> entries{"driver = " + quote(driver), "name = " + quote(docker_name)}, options;
+  for (const auto& option : volume["driver_opts"].items())
+    options.push_back(key_literal(option.key()) + " = " + quote(option.text()));
+  if (!options.empty()) entries.push_back("options = " + record(options));
+  auto& name = context_.volumes[docker_name];
+  if (name.empty()) {
+    auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key, volume.path());
+    block.set("external", record(entries));
+    name = block.name;
+  }
+  return name;
+}
+
+std::string ServiceConverter::declare_host_path(const std::string& path, const std::string& type) {
+  auto& name = context_.volumes[path];
+  if (!name.empty()) return name;
+  const auto last = path == "/" ? "host-root" : path.substr(path.rfind('/') + 1);
+  const bool is_obvious = path.ends_with(".sock") || path == "/etc/localtime" || path == "/etc/timezone";
+  auto& block =
+      draft_.add("volume", is_obvious || last.starts_with(block_.name) ? last : block_.name + "-" + last);
+  block.set("host_path", quote(path));
+  if (type != "directory" && !is_obvious) block.set("type", quote(type));
+  if (is_absolute_below(path, context_.settings.directory))
+    draft_.approximate(path, "the relative path has become this absolute one, on each host");
+  return name = block.name;
+}
+
+void ServiceConverter::add_mount(const Input& mount) {
+  const auto type = mount["type"].text(), source = mount["source"].text();
+  auto target = std::filesystem::path(mount["target"].text()).lexically_normal().string();
+  if (target.size() > 1 && target.ends_with('/')) target.pop_back();
+  if (type == "tmpfs")
+    return add_tmpfs(target, integer_of(mount["tmpfs"]["size"].text()), false, mount.path());
+  if (type != "bind" && type != "volume") return draft_.lose(mount.path(), "herd has no equivalent");
+  const bool is_read_only = mount["read_only"].is_true();
+  for (const auto& no_effect : {mount["consistency"], mount["bind"]["create_host_path"]}) no_effect.accept();
+  if (mount["bind"]["selinux"].text() != "")
+    draft_.approximate(mount.path(), "the files are not relabeled, which matters only with SELinux");
+  std::string volume;
+  if (type == "bind") {
+    const auto path =
+        source == "/"
+            ? source
+            : "/" + std::string(trim(std::filesystem::path(source).lexically_normal().string(), "/"));
+    const auto kind = mount["x-herd-type"] ? mount["x-herd-type"].text() : context_.settings.type_of(path);
+    // A delivered file is copied to the generated directory.
+    const bool is_local =
+        is_read_only && !mount["x-herd-type"] && is_absolute_below(path, context_.settings.directory);
+    if (const auto text = is_local ? context_.settings.read_public(path) : std::nullopt;
+        text && !draft_.has_secret("", *text))
+      return block_.put("config.mounts", target, quote(relative(path)), mount.path());
+    volume = declare_host_path(path, kind);
+  } else if (source.empty()) {
+    volume = draft_.add("volume", block_.name + "-" + target.substr(target.rfind('/') + 1)).name;
+    draft_.approximate(mount.path(),
+                       "the anonymous volume has a name; to adopt its data, use `herdc import host`");
+  } else {
+    volume = declare_named_volume(source);
+  }
+  std::vector entries{"volume = " + volume};
+  if (is_read_only) entries.emplace_back("read_only = true");
+  if (const auto propagation = mount["bind"]["propagation"].text("rprivate"); propagation != "rprivate")
+    entries.push_back("propagation = " + quote(propagation));
+  block_.put("mounts", target, {entries.size() == 1 ? volume : record(entries), {volume}}, mount.path());
+}
+
+void ServiceConverter::add_tmpfs(const std::string& path, std::int64_t size, bool is_executable,
+                                 const std::string& source) {
+  std::vector<std::string> entries;
+  if (size > 0) entries.push_back("size = " + size_literal(size));
+  if (is_executable) entries.emplace_back("exec = true");
+  block_.put("tmpfs", path, record(entries), source);
+}
+
+void ServiceConverter::add_files() {
+  for (const auto& entry : service_["tmpfs"].items()) {
+    const auto parts = split(entry.text(), ":"), options = split(parts.size() > 1 ? parts[1] : "rw", ",");
+    std::int64_t size = 0;
+    for (const auto& option : options) {
+      static const Regex usual("rw|exec|noexec|nosuid|nodev|mode=1777");
+      const auto unit = std::string_view("kmg").find(to_lower(option.empty() ? " " : option).back());
+      if (option.starts_with("size=") && !option.ends_with('%'))
+        size = std::min(integer_of(option.substr(5)), std::int64_t{1} << 32)
+               << (unit == std::string_view::npos ? 0 : 10 * (unit + 1));
+      else if (!usual.matches(option))
+        draft_.lose(entry.path(), fmt::format("a tmpfs has no option `{}`", option));
+    }
+    add_tmpfs(parts.front(), size, std::ranges::count(options, "exec") > 0, entry.path());
+  }
+  for (const auto& use : service_["secrets"].items()) add_secret_file(use);
+  for (const auto& use : service_["configs"].items()) {
+    const auto config = project_.model["configs"][use["source"].text()];
+    const auto target = use["target"].text("/" + config.key());
+    config["name"].accept();
+    if (config["file"])
+      block_.put("config.mounts", target, quote(relative(config["file"].text())), use.path());
+    else if (config["content"])
+      block_.put("config.content", target,
+                 draft_.hide_secrets(block_.name, config.key(), config["content"].text()), use.path());
+  }
+}
+
+/// The name of a secret is that of its file in the container.
+void ServiceConverter::add_secret_file(const Input& use) {
+  const auto secret = project_.model["secrets"][use["source"].text()];
+  const auto file = replace_all(use["target"].text(secret.key()), "/run/secrets/", "");
+  secret["name"].accept();
+  if (secret["external"].is_true()) return draft_.lose(use.path(), "only Swarm has external secrets");
+  const auto field = secret["file"]
+                         ? Field{"", "command", quote_all({"cat", relative(secret["file"].text())}), ""}
+                         : Field{"", "from_env", quote(secret["environment"].text()), ""};
+  auto* block = draft_.find(file);
+  if (block == nullptr || block->kind != "secret" || block->fields.front().value.text != field.value.text) {
+    block = &draft_.add("secret", file);
+    block->fields = {field};
+  }
+  if (block->name != file)
+    draft_.lose(use.path(), fmt::format("its file is now /run/secrets/{}", block->name));
+  draft_.approximate(use.path(), "the file has no final newline, and only the container's user can read it");
+  block_.append("secrets", {block->name, {block->name}}, use.path());
+}
+
+}  // namespace herdc::importer
