@@ -161,6 +161,22 @@ std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after
   return result;
 }
 
+std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& analysis) {
+  std::vector<Lens> result;
+  if (std::ranges::any_of(analysis.check.runs, [](const auto& run) { return run->sink.has_errors(); }))
+    return result;
+  for (const auto& settings : analysis.environments()) {
+    const auto now = tools::trace(analysis.project, settings);
+    const auto* committed =
+        now.run->sink.has_errors() ? nullptr : workspace.baseline(analysis, settings, now);
+    if (committed == nullptr) continue;
+    const auto& environment = settings.choices.environment;
+    for (const auto& [location, title] : lenses(*committed, now))
+      result.push_back({location, environment.empty() ? title : environment + ": " + title});
+  }
+  return result;
+}
+
 std::string summarize_plan(const tools::Traced& before, const tools::Traced& after) {
   const Plan plan(before, after);
   auto text = summarize(plan.steps());

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "compiler/tools/lsp/protocol.h"
+#include "compiler/tools/lsp/workspace.h"
 #include "compiler/tools/project/comparison.h"
 
 /// The consequences of the source: the generated lines, and what a deployment would do.
@@ -28,6 +29,9 @@ struct Lens {
 /// Compares two compilations without errors. Returns a lens for each block that has changed, and for each
 /// that is affected by a change elsewhere, such as in a data file.
 std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after);
+
+/// Returns the `lenses` of each environment against the last commit, or none while the project has errors.
+std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& analysis);
 
 /// Summarizes what a deployment would do to the hosts, with the diagnostics of `herdc plan`. Returns "" if it
 /// would do nothing.

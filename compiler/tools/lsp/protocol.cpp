@@ -63,6 +63,13 @@ Location location_of(const SourceMap& sources, Span span) {
   return {file.path, {point_of(file, span.begin), point_of(file, span.end)}};
 }
 
+Range range_in(const std::string& text, std::size_t begin, std::size_t end) {
+  SourceMap sources;
+  return location_of(sources, {sources.add("", text), static_cast<std::uint32_t>(begin),
+                               static_cast<std::uint32_t>(end)})
+      .range;
+}
+
 std::string uri_of(std::string_view path) {
   std::string uri(file_scheme);
   for (const char c : path)

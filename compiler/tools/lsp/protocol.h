@@ -35,10 +35,29 @@ std::uint32_t offset_of(std::string_view text, Point point);
 /// Returns the location of a known span.
 Location location_of(const SourceMap& sources, Span span);
 
+/// Returns the range of the bytes [begin, end) of `text`.
+Range range_in(const std::string& text, std::size_t begin, std::size_t end);
+
 /// Converts an absolute path to a `file:` URI.
 std::string uri_of(std::string_view path);
 /// Returns the absolute path of a `file:` URI, or "" for any other URI.
 std::string path_of(std::string_view uri);
+
+enum ErrorCode {
+  parse_error = -32700,
+  invalid_request = -32600,
+  method_not_found = -32601,
+  invalid_params = -32602,
+  internal = -32603,
+  request_cancelled = -32800,
+  request_failed = -32803
+};
+
+/// Thrown to end a request with an error response.
+struct RequestError {
+  ErrorCode code;
+  std::string message;
+};
 
 /// Splits a stream of bytes into the contents of its messages.
 class MessageReader {

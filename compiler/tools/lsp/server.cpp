@@ -1,22 +1,21 @@
+// Dispatches JSON-RPC messages, and converts between their JSON and the plain types of the other files.
+
 #include "compiler/tools/lsp/server.h"
 
 #include <fmt/format.h>
 
 #include <deque>
-#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <ostream>
 
 #include "compiler/frontend/format/format.h"
 #include "compiler/support/base/assert.h"
-#include "compiler/support/diagnostics/render_text.h"
-#include "compiler/support/platform/disk.h"
-#include "compiler/support/platform/streams.h"
-#include "compiler/support/platform/subprocess.h"
 #include "compiler/tools/lsp/completion.h"
+#include "compiler/tools/lsp/documents.h"
 #include "compiler/tools/lsp/effects.h"
 #include "compiler/tools/lsp/hover.h"
 #include "compiler/tools/lsp/navigation.h"
+#include "compiler/tools/lsp/shown_diagnostics.h"
 #include "compiler/tools/report/pages.h"
 
 namespace herdc::lsp {
@@ -28,22 +27,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-enum ErrorCode {
-  parse_error = -32700,
-  invalid_request = -32600,
-  method_not_found = -32601,
-  invalid_params = -32602,
-  internal = -32603,
-  request_cancelled = -32800,
-  request_failed = -32803
-};
 enum MessageType { error_message = 1, warning_message = 2 };
-
-/// Ends a request with an error response.
-struct RequestError {
-  ErrorCode code;
-  std::string message;
-};
 
 template <class T>
 T value_or_throw(Result<T> result) {
@@ -74,14 +58,6 @@ Json markdown(const std::string& text) {
   return {{"kind", "markdown"}, {"value", text}};
 }
 
-/// Returns the range of some bytes of `text`.
-Range range_in(const std::string& text, std::size_t begin, std::size_t end) {
-  SourceMap sources;
-  return location_of(sources, {sources.add("", text), static_cast<std::uint32_t>(begin),
-                               static_cast<std::uint32_t>(end)})
-      .range;
-}
-
 Json to_json(const std::vector<Heading>& headings) {
   constexpr int class_kind = 5, property_kind = 7, interface_kind = 11, variable_kind = 13;  // `SymbolKind`
   auto result = Json::array();
@@ -99,31 +75,6 @@ Json to_json(const std::vector<Heading>& headings) {
                       {"children", to_json(children)}});
   }
   return result;
-}
-
-/// Returns a fix that suppresses a diagnostic in the innermost block of the project that contains it.
-std::optional<diagnostics::Fix> suppression_of(const diagnostics::Diagnostic& diagnostic, Span place,
-                                               const sema::Program& program) {
-  if (diagnostic.code.severity == diagnostics::Severity::error) return std::nullopt;
-  const auto file = std::ranges::find(program.files, place.file, &ast::File::id);
-  if (file == program.files.end()) return std::nullopt;
-  const auto code = code_text(diagnostic.code);
-  const auto statement = fmt::format("allow {} because \"TODO: give the reason\"", code);
-  auto fix = diagnostics::replacement_fix({place.file, 0, 0}, statement + "\n\n");
-  for (const auto* items = &file->items; items != nullptr;) {
-    const auto item =
-        std::ranges::find_if(*items, [&](const ast::Item& one) { return is_inside(place, one.span); });
-    if (item == items->end()) break;
-    const auto* block = std::get_if<ast::Block>(&item->node);
-    const auto* component = std::get_if<ast::Component>(&item->node);
-    const bool is_declaration =
-        block != nullptr && block->label && (schema::find_kind(block->kind.text) || items == &file->items);
-    const auto* body = is_declaration ? &block->body : component != nullptr ? &component->body : nullptr;
-    if (body != nullptr) fix = diagnostics::insertion_fix(body->span, statement);
-    items = body != nullptr ? &body->items : nullptr;
-  }
-  fix.title = fmt::format("suppress {} with a reason", code);
-  return fix;
 }
 
 class Server {
@@ -145,14 +96,6 @@ class Server {
 
  private:
   using Handler = Json (Server::*)(const Json& params);
-
-  /// The document of a request.
-  struct Document {
-    std::string entry;  ///< absolute
-    std::string path;   ///< in the project
-    const std::string& text;
-    std::uint32_t offset;  ///< of the request's position, if it has one
-  };
 
   // Messages
 
@@ -272,8 +215,8 @@ class Server {
   Json open(const Json& params) {
     const auto path = path_in(params);
     if (path.empty()) return nullptr;
-    workspace_.documents[path] = params.at("textDocument").at("text").get<std::string>();
-    uris_[path] = params["textDocument"]["uri"].get<std::string>();
+    const auto& document = params.at("textDocument");
+    documents_.open(path, document.at("uri").get<std::string>(), document.at("text").get<std::string>());
     return invalidate(params);
   }
 
@@ -290,125 +233,44 @@ class Server {
   }
 
   Json close(const Json& params) {
-    workspace_.documents.erase(path_in(params));
-    entries_.erase(path_in(params));
+    documents_.close(path_in(params));
     return invalidate(params);
   }
 
-  std::string& text_of(const Json& params) {
-    const auto found = workspace_.documents.find(path_in(params));
-    if (found == workspace_.documents.end())
-      throw RequestError{invalid_params, "the document is not an open file"};
-    return found->second;
-  }
+  std::string& text_of(const Json& params) { return documents_.text_of(path_in(params)); }
 
   static std::uint32_t offset_in(const std::string& text, const Json& params) {
     return params.contains("position") ? offset_of(text, params["position"].get<Point>()) : 0;
   }
 
-  /// A copy of a file of the standard library belongs to the project that was used last.
   Document document_of(const Json& params) {
-    const auto& text = text_of(params);
-    const auto path = path_in(params);
-    if (is_copy(path))
-      return {last_entry_, std::string(standard_prefix) + relative_to(copies_->path() + "/std", path), text,
-              offset_in(text, params)};
-    if (!entries_.contains(path)) entries_[path] = workspace_.find_entry(path);
-    last_entry_ = entries_[path];
-    return {last_entry_, relative_to(parent_path(last_entry_) + "/", path), text, offset_in(text, params)};
-  }
-
-  bool is_copy(const std::string& path) const { return copies_ && is_within(path, copies_->path()); }
-
-  /// Returns the URI of a read-only copy of a file that exists only in memory.
-  std::string uri_of_copy(const std::string& name, std::string_view bytes) {
-    if (!copies_) copies_.emplace();
-    const auto path = join_path(copies_->path(), name);
-    if (const auto known = platform::read_file(path); !known || *known != bytes) {
-      (void)platform::make_directories(parent_path(path));
-      if (const auto status = platform::replace_cache_file(path, bytes); !status)
-        throw RequestError{request_failed, status.failure().message};
-      std::filesystem::permissions(path, std::filesystem::perms::owner_read);
-    }
-    return uri_of(path);
-  }
-
-  /// Returns the URI of a source file, as the editor spells it if it is open.
-  std::string uri_in(const Analysis& analysis, const std::string& path) {
-    if (path.starts_with(standard_prefix)) {
-      const auto name = path.substr(standard_prefix.size());
-      const auto bytes = pipeline::standard_library().read(name, UINT32_MAX);
-      return uri_of_copy("std/" + name, bytes ? *bytes : "");
-    }
-    const auto absolute = (std::filesystem::path(analysis.project.root) / path).lexically_normal().string();
-    return uris_.contains(absolute) ? uris_[absolute] : uri_of(absolute);
+    auto document = documents_.select(path_in(params));
+    document.offset = offset_in(document.text, params);
+    return document;
   }
 
   Json locations(const Analysis& analysis, const std::set<Location>& all) {
     auto result = Json::array();
     for (const auto& [path, range] : all)
-      result.push_back({{"uri", uri_in(analysis, path)}, {"range", range}});
+      result.push_back({{"uri", documents_.uri_in(analysis, path)}, {"range", range}});
     return result;
   }
 
   // Diagnostics
 
-  /// A diagnostic, where the editor shows it.
-  struct Shown {
-    const tools::CheckedDiagnostic& found;
-    Span span;  ///< unknown if it has no place in the project's files
-    Location location;
-  };
-
-  static std::vector<Shown> shown_diagnostics(const Analysis& analysis) {
-    const bool is_project = analysis.project.entry == tools::default_entry || declares_cluster(analysis);
-    diagnostics::Quota quota(analysis.settings.limits.errors);
-    std::vector<Shown> result;
-    for (const auto& found : analysis.check.found) {
-      const auto& [diagnostic, run] = found;
-      if (!tools::is_selected(diagnostic.code, analysis.settings.selection) ||
-          !(is_project || is_syntax_error(diagnostic.code)) || !quota.admit(diagnostic))
-        continue;
-      const auto& sources = run->compilation.sources;
-      const auto is_own = [&](Span span) {
-        return span.known() && !sources[span.file].path.starts_with(standard_prefix);
-      };
-      auto span = diagnostic.span;
-      for (const auto& note : diagnostic.notes)
-        if (!is_own(span)) span = note.span;
-      result.push_back(is_own(span) ? Shown{found, span, location_of(sources, span)}
-                                    : Shown{found, {}, {analysis.project.entry, {}}});
-    }
-    return result;
-  }
-
-  Json describe(const Analysis& analysis, const Shown& shown) {
-    const auto& [diagnostic, run] = shown.found;
-    auto message = diagnostic.message + (diagnostic.label.empty() ? "" : "\n" + diagnostic.label);
-    for (const auto& part : diagnostic.parts) message += fmt::format("\n{} is {}", part.text, part.value);
+  Json describe(const Analysis& analysis, const ShownDiagnostic& shown) {
+    const auto& diagnostic = shown.found.diagnostic;
     auto related = Json::array();
-    const auto relate = [&](Span span, const std::string& text) {
-      related.push_back({{"location", locations(analysis, {location_of(run->compilation.sources, span)})[0]},
-                         {"message", text}});
-    };
-    if (diagnostic.span.known() && diagnostic.span != shown.span)
-      relate(diagnostic.span, "reported in the standard library");
-    for (const auto& note : diagnostic.notes)
-      if (note.span.known())
-        relate(note.span, note.text);
-      else
-        message += "\nnote: " + note.text;
-    for (const auto& hint : diagnostic.hints) message += "\nhelp: " + hint;
+    for (const auto& [location, text] : related_locations(shown))
+      related.push_back({{"location", locations(analysis, {location})[0]}, {"message", text}});
     const auto code = code_text(diagnostic.code);
-    const int severity = tools::fails_check(diagnostic, analysis.settings.selection) ? 1
-                         : diagnostic.code.severity == diagnostics::Severity::note   ? 3
-                                                                                     : 2;
     return {{"range", shown.location.range},
-            {"severity", severity},
+            {"severity", shown_severity(diagnostic, analysis)},
             {"source", "herdc"},
             {"code", code},
-            {"codeDescription", {{"href", uri_of_copy(code + ".md", tools::page_of(diagnostic.code))}}},
-            {"message", message},
+            {"codeDescription",
+             {{"href", documents_.uri_of_copy(code + ".md", tools::page_of(diagnostic.code))}}},
+            {"message", full_message(diagnostic)},
             {"relatedInformation", std::move(related)}};
   }
 
@@ -417,15 +279,14 @@ class Server {
     std::map<std::string, Json> by_uri;
     for (const auto& uri : std::exchange(published_, {})) by_uri[uri] = Json::array();
     std::set<std::string> entries;
-    for (const auto& [path, text] : workspace_.documents)
-      if (!is_copy(path)) {
-        entries.insert(entries_[path] = workspace_.find_entry(path));
-        by_uri[uris_[path]] = Json::array();
-      }
+    for (const auto& [uri, entry] : documents_.refresh_entries()) {
+      entries.insert(entry);
+      by_uri[uri] = Json::array();
+    }
     for (const auto& entry : entries) {
       const auto& analysis = workspace_.analyze(entry);
       for (const auto& shown : shown_diagnostics(analysis))
-        by_uri[uri_in(analysis, shown.location.path)].push_back(describe(analysis, shown));
+        by_uri[documents_.uri_in(analysis, shown.location.path)].push_back(describe(analysis, shown));
     }
     for (auto& [uri, list] : by_uri) {
       if (!list.empty()) published_.insert(uri);
@@ -442,23 +303,16 @@ class Server {
       const auto& [path, place] = shown.location;
       if (path != document.path || place.end.line < range.start.line || range.end.line < place.start.line)
         continue;
-      const auto& [diagnostic, run] = shown.found;
-      auto fixes = diagnostic.fixes;
-      if (auto suppression = suppression_of(diagnostic, shown.span, run->compilation.program))
-        fixes.push_back(std::move(*suppression));
-      for (const auto& fix : fixes) {
+      for (const auto& fix : quick_fixes(shown)) {
         Json changes;
-        for (const auto& edit : run->resolve_fix(fix).value_or(std::vector<diagnostics::Edit>{})) {
-          const auto location = location_of(run->compilation.sources, edit.span);
-          changes[uri_in(analysis, location.path)].push_back(
-              {{"range", location.range}, {"newText", edit.text}});
-        }
-        if (!changes.empty())
-          actions.push_back({{"title", fix.title},
-                             {"kind", "quickfix"},
-                             {"isPreferred", fix.safe},
-                             {"diagnostics", Json::array({describe(analysis, shown)})},
-                             {"edit", {{"changes", std::move(changes)}}}});
+        for (const auto& [location, text] : fix.edits)
+          changes[documents_.uri_in(analysis, location.path)].push_back(
+              {{"range", location.range}, {"newText", text}});
+        actions.push_back({{"title", fix.title},
+                           {"kind", "quickfix"},
+                           {"isPreferred", fix.is_safe},
+                           {"diagnostics", Json::array({describe(analysis, shown)})},
+                           {"edit", {{"changes", std::move(changes)}}}});
       }
     }
     return actions;
@@ -539,7 +393,7 @@ class Server {
     for (const auto& [path, range] : places) {
       Json edit = {{"range", range}, {"newText", name}};
       if (asks) edit["annotationId"] = "deployment";
-      changes[uri_in(analysis, path)].push_back(std::move(edit));
+      changes[documents_.uri_in(analysis, path)].push_back(std::move(edit));
     }
     if (!warning.empty()) notify("window/showMessage", {{"type", warning_message}, {"message", warning}});
     if (!asks) return {{"changes", std::move(changes)}};
@@ -595,8 +449,8 @@ class Server {
         if (result.size() >= max_locations) break;
         const auto path = "generated/" + name;
         const auto written = analysis.project.files->read(path, file.bytes.size());
-        const auto uri =
-            written && *written == file.bytes ? uri_in(analysis, path) : uri_of_copy(path, file.bytes);
+        const auto uri = written && *written == file.bytes ? documents_.uri_in(analysis, path)
+                                                           : documents_.uri_of_copy(path, file.bytes);
         for (const auto line : lines)
           result.push_back({{"uri", uri}, {"range", Range{{line, 0}, {line, 0}}}});
       }
@@ -608,31 +462,16 @@ class Server {
     const auto document = document_of(params);
     const auto& analysis = workspace_.analyze(document.entry);
     auto result = Json::array();
-    if (std::ranges::any_of(analysis.check.runs, [](const auto& run) { return run->sink.has_errors(); }))
-      return result;
-    for (const auto& settings : analysis.environments()) {
-      const auto now = tools::trace(analysis.project, settings);
-      const auto* committed =
-          now.run->sink.has_errors() ? nullptr : workspace_.baseline(analysis, settings, now);
-      if (committed == nullptr) continue;
-      const auto& environment = settings.choices.environment;
-      for (const auto& [location, title] : lenses(*committed, now))
-        if (location.path == document.path)
-          result.push_back(
-              {{"range", location.range},
-               {"command",
-                {{"title", environment.empty() ? title : environment + ": " + title}, {"command", ""}}}});
-    }
+    for (const auto& [location, title] : lenses_since_commit(workspace_, analysis))
+      if (location.path == document.path)
+        result.push_back({{"range", location.range}, {"command", {{"title", title}, {"command", ""}}}});
     return result;
   }
 
   std::ostream& out_;
   Workspace workspace_;
-  std::map<std::string, std::string> uris_;  ///< by absolute path, because editors differ in what they escape
-  std::map<std::string, std::string> entries_;  ///< the entry file of each document, by absolute path
-  std::string last_entry_;
+  Documents documents_{workspace_};
   std::set<std::string> published_;  ///< the URIs that have diagnostics
-  std::optional<platform::TemporaryDirectory> copies_;
   bool has_snippets_ = false, has_annotations_ = false;
   bool is_stale_ = false, is_shut_down_ = false, has_exited_ = false;
 };
