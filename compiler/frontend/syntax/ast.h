@@ -174,7 +174,6 @@ struct Expr {
 
 struct Link {
   Operator op;
-  Span op_span;
   Expr operand;
 };
 struct MapEntry {

@@ -80,8 +80,7 @@ ast::Chain build_chain(const Node& node, BuildContext& context) {
   chain.links.reserve(node.children.size() - 1);
   for (std::size_t i = 1; i < node.children.size(); ++i) {
     const auto& sign = context.token(node.children[i].begin - 1);
-    chain.links.push_back(
-        {operator_of(sign.kind), context.reporter.span(sign), build_expr(node.children[i], context)});
+    chain.links.push_back({operator_of(sign.kind), build_expr(node.children[i], context)});
   }
   return chain;
 }
