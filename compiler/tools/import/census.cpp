@@ -1,3 +1,4 @@
+// Converts the running containers of hosts (a census) to Compose projects, for `herdc import host`.
 // Source of the keys and their defaults: ContainerInspect in Docker's Engine API, versions 1.41 to 1.50.
 
 #include <fmt/format.h>
@@ -19,6 +20,8 @@ namespace {
 using json::Value;
 using Object = Value::Object;
 using Array = Value::Array;
+/// The "services", "networks" and "volumes" of a Compose project.
+using Sections = std::map<std::string, Object>;
 
 /// Each line is a tag, a space and a value. A `container` line starts the lines of one container.
 constexpr std::string_view script = R"(set -e
@@ -100,8 +103,8 @@ std::string compact(const Value& value) {
 
 struct Container {
   Value inspection, image = {};
-  std::vector<Value> history = {};  ///< newest first
-  std::vector<std::string> changes = {};
+  std::vector<Value> history = {};                ///< newest first
+  std::vector<std::string> changes = {};          ///< the paths that `docker diff` lists
   std::map<std::string, std::string> types = {};  ///< of the mounted files and sockets
 
   std::string name() const { return std::string(trim(inspection.text_at("Name"), "/")); }
@@ -131,7 +134,7 @@ Result<Census> parse_census(const std::string& output) {
     if (tag == "diff" && text.size() > 2) container.changes.push_back(text.substr(2));
     if (tag == "file" || tag == "socket") container.types[text] = tag;
   }
-  // herdc already manages the others.
+  // Skip the containers that herdc already manages.
   std::erase_if(census.containers,
                 [](const Container& one) { return !one.label("org.herdc.service").empty(); });
   return census;
@@ -147,6 +150,7 @@ std::vector<std::string> changed_files(const Container& container) {
   for (const auto& [path, options] : members_of(at(at(container.inspection, "HostConfig"), "Tmpfs")))
     others.insert(path);
   others.insert(at(container.inspection, "Config").text_at("WorkingDir"));
+  // `docker diff` also lists the parents of changed files and of mount points.
   const std::array all{paths, others};
   for (const auto& path : all | std::views::join)
     for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1))
@@ -178,6 +182,7 @@ std::string digest_of(const Container& container) {
   return "";
 }
 
+/// Reports the reasons why a container cannot be recreated from a Dockerfile.
 void report_pet(Draft& draft, const std::string& host, const Container& container) {
   const auto report = [&](std::string text) {
     draft.remarks[{Remark::Kind::census, std::move(text)}].insert(host + "/" + container.name());
@@ -195,7 +200,7 @@ void report_pet(Draft& draft, const std::string& host, const Container& containe
 /// Converts one container to a service of a Compose project, and adds its networks and volumes to that.
 class ContainerConverter {
  public:
-  ContainerConverter(const Container& container, const Census& census, std::map<std::string, Object>& project)
+  ContainerConverter(const Container& container, const Census& census, Sections& project)
       : container_(container),
         census_(census),
         project_(project),
@@ -207,12 +212,14 @@ class ContainerConverter {
     service_ = {{"image", config_.text_at("Image")}, {"x-herd-digest", digest_of(container_)}};
     for (const auto* section : {&config_, &host_})
       for (const auto& [key, value] : members_of(*section)) add_member(key, value);
+    // Setting the entrypoint discards the command of the image, so that is needed even if it is the same.
     if (service_.contains("entrypoint")) service_["command"] = at(config_, "Cmd");
+    // By default, the hostname is the start of the container's ID, or that of the host on its network.
     if (const auto hostname = config_.text_at("Hostname");
         !container_.inspection.text_at("Id").starts_with(hostname) && host_.text_at("NetworkMode") != "host")
       service_["hostname"] = hostname;
-    add_limits();
-    add_maps();
+    add_runtime_options();
+    add_environment_labels_and_links();
     add_health_check();
     add_networks(name);
     add_ports();
@@ -239,7 +246,7 @@ class ContainerConverter {
     service_[known == same_values.end() ? key : std::string(known->second)] = value;
   }
 
-  void add_limits() {
+  void add_runtime_options() {
     const auto& policy = at(host_, "RestartPolicy");
     const auto retries = number_at(policy, "MaximumRetryCount");
     if (!policy.text_at("Name").empty())
@@ -265,7 +272,7 @@ class ContainerConverter {
                                  {"options", at(at(host_, "LogConfig"), "Config")}};
   }
 
-  void add_maps() {
+  void add_environment_labels_and_links() {
     Object variables, labels, dependencies;
     for (const auto& entry : config_.texts_at("Env"))
       if (const auto equals = entry.find('=');
@@ -372,15 +379,15 @@ class ContainerConverter {
 
   const Container& container_;
   const Census& census_;
-  std::map<std::string, Object>& project_;  ///< by top-level key
-  const Value &config_, &host_, &inherited_;
+  Sections& project_;
+  const Value &config_, &host_;
+  const Value& inherited_;  ///< the `Config` of the image, whose values need not be repeated
   Object service_;
 };
 
 /// Returns the running Compose projects of a host, by name. Other containers form the project "".
-std::map<std::string, std::map<std::string, Object>> projects_of(Draft& draft, const std::string& host,
-                                                                 const Census& census) {
-  std::map<std::string, std::map<std::string, Object>> projects;
+std::map<std::string, Sections> projects_of(Draft& draft, const std::string& host, const Census& census) {
+  std::map<std::string, Sections> projects;
   for (const auto& container : census.containers) {
     report_pet(draft, host, container);
     // An image that was committed from a container of Compose passes its labels on.
@@ -412,7 +419,7 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
                                                 const std::string& all_hosts) {
   // The hosts of each distinct service, by its project, its name and its definition.
   std::map<std::array<std::string, 3>, std::vector<std::string>> services;
-  std::map<std::string, std::map<std::string, Object>> merged;
+  std::map<std::string, Sections> merged;
   for (const auto& [host, output] : outputs) {
     const auto census = parse_census(output);
     if (!census)
@@ -431,6 +438,7 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
     if (hosts.size() < outputs.size()) service["x-herd-hosts"] = quote_all(hosts);
     if (!project.empty()) service["x-herd-adopts"] = project + "/" + name;
     auto& known = merged[project]["services"];
+    // A service that differs between hosts becomes several, each named after its first host.
     const bool is_variant = known.contains(name);
     if (is_variant) service["x-herd-name"] = name;
     known[is_variant ? name + "-" + hosts.front() : name] = std::move(service);

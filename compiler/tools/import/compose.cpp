@@ -28,7 +28,7 @@ std::map<std::string, Block*> declare_services(ComposeContext& context, const In
     }
     const auto prefix = all_names.count(service.key()) > 1 ? project["name"].text() + "-" : "";
     blocks[service.key()] = &context.draft.add(runs_to_completion(project, service.key()) ? "job" : "service",
-                                               prefix + service.key(), service.path());
+                                               prefix + service.key());
   }
   return blocks;
 }
@@ -41,17 +41,22 @@ void ServiceConverter::run() {
   if (!is_job())
     block_.set("adopts",
                quote(service_["x-herd-adopts"].text(project_.model["name"].text() + "/" + service_.key())));
+  add_restart_policy();
   add_process();
   add_limits();
+  add_ulimits();
   add_networks();
   add_dependencies();
   add_ports();
   for (const auto& mount : service_["volumes"].items()) add_mount(mount);
-  add_files();
+  for (const auto& entry : service_["tmpfs"].items()) add_tmpfs_entry(entry);
+  for (const auto& use : service_["secrets"].items()) add_secret_file(use);
+  for (const auto& use : service_["configs"].items()) add_config_file(use);
   add_environment();
   add_labels();
   add_health_check();
   add_host_options();
+  add_logging();
   add_flags();
 }
 

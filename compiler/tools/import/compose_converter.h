@@ -12,20 +12,22 @@ using StringPair = std::pair<std::string_view, std::string_view>;
 struct ComposeContext {
   Draft& draft;
   const ComposeSettings& settings;
-  std::map<std::string, std::string> volumes = {};  ///< the blocks, by host path or by Docker's name
+  std::map<std::string, std::string> volumes = {};  ///< block names, by host path or by Docker's name
   std::set<std::string> external_networks = {};     ///< Docker's names
-  std::map<const Block*, std::vector<std::string>> networks = {};
-  std::vector<std::pair<Block*, Field>> widened_aliases =
-      {};  ///< those that had a smaller scope in the input
+  std::map<const Block*, std::vector<std::string>> networks = {};  ///< those that each service joins
+  /// The aliases that applied to only one network or one client in the input, with their services.
+  std::vector<std::pair<Block*, Field>> widened_aliases = {};
   std::set<std::string> declared_networks = {};
   bool has_several_projects = false;
-  Block* proxy = nullptr;
+  Block* proxy = nullptr;  ///< the replacement for Traefik, if any
 };
 
 /// An alias applies to all networks and clients of a container. Drops those that would then lead to two
 /// services.
 void drop_ambiguous_aliases(ComposeContext& context);
 
+/// Fills the block of one service. A key that no step reads is later reported as lost, so a step calls
+/// `Input::accept` for a key that needs no conversion.
 class ServiceConverter {
  public:
   ServiceConverter(ComposeContext& context, const ComposeProject& project,
@@ -41,12 +43,15 @@ class ServiceConverter {
 
  private:
   struct Port {
-    std::int64_t listen, last, published;  ///< `published` is 0 for a private port
+    std::int64_t listen, last;  ///< a range in the container
+    std::int64_t published;     ///< the host port for `listen`, or 0 for a private port
     std::string protocol, address, source;
   };
 
   bool is_job() const { return block_.kind == "job"; }
+  /// Sets `field` to the expression `text` if the input has `value`.
   void copy(std::string field, const Input& value, const std::string& text);
+  /// Converts an absolute path to one that is relative to the new project.
   std::string relative(const std::string& path) const;
 
   // compose_image.cpp
@@ -55,6 +60,7 @@ class ServiceConverter {
 
   // compose_process.cpp
   void add_words(const char* field, const Input& words);
+  void add_restart_policy();
   void add_process();
   void add_environment();
   void add_labels();
@@ -62,10 +68,12 @@ class ServiceConverter {
   void add_health_check();
 
   // compose_options.cpp
-  void flag(std::string_view name, const Input& value);
+  void add_flag(std::string_view name, const Input& value);
   void add_limits();
+  void add_ulimits();
   void add_gpus(const Input& device);
   void add_host_options();
+  void add_logging();
   void add_flags();
 
   // compose_network.cpp
@@ -82,7 +90,8 @@ class ServiceConverter {
   std::string declare_host_path(const std::string& path, const std::string& type);
   void add_mount(const Input& mount);
   void add_tmpfs(const std::string& path, std::int64_t size, bool is_executable, const std::string& source);
-  void add_files();
+  void add_tmpfs_entry(const Input& entry);
+  void add_config_file(const Input& use);
   void add_secret_file(const Input& use);
 
   ComposeContext& context_;
@@ -91,8 +100,9 @@ class ServiceConverter {
   const std::map<std::string, Block*>& blocks_;  ///< by the name in the project
   const Input service_;
   Block& block_;
-  std::string mode_;
-  bool has_outside_network_ = false;
+  // `add_networks` sets these for `add_ports`, which sets `port_names_` for `add_labels`.
+  std::string network_mode_;
+  bool has_outside_network_ = false;               ///< without one, Docker publishes no port
   std::map<std::string, std::string> port_names_;  ///< by TCP port in the container
 };
 

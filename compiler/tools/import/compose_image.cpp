@@ -26,16 +26,19 @@ void ServiceConverter::add_image() {
           draft_.add_skeleton(block_.name, service_["image"].path(), reference + " is in no registry");
       return block_.set("image", {skeleton, {skeleton}});
     }
-    if (name->digest.empty() &&
-        draft_.pins.emplace(name->text(), digest.text()).first->second != digest.text())
-      reference += "@" + digest.text();
+    if (name->digest.empty()) {
+      // A tag has only one pin, so a container that runs another digest names that explicitly.
+      const auto& pinned = draft_.pins.emplace(name->text(), digest.text()).first->second;
+      if (pinned != digest.text()) reference += "@" + digest.text();
+    }
   }
   block_.set("image", image_literal(reference), service_["image"].path());
   block_.fields.back().fallback = built;
 }
 
+/// Declares an image, and returns its name.
 std::string ServiceConverter::add_build(const Input& build) {
-  auto& image = draft_.add("image", block_.name + "-image", build.path());
+  auto& image = draft_.add("image", block_.name + "-image");
   const std::filesystem::path context = build["context"].text();
   auto dockerfile = (context / build["dockerfile"].text("Dockerfile")).lexically_normal();
   if (const auto text = build["dockerfile_inline"].text(); !text.empty()) {

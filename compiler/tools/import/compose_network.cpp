@@ -55,11 +55,12 @@ std::string ServiceConverter::declare_network(const std::string& key) {
 
 void ServiceConverter::add_networks() {
   const auto mode = service_["network_mode"];
-  mode_ = mode.text("bridge");
-  if (mode_ == "host" || mode_ == "none") return copy("network", mode, quote(mode_));
-  if (mode_ != "bridge" && mode_ != "default") {
+  network_mode_ = mode.text("bridge");
+  if (network_mode_ == "host" || network_mode_ == "none") return copy("network", mode, quote(network_mode_));
+  if (network_mode_ != "bridge" && network_mode_ != "default") {
     draft_.lose(mode.path(), "containers cannot share a network namespace, so this one has no network");
-    return block_.set("network", quote(mode_ = "none"));
+    network_mode_ = "none";
+    return block_.set("network", quote(network_mode_));
   }
   if (mode)
     draft_.approximate(mode.path(), "it is on the cluster's network instead of Docker's default bridge");
@@ -75,7 +76,7 @@ void ServiceConverter::add_networks() {
   if (names.empty()) has_outside_network_ = true;
   if (context_.proxy != nullptr && has_routes(service_["labels"]) &&
       std::ranges::count(names, "default") == 0) {
-    names.emplace_back("default");
+    names.emplace_back("default");  // the network of the proxy
     has_outside_network_ = true;
   }
   context_.networks[&block_] = names.empty() ? std::vector<std::string>{"default"} : names;
@@ -108,7 +109,8 @@ void ServiceConverter::add_dependencies() {
   }
 }
 
-/// Refers to the services whose names a variable uses as a host. Returns one that is the whole value.
+/// Adds to `links` each service that a variable names as a host, unless `depends_on` has it. Returns the
+/// dependency whose name is the whole value, for the caller to refer to, or null.
 const Block* ServiceConverter::add_links(const std::string& variable, const std::string& value) {
   static const Regex host_variable("(?i).*(host|hostname|server|addr|address)");
   for (const auto& [key, other] : blocks_) {
@@ -137,7 +139,7 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
       draft_.approximate(entry.path(), "it is published under its own number instead of a random one");
     port.published = !has_outside_network_ ? 0 : port.published == 0 ? listen : port.published;
     auto* previous = ports.empty() ? nullptr : &ports.back();
-    // Compose expands ranges. Two neighbors are probably not one.
+    // Compose has expanded the ranges. In a short list, adjacent ports are probably separate ones.
     if (previous != nullptr && previous->last + 1 == listen &&
         previous->published - previous->listen == port.published - listen &&
         previous->protocol == port.protocol && previous->address == port.address &&
@@ -167,7 +169,7 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
 }
 
 void ServiceConverter::add_ports() {
-  if (mode_ == "host" || mode_ == "none") {  // Docker ignores them
+  if (network_mode_ == "host" || network_mode_ == "none") {  // Docker ignores them
     service_["ports"].accept();
     return service_["expose"].accept();
   }

@@ -40,7 +40,8 @@ constexpr auto flag_keys = std::to_array<StringPair>({
 
 }  // namespace
 
-void ServiceConverter::flag(std::string_view name, const Input& value) {
+/// Adds `--name=VALUE` to `docker_flags`, or `--name` for true.
+void ServiceConverter::add_flag(std::string_view name, const Input& value) {
   const auto text = value.text();
   if (text.empty() || text == "false") return;
   block_.append("docker_flags",
@@ -52,18 +53,24 @@ void ServiceConverter::add_limits() {
   const auto resources = service_["deploy"]["resources"], limits = resources["limits"];
   std::int64_t memory = 0;
   for (const auto& value : {service_["mem_limit"], limits["memory"]})
-    if (const auto bytes = integer_of(value.text()); bytes > 0)
-      copy("memory", value, size_literal(memory = bytes));
+    if (const auto bytes = integer_of(value.text()); bytes > 0) {
+      memory = bytes;
+      copy("memory", value, size_literal(bytes));
+    }
+  // Docker's limit includes the memory, whereas `swap` does not.
   if (const auto total = service_["memswap_limit"]; total && integer_of(total.text()) != memory)
     copy("swap", total, size_literal(integer_of(total.text()) - memory));
   for (const auto& value : {service_["cpus"], limits["cpus"]})
     if (value.text() != "0") copy("cpus", value, value.text());
   for (const auto& value : {service_["pids_limit"], limits["pids"]}) copy("pids", value, value.text());
   copy("shm_size", service_["shm_size"], size_literal(integer_of(service_["shm_size"].text())));
-  flag("memory-reservation", resources["reservations"]["memory"]);
+  add_flag("memory-reservation", resources["reservations"]["memory"]);
   resources["reservations"]["cpus"].accept();  // only Swarm reads it
   for (const auto& request : {resources["reservations"]["devices"], service_["gpus"]})
     for (const auto& device : request.items()) add_gpus(device);
+}
+
+void ServiceConverter::add_ulimits() {
   for (const auto& limit : service_["ulimits"].items()) {
     static const Regex sizes("memlock|core|stack|data|fsize|msgqueue");
     const auto literal = [&](const Input& value) {
@@ -116,28 +123,33 @@ void ServiceConverter::add_host_options() {
   }
   for (const auto& sysctl : service_["sysctls"].items())
     block_.put("sysctls", sysctl.key(), quote(sysctl.text()), sysctl.path());
+}
+
+void ServiceConverter::add_logging() {
   const auto logging = service_["logging"];
   const auto driver = logging["driver"].text("json-file");
   if (driver != "json-file") block_.put("log", "driver", quote(driver), logging["driver"].path());
   for (const auto& option : logging["options"].items()) {
     const auto text = to_lower(option.text());
-    const auto unit = std::string_view("kmg").find(text[std::min(text.find_first_of("kmg"), text.size())]);
+    const auto unit = text.find_first_of("kmg");
     if (option.key() == "max-file")
       block_.put("log", "files", std::to_string(integer_of(text)), option.path());
-    else if (option.key() == "max-size" && unit != std::string_view::npos)
-      block_.put("log", "max_size", fmt::format("{}{}iB", integer_of(text), "KMG"[unit]), option.path());
+    else if (option.key() == "max-size" && unit != std::string::npos)
+      block_.put("log", "max_size", fmt::format("{}{}iB", integer_of(text), to_upper(text.substr(unit, 1))),
+                 option.path());
     else
       block_.put("log.options", option.key(), quote(option.text()), option.path());
   }
 }
 
+/// Skips `no-new-privileges`, which herdc sets for every container.
 void ServiceConverter::add_flags() {
   for (const auto& [key, name] : flag_keys)
     for (const auto& value : service_[key].items())
       if (const auto text = value.text(); text.starts_with("service:") || text.starts_with("container:"))
         draft_.lose(value.path(), "containers cannot share a namespace");
       else if (!text.starts_with("no-new-privileges") || text.ends_with("false"))
-        flag(name, value);
+        add_flag(name, value);
 }
 
 }  // namespace herdc::importer

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <utility>
 
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/support/base/text.h"
@@ -38,11 +37,11 @@ std::int64_t milliseconds_of(std::string_view text) {
 
 void ServiceConverter::add_words(const char* field, const Input& words) {
   Expression list("");
-  std::string option;
+  std::string option;  // the previous word, if it takes this one as its value
   for (const auto& word : strings_of(words)) {
-    auto item =
-        draft_.hide_secrets(block_.name, std::exchange(option, dockerfile::pending_option(word)), word);
-    if (!item.text.starts_with('"')) item.text = "\"\\(" + item.text + ")\"";
+    auto item = draft_.hide_secrets(block_.name, option, word);
+    option = dockerfile::pending_option(word);
+    if (!item.text.starts_with('"')) item.text = "\"\\(" + item.text + ")\"";  // a whole secret
     list.text += (list.text.empty() ? "" : ", ") + item.text;
     list.uses.insert(list.uses.end(), item.uses.begin(), item.uses.end());
   }
@@ -51,7 +50,7 @@ void ServiceConverter::add_words(const char* field, const Input& words) {
     block_.set(field, {"[" + list.text + "]", list.uses}, words.path());
 }
 
-void ServiceConverter::add_process() {
+void ServiceConverter::add_restart_policy() {
   const auto policy = service_["deploy"]["restart_policy"];
   auto restart = service_["restart"].text("no");
   if (const auto condition = policy["condition"].text(policy ? "any" : ""); !condition.empty())
@@ -65,6 +64,9 @@ void ServiceConverter::add_process() {
         "it is a job, which runs again only after a change, with 512MiB and 1 CPU unless it has limits");
   else if (restart != "always")
     block_.set("restart", quote(restart), service_["restart"].path());
+}
+
+void ServiceConverter::add_process() {
   add_words("entrypoint", service_["entrypoint"]);
   add_words("args", service_["command"]);
   for (const auto& [key, field] : string_fields)
@@ -107,7 +109,7 @@ void ServiceConverter::add_labels() {
 
 /// Replaces each secret in a shell command with a variable of the container that has it as its value.
 std::string ServiceConverter::with_variables(std::string command) const {
-  if (command.find('\'') != std::string::npos) return command;
+  if (command.find('\'') != std::string::npos) return command;  // single quotes would prevent the expansion
   for (const auto& variable : service_["environment"].items())
     if (const auto value = variable.text(); draft_.secrets.contains(value) && draft_.has_secret("", command))
       command = replace_all(command, value, "${" + variable.key() + "}");
@@ -140,7 +142,7 @@ void ServiceConverter::add_health_check() {
       block_.put("health", key, value, check[key].path());
   if (const auto retries = check["retries"].text("3"); retries != "3")
     block_.put("health", "retries", retries, check["retries"].path());
-  flag("health-start-interval", check["start_interval"]);
+  add_flag("health-start-interval", check["start_interval"]);
 }
 
 }  // namespace herdc::importer

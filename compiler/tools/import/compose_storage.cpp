@@ -16,9 +16,16 @@ bool is_absolute_below(const std::string& path, const std::string& directory) {
   return (path + "/").starts_with(directory);
 }
 
+/// Converts a size such as "64m" to bytes. The number is limited, so that the result cannot overflow.
+std::int64_t tmpfs_bytes(const std::string& size) {
+  const auto unit = to_lower(size);
+  const int shift = unit.ends_with('k') ? 10 : unit.ends_with('m') ? 20 : unit.ends_with('g') ? 30 : 0;
+  return std::min(integer_of(size), std::int64_t{1} << 32) << shift;
+}
+
 }  // namespace
 
-/// Keeps Docker's name of the volume, so that the service finds the data.
+/// Returns the name of the block. It keeps Docker's name of the volume, so that the service finds the data.
 std::string ServiceConverter::declare_named_volume(const std::string& key) {
   const auto volume = project_.model["volumes"][key];
   const auto docker_name = volume["name"].text(key), driver = volume["driver"].text("local");
@@ -29,7 +36,7 @@ std::string ServiceConverter::declare_named_volume(const std::string& key) {
   if (!options.empty()) entries.push_back("options = " + record(options));
   auto& name = context_.volumes[docker_name];
   if (name.empty()) {
-    auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key, volume.path());
+    auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key);
     block.set("external", record(entries));
     name = block.name;
   }
@@ -47,7 +54,8 @@ std::string ServiceConverter::declare_host_path(const std::string& path, const s
   if (type != "directory" && !is_obvious) block.set("type", quote(type));
   if (is_absolute_below(path, context_.settings.directory))
     draft_.approximate(path, "the relative path has become this absolute one, on each host");
-  return name = block.name;
+  name = block.name;
+  return name;
 }
 
 void ServiceConverter::add_mount(const Input& mount) {
@@ -68,7 +76,7 @@ void ServiceConverter::add_mount(const Input& mount) {
             ? source
             : "/" + std::string(trim(std::filesystem::path(source).lexically_normal().string(), "/"));
     const auto kind = mount["x-herd-type"] ? mount["x-herd-type"].text() : context_.settings.type_of(path);
-    // A delivered file is copied to the generated directory.
+    // `config.mounts` copies the file to the generated directory, so it must be public and have no secret.
     const bool is_local =
         is_read_only && !mount["x-herd-type"] && is_absolute_below(path, context_.settings.directory);
     if (const auto text = is_local ? context_.settings.read_public(path) : std::nullopt;
@@ -97,32 +105,29 @@ void ServiceConverter::add_tmpfs(const std::string& path, std::int64_t size, boo
   block_.put("tmpfs", path, record(entries), source);
 }
 
-void ServiceConverter::add_files() {
-  for (const auto& entry : service_["tmpfs"].items()) {
-    const auto parts = split(entry.text(), ":"), options = split(parts.size() > 1 ? parts[1] : "rw", ",");
-    std::int64_t size = 0;
-    for (const auto& option : options) {
-      static const Regex usual("rw|exec|noexec|nosuid|nodev|mode=1777");
-      const auto unit = std::string_view("kmg").find(to_lower(option.empty() ? " " : option).back());
-      if (option.starts_with("size=") && !option.ends_with('%'))
-        size = std::min(integer_of(option.substr(5)), std::int64_t{1} << 32)
-               << (unit == std::string_view::npos ? 0 : 10 * (unit + 1));
-      else if (!usual.matches(option))
-        draft_.lose(entry.path(), fmt::format("a tmpfs has no option `{}`", option));
-    }
-    add_tmpfs(parts.front(), size, std::ranges::count(options, "exec") > 0, entry.path());
+/// Converts an item of `tmpfs`, such as "/run:size=64m,exec".
+void ServiceConverter::add_tmpfs_entry(const Input& entry) {
+  const auto parts = split(entry.text(), ":"), options = split(parts.size() > 1 ? parts[1] : "rw", ",");
+  std::int64_t size = 0;
+  for (const auto& option : options) {
+    static const Regex usual("rw|exec|noexec|nosuid|nodev|mode=1777");
+    if (option.starts_with("size=") && !option.ends_with('%'))
+      size = tmpfs_bytes(option.substr(5));
+    else if (!usual.matches(option))
+      draft_.lose(entry.path(), fmt::format("a tmpfs has no option `{}`", option));
   }
-  for (const auto& use : service_["secrets"].items()) add_secret_file(use);
-  for (const auto& use : service_["configs"].items()) {
-    const auto config = project_.model["configs"][use["source"].text()];
-    const auto target = use["target"].text("/" + config.key());
-    config["name"].accept();
-    if (config["file"])
-      block_.put("config.mounts", target, quote(relative(config["file"].text())), use.path());
-    else if (config["content"])
-      block_.put("config.content", target,
-                 draft_.hide_secrets(block_.name, config.key(), config["content"].text()), use.path());
-  }
+  add_tmpfs(parts.front(), size, std::ranges::count(options, "exec") > 0, entry.path());
+}
+
+void ServiceConverter::add_config_file(const Input& use) {
+  const auto config = project_.model["configs"][use["source"].text()];
+  const auto target = use["target"].text("/" + config.key());
+  config["name"].accept();
+  if (config["file"])
+    block_.put("config.mounts", target, quote(relative(config["file"].text())), use.path());
+  else if (config["content"])
+    block_.put("config.content", target,
+               draft_.hide_secrets(block_.name, config.key(), config["content"].text()), use.path());
 }
 
 /// The name of a secret is that of its file in the container.

@@ -31,9 +31,19 @@ bool is_distinctive(const std::string& value) {
   return !word.matches(value);
 }
 
-std::string unquoted(std::string_view text) {
+/// Escapes `text` for use inside a string literal.
+std::string escaped_text(std::string_view text) {
   const auto literal = quote(text);
   return literal.substr(1, literal.size() - 2);
+}
+
+/// Returns whether `text` contains `secret` at byte `at`. One that is not distinctive counts only as the
+/// password of a URL, or as the value after a final `=`.
+bool has_secret_at(const std::string& text, std::size_t at, const std::string& secret) {
+  if (text.compare(at, secret.size(), secret) != 0) return false;
+  if (is_distinctive(secret)) return true;
+  const auto end = at + secret.size();
+  return at > 0 && ((text[at - 1] == ':' && text[end] == '@') || (text[at - 1] == '=' && end == text.size()));
 }
 
 class Renderer {
@@ -110,16 +120,15 @@ class Renderer {
     return groups;
   }
 
+  /// Writes one of the `groups_of` a block: a single field, a list or a sub-block.
   void add_group(const Block& block, const Indices& members, std::size_t depth) {
     const auto& first = block.fields[members.front()];
     const auto name = group_at(first, depth);
     const auto begin = text_.size();
     if (name.empty()) {
-      text_ += first.key +
-               (first.key.empty()                   ? ""
-                : first.key.starts_with("route \"") ? " "
-                                                    : " = ") +
-               first.value.text;
+      const bool is_route = first.key.starts_with("route \"");  // a labeled sub-block, which has no `=`
+      if (!first.key.empty()) text_ += first.key + (is_route ? " " : " = ");
+      text_ += first.value.text;
     } else {
       std::size_t width = 0;
       for (const auto i : members)
@@ -129,8 +138,8 @@ class Renderer {
       text_ += name + (is_list ? " = [" : name == "hosts" ? " = {" : " {");
       const auto* separator = "";
       for (const auto& group : groups_of(block, members, depth + 1)) {
-        text_ += fmt::format("{}{}", std::exchange(separator, is_inline || is_list ? "," : ""),
-                             is_inline ? " " : "\n");
+        text_ += fmt::format("{}{}", separator, is_inline ? " " : "\n");
+        separator = is_inline || is_list ? "," : "";
         add_group(block, group, depth + 1);
       }
       text_ += fmt::format("{}{}", is_inline ? "" : "\n", is_list ? "]" : "}");
@@ -141,7 +150,7 @@ class Renderer {
   const Draft& draft_;
   Rendering result_;
   std::string& text_ = result_.text;
-  std::size_t index_ = 0;
+  std::size_t index_ = 0;  ///< of the block that is being written
   bool follows_one_line_ = false;
 };
 
@@ -207,7 +216,7 @@ void Block::append(std::string list, Expression value, std::string from) {
     fields.push_back({std::move(list), "", std::move(value), std::move(from)});
 }
 
-Block& Draft::add(std::string kind, std::string_view wanted, std::string source) {
+Block& Draft::add(std::string kind, std::string_view wanted) {
   const bool is_variable = kind == "let";
   std::string base;
   for (const char c : to_lower(wanted.substr(0, longest_name))) {
@@ -226,7 +235,7 @@ Block& Draft::add(std::string kind, std::string_view wanted, std::string source)
   };
   auto name = is_usable(base) ? base : base + separator + suffix;
   for (int number = 2; !is_usable(name); ++number) name = fmt::format("{}{}{}", base, separator, number);
-  return blocks.emplace_back(Block{std::move(kind), std::move(name), std::move(source)});
+  return blocks.emplace_back(Block{std::move(kind), std::move(name)});
 }
 
 Block* Draft::find(std::string_view name) {
@@ -270,6 +279,7 @@ std::string Draft::add_secret(const std::string& name, const std::string& value)
 
 bool Draft::has_secret(std::string_view name, const std::string& text) const {
   static const Regex redis_password(R"((?s).*-cli\b.* -a +["']?[^$"' ].*)");
+  // A secret that is not distinctive counts only in the `-pPASSWORD` of the MySQL client.
   const auto has = [&](const std::string& part) { return text.find(part) != std::string::npos; };
   return dockerfile::find_secret(name, text, "a value") || redis_password.matches(text) ||
          std::ranges::any_of(secrets, [&](const auto& entry) {
@@ -282,7 +292,7 @@ void Draft::drop_exposed_secrets() {
     return !field.source.empty() && field.value.text.find('"') != std::string::npos &&
            std::ranges::any_of(secrets, [&](const auto& entry) {
              return is_distinctive(entry.first) &&
-                    field.value.text.find(unquoted(entry.first)) != std::string::npos;
+                    field.value.text.find(escaped_text(entry.first)) != std::string::npos;
            });
   };
   for (auto& block : blocks)
@@ -298,12 +308,7 @@ Expression Draft::hide_secrets(const std::string& owner, const std::string& name
   Expression result("\"");
   std::string rest;  // the text with a variable in place of each secret
   for (std::size_t at = 0; at < text.size();) {
-    const auto is_here = [&](const auto& entry) {
-      const auto end = at + entry.first.size();
-      return text.compare(at, entry.first.size(), entry.first) == 0 &&
-             (is_distinctive(entry.first) || (at > 0 && ((text[at - 1] == ':' && text[end] == '@') ||
-                                                         (text[at - 1] == '=' && end == text.size()))));
-    };
+    const auto is_here = [&](const auto& entry) { return has_secret_at(text, at, entry.first); };
     const auto secret = std::find_if(secrets.rbegin(), secrets.rend(), is_here);  // the longest one
     auto size = secret == secrets.rend() ? 1 : secret->first.size();
     if (secret != secrets.rend()) {
@@ -311,8 +316,8 @@ Expression Draft::hide_secrets(const std::string& owner, const std::string& name
       result.uses.push_back(secret->second);
       rest += "${SECRET}";
     } else {
-      while ((text[at + size] & 0xc0) == 0x80) ++size;
-      result.text += unquoted(text.substr(at, size));
+      while ((text[at + size] & 0xc0) == 0x80) ++size;  // the rest of a UTF-8 character
+      result.text += escaped_text(text.substr(at, size));
       rest += text.substr(at, size);
     }
     at += size;

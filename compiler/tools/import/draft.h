@@ -10,7 +10,7 @@
 #include "compiler/tools/import/input.h"
 
 /// `herdc import`: converts the descriptions of other tools to a source file. Each converter adds blocks to a
-/// `Draft`, and `repair` then lets the compiler judge them.
+/// `Draft`, and `repair` then compiles the draft and drops the rejected fields.
 namespace herdc::importer {
 
 /// An expression of the language.
@@ -47,14 +47,13 @@ struct Field {
   std::string group;  ///< "" for the block itself, a sub-block such as "config.mounts", or a list
   std::string key;    ///< empty for an item of a list
   Expression value;
-  std::string source;         ///< the path in the input; empty if the field is not needed
+  std::string source;         ///< the path in the input; if empty, dropping the field is not a loss
   std::string fallback = {};  ///< the block that replaces an image that cannot be used
 };
 
-/// A volume, a secret or an image is written only if a field uses it.
+/// A top-level declaration: `KIND NAME from COMPONENT { … }`, or a `let` whose value is its only field.
 struct Block {
   std::string kind, name;
-  std::string source = {};
   std::string component = {};
   std::string comment = {};
   std::vector<std::string> lines = {};  ///< fixed text before the fields
@@ -64,13 +63,17 @@ struct Block {
 
   std::string dockerfile = {}, context = {};  ///< the relative paths of an image that the input builds
 
+  /// Sets a field of the block itself, and replaces an earlier value. `from` is the `Field::source`.
   void set(std::string key, Expression value, std::string from = "");
+  /// Adds an entry to the sub-block `group`.
   void put(std::string group, const std::string& key, Expression value, std::string from = "");
   /// Appends to a list, unless it already has the value.
   void append(std::string list, Expression value, std::string from = "");
+  /// Returns whether the block is written only if a field uses it.
   bool is_auxiliary() const { return kind == "volume" || kind == "secret" || kind == "image"; }
 };
 
+/// An entry in the summary of the import. docs/how-to/import.md explains the kinds; `census` is "Pets".
 struct Remark {
   enum class Kind { census, approximated, suppressed, lost } kind;
   std::string text;
@@ -84,8 +87,9 @@ struct Draft {
   std::string secrets_directory = "secrets";
 
   /// Adds a block whose name is valid, unused, and as close to `wanted` as possible.
-  Block& add(std::string kind, std::string_view wanted, std::string source = "");
+  Block& add(std::string kind, std::string_view wanted);
   Block* find(std::string_view name);
+  /// Each adds a remark about the value at `path` in the input.
   void approximate(const std::string& path, std::string how);
   void lose(const std::string& path, std::string why);
   /// Reports each unread part of `input` as lost.
@@ -97,11 +101,11 @@ struct Draft {
 
   /// Declares a secret with this value, unless one exists. Returns its name.
   std::string add_secret(const std::string& name, const std::string& value);
-  /// Returns whether `text` contains a secret that `add_secret` has seen, or one that is recognized by
-  /// `name`.
+  /// Returns whether `text` contains a secret that `add_secret` has seen, or looks like a secret. `name` is
+  /// the variable or the option that has it as its value, or "".
   bool has_secret(std::string_view name, const std::string& text) const;
-  /// Returns `text` as an expression in which each secret is a reference. `name` is the variable or the
-  /// option that has it as its value, and a new secret is named after `owner`.
+  /// Returns `text` as an expression in which each known secret is a reference. If it has an unknown one, all
+  /// of `text` becomes a new secret, which is named after `owner` and `name`.
   Expression hide_secrets(const std::string& owner, const std::string& name, const std::string& text);
 
   /// Drops each field that still has the value of a secret, as a loss.
@@ -112,11 +116,11 @@ struct Draft {
 
 /// The unformatted text of a draft.
 struct Rendering {
-  /// The bytes that represent some fields of a block, or for the block itself if `fields` is empty.
+  /// The bytes of `text` that represent some fields of a block, or the whole block if `fields` is empty.
   struct Region {
     std::size_t begin, end;
-    std::size_t block;
-    std::vector<std::size_t> fields;
+    std::size_t block;                ///< an index of `Draft::blocks`
+    std::vector<std::size_t> fields;  ///< indices of `Block::fields`
   };
   std::string text;
   std::vector<Region> regions;       ///< inner ones first

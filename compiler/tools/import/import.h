@@ -8,7 +8,13 @@
 namespace herdc::importer {
 
 /// A project in the format of `docker compose config --format json`, with `$` no longer escaped.
-/// `read_census` adds what it knows about running containers as extensions, `x-herd-…`.
+///
+/// `read_census` adds these extensions to a service:
+///   x-herd-adopts  the value of `adopts`
+///   x-herd-digest  the digest of the running image, or "" if that is in no registry
+///   x-herd-hosts   the expression for `on`, unless the service runs on all hosts
+///   x-herd-name    the original name of a variant, whose key has a host as a suffix
+///   x-herd-type    in a mount, the result of `ComposeSettings::type_of` on that host
 struct ComposeProject {
   Input model;
   std::string hosts;  ///< the expression for `on`
@@ -53,7 +59,8 @@ bool is_resolved_by_lock(const diagnostics::Diagnostic& diagnostic);
 /// and drops each field that the compiler rejects, as a loss. A rejected image gets a skeleton of a
 /// Dockerfile. Errors that belong to no field remain.
 ///
-/// `tried` has the references that should have a pin by now; any other missing pin is no error.
+/// `tried` has the image references that were already looked up in their registries. The missing pin of any
+/// other image is ignored.
 void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& tried);
 
 }  // namespace herdc::importer

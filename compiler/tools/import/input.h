@@ -31,7 +31,7 @@ class Input {
   /// Returns its location, such as "services.db.ports[0]".
   const std::string& path() const { return path_; }
 
-  /// Reads a scalar. Any other value gives `fallback`, and stays unread.
+  /// Returns a scalar as a string, and marks it as read. Any other value gives `fallback`, and stays unread.
   std::string text(std::string_view fallback = "") const;
   bool is_true() const { return text() == "true"; }
   /// Marks the value and all its parts as read.

@@ -31,7 +31,7 @@ Groups groups_of(const Input& inventory) {
   return groups;
 }
 
-/// A host belongs to one `machines` block, which is its smallest group.
+/// Returns the name of the `machines` block of a host, which is that of its smallest group.
 std::string home_of(const Groups& groups, const std::string& host) {
   std::string home = "all";
   for (const auto& [name, hosts] : groups)
@@ -72,8 +72,8 @@ std::string facts_of(Draft& draft, const std::string& host, const Input& variabl
 Status add_inventory(Draft& draft, const Input& inventory) {
   const auto groups = groups_of(inventory);
   if (!groups.contains("all")) return Failure{"it has no hosts"};
-  std::map<std::vector<std::string>, Block*> blocks;  // by group, user and port
-  std::map<std::string, std::set<std::string>> members;
+  std::map<std::vector<std::string>, Block*> blocks;     // by group, user and port
+  std::map<std::string, std::set<std::string>> members;  // the hosts of each block
   for (const auto& host : groups.at("all")) {
     const auto variables = inventory["_meta"]["hostvars"][host];
     const auto home = home_of(groups, host);
@@ -87,8 +87,9 @@ Status add_inventory(Draft& draft, const Input& inventory) {
         block->put("ssh", "port", std::to_string(integer_of(port)), variables["ansible_port"].path());
     }
     if (host_name(host) != host) draft.approximate(host, "the host is named " + host_name(host));
-    block->fields.insert(block->fields.end() - std::ranges::count(block->fields, "ssh", &Field::group),
-                         {"hosts", quote(host_name(host)), facts_of(draft, host, variables), host});
+    const auto facts = facts_of(draft, host, variables);
+    const auto before_ssh = block->fields.end() - std::ranges::count(block->fields, "ssh", &Field::group);
+    block->fields.insert(before_ssh, {"hosts", quote(host_name(host)), facts, host});
     members[block->name].insert(host);
     draft.lose_unread(variables);
   }

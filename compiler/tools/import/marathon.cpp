@@ -22,7 +22,8 @@ struct App {
   Input definition;
 };
 
-std::string resolve(const std::string& base, const std::string& id) {
+/// Returns the absolute form of `id`, which may be relative to the group `base`.
+std::string absolute_id(const std::string& base, const std::string& id) {
   std::vector<std::string> parts;
   for (const auto& part : split(id.starts_with('/') ? id : base + "/" + id, "/"))
     if (part == ".." && !parts.empty())
@@ -39,9 +40,10 @@ void find_apps(const Input& input, const std::string& base, std::vector<App>& ap
     find_apps(input["app"], base, apps);
   } else if (input["apps"] || input["groups"]) {
     input["version"].accept();
-    for (const auto* key : {"apps", "groups"}) find_apps(input[key], resolve(base, input["id"].text()), apps);
+    for (const auto* key : {"apps", "groups"})
+      find_apps(input[key], absolute_id(base, input["id"].text()), apps);
   } else if (input["id"].is_string() && (input["cmd"] || input["args"] || input["container"])) {
-    apps.push_back({resolve(base, input["id"].text()), input});
+    apps.push_back({absolute_id(base, input["id"].text()), input});
   }
 }
 
@@ -57,6 +59,7 @@ std::string raw_value(const Input& value) {
   return value.is_map() ? record(parts) : "[" + join(parts, ", ") + "]";
 }
 
+/// Converts a number of MiB, which may have a fraction, to a size literal.
 std::string mebibytes(const std::string& number) {
   return number.find('.') == std::string::npos
              ? size_literal(std::min<std::int64_t>(integer_of(number), 1 << 30) << 20)
@@ -80,6 +83,8 @@ class AppConverter {
       block_.set("name", quote(id_.substr(slash + 1)), app_["id"].path());
     if (slash > 0) block_.set("group", quote(id_.substr(0, slash)), app_["id"].path());
     add_container();
+    add_network();
+    add_docker_parameters();
     add_process();
     add_ports();
     add_volumes();
@@ -104,7 +109,7 @@ class AppConverter {
       for (const auto& member : value.items()) pass_on(member, group + "." + key);
   }
 
-  /// Sets a field, unless the value is the default of both Marathon and herd.
+  /// Sets a field to `text`, unless `value` is missing or `text` is the default of both Marathon and herd.
   void copy(std::string field, const Input& value, const std::string& text, std::string_view usual = "") {
     if (value && text != usual) block_.set(std::move(field), text, value.path());
   }
@@ -115,6 +120,10 @@ class AppConverter {
     if (to_upper(container_["type"].text()) == "MESOS" && docker_["image"])
       copy("containerizer", container_["type"], quote("mesos"));
     copy("force_pull", docker_["forcePullImage"], docker_["forcePullImage"].text(), "false");
+  }
+
+  /// Reads `networks`, or else `docker.network`, which Marathon used before 1.5.
+  void add_network() {
     auto mode = to_lower(docker_["network"].text("host"));
     if (const auto networks = app_["networks"].items(); !networks.empty())
       mode = networks.size() > 1 || networks.front()["name"] || networks.front()["labels"]
@@ -125,6 +134,9 @@ class AppConverter {
     if (is_on_host_ && docker_["image"]) block_.set("network", quote("host"));
     if (mode == "container")
       block_.put("marathon", "networks", R"([{ mode = "container" }])", app_["networks"].path());
+  }
+
+  void add_docker_parameters() {
     std::vector<std::string> parameters;
     for (const auto& parameter : docker_["parameters"].items()) {
       const auto key = parameter["key"].text(), value = parameter["value"].text();
@@ -180,7 +192,10 @@ class AppConverter {
     app_["ports"].accept();  // otherwise they repeat the service ports
     if (!is_on_host_) app_["portDefinitions"].accept();
     const bool is_fixed = app_["requirePorts"].is_true();
-    if (is_on_host_ && !ports) block_.put("ports", port_names_.emplace_back("default"), "{}");
+    if (is_on_host_ && !ports) {  // Marathon then assigns one port
+      port_names_.emplace_back("default");
+      block_.put("ports", "default", "{}");
+    }
     for (const auto& port : ports.items()) {
       std::vector<std::string> entries;
       const auto add = [&](const char* field, const Input& number) {
@@ -201,7 +216,7 @@ class AppConverter {
     }
   }
 
-  /// The volumes stay as they are unless `mounts` can express all of them.
+  /// Passes the volumes to Marathon unchanged unless `mounts` can express all of them.
   void add_volumes() {
     const auto volumes = container_["volumes"].items();
     const auto is_mount = [&](const Input& volume) {
@@ -261,7 +276,7 @@ class AppConverter {
       entries.push_back(fmt::format("{} = {}{}", field, raw_value(value), unit));
   }
 
-  /// The checks stay as they are if one has a setting that `health` lacks.
+  /// Passes the checks to Marathon unchanged if one has a setting that `health` lacks.
   void add_health_checks() {
     const auto checks = app_["healthChecks"];
     if (std::ranges::any_of(checks.items(), [](const Input& check) {
@@ -324,7 +339,7 @@ class AppConverter {
     for (const auto& share : app_["upgradeStrategy"].items())
       block_.put("upgrade", schema::snake_case(share.key()), share.text(), share.path());
     for (const auto& dependency : app_["dependencies"].items()) {
-      const auto other = blocks_.find(resolve(id_.substr(0, id_.rfind('/')), dependency.text()));
+      const auto other = blocks_.find(absolute_id(id_.substr(0, id_.rfind('/')), dependency.text()));
       if (other == blocks_.end())
         draft_.lose(dependency.path(), "it is not an imported app");
       else

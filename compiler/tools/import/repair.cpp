@@ -12,7 +12,7 @@ namespace {
 
 using diagnostics::Diagnostic;
 
-constexpr int most_rounds = 30;
+constexpr int max_rounds = 30;
 
 /// The risks of running a container as the input does. None is part of the Dockerfile-only rule, and none
 /// puts a secret into the source.
@@ -24,7 +24,8 @@ constexpr auto accepted_risks = std::to_array<std::string_view>(
      "agent_lacks_setting", "marathon_lacks_setting", "port_not_offered", "unknown_attribute",
      "volume_of_root"});
 
-/// Adds the namespace of each third-party image, or its repository if it has no namespace.
+/// Adds the namespace of each third-party image, or its repository if it has no namespace, to
+/// `trusted_publishers`. Returns whether any was new.
 bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) {
   auto& cluster = draft.blocks.front();
   const auto before = cluster.fields.size();
@@ -38,6 +39,7 @@ bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) 
   return cluster.fields.size() != before;
 }
 
+/// Applies the diagnostics of one compilation to the draft.
 class Round {
  public:
   Round(Draft& draft, const Rendering& source, const pipeline::Compilation& compilation)
@@ -49,20 +51,17 @@ class Round {
     const auto region = locate(diagnostic);
     if (!region) return;
     auto& block = draft_.blocks[region->block];
+    const auto why = fmt::format("HERD{}: {}", diagnostic.code.number, diagnostic.message);
     if (is_risk) {
       has_changed_ |= block.allowed.insert(diagnostic.code.number).second;
-      draft_
-          .remarks[{Remark::Kind::suppressed,
-                    fmt::format("HERD{}: {}", diagnostic.code.number, diagnostic.message)}]
-          .insert(block.name);
+      draft_.remarks[{Remark::Kind::suppressed, why}].insert(block.name);
       return;
     }
-    const auto why = fmt::format("HERD{}: {}", diagnostic.code.number, diagnostic.message);
     if (!block.is_auxiliary()) {
       for (const auto index : region->fields) rejected_.emplace(&block.fields[index], why);
       return;
     }
-    // A volume without its path would be another volume.
+    // Drop the whole block through its users, because a volume without its path would be another volume.
     for (auto& user : draft_.blocks)
       for (auto& field : user.fields)
         if (std::ranges::count(field.value.uses, block.name) > 0) rejected_.emplace(&field, why);
@@ -70,6 +69,7 @@ class Round {
 
   /// Drops or replaces the rejected fields. Returns whether the draft has changed.
   bool finish() {
+    // `replace_image` may add blocks, which invalidates iterators.
     for (std::size_t i = 0; i < draft_.blocks.size(); ++i) {
       auto& block = draft_.blocks[i];
       std::vector<Field> kept;
@@ -95,6 +95,8 @@ class Round {
     return std::nullopt;
   }
 
+  /// Finds the cause of a diagnostic: its span, or else the image whose Dockerfile has that span, or else a
+  /// note, or else the block that it is about.
   std::optional<Rendering::Region> locate(const Diagnostic& diagnostic) const {
     if (auto region = region_at(diagnostic.span)) return region;
     for (const auto& region : source_.regions)
@@ -128,7 +130,7 @@ bool is_resolved_by_lock(const Diagnostic& diagnostic) {
 }
 
 void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& tried) {
-  for (int count = 0; count < most_rounds; ++count) {
+  for (int count = 0; count < max_rounds; ++count) {
     const auto source = render(draft);
     DiagnosticSink sink;
     const auto compilation = compile(source, sink);
