@@ -21,7 +21,11 @@ using Proposals = std::vector<Proposal>;
 
 constexpr std::string_view placeholder = "herdc_cursor";
 
-/// What the tokens before the cursor say.
+bool is_name_character(char c) {
+  return is_letter(c) || is_digit(c) || c == '_' || c == '-';
+}
+
+/// The lexical context of the cursor.
 struct Surroundings {
   std::uint32_t begin, end;            ///< of the word or the string at the cursor
   std::vector<Token> before = {};      ///< the tokens before it
@@ -48,12 +52,12 @@ Surroundings surroundings_of(const std::string& text, std::uint32_t offset) {
     if (token.kind == TokenKind::end || (token.begin >= offset && !(is_word && token.begin == offset))) break;
     if (token.end > offset || (token.end == offset && is_open_ended)) {
       const auto typed = std::string_view(text).substr(token.begin, offset - token.begin);
-      if (token.kind == TokenKind::newline) at.before.push_back(token);
-      if (token.kind == TokenKind::newline) break;
+      if (token.kind == TokenKind::newline) {
+        at.before.push_back(token);
+        break;
+      }
       if (token.kind == TokenKind::bad && typed.find("\\(") != typed.npos) {  // an unclosed interpolation
-        while (is_letter(text[at.begin - 1]) || is_digit(text[at.begin - 1]) || text[at.begin - 1] == '_' ||
-               text[at.begin - 1] == '-')
-          --at.begin;
+        while (is_name_character(text[at.begin - 1])) --at.begin;
         at.before.push_back(token);
         break;
       }
@@ -71,7 +75,8 @@ Surroundings surroundings_of(const std::string& text, std::uint32_t offset) {
   return at;
 }
 
-/// Returns what closes the open brackets that start at or after byte `from`.
+/// Returns the text that closes the open brackets that start at or after byte `from`. The closer of an
+/// interpolation has no fixed spelling, and also ends its string.
 std::string closers(const Surroundings& at, std::size_t from) {
   std::string text;
   for (const auto index : at.open | std::views::reverse)
@@ -90,6 +95,9 @@ std::size_t next_declaration(const std::string& text, std::size_t from) {
 }
 
 /// Returns `text` with the placeholder in a place that the parser keeps, or std::nullopt if there is none.
+///
+/// Tries to keep all text after the word, then drops the rest of its line, and then the rest of its top-level
+/// declaration. Each attempt is combined with each `tail` that could finish an incomplete construct.
 std::optional<std::string> repair(const std::string& text, const Surroundings& at) {
   const auto line_begin = at.begin == 0 ? 0 : text.rfind('\n', at.begin - 1) + 1;
   const auto line_end = std::min(text.find('\n', at.end), text.size());
@@ -118,8 +126,17 @@ std::string assignments(const std::vector<std::string>& keys, std::string_view i
   return join(lines, "\n");
 }
 
+/// Returns the snippet for a body that assigns `keys`.
 std::string body_with(const std::vector<std::string>& keys, int first_stop = 1) {
   return fmt::format(" {{\n{}\n}}", keys.empty() ? "  $0" : assignments(keys, "  ", first_stop));
+}
+
+/// Returns the snippet that follows the name of a field.
+std::string snippet_after(const schema::Field& field) {
+  if (field.is(schema::keyed)) return " \"$1\"" + body_with({});
+  if (!field.is_sub_block()) return " = $0";
+  if (field.type.form != schema::Type::Form::record) return body_with({});
+  return body_with(required_keys(field.type.shapes.front(), {}));
 }
 
 void add_keywords(std::initializer_list<const char*> words, Proposals& proposals) {
@@ -148,6 +165,7 @@ class Proposer {
         context_(field_context(index, point)),
         completion_(completion) {}
 
+  /// Proposes the strings that the expected type allows.
   void add_choices(bool with_hosts) {
     if (context_.key.known() || !context_.type) return;
     const auto* type = &*context_.type;
@@ -211,9 +229,7 @@ class Proposer {
   }
 
   static bool is_identifier(const std::string& name) {
-    return !name.empty() && is_letter(name.front()) && std::ranges::all_of(name, [](char c) {
-      return is_letter(c) || is_digit(c) || c == '_' || c == '-';
-    });
+    return !name.empty() && is_letter(name.front()) && std::ranges::all_of(name, is_name_character);
   }
 
   void add_required(std::vector<std::string> keys) {
@@ -227,12 +243,7 @@ class Proposer {
       const auto& field = schema::info(id);
       const std::string name(field.name);
       if (context_.siblings.contains(name) && !field.is(schema::keyed)) continue;
-      const bool is_record = field.type.form == schema::Type::Form::record;
-      add(symbol_of(field),
-          name + (field.is(schema::keyed) ? " \"$1\"" + body_with({})
-                  : field.is_sub_block()  ? body_with(is_record ? required_keys(field.type.shapes.front(), {})
-                                                                : std::vector<std::string>{})
-                                          : " = $0"));
+      add(symbol_of(field), name + snippet_after(field));
     }
   }
 
@@ -281,7 +292,7 @@ class Proposer {
     for (const auto& [name, module] : index_.symbols().standard) add_module(*module, module->prefix());
   }
 
-  /// Returns whether the placeholder is in the type of one of the params among `names`.
+  /// Proposes types if the placeholder is in the type of a param among `names`. Returns whether it is.
   bool add_types(const sema::Names& names, const sema::Module& module) {
     for (const auto& [name, entry] : names) {
       if (entry.param == nullptr || !touches(entry.param->type.span, point_)) continue;
@@ -343,8 +354,12 @@ Completion complete(const std::string& path, const std::string& text, std::uint3
     const auto file = compilation.sources.find(path);
     if (!file || compilation.session == nullptr) return completion;
     const Index index(compilation);
+    // The point is inside the placeholder, so that it touches no neighboring token.
     Proposer proposer(index, {*file, at.begin + 1, at.begin + 1}, ends_line, completion);
-    at.is_in_string ? proposer.add_choices(true) : proposer.add_all();
+    if (at.is_in_string)
+      proposer.add_choices(/*with_hosts=*/true);
+    else
+      proposer.add_all();
   }
   std::set<std::string> seen;
   std::erase_if(proposals, [&](const Proposal& one) {

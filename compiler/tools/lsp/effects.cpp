@@ -79,7 +79,7 @@ bool mentions(std::string_view text, const SourceMap& sources, Span item) {
   return false;
 }
 
-/// Returns the causes of a step as one text.
+/// Returns the causes of a step as one string.
 std::string causes_of(const plan::Step& step) {
   auto text = step.because.empty() ? step.location : step.because;
   for (const auto& change : step.changes) text += fmt::format(" {} {}", change.location, change.because);
@@ -114,10 +114,12 @@ std::vector<GeneratedLines> generated_lines(const tools::Traced& traced, const s
     const tools::ImpactIndex impact(index, traced.origins, wanted);
     for (const auto& [name, artifact] : cluster.tree.artifacts) {
       GeneratedLines reached{join_path(cluster.tree.name, name), artifact, {}};
-      bool follows = false;
-      for (const auto& one : tools::lines_of(artifact))
-        if (!std::exchange(follows, impact.reaches(one)) && follows)
-          reached.lines.push_back(static_cast<std::uint32_t>(one.number));
+      bool was_reached = false;
+      for (const auto& one : tools::lines_of(artifact)) {
+        const bool is_reached = impact.reaches(one);
+        if (is_reached && !was_reached) reached.lines.push_back(static_cast<std::uint32_t>(one.number));
+        was_reached = is_reached;
+      }
       if (!reached.lines.empty()) found.push_back(std::move(reached));
     }
   }

@@ -82,11 +82,12 @@ class FieldWalker {
       for (const auto* branch : {&*choice->then, &*choice->otherwise})
         if (touches(branch->span, point_)) return value(*branch);
     } else if (std::holds_alternative<ast::NameRef>(expr.node)) {
-      return;
+      return;  // a name, such as the placeholder of a completion, has the expected type
     }
     type.reset();
   }
 
+  /// Moves the context to the value of `key`, which is written at `span`.
   void enter(const std::string& key, Span span) {
     const bool is_in_block = context_.path.empty();
     context_.path.push_back(key);

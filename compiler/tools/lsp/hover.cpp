@@ -132,8 +132,8 @@ std::string code_block(std::string_view language, const std::string& text) {
 
 std::optional<Hover> hover(const std::deque<Index>& indexes, const std::string& path, std::uint32_t offset) {
   std::optional<Hover> result;
-  std::vector<std::pair<std::string, std::vector<std::string>>>
-      values;  // with the environments that have them
+  // Each distinct `Description::values`, with the environments that have it.
+  std::vector<std::pair<std::string, std::vector<std::string>>> values;
   for (const auto& index : indexes) {
     const auto file = index.sources().find(path);
     const auto description = file ? describe(index, {*file, offset, offset}) : Description{};

@@ -44,6 +44,7 @@ void add_computed(const std::vector<std::string>& names, std::vector<Symbol>& fo
 class Sampler {
  public:
   Sampler(sema::Evaluator& ev, const Site& site, std::size_t steps) : ev_(ev), site_(site), steps_(steps) {
+    // A loop with two variables is in the list twice.
     for (const auto* local = site.scope.locals; local != nullptr; local = local->outer)
       if (local->name == &local->loop->first) loops_.insert(loops_.begin(), local->loop);
   }
@@ -53,10 +54,11 @@ class Sampler {
     const auto label = id.valid() ? ev_.instance(id).path : "";
     sema::Dependencies dependencies;
     const sema::ScopedContext context(ev_, sema::root_context(ev_, id, dependencies));
-    const auto shared = samples.size();
+    // Evaluate without a host first. If the value turns out to depend on one, start again for each host.
+    const auto earlier_samples = samples.size();
     add_iterations(frame, 0, label);
     if (!dependencies.varies) return;
-    samples.resize(shared);
+    samples.resize(earlier_samples);
     for (const auto host : sema::hosts_of(ev_, ev_.context().host_domain)) {
       ev_.context().host = host;
       if (!is_full()) add_iterations(frame, 0, fmt::format("{} on {}", label, ev_.hosts()[host].name));
@@ -111,8 +113,8 @@ Index::Index(const pipeline::Compilation& compilation) : compilation_(compilatio
   add_module(*symbols().project);
   for (const auto* libraries : {&symbols().packages, &symbols().standard})
     for (const auto& [name, module] : *libraries) add_module(*module);
-  DiagnosticSink reported;
-  sema::resolve(symbols(), reported, [&](const ast::Expr& expr, const sema::Scope& scope) {
+  DiagnosticSink ignored;
+  sema::resolve(symbols(), ignored, [&](const ast::Expr& expr, const sema::Scope& scope) {
     sites_.push_back({&expr, {scope.module, scope.block_decl, keep(scope.locals)}});
   });
 }

@@ -79,8 +79,8 @@ class Index {
   const Site* site_of(const ast::Expr& expr) const;
   /// Returns the innermost block, component or `change` whose body contains `point`, or null.
   const sema::BlockDecl* block_at(Span point) const;
-  /// Returns the first instances to which the body of `block` applies. A top-level or disabled body has one
-  /// invalid id.
+  /// Returns up to `max_samples` instances to which the body of `block` applies. For null (the top level) and
+  /// for a body without instances, returns one invalid ID.
   std::vector<model::DeclId> instances_of(const sema::BlockDecl* block) const;
 
   /// Returns the symbol that is declared at `span`, or one without a name.
@@ -121,7 +121,7 @@ class Index {
   std::vector<const sema::Module*> modules_;
   std::vector<Site> sites_;  ///< an expression precedes its parts
   std::deque<sema::Locals> locals_;
-  std::map<Span, Declared> declared_;
+  std::map<Span, Declared> declared_;  ///< by the span of the name
 };
 
 }  // namespace herdc::lsp

@@ -45,6 +45,7 @@ bool is_in_library(const Analysis& analysis, const std::string& path) {
 Result<Buffers> replaced(const Analysis& analysis, const std::set<Location>& locations,
                          const std::string& name) {
   Buffers files;
+  // From the end, so that each edit leaves the remaining ranges valid.
   for (const auto& [path, range] : locations | std::views::reverse) {
     if (is_in_library(analysis, path))
       return Failure{fmt::format("{} reads this name, and cannot be changed", path)};
@@ -175,12 +176,15 @@ std::set<Location> references(Analysis& analysis, const std::string& path, std::
         candidates[location_of(sources, span)].insert(location_of(sources, symbol.declared));
   }
   // One use can refer to several declarations, such as one in each environment. Those then belong together.
-  for (std::size_t before = 0; std::exchange(before, found.size()) != found.size();)
+  for (bool has_grown = !found.empty(); has_grown;) {
+    const auto before = found.size();
     for (const auto& [use, declarations] : candidates)
       if (std::ranges::any_of(declarations, [&](const Location& one) { return found.contains(one); })) {
         found.insert(use);
         found.insert(declarations.begin(), declarations.end());
       }
+    has_grown = found.size() != before;
+  }
   return found;
 }
 

@@ -16,7 +16,7 @@ constexpr std::string_view file_scheme = "file://",
 constexpr std::size_t max_header_bytes = 1024, max_message_bytes = 256u << 20;
 
 struct Character {
-  std::uint32_t bytes, units;
+  std::uint32_t bytes, units;  ///< its length in UTF-8 and in UTF-16
 };
 
 /// An invalid byte counts as one code unit, because editors show a replacement character for it.
@@ -114,8 +114,8 @@ std::optional<std::string> MessageReader::next() {
       continue;
     }
     const auto begin = end + end_of_headers.size();
-    // If the length is too large, the next message starts early. JSON cannot contain a raw line break in a
-    // string.
+    // If the length is too large, cut the message where the next headers start. They cannot be part of a JSON
+    // string, because no quote precedes their blank line and a string has no raw line breaks.
     const auto blank =
         std::string_view(buffer_).substr(0, begin + length + max_header_bytes).find(end_of_headers, begin);
     if (const auto next = blank == std::string::npos ? blank : buffer_.rfind(length_header, blank);

@@ -99,11 +99,14 @@ class Server {
 
   // Messages
 
+  /// Returns a discarded value if `text` is invalid or too deeply nested.
   static Json parse(const std::string& text) {
     bool is_too_deep = false;
-    auto message = Json::parse(
-        text, [&](int depth, Json::parse_event_t, Json&) { return !(is_too_deep |= depth > max_json_depth); },
-        false);
+    const auto keep = [&](int depth, Json::parse_event_t, Json&) {
+      is_too_deep |= depth > max_json_depth;
+      return !is_too_deep;
+    };
+    auto message = Json::parse(text, keep, /*allow_exceptions=*/false);
     return is_too_deep ? Json(Json::value_t::discarded) : message;
   }
 
@@ -134,12 +137,14 @@ class Server {
            {{"type", error_message}, {"message", error.message}});
   }
 
+  /// Handles a request or a notification. A later message in `queue` may cancel a request.
   void handle(const Json& message, const std::deque<Json>& queue) {
     static const Json null;
     if (message.is_object() && !message.contains("method") &&
         (message.contains("result") || message.contains("error")))
-      return;
+      return;  // a response
     const bool is_valid = message.is_object() && message.contains("method") && message["method"].is_string();
+    // A notification has no ID and gets no response. An invalid message gets one with a null ID.
     const auto* id = message.contains("id") ? &message["id"] : is_valid ? nullptr : &null;
     guarded(id, [&] {
       if (message.is_discarded()) throw RequestError{parse_error, "the message is not valid JSON"};
@@ -197,8 +202,15 @@ class Server {
             {"serverInfo", {{"name", "herdc"}, {"version", pipeline::version()}}}};
   }
 
-  Json shut_down(const Json&) { return is_shut_down_ = true, nullptr; }
-  Json exit(const Json&) { return has_exited_ = true, nullptr; }
+  Json shut_down(const Json&) {
+    is_shut_down_ = true;
+    return nullptr;
+  }
+
+  Json exit(const Json&) {
+    has_exited_ = true;
+    return nullptr;
+  }
 
   // Documents
 
@@ -224,6 +236,7 @@ class Server {
     auto& text = text_of(params);
     invalidate(params);
     for (const auto& edit : params.at("contentChanges")) {
+      // An edit without a range replaces the whole document.
       const auto range = edit.value("range", Range{{}, {UINT32_MAX, 0}});
       const auto begin = offset_of(text, range.start);
       text.replace(begin, std::max(begin, offset_of(text, range.end)) - begin,
@@ -388,15 +401,15 @@ class Server {
     auto& analysis = workspace_.analyze(document.entry);
     const auto [places, warning] =
         value_or_throw(lsp::rename(workspace_, analysis, document.path, document.offset, name));
-    const bool asks = has_annotations_ && !warning.empty();
+    const bool needs_confirmation = has_annotations_ && !warning.empty();
     Json changes;
     for (const auto& [path, range] : places) {
       Json edit = {{"range", range}, {"newText", name}};
-      if (asks) edit["annotationId"] = "deployment";
+      if (needs_confirmation) edit["annotationId"] = "deployment";
       changes[documents_.uri_in(analysis, path)].push_back(std::move(edit));
     }
     if (!warning.empty()) notify("window/showMessage", {{"type", warning_message}, {"message", warning}});
-    if (!asks) return {{"changes", std::move(changes)}};
+    if (!needs_confirmation) return {{"changes", std::move(changes)}};
     Json result = {
         {"changeAnnotations",
          {{"deployment",
@@ -473,7 +486,8 @@ class Server {
   Documents documents_{workspace_};
   std::set<std::string> published_;  ///< the URIs that have diagnostics
   bool has_snippets_ = false, has_annotations_ = false;
-  bool is_stale_ = false, is_shut_down_ = false, has_exited_ = false;
+  bool is_stale_ = false;  ///< the published diagnostics are out of date
+  bool is_shut_down_ = false, has_exited_ = false;
 };
 
 }  // namespace

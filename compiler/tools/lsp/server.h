@@ -17,7 +17,7 @@ struct Input {
 /// Answers requests on `environment.out` until the input ends or the editor sends `exit`. Returns the exit
 /// status: 0 after `shutdown`, and otherwise 1.
 ///
-/// No request can end the server, so this makes internal errors throw. See `throw_on_internal_error`.
+/// Calls `throw_on_internal_error`, so that a failed assertion ends only its request.
 int serve(const Input& input, platform::Environment& environment);
 
 }  // namespace herdc::lsp

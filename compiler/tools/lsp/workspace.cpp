@@ -57,6 +57,7 @@ tools::Project Workspace::open(const std::string& entry, const Buffers& edits) c
   auto files =
       std::make_unique<OverlayFileSystem>(disk ? std::move(*disk) : std::make_unique<MemoryFileSystem>());
   files->contents = edits;
+  // A document outside the root counts only if it is a file of the same repository.
   for (const auto& [path, text] : documents)
     if (const auto relative = relative_to(root, path);
         levels_up(relative) == 0 || files->status(relative).kind == FileKind::regular)
