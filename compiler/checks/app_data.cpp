@@ -25,12 +25,14 @@ bool has_host_constraint(AppView app, std::initializer_list<std::string_view> op
   });
 }
 
-/// Marathon applies `one_per_host` only to the tasks of one version.
+/// Returns whether two tasks of the app can run on one host, as instances or during an upgrade.
 bool can_share_a_host(const Model& model, AppView app) {
-  const bool is_one = *app.instances() <= 1;
-  if (app.upgrade() ? stops_all_tasks_first(app.upgrade()) : is_one)
-    return !is_one && !has_host_constraint(app, {"UNIQUE"});
-  return !has_host_constraint(app, {"UNIQUE"}) || model::runs_on(model, app, "marathon");
+  const bool is_single = *app.instances() <= 1;
+  const bool is_one_per_host = has_host_constraint(app, {"UNIQUE"});
+  const bool versions_overlap = app.upgrade() ? !stops_all_tasks_first(app.upgrade()) : !is_single;
+  if (!versions_overlap) return !is_single && !is_one_per_host;
+  // Marathon applies `one_per_host` only to the tasks of one version.
+  return !is_one_per_host || model::runs_on(model, app, "marathon");
 }
 
 }  // namespace
@@ -56,7 +58,7 @@ void check_overlapping_upgrades(const Model& model, DiagnosticSink& sink) {
 
 /// Marathon validates external volumes itself, and its backend reports that.
 void check_unshared_volumes(const Model& model, DiagnosticSink& sink) {
-  std::map<DeclId, AppView> writers;
+  std::map<DeclId, AppView> writers;  // the first app that writes to each volume
   for (const auto app : all<AppView>(model)) {
     const auto mount = topology::unshared_mount(model, app);
     if (!mount) continue;

@@ -32,9 +32,10 @@ struct Footprint {
 std::set<Locator> locators_of(const Model& model, HostId id) {
   constexpr std::int64_t default_port = 22;
   const auto ssh = topology::ssh_target(model, id);
-  const auto jump_host = ssh.jump_host.substr(ssh.jump_host.find('@') + 1);
+  const auto jump_host = ssh.jump_host.substr(ssh.jump_host.find('@') + 1);  // without the user, if any
   std::set<Locator> locators;
   if (!ssh.is_local) locators.emplace(jump_host, ssh.host, ssh.port.value_or(default_port));
+  // A private address identifies a machine only together with its jump host.
   if (const auto& address = model.hosts[id].address; !address.empty())
     locators.emplace(topology::is_public_address(address) ? "" : jump_host, address, default_port);
   return locators;

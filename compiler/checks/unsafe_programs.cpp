@@ -60,6 +60,7 @@ bool may_match(AnyView value, const Regex& pattern) {
   return value.as_string() ? pattern.matches(*value.as_string()) : value.exists() || pattern.matches("");
 }
 
+/// Reports an empty variable `name`, unless one of the conditions in `only_if` does not hold.
 void check_safeguard(const Model& model, Workload workload, const std::string& name,
                      model::SafeguardView safeguard, DiagnosticSink& sink) {
   for (const auto& [other, pattern] : safeguard.only_if()) {
@@ -96,7 +97,7 @@ void check_unauthenticated_ports(const Model& model, DiagnosticSink& sink) {
               "`allow_from` cannot restrict the ports of an app; keep the agents on a private network");
 }
 
-/// "cluster" consists of the declared addresses.
+/// `allow_from = "cluster"` admits only the declared addresses, so it locks out an agent that has none.
 void check_agent_addresses(const Model& model, DiagnosticSink& sink) {
   for (const auto pool : all<model::SlavesView>(model)) {
     if (std::ranges::none_of(model.hosts_of(model.id_of(*pool)),
@@ -119,7 +120,8 @@ void check_safeguards(const Model& model, DiagnosticSink& sink) {
     for (const auto id : model::image_lineage(model, *workload))
       for (const auto& [name, safeguard] : model::as<ImageView>(model[id]).safeguards())
         check_safeguard(model, workload, name, safeguard, sink);
-  // A mirror whose SIGNERS are empty has been reported above.
+  // The `source` of a DNS, DHCP or PXE server must be a mirror from `std.nginx.git`, which its variables
+  // identify. One whose SIGNERS are empty has been reported above.
   const auto check_source = [&](auto server) {
     const auto source = model::as<ServiceView>(model, server.source());
     if (!source || !source->valid || (source.env().contains("SIGNERS") && source.env().contains("DIRECTORY")))

@@ -25,7 +25,7 @@ inline bool is_template(View value) {
   return value && value.raw()->has_secrets;
 }
 
-/// Returns the secret that `value` is, or those that it contains, without duplicates.
+/// Returns the secrets that `value` refers to, directly or as a template, without duplicates.
 std::vector<SecretView> secrets_in(const Model& model, View value);
 
 /// Returns the variables, the arguments and the generated configuration files of a service, an app or a job,

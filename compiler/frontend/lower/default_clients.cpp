@@ -16,6 +16,7 @@ void restrict_unauthenticated_ports(Evaluator& ev, model::Model& model) {
     const auto span = ev.provenance().derive(reason.span(), {service.image().span()});
     const Value clients = model::make_shared_value(model::List{{std::string("cluster"), span}}, span);
 
+    // Values are immutable, so the map and its records are copied. A record is sorted by field.
     auto ports = service.ports().items();
     for (auto& [name, value] : ports) {
       const model::PortView port(&value);

@@ -5,8 +5,8 @@
 
 namespace herdc::sema {
 
-/// Gives each string with a secret in `value`, which is that of a field of `owner`, the form that
-/// model/secret_strings.h describes. Returns false after reporting one where it cannot be assembled.
+/// Converts each `SecretString` in `value`, the value of `field` in `owner`, to a template; see
+/// model/secret_strings.h. Reports an error and returns false if one is in a field that takes no templates.
 bool lower_secret_strings(model::Value& value, schema::FieldId field, const model::Declaration& owner,
                           DiagnosticSink& sink);
 

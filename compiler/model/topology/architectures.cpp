@@ -76,6 +76,7 @@ Architectures::Architectures(const model::Model& model) {
   std::multimap<DeclId, DeclId> needs;
   for (const auto& edge : model.edges)
     if (edge.kind == model::EdgeKind::builds) needs.emplace(edge.from, edge.to);
+  // Adds an architecture to `user`, and to all images that it needs directly or indirectly.
   const auto add = [&](DeclId user, const std::string& architecture) {
     for (std::vector pending = {user}; !pending.empty();) {
       const auto id = pending.back();

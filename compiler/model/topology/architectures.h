@@ -31,9 +31,9 @@ class Architectures {
  public:
   explicit Architectures(const model::Model& model);
 
-  /// Returns those of a workload's hosts, or of the workloads that need an image. The first one of an image
-  /// is that of an app or a job on a scheduler, if one uses it. Without known hosts, the result is the
-  /// architecture that all groups share, or else the default.
+  /// Returns the architectures of a workload's hosts. For an image, returns those of all workloads that need
+  /// it, with those of apps and jobs first. Without known hosts, the result is the architecture that all
+  /// groups share, or else the default.
   const std::vector<std::string>& of(model::DeclId id) const;
 
  private:

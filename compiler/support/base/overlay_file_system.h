@@ -45,6 +45,7 @@ class OverlayFileSystem : public FileSystem {
   std::map<std::string, std::string> contents;  ///< by path
 
  private:
+  /// Returns the entries of `directory` that the paths in `contents` imply.
   std::set<std::string> new_names(const std::string& directory) const {
     const auto prefix = directory.empty() ? "" : directory + "/";
     std::set<std::string> names;

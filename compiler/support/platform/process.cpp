@@ -20,9 +20,8 @@
 namespace herdc::platform {
 namespace {
 
-/// The running program of `run_attached`, which receives the signals of this process, and the last signal.
-std::atomic<pid_t> attached;
-std::atomic<int> received;
+std::atomic<pid_t> attached;  ///< the running program of `run_attached`, or 0
+std::atomic<int> received;    ///< the last signal during `run_attached`, or 0
 
 void forward_signal(int signal, siginfo_t* info, void*) {
   const int saved = errno;
@@ -38,7 +37,7 @@ Result<int> spawn_and_wait(const std::vector<std::string>& words) {
   if (!started) return started.failure();
   const auto pid = *started;
   attached = pid;
-  if (received != 0) ::kill(pid, received);
+  if (received != 0) ::kill(pid, received);  // it arrived while the program was starting
   int status = 0;
   uninterrupted([&] { return ::waitpid(pid, &status, 0); });
   attached = 0;

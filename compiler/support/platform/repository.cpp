@@ -39,6 +39,7 @@ class NestedFileSystem : public FileSystem {
   std::string location() const override { return location_; }
 
  private:
+  /// Returns the file system that has `path`, and the path in it. Nothing exists outside the repository.
   std::pair<const FileSystem&, std::string> resolve(const std::string& path) const {
     if (levels_up(path) == 0) return {*project_, path};
     const auto inner = normalize_path(join_path(location_, path));

@@ -48,6 +48,7 @@ class PipedChild {
     for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
       auto ends = open_pipe();
       if (!ends) return system_failure("run", program_.words.front());
+      // The front end is that of this process, which writes to the input and reads the others.
       if (stream == STDIN_FILENO) std::swap(ends->front(), ends->back());
       ::fcntl(ends->front().get(), F_SETFL, O_NONBLOCK);
       pipes_.push_back(std::move(ends->front()));
@@ -83,7 +84,10 @@ class PipedChild {
       pollfd ends[] = {{has_input_ && !has_exited ? pipes_[0].get() : -1, POLLOUT, 0},
                        {pipes_[1].get(), POLLIN, 0},
                        {pipes_[2].get(), POLLIN, 0}};
-      if (::poll(ends, 3, has_exited ? 0 : has_output ? tick.count() : 1) == 0 && has_exited) break;
+      // A program that has closed its output is probably about to exit.
+      const int timeout_ms = has_exited ? 0 : has_output ? tick.count() : 1;
+      const int ready = ::poll(ends, 3, timeout_ms);
+      if (ready == 0 && has_exited) break;
       if (ends[0].revents != 0)
         if (auto sent = send(); !sent) return sent;
       for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
@@ -145,7 +149,7 @@ class PipedChild {
   Subprocess program_;
   pid_t pid_ = 0;                  ///< 0 unless the program is running
   std::vector<Descriptor> pipes_;  ///< indexed by the program's descriptor
-  bool has_input_ = true;
+  bool has_input_ = true;          ///< false once all input is sent, or the program has closed its end
   std::size_t next_input_ = 0;
   std::string_view unsent_;
   ProgramResult result_;

@@ -40,7 +40,10 @@ FileKind kind_of(unsigned mode) {
 Descriptor open_by_components(int directory, const std::string& path, int flags, unsigned mode) {
   const auto slash = path.find('/');
   const auto name = path.substr(0, slash);
-  if (slash == 0 || name == "..") return errno = EXDEV, Descriptor(-1);
+  if (slash == 0 || name == "..") {
+    errno = EXDEV;
+    return Descriptor(-1);
+  }
   const bool is_last = slash == std::string::npos;
   const int own_flags = (is_last ? flags : O_RDONLY | O_DIRECTORY) | O_NOFOLLOW | O_CLOEXEC;
   Descriptor fd(uninterrupted([&] { return ::openat(directory, name.c_str(), own_flags, mode); }));
@@ -53,7 +56,8 @@ Descriptor open_by_components(int directory, const std::string& path, int flags,
   return fd;
 }
 
-/// Calls fsync(2) for each file and directory below `directory`, and then for itself.
+/// Calls fsync(2) for each file and directory below `directory`, and then for itself. Skips unreadable
+/// entries, which herdc cannot have written.
 bool fsync_tree(const Directory& directory) {
   const auto names = directory.names();
   if (!names) return false;
@@ -62,8 +66,7 @@ bool fsync_tree(const Directory& directory) {
     if (!stat_entry(directory.fd(), name.c_str(), entry)) return false;
     if (entry.kind == FileKind::directory) {
       const auto below = directory.open_below(name);
-      if (below ? !fsync_tree(*below) : errno != EACCES)
-        return false;  // herdc can read all that it has written
+      if (below ? !fsync_tree(*below) : errno != EACCES) return false;
     } else if (entry.kind == FileKind::regular) {
       const auto file = directory.open_regular(name);
       if (file ? uninterrupted([&] { return ::fsync(file->get()); }) != 0 : errno != EACCES) return false;
@@ -147,8 +150,8 @@ bool stat_entry(int fd, const char* name, Entry& entry) {
     return true;
   }
 #endif
-  struct stat st {
-  }, parent{};
+  struct stat st {};
+  struct stat parent {};
   if (uninterrupted([&] {
         return *name == '\0' ? ::fstat(fd, &st) : ::fstatat(fd, name, &st, AT_SYMLINK_NOFOLLOW);
       }) != 0)
@@ -181,8 +184,8 @@ bool flush_tree(const Directory& directory) {
 #ifdef __linux__
   if (uses_linux_calls()) return uninterrupted([&] { return ::syncfs(directory.fd()); }) == 0;
 #endif
-  const auto parent =
-      Descriptor(::openat(directory.fd(), "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC));  // has its name
+  // The name of the directory is stored in its parent.
+  const auto parent = Descriptor(::openat(directory.fd(), "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return parent.get() >= 0 && fsync_tree(directory) && flush_file(parent.get()) == 0;
 }
 
@@ -200,7 +203,8 @@ bool exchange_entries(const Directory& from, const Directory& to, const std::str
 #endif
   // A directory can replace only an empty directory, which loses nothing.
   if (!exists) return ::renameat(from.fd(), name.c_str(), to.fd(), name.c_str()) == 0;
-  return errno = ENOSYS, false;
+  errno = ENOSYS;
+  return false;
 }
 
 std::optional<std::array<Descriptor, 2>> open_pipe() {

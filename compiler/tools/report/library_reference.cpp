@@ -11,6 +11,7 @@
 namespace herdc::tools {
 namespace {
 
+/// Replaces each run of spaces and newlines with one space, and trims the ends.
 std::string squeezed(std::string_view text) {
   auto words = split(replace_all(text, "\n", " "), " ");
   std::erase(words, "");
@@ -23,6 +24,7 @@ class ModuleReader {
       : sources_(sources), file_(file), text_(sources[file.id].text) {}
 
   void read(LibraryModule& module) const {
+    // The module's comment ends at the first blank line.
     if (module.doc.empty()) module.doc = comment_above(text_, text_.find("\n\n") + 1);
     for (const auto& item : file_.items) {
       const auto doc = comment_above(text_, item.span.begin);
