@@ -52,12 +52,9 @@ class DeploymentRun {
         reports_(identities_) {}
 
   bool run() {
-    const bool is_deployment = !request_.maintenance;
-    emit_({Type::phase, "", "", is_deployment ? "Compare the hosts with the source" : "Examine the hosts"});
-    const bool succeeded =
-        lock_cluster() && probe() &&
-        (!is_deployment || (read_record() && find_unrecorded_data() && find_firewalls())) &&
-        check_reinstallation() && make_plan() && apply();
+    emit_({Type::phase, "", "",
+           request_.maintenance ? "Examine the hosts" : "Compare the hosts with the source"});
+    const bool succeeded = lock_cluster() && examine() && make_plan() && apply();
     unlock(succeeded);
     summarize(succeeded);
     return succeeded;
@@ -82,7 +79,8 @@ class DeploymentRun {
   /// Identifies hosts outside the scope, each only once. They may be down, or may not belong to this
   /// deployment yet.
   void identify_others(Names others) {
-    std::erase_if(others, [&](const auto& host) { return !tried_.insert(host).second; });
+    std::erase_if(others, [&](const auto& host) { return tried_.contains(host); });
+    tried_.insert(others.begin(), others.end());
     const auto identify = [&](const auto& host) {
       return hosts_.call(host, {concat({{"identify"}, hosts_.claims(host)})});
     };
@@ -104,10 +102,10 @@ class DeploymentRun {
     first_host_ = host;
     if (request_.is_dry_run) return true;
     locked_.insert(host);
-    return collect({{host, with_lock([&](const Words& lock) {
-                       return hosts_.call(host, {concat({{"lock"}, hosts_.take_over_option(host), lock})});
-                     })}},
-                   reports_, emit_);
+    const auto answer = with_lock([&](const Words& lock) {
+      return hosts_.call(host, {concat({{"lock"}, hosts_.take_over_option(host), lock})});
+    });
+    return collect({{host, answer}}, reports_, emit_);
   }
 
   /// A lock expires after 30 minutes without a step on its host.
@@ -117,6 +115,8 @@ class DeploymentRun {
     refreshed_ = Clock::now();
   }
 
+  /// Stores the deployment record and the end of the history entry, and releases the locks. The first host is
+  /// last, so that the next deployment starts only when all records are stored.
   void unlock(bool succeeded) {
     const auto record = has_applied_ && request_.target != nullptr ? next_record() : "";
     const int interrupts = platform::InterruptCounter::count();
@@ -190,14 +190,14 @@ class DeploymentRun {
     return others;
   }
 
-  /// Lists the containers of the hosts outside the scope, unless the record shows where all data is. It does
-  /// not if the playbook has deployed last.
-  bool find_unrecorded_data() {
+  /// Lists the containers of the hosts outside the scope, unless the record shows where all data is. A record
+  /// without versions may be incomplete, because the playbook has deployed since.
+  void find_unrecorded_data() {
     const bool is_known = std::ranges::none_of(scope_.cluster.services, [&](const auto& service) {
       return service.keeps_data && scope_.includes(service.name) &&
              (record_.versions.empty() || !record_.data.contains(service.name));
     });
-    if (is_known) return true;
+    if (is_known) return;
     for (auto& [host, answer] :
          hosts_.on_each(other_machines(), [&](const auto& name) { return hosts_.list_containers(name); }))
       if (answer.ok())
@@ -205,22 +205,20 @@ class DeploymentRun {
       else
         emit_({Type::finding, host, "",
                fmt::format("warning: cannot look for data on {}: {}", host, answer.reason())});
-    return true;
   }
 
   /// Identifies the machines outside the scope if a host is new, because their firewalls must admit it.
-  bool find_firewalls() {
+  void find_firewalls() {
     const auto others = other_machines();
     const bool has_new_host = std::ranges::any_of(identities_, [&](const auto& entry) {
       const auto* identity = entry.second.find(Report::Kind::host);
       return identity != nullptr && identity->is_new && scope_.hosts.contains(entry.first);
     });
-    if (!has_new_host) return true;
+    if (!has_new_host) return;
     identify_others(others);
     for (const auto& host : others)
       if (const auto known = identities_.find(host); known != identities_.end())
         std::ranges::copy(known->second.lines, std::back_inserter(reports_[host].lines));
-    return true;
   }
 
   std::string next_record() const {
@@ -229,8 +227,8 @@ class DeploymentRun {
     return write_record(next);
   }
 
-  /// A missing record tells the planner that a
-  /// host has lost its data, so such a host gets none until all services with data have been deployed again.
+  /// Returns whether to store the new record on a host. From a missing record, the planner concludes that the
+  /// host has lost its data, so such a host gets none until its services with data have been deployed again.
   bool should_keep_record(const std::string& host) const {
     if (!hosts_.keeps_records(host)) return false;
     const auto is_deployed = [&](const std::string& name) {
@@ -249,6 +247,17 @@ class DeploymentRun {
 
   // --- Planning and applying ---
 
+  /// Gathers the inputs of the planner. Returns false after an error event.
+  bool examine() {
+    if (!probe()) return false;
+    if (request_.maintenance) return check_reinstallation();
+    if (!read_record()) return false;
+    find_unrecorded_data();
+    find_firewalls();
+    return true;
+  }
+
+  /// Locks the hosts of the scope, except in a dry run, and collects their reports.
   bool probe() {
     for (const auto& host : scope_.hosts)
       if (!request_.is_dry_run && hosts_.is_machine(host)) locked_.insert(host);
@@ -264,7 +273,7 @@ class DeploymentRun {
   }
 
   bool check_reinstallation() {
-    if (!request_.maintenance || request_.maintenance->kind != Maintenance::Kind::reinstall) return true;
+    if (request_.maintenance->kind != Maintenance::Kind::reinstall) return true;
     auto targets = request_.maintenance->hosts;
     std::erase_if(targets, [&](const auto& host) { return !hosts_[host].os; });
     const auto check = [&](const auto& host) {
@@ -311,7 +320,8 @@ class DeploymentRun {
     if (is_in_history() && !first_host_.empty()) append_entry(hosts_, first_host_, entry(), emit_);
     ImageArchives archives(request_.directory);
     const Hooks hooks{[&] { refresh_lock(); }, [&](const auto& host) { return redeploy(host); }};
-    // A run that was killed at its end must not be undone by a failure of this one.
+    // Commits the adoptions of an earlier run that was killed at its end, so that a failure of this run does
+    // not undo them.
     if (hosts_.settings.adopts && !everywhere({"end_adoptions", "completed"})) return false;
     return finish_adoption(execute(plan_, hosts_, archives, emit_, hooks, abandoned_));
   }
@@ -430,9 +440,11 @@ class DeploymentRun {
   const std::string snapshot_digest_ = sha256(request_.snapshot);
   Clock::time_point start_ = Clock::now(), refreshed_ = start_;
   std::string first_host_;  ///< empty if it does not take part
-  Names locked_, abandoned_;
-  Names tried_;  ///< by `identify_others`
-  HostReports identities_, reports_;
+  Names locked_;            ///< the hosts on which this run has tried to take the lock
+  Names abandoned_;         ///< see `execute`
+  Names tried_;             ///< by `identify_others`
+  HostReports identities_;  ///< the results of `identify`, also from hosts outside the scope
+  HostReports reports_;     ///< the input of the planner
   Record record_;
   Plan plan_;
   bool has_applied_ = false;  ///< the plan was accepted
@@ -446,11 +458,11 @@ std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& e
   std::erase_if(machines, [&](const auto& host) { return !hosts.is_machine(host); });
   if (!machines.empty())
     emit({Event::Type::phase, "", "", "Connect to " + count_noun(machines.size(), "host")});
-  auto answers = hosts.on_each(machines, [&](const auto& host) {
+  const auto answers = hosts.on_each(machines, [&](const auto& host) {
     return hosts.call(host, {concat({{"identify"}, hosts.take_over_option(host), hosts.claims(host)})});
   });
-  std::erase_if(answers, [&](const auto& entry) {
-    const auto& [host, answer] = entry;
+  std::map<std::string, Answer> required;
+  for (const auto& [host, answer] : answers) {
     const bool is_retired = hosts[host].is_retired;
     const auto* identity = answer.report.find(Report::Kind::host);
     if (is_retired && answer.ok() && identity != nullptr && identity->is_new)
@@ -461,11 +473,10 @@ std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& e
             fmt::format("warning: continuing without {}{}: {}", host,
                         is_retired ? ", so nothing is removed from it" : "", answer.reason())});
     else
-      return false;
-    return true;
-  });
+      required[host] = answer;
+  }
   HostReports reports;
-  bool is_valid = collect(answers, reports, emit);
+  bool is_valid = collect(required, reports, emit);
   for (const auto& [name, report] : reports) {
     const auto& host = hosts[name];
     const auto* line = report.find(Report::Kind::host);

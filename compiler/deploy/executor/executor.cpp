@@ -35,7 +35,8 @@ class Executor {
         proxies_(sample_routes(hosts, plan)),
         abandoned_(abandoned) {}
 
-  /// Repeats rounds until all steps are done. Fails if none finishes within the time limit.
+  /// Repeats rounds until all steps are done. Fails if none finishes within the time limit. Returns true
+  /// after a failed launch, so that the stages that do not depend on it still run; `recheck_all` then fails.
   bool run_stage(Stage& stage) {
     const std::chrono::milliseconds limit = std::chrono::seconds(hosts_.settings.wait_seconds);
     if (has_failed_launch_ && is_held_up(stage.front())) {
@@ -46,8 +47,10 @@ class Executor {
     auto last_progress = Clock::now();
     for (int stalled = 0; count_done() < std::ssize(stage);) {
       // The round after the first stalled one offers further steps, so only later ones mean waiting.
-      if (stalled > max_stalled_rounds || (stalled > 1 && Clock::now() - last_progress > limit))
-        return progress_.give_up(stage), false;
+      if (stalled > max_stalled_rounds || (stalled > 1 && Clock::now() - last_progress > limit)) {
+        progress_.give_up(stage);
+        return false;
+      }
       if (stalled > 1) platform::pause(limit / max_stalled_rounds);
       const auto done_before = count_done();
       for (const auto& batch : next_round(cluster_, stage, stalled > 0)) {
@@ -76,8 +79,9 @@ class Executor {
     return !must_stop();
   }
 
-  /// After a failure, rolls back the replaced services that the proxies no longer reach. The health check of
-  /// a changed route is known to fail only when all hosts have the new version.
+  /// After a failure, rolls back the replaced services that the proxies no longer reach. A route may keep
+  /// working until its last host has the new version, so the check after each batch does not find all of
+  /// them.
   void roll_back_unreachable() {
     const auto is_replaced = [](const Update& update) { return update.step->is_done && update.step->stops; };
     Names replaced;
@@ -96,7 +100,8 @@ class Executor {
 
   bool must_stop() const { return progress_.must_stop(); }
 
-  /// After a failed launch, only the launches and the proxies that need none of the broken apps go on.
+  /// Returns whether to skip the stage of `step` after a failed launch. Only the launches and the proxies
+  /// that need none of the broken apps continue.
   bool is_held_up(const Step& step) const {
     const auto has_broken = [&](const Names& names) {
       return std::ranges::any_of(names, [&](const auto& name) { return broken_.contains(name); });
@@ -114,7 +119,8 @@ class Executor {
     return *std::ranges::find(cluster_.launchers, step.name, &Deployment::Launcher::name);
   }
 
-  /// A launcher reports only the apps and jobs that have succeeded.
+  /// Adds the apps and jobs of a failed or skipped launch to `broken_`, except those in `report`. A launcher
+  /// reports only those that have succeeded.
   void note_unfinished(const Step& step, const HostReport& report) {
     if (step.kind != Kind::launch) return;
     has_failed_launch_ = true;
@@ -132,14 +138,15 @@ class Executor {
       for_each_step(batch, [&](Step& step) {
         if (!must_stop()) run_step(step);
       });
-    const bool is_accepted = traffic_.resume(batch, is_drained);
+    const bool passes_route_checks = traffic_.resume(batch, is_drained);
     for_each_step(batch, [&](Step& step) {
       if (step.surges) end_surge(step);
     });
     for (auto* step : batch)
-      if (!is_accepted && step->is_done && step->stops && step->kind == Kind::service) revert(*step);
+      if (!passes_route_checks && step->is_done && step->stops && step->kind == Kind::service) revert(*step);
     for (auto* step : batch) verify_proxy(*step);
-    // A leader's route may still wait for an election, and the next host must not leave before it ends.
+    // This step ends the maintenance of a host. A route to a leader may still be waiting for an election, and
+    // the next host must not be taken down before that has ended.
     if (batch.front()->kind == Kind::mark && batch.front()->arguments == Words{"serving"} && !must_stop())
       verify_all_routes();
   }
@@ -211,7 +218,8 @@ class Executor {
 
   // --- Proxies ---
 
-  /// Fails unless a server of each of `backends` passes a new health check.
+  /// Fails the deployment unless a server of each of `backends` passes a new health check. Returns false only
+  /// if a route is known to be down, and not if the check could not run.
   bool verify_routes(const ProxyRoutes& routes, const Names& backends) {
     const auto [answer, dead] = check_routes(hosts_, routes, backends);
     if (!answer.ok()) progress_.fail(routes.host, "cannot check the routes of " + routes.proxy, answer);
@@ -253,10 +261,10 @@ class Executor {
     progress_.tell(Type::done, step, "rolled back");
   }
 
+  /// Notes the problems with the certificates of a proxy. Each proxy with `tls` has a settings file.
   void check_certificates(const Step& step) {
-    if (std::ranges::count(cluster_.find_service(step.name)->files, "haproxy/" + step.name + ".settings") ==
-        0)
-      return;
+    const auto& files = cluster_.find_service(step.name)->files;
+    if (std::ranges::count(files, "haproxy/" + step.name + ".settings") == 0) return;
     progress_.tell(Type::progress, step, "waiting for its certificates");
     const auto answer = traffic_.call(step.host, {"certificates", step.name, acme_seconds});
     if (const auto* line = answer.report.find(Report::Kind::certificates))
@@ -282,21 +290,28 @@ class Executor {
         (step.kind == Kind::setup || step.kind == Kind::agent || step.kind == Kind::prune);
     // A server that is still down after `resume` has a step of its service.
     const bool may_fail = !answer.is_lost() && (step.kind == Kind::cleanup || step.kind == Kind::resume);
-    if (!answer.ok() && !awaits_operator && !may_fail) {
-      progress_.fail(step.host,
-                     fmt::format("{}: {} failed", event_of(Type::error, step).resource, step.action), answer);
-      // A launch is alone in its stage. It has already skipped what depends on its failed apps.
-      if (step.kind == Kind::launch && !answer.is_lost()) {
-        progress_.has_failed = false;
-        note_unfinished(step, answer.report);
-      }
-      const std::lock_guard lock(mutex_);
-      if (answer.is_lost()) abandoned_.insert(step.host);
-      return;
-    }
+    if (!answer.ok() && !awaits_operator && !may_fail) return fail_step(step, answer);
     if (!answer.ok() && step.kind == Kind::cleanup)
       manual_steps.push_back("cannot remove old images: " + answer.reason());
     for (const auto& text : manual_steps) progress_.note(step.host, text);
+    finish_step(step, answer);
+  }
+
+  void fail_step(const Step& step, const Answer& answer) {
+    progress_.fail(step.host, fmt::format("{}: {} failed", event_of(Type::error, step).resource, step.action),
+                   answer);
+    if (answer.is_lost()) {
+      const std::lock_guard lock(mutex_);
+      abandoned_.insert(step.host);
+    } else if (step.kind == Kind::launch) {
+      // The deployment continues with the stages that do not need the failed apps. A launch is alone in its
+      // stage, so this clears no other failure.
+      progress_.has_failed = false;
+      note_unfinished(step, answer.report);
+    }
+  }
+
+  void finish_step(Step& step, const Answer& answer) {
     step.is_done = true;
     if (step.kind == Kind::service && !plan_.is_maintenance) check_certificates(step);
     if (const auto* line = answer.report.find(Report::Kind::service);
@@ -308,6 +323,7 @@ class Executor {
     progress_.tell(Type::done, step, step.action);
   }
 
+  /// The gate's wait is short, because the next round repeats a step that it refuses.
   Words service_options(const Step& step) const {
     auto words = concat({{"--wait=" + wait_seconds_, "--gate-wait=2"}, hosts_.service_options()});
     if (cluster_.find_service(step.name)->is_ensemble) words.emplace_back("--require-peers");
@@ -406,7 +422,8 @@ class Executor {
                             if (!line.starts_with(' ') && !line.ends_with(": keep"))
                               progress_.tell(Type::progress, step, std::string(line));
                           });
-        // The other hosts are only fallbacks for this one, so an error there does not fail the deployment.
+        // Without a script, `launch` only prepares the other hosts to report on this scheduler. They are
+        // fallbacks, so an error there does not fail the deployment.
         for (const auto& other : launcher.hosts)
           if (answer.ok() && other != host && scope_.hosts.contains(other))
             hosts_.call(other, {{"launch", hosts_.release(other), step.name}});
@@ -452,8 +469,8 @@ class Executor {
   Traffic traffic_;
   const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
   bool has_failed_launch_ = false;
-  Names broken_;  ///< the apps and jobs that have failed or were skipped
-  const std::vector<ProxyRoutes> proxies_;
+  Names broken_;                            ///< the apps and jobs that have failed or were skipped
+  const std::vector<ProxyRoutes> proxies_;  ///< sampled before the first step
 
   std::mutex mutex_;  ///< guards the members below
   Names& abandoned_;

@@ -31,11 +31,12 @@ std::string find_gate_objection(const Hosts& hosts, const Traffic& traffic, cons
     return "";
 
   std::map<std::string, Member> members;
-  for (const auto& host : service.hosts) members[host];
+  for (const auto& host : service.hosts) members[host] = {};  // so that the threads do not insert
   platform::for_each_concurrently(service.hosts.size(), hosts.settings.parallel, [&](std::size_t i) {
     members.at(service.hosts[i]) = inspect_member(hosts, traffic, service.hosts[i], service.name);
   });
-  // The update may be the fix. A member that has failed since the plan may only be waiting for another one.
+  // A member that was already unhealthy in the plan skips the gate, because the update may be the fix. One
+  // that has become unhealthy since does not, because it may only be waiting for another member.
   const auto& own = members.at(step.host);
   if (!own.problem.empty() && step.is_urgent) return "";
   for (const auto& [host, member] : members)

@@ -38,7 +38,7 @@ std::string describe_owner() {
   const auto since = replace_all(platform::utc_now().substr(0, 19), "T", " ") + " UTC";
   auto line = json::write_line(json::Value::Object{
       {"user", self.user}, {"machine", self.machine}, {"pid", std::to_string(self.pid)}, {"since", since}});
-  line.pop_back();
+  line.pop_back();  // the newline
   return line;
 }
 
@@ -335,6 +335,7 @@ std::vector<StatusRow> query_status(const Hosts& hosts) {
                         std::back_inserter(answer.report.lines));
     return answer;
   });
+  // If the first host of a launcher is down, the next one that is reachable reports its apps.
   auto reachable = hosts.scope;
   std::erase_if(reachable.hosts, [&](const auto& name) { return !answers.at(name).ok(); });
   for (const auto& launcher : reachable.cluster.launchers)

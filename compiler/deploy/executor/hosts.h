@@ -47,8 +47,8 @@ class Hosts {
 
   const Scope& scope;
   const Settings& settings;
-  const std::string
-      lock_owner;  ///< describes this process, as the OWNER of the operations that take the lock
+  /// Describes this process in JSON, as the OWNER of the operations that take the lock.
+  const std::string lock_owner;
 
   /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
   const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
@@ -79,8 +79,8 @@ class Hosts {
     return transport_.shell_command(hosts_.at(host), {"docker", "system", "dial-stdio"});
   }
 
-  /// Examines a host with one command. `lock` is the OWNER and BREAK of the operation. Sends no secrets for
-  /// `--status`.
+  /// Examines a host with one command. `mode` is "--plan", or "--status", which sends no secrets. `lock` is
+  /// the OWNER and BREAK of the operation; an empty OWNER takes no lock.
   Answer probe(const std::string& host, const std::string& mode, const Words& lock = {"", ""}) const;
   /// Reports only the containers of a host, and their volumes.
   Answer list_containers(const std::string& host) const;
@@ -104,8 +104,11 @@ class Hosts {
   /// Returns the values of secrets, below `secrets/`.
   Files secret_files(const Names& names) const;
 
+  /// Returns "--take-over" if the user has passed it for this host, and otherwise nothing.
   Words take_over_option(const std::string& host) const;
+  /// Returns the user's options for each core/SERVICE.sh.
   Words service_options() const;
+  /// Returns the call of provision.sh, or nothing if the scope has no work for it on this host.
   Words provision_command(const std::string& host) const;
   /// Returns the relative path of a launcher, with the options that each of its calls needs.
   Words launcher_words(const Deployment::Launcher& launcher) const;
@@ -120,7 +123,7 @@ class Hosts {
   const artifact::Tree& tree_;
   Transport& transport_;
   const Secrets secrets_;
-  const std::string token_;
+  const std::string token_;  ///< random; identifies this run as the holder of the locks
   std::map<std::string, Deployment::Host> hosts_;
   std::map<std::string, std::string> digests_;  ///< of the generated files, by path
 };

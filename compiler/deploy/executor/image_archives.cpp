@@ -18,8 +18,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Limits the decompressed size of an archive; see `oci::Budget`.
 constexpr std::uint64_t unpack_allowance = std::uint64_t{16} << 30;
 
+/// Returns the path of a blob in an archive. The "sha256:" of `digest` is optional.
 std::string member_of(const std::string& digest) {
   return "blobs/sha256/" + digest.substr(digest.find(':') + 1);
 }
@@ -85,10 +87,12 @@ Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
   };
   const auto bundle =
       fmt::format("{}/images/bundle/{}.tar", directory_, image::build_key(image.name, image.architecture));
+  // The first line of the checksum file names the image in the bundle.
   if (const auto label = platform::read_file(bundle + ".sha256");
       !layers && label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(bundle))
     read(platform::open_stream(bundle));
-  // The containerd image store does not know the ID. A tag may have moved, but only the digests count.
+  // The containerd image store cannot find an image by this ID, so the tag is the fallback. It may have
+  // moved, but `layers_of` accepts only blobs with the right digests.
   for (const auto& name : {image.id, image.release})
     if (!layers) read(platform::program_stream({"docker", "save", name}));
   if (layers) return layers;

@@ -33,8 +33,8 @@ Status write_build_directory(const artifact::Tree& tree, const std::string& dire
     if (auto written = write_file(join_path(copy, path), {file.bytes, file.executable}); !written)
       return written;
   }
-  for (const auto& entry :
-       fs::recursive_directory_iterator(copy))  // the modes enter the images, whatever the umask is
+  // The modes end up in the images, so they must not depend on the umask.
+  for (const auto& entry : fs::recursive_directory_iterator(copy))
     if (entry.is_directory()) fs::permissions(entry, fs::perms(0755));
   fs::create_symlink(fs::absolute(directory + bundle_directory), copy + bundle_directory);
   return copy_builds(directory, copy);
@@ -91,12 +91,13 @@ class ImageSender {
     const auto size = std::max<std::uint64_t>(1, fs::file_size(*path));
     const auto message = fmt::format("sending {}, {} of {}, {}", image.name, layers->size() - omitted,
                                      count_noun(layers->size(), "layer"), format_size(size));
-    std::uint64_t sent = 0, shown = 0;
+    std::uint64_t sent = 0, shown_percent = 0;
     const auto input = [&] {
       const auto chunk = (*archive)();
       sent += chunk ? chunk->size() : 0;
-      if (const auto percent = sent * 20 / size * 5; std::exchange(shown, percent) != percent)
-        tell(message, {fmt::format("{} %", percent)});
+      const auto percent = sent * 20 / size * 5;  // in steps of 5
+      if (percent != shown_percent) tell(message, {fmt::format("{} %", percent)});
+      shown_percent = percent;
       return chunk;
     };
     tell(message);
@@ -188,7 +189,9 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& 
 
   const ImageSender sender(hosts, host, archives, emit);
   auto pulled = pull();
-  // The containerd image store may have the layers in another compression, so that it needs them again.
+  // The first pass omits the layers that the host has. The second sends all layers of the images that are
+  // still missing, because the containerd image store cannot reuse a layer that it has in another
+  // compression.
   for (const bool is_complete : {false, true}) {
     bool has_sent = false;
     for (const auto& [reference, image] : own) {

@@ -47,7 +47,7 @@ json::Value to_json(const StatusRow& row) {
   return object;
 }
 
-/// Shortens digests and removes shell quoting.
+/// Shortens each "sha256:" digest to its first 12 digits, and removes shell quoting.
 std::string simplify(std::string text) {
   text =
       replace_all(text, "sha256:" + std::string(64, '0'), "(to be built)");  // the placeholder of a dry run
@@ -171,7 +171,7 @@ void Renderer::print_changes() {
   write(out_, "\n");
   for (const auto& change : changes_) {
     const auto equal = hosts.extract(key_of(change));
-    if (!equal) continue;
+    if (!equal) continue;  // it was listed with an earlier, equal change
     const auto& action = change.message;
     const auto [symbol, color] = action == "add" || action == "run" ? std::pair('+', green)
                                  : action == "remove"               ? std::pair('-', red)
@@ -206,7 +206,7 @@ void Renderer::draw_live_lines() {
   erase_live_lines();
   const auto [rows, columns] = platform::terminal_size();
   for (const auto& [host, work] : work_) {
-    const bool is_full = live_lines_ + 3 > rows;
+    const bool is_full = live_lines_ + 3 > rows;  // keeps a row for "and N more", and one for the cursor
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - work.start).count();
     const auto line = is_full ? fmt::format("  and {} more", work_.size() - live_lines_)
                               : printable(fmt::format("{} ({} s) {}", work_line(work.latest), seconds,

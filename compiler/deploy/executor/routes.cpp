@@ -26,6 +26,7 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
     return {};
 
   const auto& scope = hosts.scope;
+  // `working` starts with every backend that should have a server. The dead ones are removed below.
   std::map<std::string, ProxyRoutes> by_proxy;
   for (const auto& [proxy, backend] : scope.cluster.backends | std::views::keys) {
     if (scope.cluster.needs_server(proxy, backend)) by_proxy[proxy].working.insert(backend);
@@ -75,8 +76,11 @@ Names unreachable_services(const Hosts& hosts, const std::vector<ProxyRoutes>& p
   for (const auto& name : services)
     for (const auto& route : hosts.scope.cluster.find_service(name)->routes) {
       int worked = 0, failing = 0;
-      for (std::size_t i = 0; i < proxies.size(); ++i)
-        if (applies(route, i)) ++worked, failing += dead[i].contains(backend_of(route));
+      for (std::size_t i = 0; i < proxies.size(); ++i) {
+        if (!applies(route, i)) continue;
+        ++worked;
+        if (dead[i].contains(backend_of(route))) ++failing;
+      }
       if (worked > 0 && failing == worked) unreachable.insert(name);
     }
   return unreachable;

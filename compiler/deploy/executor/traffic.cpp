@@ -48,7 +48,8 @@ bool Traffic::drain(const Batch& batch, const Surges& surges) {
   for (const auto& [host, answer] : answers)
     if (answer.is_lost() && !scope_.hosts.contains(host)) {  // it is probably excluded because it is down
       progress_.note(host, "the proxy was not drained: " + answer.reason());
-      lost_proxies_.insert(drained_.extract(host));
+      drained_.erase(host);
+      lost_proxies_.insert(host);
     } else if (answer.status == status_waiting) {
       refusal = answer.reason();
     } else if (!answer.ok()) {
@@ -64,9 +65,9 @@ bool Traffic::resume(const Batch& batch, bool has_run) {
   for (const auto* step : batch)
     if (step->is_done)
       progress_.tell(Event::Type::progress, *step, "waiting for the health checks of the proxies");
-  const bool is_judged = has_run && !progress_.must_stop();
-  // A surge container serves until the previous version is back, too.
-  const bool waits = is_judged || (has_run && has_surges_);
+  const bool requires_health = has_run && !progress_.must_stop();
+  // After a failure, a surge container must keep serving until the previous version passes its checks again.
+  const bool waits = requires_health || (has_run && has_surges_);
   const auto recheck =
       std::ranges::any_of(batch, &Step::is_done) ? Words{"recheck"} : Words{"recheck", "failed"};
   const auto answers = hosts_.on_each(drained_, [&](const auto& host) {
@@ -78,9 +79,9 @@ bool Traffic::resume(const Batch& batch, bool has_run) {
   for (const auto& [host, answer] : answers) {
     if (answer.is_lost())
       progress_.note(host, "a server may still be drained; the next deployment restores it");
-    if (!is_judged || answer.ok()) continue;
+    if (!requires_health || answer.ok()) continue;
     progress_.fail(host, batch.front()->name + " receives no requests from this proxy", answer);
-    passes_check &= answer.is_lost();
+    if (!answer.is_lost()) passes_check = false;  // an unreachable proxy is no reason to roll back
   }
   return passes_check;
 }

@@ -33,7 +33,7 @@ History merge_logs(const std::vector<std::string>& logs) {
       const auto object = json::parse(line);
       if (!object || object->text_at("id").empty()) continue;
       auto& entry = entries[{object->text_at("id"), object->text_at("machine")}];
-      if (!entry.result.empty()) continue;
+      if (!entry.result.empty()) continue;  // the line for a command's end supersedes the one for its start
       for (const auto& [key, member] : entry_strings) entry.*member = object->text_at(key);
       for (const auto& [key, member] : entry_flags) entry.*member = object->is_true_at(key);
     }
@@ -42,8 +42,10 @@ History merge_logs(const std::vector<std::string>& logs) {
 }
 
 const HistoryEntry* previous_deployment(const History& history) {
-  const HistoryEntry* current = nullptr;
-  std::string origin;  // of the current sources, while the search has not passed it
+  const HistoryEntry* current = nullptr;  // the latest deployment
+  // If that is a rollback, the search skips back to the deployment that it has restored, which may itself be
+  // a rollback. `origin` is the `id` of that deployment until the search has passed it.
+  std::string origin;
   for (const auto& entry : history | std::views::reverse) {
     if (entry.sources.empty()) continue;
     if (current == nullptr) {

@@ -38,7 +38,8 @@ class HostPlanner {
 
   /// A deployment of selected services leaves a retired host as it is.
   void retire() {
-    if (!scope_.only.empty() || require(Report::Kind::files, "", "its files") == nullptr) return;
+    if (!scope_.only.empty()) return;
+    if (require(Report::Kind::files, "", "its files") == nullptr) return;
     add(Step::Kind::files, "", "update").is_implied = true;
     plan_removals();
     for (const auto& [app, workload] : apps_for(host_, draft_))
@@ -85,6 +86,7 @@ class HostPlanner {
 
   void plan_service(const Deployment::Service& service, bool needs_docker) {
     const auto& name = service.name;
+    // A host without Docker reports no services, so each one is planned as new.
     const Report absent{.kind = Report::Kind::service,
                         .action = service.job == model::JobMode::once ? Action::run : Action::add,
                         .needs_image = true};
@@ -121,8 +123,8 @@ class HostPlanner {
     step.is_last |= action == Action::add && holds_address(scope_.cluster, service);
   }
 
-  /// A deployment that changes a service ends with a check of the routes, so a step that does nothing is
-  /// enough.
+  /// Makes the deployment wait for the `dead` backends of an unchanged proxy. The step changes nothing, but
+  /// any service step makes the executor check the routes at the end; see `sample_routes`.
   void plan_dead_routes(const std::string& proxy, const Report::Strings& dead) {
     std::vector<std::string> awaited;
     for (const auto& backend : dead)
@@ -134,7 +136,8 @@ class HostPlanner {
     add(Step::Kind::service, proxy, "wait for its routes", awaited).is_parallel = true;
   }
 
-  /// One current member changes the whole ensemble. An error only means that this host is not one.
+  /// Adds the step that changes the members of an ensemble. It runs once, on the first host that is already a
+  /// member. An error in the report only means that this host is not a member.
   void plan_members(const std::string& name) {
     const auto* line = report_.find(Report::Kind::members, name);
     if (line == nullptr || !line->error.empty() || line->action == keep ||
@@ -201,8 +204,9 @@ class HostPlanner {
   Draft& draft_;
   const Scope& scope_;
   const HostReport& report_;
-  std::vector<std::string> in_sync_, need_images_;  ///< services
-  bool replaces_container_ = false;
+  std::vector<std::string> in_sync_;      ///< the services that are healthy and match the new release
+  std::vector<std::string> need_images_;  ///< the services whose image the host lacks
+  bool replaces_container_ = false;       ///< if so, an old image may become unused
 };
 
 }  // namespace
@@ -229,6 +233,7 @@ void choose_surges(Draft& draft) {
     if (step.kind != Step::Kind::service || !step.stops) continue;
     const auto& service = *cluster.find_service(step.name);
     const auto& peers = serving[service.declared_name()];
+    // A surge container is needed if a route would have no server while this batch is stopped.
     const bool is_needed = std::ranges::any_of(service.routes, [&](const auto& route) {
       return route.is_local ? peers.count(step.host) == 1
                             : peers.contains(step.host) && peers.size() <= service.batch_size;

@@ -60,8 +60,8 @@ class LauncherPlanner {
     plan_removals(launcher, undeclared);
   }
 
-  /// A scheduler on the cluster's hosts may be unavailable only until this deployment has started or repaired
-  /// it.
+  /// Plans a launch without a report of the live state. A scheduler on the cluster's hosts may be unavailable
+  /// just because this deployment has yet to start or repair it. For an external one, that is an error.
   void plan_uncompared(const Launcher& launcher, const std::string& reason) {
     if (launcher.is_local) return draft_.plan.refusals.push_back(launcher.name + ": " + reason);
     launch(launcher).details.push_back(reason);
@@ -78,7 +78,7 @@ class LauncherPlanner {
       details.push_back(fmt::format("{}: {}", line.id, to_text(line.action)));
       for (const auto& change : line.changes) details.push_back("  " + change);
     } else if (line.kind == Report::Kind::app && !line.is_healthy()) {
-      launch(launcher);
+      launch(launcher);  // it changes nothing, but waits until the app is healthy
     }
   }
 
@@ -90,7 +90,7 @@ class LauncherPlanner {
         });
     Step stop{Step::Kind::stop, scope_.host_of(launcher), launcher.name, "remove"};
     for (const auto* line : undeclared) {
-      const auto homes = homes_of(line->resource, launcher);
+      const auto homes = new_schedulers_of(line->resource, launcher);
       const auto reason = homes.empty() ? "is no longer declared" : "has moved to " + homes.back()->name;
       const auto fact = fmt::format("{} on {} {}", line->id, launcher.name, reason);
       const bool can_start =
@@ -116,13 +116,15 @@ class LauncherPlanner {
     draft_.steps.push_back(std::move(stop));
   }
 
-  std::vector<const Launcher*> homes_of(const std::string& name, const Launcher& former) const {
+  /// Returns the schedulers to which an app or a job has moved from `former`, or none if it was deleted.
+  std::vector<const Launcher*> new_schedulers_of(const std::string& name, const Launcher& former) const {
     std::vector<const Launcher*> homes;
     for (const auto& other : cluster_.launchers)
       if (other.workloads.contains(name) && !former.workloads.contains(name)) homes.push_back(&other);
     return homes;
   }
 
+  /// Refuses a move that leaves data behind. `stops` means that this deployment removes `name` from `from`.
   void guard_move(const std::string& name, const Launcher& from, const Launcher& to, bool stops) {
     const auto host = scope_.host_of(to);
     if (host.empty()) return;

@@ -18,14 +18,20 @@ class MaintenancePlanner {
   void run() {
     using enum Maintenance::Kind;
     plan_.is_maintenance = true;
-    if (change_.kind == restart) return restart_services(), restart_apps();
-    for (const auto& host : cluster_.hosts) {
-      if (!change_.hosts.contains(host.name) || !is_deployed(host)) continue;
-      if (change_.kind == drain) take_out(host);
-      if (change_.kind == undrain) await_services(host), put_back(host);
-      if (change_.kind == reboot && !is_own_machine(host)) plan_reboot(host);
-      if (change_.kind == reinstall && may_reinstall(host)) plan_reinstallation(host);
+    if (change_.kind == restart) {
+      restart_services();
+      restart_apps();
+      return;
     }
+    for (const auto& host : cluster_.hosts) {
+      if (!change_.hosts.contains(host.name)) continue;
+      if (!require_deployed(host)) continue;
+      if (change_.kind == drain) take_out(host);
+      if (change_.kind == undrain) plan_undrain(host);
+      if (change_.kind == reboot) plan_reboot(host);
+      if (change_.kind == reinstall) plan_reinstallation(host);
+    }
+    // If the only selected host is this machine, the note that it is skipped becomes an error.
     if (change_.kind == reboot && plan_.stages.empty())
       std::ranges::move(std::exchange(plan_.notes, {}), std::back_inserter(plan_.refusals));
   }
@@ -43,7 +49,8 @@ class MaintenancePlanner {
     if (!stage.empty()) plan_.stages.push_back(std::move(stage));
   }
 
-  bool is_deployed(const Host& host) {
+  /// Returns whether a host has been deployed, and refuses the change if not.
+  bool require_deployed(const Host& host) {
     const auto* identity = draft_.find(host.name, Report::Kind::host);
     if (identity != nullptr && !identity->is_new) return true;
     plan_.refusals.push_back(host.name + " has not been deployed yet; run `herdc deploy`");
@@ -85,16 +92,17 @@ class MaintenancePlanner {
       const auto host = scope_.host_of(launcher);
       if (host.empty()) continue;
       const auto lines = draft_.reports.at(host).workloads_on(launcher.name);
-      for (const auto& app : scope_.workloads_of(launcher))
-        if (const auto line = std::ranges::find(lines, app, &Report::resource); !scope_.only.contains(app))
-          continue;
-        else if (line == lines.end() || (*line)->action != Report::Action::keep || !(*line)->error.empty())
+      for (const auto& app : scope_.workloads_of(launcher)) {
+        if (!scope_.only.contains(app)) continue;
+        const auto line = std::ranges::find(lines, app, &Report::resource);
+        if (line == lines.end() || (*line)->action != Report::Action::keep || !(*line)->error.empty())
           plan_.refusals.push_back(
               fmt::format("this version of {0} is not deployed on {1}; see `herdc status`, and run `herdc "
                           "deploy --only {0}`",
                           app, launcher.name));
         else
           add_stage({{Kind::schedule, host, launcher.name, "restart " + app, {}, {"--restart=" + app, app}}});
+      }
     }
     if (plan_.stages.empty() && plan_.refusals.empty())
       plan_.refusals.emplace_back("it runs on none of the selected hosts; check --limit");
@@ -102,7 +110,9 @@ class MaintenancePlanner {
 
   // --- What a host's absence costs ---
 
-  /// An outage that the source implies is expected of a reboot. Any other one needs --allow-downtime.
+  /// Records that `name` will be unavailable, or refuses the change. `is_by_design` means that the source
+  /// declares no redundancy, which a reboot or a reinstallation accepts. Otherwise --allow-downtime is
+  /// needed.
   void add_outage(const std::string& name, const std::string& reason, bool is_by_design) {
     if (change_.tolerated.contains(name) || (is_by_design && is_cycle())) {
       plan_.outages.push_back(fmt::format("{}: {}", name, reason));
@@ -158,6 +168,7 @@ class MaintenancePlanner {
                 .is_implied = is_cycle()}});
   }
 
+  /// Adds a stage for each proxy, which gives it the list `drained_`.
   void update_proxies(const std::string& action) {
     for (const auto& proxy : cluster_.services) {
       Stage stage;
@@ -193,7 +204,14 @@ class MaintenancePlanner {
     mark(host, "undrain", "serving");
   }
 
-  /// A service that is down before a reboot is no reason to stop after it.
+  void plan_undrain(const Host& host) {
+    await_services(host);
+    put_back(host);
+  }
+
+  /// Waits for the services of a host. After a reboot, these are the ones that were healthy before it, so
+  /// that an earlier failure does not stop the command. Before an undrain, they are the ones that are
+  /// unhealthy.
   void await_services(const Host& host) {
     for (const auto* service : scope_.services_on(host.name))
       if (const auto* line = draft_.find(host.name, Report::Kind::service, service->name);
@@ -213,16 +231,12 @@ class MaintenancePlanner {
     return host.ssh.is_local || draft_.find(host.name, Report::Kind::host)->machine == change_.own_machine;
   }
 
-  bool is_own_machine(const Host& host) {
-    if (!runs_herdc(host)) return false;
-    plan_.notes.push_back(
-        fmt::format("{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
-                    "run `herdc undrain {0}`",
-                    host.name));
-    return true;
-  }
-
   void plan_reboot(const Host& host) {
+    if (runs_herdc(host))
+      return plan_.notes.push_back(
+          fmt::format("{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
+                      "run `herdc undrain {0}`",
+                      host.name));
     const bool was_drained = drained_.contains(host.name);
     take_out(host);
     add_stage({{Kind::reboot,
@@ -237,7 +251,9 @@ class MaintenancePlanner {
 
   // --- Reinstalling ---
 
-  bool may_reinstall(const Host& host) {
+  /// Returns whether to reinstall a host. Refuses the change for each obstacle, unless --outdated skips the
+  /// host.
+  bool check_reinstallation(const Host& host) {
     const auto* installed = draft_.find(host.name, Report::Kind::os);
     if (change_.skips_current && (!host.os || installed == nullptr)) return false;
     if (change_.skips_current && installed->image == host.os->id) {
@@ -267,6 +283,7 @@ class MaintenancePlanner {
   }
 
   void plan_reinstallation(const Host& host) {
+    if (!check_reinstallation(host)) return;
     const bool was_drained = drained_.contains(host.name);
     add_stage(
         {{.kind = Kind::fetch_os, .host = host.name, .name = "", .action = "download", .is_implied = true}});

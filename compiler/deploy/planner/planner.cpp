@@ -30,6 +30,8 @@ enum class Phase {
   cleanup,
 };
 
+/// Identifies and orders the stages: by phase, by position in the start or launch order, and then by name.
+/// A negated position reverses the order.
 using StageKey = std::tuple<Phase, std::ptrdiff_t, std::string>;
 
 /// Returns whether `name`, which is not declared, is what a replica of a routed service would be called.
@@ -51,8 +53,9 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
     case Step::Kind::members:
       return of_service(Phase::services);
     case Step::Kind::remove:
+      // A gated service leaves in the stage of its update, where the gate decides the order.
       if (cluster.is_retired(step.host) && (service == nullptr || !service->is_gated))
-        return {Phase::retired_services, service == nullptr ? 1 : cluster.services.data() - service,
+        return {Phase::retired_services, service == nullptr ? 1 : -(service - cluster.services.data()),
                 step.name};
       if (service == nullptr)
         return {is_former_replica(cluster, step.name) ? Phase::former_hosts : Phase::deleted_services, 0,
@@ -106,7 +109,8 @@ std::vector<std::string> hosts_with(const Draft& draft, Step::Kind kind, const s
   return hosts;
 }
 
-/// A gate refuses to update the remaining members before the others have left, which needs --prune.
+/// Refuses to update an ensemble that shrinks without --prune. Its gate would block the remaining members,
+/// because the others would never leave.
 void guard_members(const Deployment::Service& service, Draft& draft) {
   if (!service.is_gated || draft.scope.prune) return;
   const auto changers = hosts_with(draft, Step::Kind::members, service.name);
@@ -116,7 +120,8 @@ void guard_members(const Deployment::Service& service, Draft& draft) {
                       std::back_inserter(leaving));
   const bool shrinks =
       !std::ranges::all_of(leaving, [&](const auto& host) { return may_remove_from(draft.scope, host); });
-  if (shrinks && !(changers.empty() && hosts_with(draft, Step::Kind::service, service.name).empty()))
+  const bool is_changed = !changers.empty() || !hosts_with(draft, Step::Kind::service, service.name).empty();
+  if (shrinks && is_changed)
     draft.plan.refusals.push_back(
         fmt::format("this deployment removes a member of {}; pass --prune to allow that", service.name));
 }
@@ -130,20 +135,11 @@ Names reported_volumes(const Draft& draft, const std::string& host, const std::s
   return volumes;
 }
 
-/// Refuses to start a service on a host that does not have the data which the service has written so far.
-void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
-  auto new_hosts = hosts_with(draft, Step::Kind::service, service.name);
-  std::erase_if(new_hosts, [&](const auto& host) {
-    const auto* line = draft.find(host, Report::Kind::service, service.name);
-    return line != nullptr && !line->image.empty();
-  });
-  const bool has_other_copies =
-      (service.is_replicated || service.is_gated) && new_hosts.size() < service.hosts.size();
-  if (new_hosts.empty() || has_other_copies) return;
-
-  // The record also knows the hosts that have left the source, and the reports those that only Ansible
-  // deployed. A service that is no longer declared may have been renamed to this one.
+/// Returns where a service has written data so far. The record also covers the hosts that have left the
+/// source, and the reports those that only Ansible has deployed.
+Record::VolumesByHost locate_data(const Deployment::Service& service, const Draft& draft) {
   Record::VolumesByHost data;
+  // A service that is no longer declared may have been renamed to this one.
   const auto add = [&](const std::string& name, const std::string& host, const auto& volumes) {
     for (const auto& volume : volumes)
       if (name == service.name ||
@@ -156,8 +152,21 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
     for (const auto& line : report.lines)
       if (line.kind == Report::Kind::container && !service.runs_on(host))
         add(line.service, host, line.volumes);
+  return data;
+}
 
-  for (const auto& [host, volumes] : data) {
+/// Refuses to start a service on a host that does not have the data which the service has written so far.
+void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
+  auto new_hosts = hosts_with(draft, Step::Kind::service, service.name);
+  std::erase_if(new_hosts, [&](const auto& host) {
+    const auto* line = draft.find(host, Report::Kind::service, service.name);
+    return line != nullptr && !line->image.empty();
+  });
+  const bool has_other_copies =
+      (service.is_replicated || service.is_gated) && new_hosts.size() < service.hosts.size();
+  if (new_hosts.empty() || has_other_copies) return;
+
+  for (const auto& [host, volumes] : locate_data(service, draft)) {
     const auto* identity = draft.find(host, Report::Kind::host);
     if (!service.runs_on(host))
       draft.guard_data(volumes, fmt::format("{} would start on {} without its data on {}", service.name,
@@ -189,6 +198,7 @@ void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
                     service.hosts.front()));
 }
 
+/// Refuses to update a service that waits for a job which has not succeeded, and which --limit excludes.
 void guard_excluded_jobs(Draft& draft) {
   const auto changes = [&](const auto& name) {
     return !hosts_with(draft, Step::Kind::service, name).empty();
@@ -244,6 +254,7 @@ bool is_selected(const Scope& scope, const Names& hosts) {
   return std::ranges::any_of(hosts, [&](const auto& host) { return scope.hosts.contains(host); });
 }
 
+/// Refuses each name of --only that is unpinned, unknown or outside --limit.
 void guard_names(Draft& draft) {
   const auto& cluster = draft.scope.cluster;
   const auto declared = hosts_by_name(draft.scope);
@@ -270,7 +281,7 @@ void run_plan_checks(const Target& target, Draft& draft) {
     draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");
 }
 
-/// Tells the proxies about the drained hosts if they have another list.
+/// Adds a step for each proxy whose list of the drained hosts is out of date.
 void plan_exclusions(Draft& draft) {
   const auto drained = draft.drained_hosts();
   const std::vector list(drained.begin(), drained.end());
@@ -286,6 +297,32 @@ void plan_exclusions(Draft& draft) {
                                {list.empty() ? "none" : join(list, ", ")},
                                list});
   }
+}
+
+/// The order of the hosts within a round. A host that is already down is `urgent`, so that no other one is
+/// taken down beside it.
+enum class Turn { parallel, urgent, normal, last };
+
+Turn turn_of(const Step& step) {
+  if (step.is_parallel) return step.is_last ? Turn::last : Turn::parallel;
+  if (step.is_urgent) return Turn::urgent;
+  return step.is_last ? Turn::last : Turn::normal;
+}
+
+/// Returns the hosts with a step that is not done, by the name of its service, agent pool, app or job.
+std::map<std::string, Names> unfinished_hosts(const Deployment& cluster, const Plan& plan) {
+  std::map<std::string, Names> unfinished;
+  for (const auto& stage : plan.stages)
+    for (const auto& step : stage) {
+      if (step.is_done) continue;
+      if (step.kind != Step::Kind::launch) {
+        unfinished[step.name].insert(step.host);
+        continue;
+      }
+      const auto launcher = std::ranges::find(cluster.launchers, step.name, &Deployment::Launcher::name);
+      for (const auto& [name, workload] : launcher->workloads) unfinished[name].insert(step.host);
+    }
+  return unfinished;
 }
 
 void add_batches(const Batch& steps, std::size_t size, std::vector<Batch>& batches) {
@@ -328,8 +365,13 @@ void Draft::guard_data(const Names& volumes, const std::string& problem) {
 Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record,
                      const Target* target) {
   Draft draft{scope, reports, record};
-  for (const auto& host : scope.cluster.hosts)
-    if (scope.hosts.contains(host.name)) (host.is_retired ? plan_retirement : plan_host)(host, draft);
+  for (const auto& host : scope.cluster.hosts) {
+    if (!scope.hosts.contains(host.name)) continue;
+    if (host.is_retired)
+      plan_retirement(host, draft);
+    else
+      plan_host(host, draft);
+  }
   plan_launchers(draft);
   plan_exclusions(draft);
   choose_surges(draft);
@@ -357,17 +399,11 @@ std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
 
 std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled) {
   using enum Step::Kind;
-  // A host that is already down goes first, so that no other one is taken down beside it.
-  enum class Turn { parallel, urgent, normal, last };
   std::map<std::pair<Step::Kind, Turn>, Batch> groups;
   bool is_updating = false;
   for (auto& step : stage) {
     if (step.is_done) continue;
-    groups[{step.kind, step.is_last && (step.is_parallel || !step.is_urgent) ? Turn::last
-                       : step.is_parallel                                    ? Turn::parallel
-                       : step.is_urgent                                      ? Turn::urgent
-                                                                             : Turn::normal}]
-        .push_back(&step);
+    groups[{step.kind, turn_of(step)}].push_back(&step);
     is_updating |= step.kind == service;
   }
   std::vector<Batch> batches;
@@ -388,21 +424,9 @@ std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_s
 }
 
 Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources) {
-  std::map<std::string, Names> unfinished;  // hosts by name
-  for (const auto& stage : plan.stages)
-    for (const auto& step : stage) {
-      if (step.is_done) continue;
-      if (step.kind != Step::Kind::launch) {
-        unfinished[step.name].insert(step.host);
-        continue;
-      }
-      const auto launcher =
-          std::ranges::find(scope.cluster.launchers, step.name, &Deployment::Launcher::name);
-      for (const auto& [name, workload] : launcher->workloads) unfinished[name].insert(step.host);
-    }
-
+  auto unfinished = unfinished_hosts(scope.cluster, plan);
   const auto declared = hosts_by_name(scope);
-  Names started, completed;
+  Names started, completed;  // the names that have `sources` on some of their hosts, and on all of them
   for (const auto& [name, hosts] : declared) {
     if (!scope.includes(name)) continue;
     Names updated;
@@ -434,6 +458,7 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
   });
   for (auto& version : record.versions) {
     std::erase_if(version.names, [&](const auto& name) { return completed.contains(name) || is_gone(name); });
+    // A version that is deployed again moves to the end of the list.
     if (version.sources == sources) started.merge(std::exchange(version.names, {}));
   }
   record.versions.push_back({sources, std::move(started)});

@@ -9,23 +9,21 @@ namespace herdc::deploy {
 
 /// One call of a script on one host.
 struct Step {
-  /// The steps of one stage run in this order. `resume` enables servers that were left drained. `launch` adds
-  /// and updates apps, and `stop` removes them. `prune` removes their secrets from an agent. `cleanup`
-  /// removes images.
+  /// The steps of one stage run in this order.
   enum class Kind {
     take_over,
     files,
     setup,
     images,
-    resume,
+    resume,  ///< enables the servers that an interrupted deployment has left drained
     service,
-    members,
-    remove,
+    members,  ///< changes the members of an ensemble
+    remove,   ///< removes a service from a host
     agent,
-    launch,
-    stop,
-    prune,
-    cleanup,
+    launch,    ///< adds and updates apps and jobs
+    stop,      ///< removes apps and jobs
+    prune,     ///< removes their secrets from an agent
+    cleanup,   ///< removes old images
     mark,      ///< records on a host whether it is drained
     exclude,   ///< gives a proxy the list of the drained hosts
     schedule,  ///< runs a launcher to drain an agent, to undrain it, or to restart an app
@@ -80,10 +78,10 @@ struct Maintenance {
   enum class Kind { restart, drain, undrain, reboot, reinstall };
 
   Kind kind;
-  Names hosts = {};      ///< `restart` applies to the `only` of the scope instead
-  Names tolerated = {};  ///< --allow-downtime
-  bool upgrades = false;
-  std::string own_machine = {};  ///< the `machine` that this one would report
+  Names hosts = {};              ///< `restart` applies to the `only` of the scope instead
+  Names tolerated = {};          ///< --allow-downtime
+  bool upgrades = false;         ///< --upgrade
+  std::string own_machine = {};  ///< "BOOT_ID HOSTNAME" of the machine that runs herdc
   bool skips_current = false;    ///< leaves out the hosts that have their current image
 };
 
@@ -96,7 +94,8 @@ std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope);
 /// Steps that run at the same time. They have the same kind and name, and different hosts.
 using Batch = std::vector<Step*>;
 
-/// Groups the unfinished steps of a stage. `is_stalled` means that the previous round finished none.
+/// Groups the unfinished steps of a stage. `is_stalled` means that the previous round finished none. Changes
+/// of members and removals are held back until the updates of the stage are done or have stalled.
 ///
 /// The leader of an ensemble can change at any time, so no order that is planned in advance is safe. The
 /// gates enforce one instead: each round offers all steps, and the next one repeats those that were refused.

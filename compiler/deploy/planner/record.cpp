@@ -57,9 +57,8 @@ Record::Version version_from(const json::Value& object) {
   return {std::move(sources), names_at(object, "names")};
 }
 
-/// Compiles sources that are already deployed. They may break rules that herdc has gained since, so each
-/// error that can be suppressed is. Errors hide those of later phases, which is why this takes several
-/// attempts.
+/// Compiles sources that are already deployed. They may break rules that herdc has gained since, so this
+/// suppresses every error that allows it. Errors hide those of later phases, so it takes several attempts.
 Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
   constexpr int max_attempts = 6;
   std::vector<diagnostics::Suppression> suppressions;
@@ -124,6 +123,7 @@ Status check_version(const Record::Version& version, const Target& target, const
 }  // namespace
 
 std::string write_snapshot(const Snapshot& snapshot) {
+  // A snapshot has the format of a version, with the placeholders as its `names`.
   return json::write_line(to_json(Record::Version{snapshot.sources, snapshot.placeholders}));
 }
 
@@ -221,6 +221,7 @@ Result<Record> parse_record(std::string_view text) {
 
 Record merge_records(const std::vector<Record>& records) {
   if (records.empty()) return {};
+  // Of two records with the same serial, the one that the playbook has marked as stale is the later one.
   auto merged = std::ranges::max(
       records, {}, [](const Record& one) { return std::pair(one.serial, one.versions.empty()); });
   for (const auto& record : records)

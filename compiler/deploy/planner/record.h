@@ -10,7 +10,8 @@ namespace herdc::deploy {
 
 /// The inputs of a compilation, reduced to what the checks of `herdc plan` need.
 struct Sources {
-  std::string entry, cluster;
+  std::string entry;    ///< the path of the entry file
+  std::string cluster;  ///< the name of the deployed cluster
   sema::BuildConfig choices = {};
   std::map<std::string, std::string> files = {};  ///< the contents by path
   Names executables = {};
@@ -58,9 +59,10 @@ class SourceCollector : public FileSystem {
  private:
   const FileSystem& files_;
   mutable Sources seen_;
-  mutable Names unread_;
+  mutable Names unread_;  ///< the files in `seen_` whose contents were not read
 };
 
+/// What has been deployed. Each machine has a copy; see `merge_records`.
 struct Record {
   struct Version {
     Sources sources;

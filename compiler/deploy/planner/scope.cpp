@@ -15,7 +15,7 @@ namespace {
 /// A host, and the other names that select it.
 struct Selectable {
   std::string name;
-  std::vector<std::string> aliases;
+  std::vector<std::string> aliases;  ///< "all", its group or scheduler, and other spellings of that
 };
 
 std::vector<Selectable> selectable_hosts(const Deployment& cluster) {
@@ -181,9 +181,10 @@ Result<Names> select_hosts(const Deployment& cluster, const std::vector<std::str
     Names matched(hosts->begin(), hosts->end());
     if (adds(term))
       selected.merge(matched);
+    else if (term.starts_with('!'))
+      std::erase_if(selected, [&](const auto& host) { return matched.contains(host); });
     else
-      std::erase_if(selected,
-                    [&](const auto& host) { return matched.contains(host) == term.starts_with('!'); });
+      std::erase_if(selected, [&](const auto& host) { return !matched.contains(host); });
   }
   if (selected.empty()) return Failure{fmt::format("`{}` selects no host", join(patterns, ","))};
   return selected;

@@ -30,9 +30,9 @@ class StatusTable {
         add_problem("(host)", "retired", "it still has containers; `herdc deploy` removes them");
     } else if (host != cluster_.hosts.end()) {
       for (const auto& service : cluster_.services)
-        if (service.runs_on(host_) && !add_if_skipped(service.name)) add_service(service);
+        if (service.runs_on(host_)) add_service(service);
       add_strays(host->is_agent);
-      if (host->is_agent && !add_if_skipped(host->group)) add_agent(host->group);
+      if (host->is_agent) add_agent(host->group);
       add_host();
       if (host->os) add_os(*host->os);
     }
@@ -65,14 +65,12 @@ class StatusTable {
                   .is_healthy = line->is_healthy()});
   }
 
-  bool add_if_skipped(const std::string& name) {
-    const auto pins = cluster_.unpinned.find(name);
-    if (pins != cluster_.unpinned.end())
-      add_problem(name, "skipped", "herd.lock does not pin " + pins->second);
-    return pins != cluster_.unpinned.end();
+  void add_unpinned(const std::string& name) {
+    add_problem(name, "skipped", "herd.lock does not pin " + cluster_.unpinned.at(name));
   }
 
   void add_service(const Deployment::Service& service) {
+    if (cluster_.unpinned.contains(service.name)) return add_unpinned(service.name);
     if (const auto* setup = report_.find(Kind::setup); setup != nullptr && setup->needs_docker)
       add_problem(service.name, "absent", "not deployed");
     else
@@ -87,6 +85,7 @@ class StatusTable {
           add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");
   }
 
+  /// Adds the containers that the source does not declare on this host.
   void add_strays(bool may_lack_docker) {
     for (const auto& line : report_.lines) {
       if (line.kind != Kind::container || (may_lack_docker && !line.error.empty())) continue;
@@ -102,6 +101,7 @@ class StatusTable {
 
   /// An agent differs from the source until its manual steps, such as a reboot, are done.
   void add_agent(const std::string& pool) {
+    if (cluster_.unpinned.contains(pool)) return add_unpinned(pool);
     const auto* line = report_.find(Kind::agent);
     auto& drift = add(pool, line).drift;
     if (line == nullptr) return;
@@ -111,7 +111,10 @@ class StatusTable {
 
   void add_host() {
     const auto *setup = report_.find(Kind::setup), *files = report_.find(Kind::files);
-    if (setup == nullptr || files == nullptr) return void(add("(host)", nullptr));
+    if (setup == nullptr || files == nullptr) {
+      add("(host)", nullptr);
+      return;
+    }
     auto drift = drift_of(*setup);
     for (const auto& server : files->drained) drift.push_back(server + " is still drained");
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");

@@ -27,8 +27,8 @@ constexpr int safe_logins = 8;
 /// The line that precedes the output of a command. The login shell may print anything before it.
 constexpr std::string_view start_marker = "herd:started";
 
-/// Returns the directory in which to create that of the control sockets. Their paths are limited to 90 bytes,
-/// and ssh expands `%` and `$` in them.
+/// Returns the parent for the temporary directory of the control sockets. A socket's path is limited to 90
+/// bytes, and ssh expands `%` and `$` in it.
 std::string socket_parent() {
   const auto preferred = fs::temp_directory_path().string();
   return Regex(R"([\w/.-]{1,55})").matches(preferred) ? preferred : "/tmp";
@@ -159,6 +159,7 @@ Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Wo
   auto command = words;
   if (needs_password) command.insert(command.begin(), "sudo");  // it asks on the terminal
   command = on_host(host, needs_password ? Command::User::any : Command::User::root, false, command);
+  // These options follow "ssh -T", which they override.
   if (has_terminal && !host.ssh.is_local) command.insert(command.begin() + 2, {"-tt", "-q", "-e", "none"});
   return platform::run_attached(command);
 }
@@ -193,25 +194,31 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
   return attempt;
 }
 
-Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Host& host,
-                                                  const Command& command) {
-  std::unique_lock lock(mutex_);
-  const bool sends_password = need_password_.contains(host.name);
-  lock.unlock();
-
-  const bool was_crowded = ++running_ > safe_logins;
+SshTransport::Attempt SshTransport::attempt_with_retries(const backend::Deployment::Host& host,
+                                                         const Command& command, bool sends_password) {
+  const int running_at_start = ++running_;
   auto last = attempt(host, command, sends_password);
-  const bool is_crowded = running_-- > safe_logins;
-  const auto can_repeat = [&] { return !last.has_started && !command.input; };
-  for (int retry = 1;
-       retry <= 2 && can_repeat() && last.result.exit_code == ssh_failed && (was_crowded || is_crowded);
+  const int running_at_end = running_--;
+  if (running_at_start <= safe_logins && running_at_end <= safe_logins) return last;
+  for (int retry = 1; retry <= 2 && last.can_repeat(command) && last.result.exit_code == ssh_failed;
        ++retry) {
     platform::pause(std::chrono::seconds(retry));
     retries_.acquire();
     last = attempt(host, command, sends_password);
     retries_.release();
   }
-  if (can_repeat() && last.result.exit_code != ssh_failed && !sends_password && settings_.sudo_password) {
+  return last;
+}
+
+Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Host& host,
+                                                  const Command& command) {
+  std::unique_lock lock(mutex_);
+  const bool sends_password = need_password_.contains(host.name);
+  lock.unlock();
+
+  auto last = attempt_with_retries(host, command, sends_password);
+  const bool has_sudo_refused = last.can_repeat(command) && last.result.exit_code != ssh_failed;
+  if (has_sudo_refused && !sends_password && settings_.sudo_password) {
     // The password is tried alone, because sudo would take the lines after a wrong one for further attempts.
     last = attempt(host, {{"true"}}, true);
     if (last.has_started) {
@@ -251,6 +258,7 @@ Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSetti
 }
 
 Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key) {
+  // `ssh -G` prints the effective configuration, with the known_hosts files and the host's name in them.
   std::map<std::string, std::string> config;
   for (const auto& line : split(platform::run({ssh_words(target, settings, {"-G"})}).output, "\n"))
     config[line.substr(0, line.find(' '))] = line.substr(line.find(' ') + 1);

@@ -34,17 +34,24 @@ class SshTransport : public Transport {
   struct Attempt {
     platform::ProgramResult result;
     bool has_started = false;  ///< SSH and sudo have worked
+
+    /// A command that has started must not run twice, and its input can be read only once.
+    bool can_repeat(const Command& command) const { return !has_started && !command.input; }
   };
-  /// Returns the command that runs `words` on a host as `user`.
+  /// Returns the command that runs `words` on a host as `user`. With `sends_password`, the first line of its
+  /// input must be the sudo password.
   std::vector<std::string> on_host(const backend::Deployment::Host& host, Command::User user,
                                    bool sends_password, std::vector<std::string> words) const;
   Attempt attempt(const backend::Deployment::Host& host, const Command& command, bool sends_password);
+  /// Works like `attempt`, but repeats a login that a server may have dropped because of concurrent ones.
+  Attempt attempt_with_retries(const backend::Deployment::Host& host, const Command& command,
+                               bool sends_password);
 
   SshSettings settings_;
   platform::TemporaryDirectory sockets_;
-  std::atomic<int> running_ = 0;
-  std::counting_semaphore<> retries_;
-  std::mutex mutex_;
+  std::atomic<int> running_ = 0;         ///< the number of first attempts in progress
+  std::counting_semaphore<> retries_;    ///< limits the number of concurrent retries
+  std::mutex mutex_;                     ///< guards `need_password_`
   std::set<std::string> need_password_;  ///< hosts; the others never receive it
 };
 

@@ -36,7 +36,7 @@ struct Command {
   int tolerated_interrupts = 0;  ///< see `platform::Subprocess`
 };
 
-/// The way to the hosts. Tests substitute a fake.
+/// Runs commands on hosts. Tests substitute a fake.
 class Transport {
  public:
   virtual ~Transport() = default;
