@@ -375,12 +375,14 @@ bool Deployment::Service::runs_on(const std::string& host) const {
 }
 
 bool Deployment::is_retired(const std::string& host) const {
+  // The retired hosts are at the end of the list.
   for (auto one = hosts.rbegin(); one != hosts.rend() && one->is_retired; ++one)
     if (one->name == host) return true;
   return false;
 }
 
 bool Deployment::needs_server(const std::string& proxy, const std::string& backend) const {
+  // A backend without an entry has external servers, which are always expected.
   const auto found = backends.find({proxy, backend});
   return found == backends.end() ||
          std::ranges::any_of(found->second, [&](const auto& name) { return !unpinned.contains(name); });

@@ -18,8 +18,8 @@ inline constexpr const char* host_script = "machines/deploy.sh";
 /// The generated script that removes a deployment from a retired host. No service has such a name.
 inline constexpr const char* retirement_script = "core/herd.retire.sh";
 
-/// The facts that are needed to deploy a generated directory, as plain values. The `origins` of
-/// a part are the spans that determine it, for `herdc blame`.
+/// The facts that are needed to deploy a generated directory, as plain values. The `origins` of a part are
+/// the spans that determine it, for `herdc blame`.
 struct Deployment {
   using Names = std::set<std::string>;
 
@@ -71,6 +71,7 @@ struct Deployment {
     std::optional<model::JobMode> job = {};
     std::vector<std::string> before = {};  ///< the services and jobs that wait for this job to succeed
     std::size_t batch_size = 1;            ///< the number of hosts that are updated at once
+    /// `is_gated` means that it has a `rolling_update` block. The members of an ensemble need a quorum.
     bool is_proxy = false, is_gated = false, is_ensemble = false;
     bool has_builtin_gate = false;  ///< the deployment checks the other members before it stops one
     bool is_replicated = false;     ///< a new host receives the data from the others
@@ -122,7 +123,7 @@ struct Deployment {
   };
 
   std::string name;                 ///< of the generated directory: "shop-staging"
-  std::vector<Host> hosts;          ///< machines, agents and retired hosts; every deployment locks the first
+  std::vector<Host> hosts;          ///< machines, agents, then retired hosts; each deployment locks the first
   std::vector<Service> services;    ///< in start order
   std::vector<Launcher> launchers;  ///< in launch order
   std::vector<AgentSecrets> agent_secrets;

@@ -64,6 +64,7 @@ void add_secret_options(CLI::App& app, RemoteOptions& remote) {
       ->group("Secrets");
 }
 
+/// Like every validator of CLI11, returns an error message, or "" if `word` is valid.
 std::string is_launch_option(const std::string& word) {
   std::vector<std::string> engines;
   for (const auto& one : backend::all())

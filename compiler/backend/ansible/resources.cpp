@@ -92,6 +92,7 @@ void add_launcher(const Deployment& deployment, const Deployment::Launcher& laun
   const bool is_partial = workloads.size() < launcher.workloads.size();
   std::ranges::copy(launcher.arguments, std::back_inserter(command));
   if (is_partial) std::ranges::copy(workloads, std::back_inserter(command));
+  // If every workload is skipped, so is the launcher, with the missing pins of the first one as the reason.
   const auto& needed = is_partial && workloads.empty() ? launcher.workloads.begin()->first : launcher.name;
   Resource("launcher", launcher.name, launcher.origins)
       .list("hosts", launcher.hosts)

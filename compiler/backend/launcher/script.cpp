@@ -62,6 +62,7 @@ Rows dependencies_of(const model::Model& model, std::string_view engine) {
   return rows;
 }
 
+/// Returns the default of --wait, in seconds, for each app whose health check has a long start period.
 /// The script's own default allows five minutes for pulling the image, and five for starting.
 Rows default_waits_of(const model::Model& model, std::string_view engine) {
   constexpr std::int64_t five_minutes = 300;

@@ -110,6 +110,7 @@ class RollbackCommand {
     return remote_.open();
   }
 
+  /// Sets `restored_` from --to, which is an entry of the history or a commit.
   Status choose_version() {
     const auto history = deploy::read_history(remote_.hosts(), remote_.emit);
     if (!history) return history.failure();
@@ -122,7 +123,8 @@ class RollbackCommand {
     }
     if (const auto entry = find_entry(*history, wanted); !deploy::entries_at(*history, wanted).empty())
       return entry ? use_entry(**entry) : entry.failure();
-    // A commit lacks the builds that its deployment has added to herd.lock.
+    // The stored sources of a deployed commit are preferred, because the commit lacks the builds that its
+    // deployment has added to herd.lock. If no host has them any more, the commit itself is used.
     const auto commit = platform::commit_id(project_.root, wanted, environment_);
     if (const auto* entry = deploy::deployment_of(*history, commit.empty() ? wanted : commit);
         entry != nullptr && use_entry(*entry))
@@ -154,6 +156,7 @@ class RollbackCommand {
     return success();
   }
 
+  /// Prints the commands that bring the working tree in line with the restored version.
   void advise() {
     const auto& entry = restoration_.entry;
     std::vector<std::string> steps;

@@ -84,10 +84,11 @@ class ImportCommand {
     if (has_images() && !platform::is_installed("skopeo", environment_.variable("PATH").value_or("")))
       return Failure{"`skopeo` is required to pin images; install it with `apt-get install skopeo`"};
     if (exists(draft_.secrets_directory)) draft_.secrets_directory = "imported-secrets";
-    draft_.add("cluster", "-");
+    draft_.add("cluster", "-");  // it must be the first block, and gets its name below
     const auto& kind = options_.import.kind;
     const auto read = kind == "compose" ? read_compose() : kind == "host" ? read_hosts() : read_documents();
-    // The other blocks have had the first choice of a name.
+    // The cluster is named last, so that it takes no name from another block. The temporary block only finds
+    // a free name.
     const auto name = draft_.add("cluster", directory_name(project_.root)).name;
     draft_.blocks.pop_back();
     draft_.blocks.front().name = name;
@@ -170,7 +171,7 @@ class ImportCommand {
       const auto file = words.back().substr(words.back().find('=') + 1);
       words.insert(words.end(), {"config", "--format", "json"});
       auto text = output_of(words, environment_);
-      if (text) text = replace_all(*text, "$$", "$");
+      if (text) text = replace_all(*text, "$$", "$");  // `config` escapes each `$` again
       const auto model = parse_input(file, text, commands.size() > 1 ? directory_name(directory) : "");
       if (!model) return model.failure();
       if ((*model)["services"].items().empty())

@@ -104,7 +104,7 @@ int run_lock_outdated(const Options& options, Environment& environment) {
   }
   OutdatedReport report(environment);
   for (const auto& [reference, use] : images) report.add_image(use.name, use.digest, logins);
-  // The URLs in herd.lock have not been validated, unless the source has them too.
+  // Only the packages in the source are queried, because other URLs in herd.lock have not been validated.
   const auto& compilation = check.runs.front()->compilation;
   for (const auto& [root, wanted] : compilation.program.git_packages)
     report.add_package(root, compilation.lock.git_packages.at(root));

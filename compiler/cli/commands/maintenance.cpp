@@ -56,6 +56,7 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
     const auto change = describe_maintenance(kind, patterns, remote, options);
     if (!change) return report_fatal(change.failure().message, environment);
 
+    // The command continues if one of the hosts that it does not change is unreachable.
     auto others = remote.scope().hosts;
     const auto* restarted = cluster.find_service(given.service);
     std::erase_if(others, [&](const auto& host) {
@@ -116,6 +117,7 @@ int run_undrain(const Options& options, Environment& environment) {
 int run_reboot(const Options& options, Environment& environment) {
   if (const auto status = require_confirmable(options); !status)
     return report_fatal(status.failure().message, environment);
+  // --limit selects the hosts to reboot. The scope keeps all hosts, because their health and proxies matter.
   auto unlimited = options;
   unlimited.remote.hosts.clear();
   return maintain(Maintenance::Kind::reboot, options.remote.hosts, unlimited, environment);

@@ -214,6 +214,7 @@ Traced compile_baseline(Project& baseline, const std::string& from, const Compil
         fmt::format("{} uses old spellings (HERD3041) and is compiled with the current ones", from));
   while (upgrade_old_spellings(baseline, *traced.run)) traced = trace(baseline, settings);
   if (!traced.run->sink.has_errors()) return traced;
+  // The errors may come from a --param or an environment that the baseline does not declare yet.
   auto again = settings;
   drop_undeclared_params(*traced.run, from, again, notes);
   const bool is_new_environment = reports(*traced.run, catalog::unknown_environment.code);

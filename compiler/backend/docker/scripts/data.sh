@@ -104,6 +104,7 @@ record_filled_volumes() {
   fi
 }
 
+# Exits if the service is not running, and a volume that had data is empty.
 require_filled_volumes() {
   local path volume
   [[ -z $init_volume && -f $(filled_record) && " ${container_rows[*]} " != *" $service running "* ]] || return 0

@@ -68,6 +68,7 @@ record() { # SERVICE...
   [[ ! -f $owners/$present_name/record ]] || cat -- "$owners/$present_name/record" >&"$report_fd"
 }
 
+# Installs the file `record`. If that is empty, as it is from the playbook, marks the present record as stale instead.
 store_record() {
   local file=$owners/$deployment/record
   find_conflict
@@ -87,7 +88,8 @@ take_over() { # SERVICE...
 
 # --- Deployment lock ---
 
-# Waits for the running operation, which may belong to a deployment that has lost its connection.
+# Waits for the running operation, which may belong to a deployment that has lost its connection. Descriptor 9 holds that
+# lock until this script exits, so commands that may start a daemon run with `9>&-`.
 enter() {
   [[ -d /run/herd ]] || mkdir -p /run/herd
   exec 9>"$lock_file.busy"
@@ -318,6 +320,7 @@ deploy_main() {
   [[ ! -e $drained_marker ]] || export HERD_DRAINED=yes
   start_reports
   read_secrets
+  # Each operation is the function of that name. This checks its preconditions, and consumes the common arguments.
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;

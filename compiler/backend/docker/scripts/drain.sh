@@ -58,6 +58,7 @@ route_is_current() { [[ $(route_of "$1") == "$(next_route_of "$1")" ]]; }
 
 address_in() { awk '$1 == "server" { print $3 }' <<<"$1"; } # ROUTE
 
+# check_address_in ROUTE: prints the ADDRESS:PORT of the health check, whose `port` option overrides the server's port.
 check_address_in() { awk '$1 == "server" { for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3); print $3 }' <<<"$1"; }
 
 is_sticky() { # SERVER
@@ -166,13 +167,14 @@ drain() {
     table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
     grep -qE "^$server [0-9]* (UP|DOWN)" <<<"$table" || continue # unknown to this proxy, or disabled
     prefix=${server%"${server##*[/:]}"}
+    # A peer that is down postpones the update, unless it is only waiting for the proxy's next port or check.
     for peer in ${1//,/ }; do
       if ! grep -q "^$server [0-9]* UP" <<<"$table" || ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table"; then continue; fi
       [[ $entry == *=* ]] || ! route_is_current "$prefix$peer" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
     done
     [[ $entry != *=* ]] || divert "$seconds" "$server" "${entry#*=}"
     table=$(list_servers "$server")
-    if [[ $(grep ' UP' <<<"$table" | cut -d ' ' -f 1) == "$server" ]]; then
+    if [[ $(grep ' UP' <<<"$table" | cut -d ' ' -f 1) == "$server" ]]; then # it is the only healthy server
       echo "$server" >>"$watched_file"
       continue
     fi
@@ -197,6 +199,7 @@ recheck() {
 
 lacks_status() { [[ ! $(state_of "$1") =~ $2 ]]; } # SERVER PATTERN
 
+# Waits until the status of SERVER no longer matches PATTERN, or until it passes the check of its next route.
 await_check() { # SECONDS SERVER PATTERN
   if ! route_is_current "$2"; then
     use_next_route "$1" "$2"

@@ -54,6 +54,7 @@ is_crashing() { ((live_restarts >= 3)) && (($(seconds_since_start) < 300)); }
 
 seconds_since_start() { echo $(($(date +%s) - $(date --utc --date="$live_started" +%s))); }
 
+# Tests whether this run has left the container as it was, so that it needs no time to settle.
 was_healthy() { [[ $action == keep && -z $stopped_old$adopted ]]; }
 
 # Tests whether another host of the service is unreachable, and sets `reachable_count` and `missing`. During a

@@ -22,6 +22,7 @@ read_containers() {
     # A linked container also has its aliases in the list: `other/alias,web`.
     for name in ${names//,/ }; do [[ $name == */* ]] || break; done
     container_rows+=("$id $name $state $reference")
+    # A container is owned if its ID is recorded, or else if its name is and its label names that service.
     entry=${recorded[$name]-}
     [[ $label == "\"${entry##*/}\"" ]] || entry=''
     entry=${recorded[$id]-$entry}

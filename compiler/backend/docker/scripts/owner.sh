@@ -34,6 +34,7 @@ read_history() { history=() && [[ -s $owners/$1/history ]] && mapfile -t history
 
 has_claim() { [[ -e $owners/$1/services/${2/#agent:*/agent:} ]]; } # DEPLOYMENT SERVICE
 
+# Tests whether this deployment is the host's recorded owner, and has claimed the services. Sets `history`.
 owns() { # SERVICE...
   local name
   read_history "$deployment" && [[ ${history[-1]} == "${successor:-$deployment $host $identity}" ]] || return 1
@@ -66,6 +67,7 @@ find_conflict() {
   can_take_over || claimable=''
 }
 
+# Adds DEPLOYMENT to `rivals` if it has claimed one of the services, or has this deployment's name but another identity.
 compare_owner() { # DEPLOYMENT SERVICE...
   local name known_as owner subject=''
   read_history "$1" || return 0
@@ -78,6 +80,7 @@ compare_owner() { # DEPLOYMENT SERVICE...
   if [[ -n $subject ]]; then
     rivals[$1]="$subject belongs to $(describe_identity "$owner")"
     [[ $known_as == "$host" ]] || rivals[$1]+=", where the host is named $known_as, not $host"
+    # It is claimable if only the cluster or the host was renamed, or if the owner's project ID is unknown or missing.
     [[ ${owner#*:} != "${identity#*:}" && $owner != *:unknown && $owner != "${identity%:*}:" ]] || claimable=yes
   elif [[ $known_as != "$host" && ! -s $owners/$deployment/history ]]; then
     conflict="this host is named $known_as in $(describe_identity "$owner"), not $host"

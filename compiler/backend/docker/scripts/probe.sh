@@ -56,6 +56,7 @@ examine() {
 # A launcher would wait a minute for a scheduler that this deployment has yet to start.
 has_launched() { has_launch_tools && [[ -e $state_root/releases/$present_name/launched-${1#launcher:} ]]; }
 
+# Performs the take-over on a copy of the records, so that the scripts report as if it had happened.
 preview_take_over() {
   local copy=$work/owners.$$
   [[ ! -d $owners ]] || cp -aT -- "$owners" "$copy"

@@ -30,6 +30,7 @@ readonly system_paths=(
 )
 declare -A checked_paths=()
 
+# is_erased PATH: tests whether PATH is on one of the file systems that the installer replaces.
 is_erased() { stat --dereference --format %d -- "${system_mounts[@]}" | grep -qxF -- "$(stat --dereference --format %d -- "$1" 2>/dev/null)"; }
 
 check_path() { # PATH SUBJECT
@@ -163,7 +164,7 @@ load_installer() (
   cd "$staging"
   cp -- "$work"/herd/* herd/ && cp -- /etc/resolv.conf herd/ && archive_kept_files || exit
   cp initrd.img installer.img && truncate --size %4 installer.img && find herd | cpio --quiet --create --format newc >>installer.img || exit
-  # The kernel holds the initramfs twice while it unpacks it.
+  # In MiB: twice the initramfs, which the kernel holds twice while it unpacks it, and 400 for the installer.
   needed=$(($(stat --format %s installer.img) / 524288 + 400))
   (($(awk '$1 == "MemTotal:" { print int($2 / 1024) }' /proc/meminfo) >= needed)) || die "$failed" "the installer needs $needed MiB of memory"
   kexec --kexec-syscall-auto --load vmlinuz --initrd=installer.img \

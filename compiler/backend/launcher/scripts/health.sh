@@ -86,7 +86,7 @@ await_healthy() {
       [[ $summary$failures$causes == "$logged" ]] || log "$summary$(print_lines '; ' <<<"$failures"$'\n'"$causes" | tr -d '\n')"
       logged=$summary$failures$causes
     fi
-    : "${earlier_crashes:=${#seen[@]}}"
+    : "${earlier_crashes:=${#seen[@]}}" # those of the first poll do not count
     sleep 1
   done
   log "healthy ($summary)"

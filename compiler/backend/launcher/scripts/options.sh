@@ -94,6 +94,7 @@ parse_options() {
       --) arguments=("${@:2}") && break ;;
       -*)
         option=${1%%=*}
+        # `takes_value` is `=` for an option with a value, and empty for a flag.
         case ${takes_value[$option]-unknown}:$1 in
           :"$option") set_option "${option#--}" ;;
           =:*=*) set_option "${option#--}" "${1#*=}" ;;

@@ -9,6 +9,7 @@
     herd_updated: false
   run_once: true
 
+# Sorts the services topologically by `after`, and then by name. Those in a cycle are left out, which is reported below.
 - name: Put the resources in order # noqa: run-once[task]
   ansible.builtin.set_fact:
     herd_cluster: >-
@@ -102,6 +103,7 @@
       check_mode: false
       changed_when: false
 
+    # Status 10 means that Python was missing.
     - name: Install Python
       ansible.builtin.raw: >-
         test -x /usr/bin/python3 && exit 0;
