@@ -413,7 +413,7 @@ std::vector<std::string> group_paths(const std::string& group) {
 }
 
 std::vector<std::string> service_paths(const Deployment::Service& service) {
-  // The directory stands for the configuration files, so that branches which add some merge without conflict.
+  // The directory is listed instead of its files, so that branches which add files merge without conflict.
   const auto directory = "core/" + service.name;
   auto paths = service.files;
   std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });

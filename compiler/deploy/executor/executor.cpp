@@ -80,8 +80,7 @@ class Executor {
   }
 
   /// After a failure, rolls back the replaced services that the proxies no longer reach. A route may keep
-  /// working until its last host has the new version, so the check after each batch does not find all of
-  /// them.
+  /// working until its last host has the new version, so the check after each batch can miss them.
   void roll_back_unreachable() {
     const auto is_replaced = [](const Update& update) { return update.step->is_done && update.step->stops; };
     Names replaced;

@@ -189,9 +189,8 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& 
 
   const ImageSender sender(hosts, host, archives, emit);
   auto pulled = pull();
-  // The first pass omits the layers that the host has. The second sends all layers of the images that are
-  // still missing, because the containerd image store cannot reuse a layer that it has in another
-  // compression.
+  // The first pass omits the layers that the host has. The second sends the rejected images in full,
+  // because the containerd image store cannot reuse a layer that it has in another compression.
   for (const bool is_complete : {false, true}) {
     bool has_sent = false;
     for (const auto& [reference, image] : own) {

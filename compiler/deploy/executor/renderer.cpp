@@ -123,7 +123,7 @@ void Renderer::print_text(const Event& event) {
       return write(out_, event.message, "", "    " + with_suffix(event.host, " | "));
     case output:
       write(out_, event.message);
-      if (!out_) std::raise(SIGTERM);  // nobody reads it any more, as in `herdc logs --follow | head`
+      if (!out_) std::raise(SIGTERM);  // the pipe is closed, as in `herdc logs --follow | head`
       return;
     case finding:
       return write(err_, event.message);

@@ -111,8 +111,7 @@ class MaintenancePlanner {
   // --- What a host's absence costs ---
 
   /// Records that `name` will be unavailable, or refuses the change. `is_by_design` means that the source
-  /// declares no redundancy, which a reboot or a reinstallation accepts. Otherwise --allow-downtime is
-  /// needed.
+  /// declares no redundancy, which a reboot or a reinstallation accepts. Others need --allow-downtime.
   void add_outage(const std::string& name, const std::string& reason, bool is_by_design) {
     if (change_.tolerated.contains(name) || (is_by_design && is_cycle())) {
       plan_.outages.push_back(fmt::format("{}: {}", name, reason));
@@ -210,8 +209,7 @@ class MaintenancePlanner {
   }
 
   /// Waits for the services of a host. After a reboot, these are the ones that were healthy before it, so
-  /// that an earlier failure does not stop the command. Before an undrain, they are the ones that are
-  /// unhealthy.
+  /// that an earlier failure does not stop the command. Before an undrain, they are the unhealthy ones.
   void await_services(const Host& host) {
     for (const auto* service : scope_.services_on(host.name))
       if (const auto* line = draft_.find(host.name, Report::Kind::service, service->name);
@@ -251,8 +249,7 @@ class MaintenancePlanner {
 
   // --- Reinstalling ---
 
-  /// Returns whether to reinstall a host. Refuses the change for each obstacle, unless --outdated skips the
-  /// host.
+  /// Returns whether to reinstall a host. Adds a refusal for each obstacle, unless --outdated skips it.
   bool check_reinstallation(const Host& host) {
     const auto* installed = draft_.find(host.name, Report::Kind::os);
     if (change_.skips_current && (!host.os || installed == nullptr)) return false;

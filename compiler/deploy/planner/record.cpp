@@ -26,8 +26,8 @@ constexpr std::size_t max_copied_bytes = 256u << 10;
 constexpr const char* vault_placeholder = "$ANSIBLE_VAULT;";
 
 Names names_at(const json::Value& object, const std::string& key) {
-  const auto texts = object.texts_at(key);
-  return {texts.begin(), texts.end()};
+  const auto strings = object.texts_at(key);
+  return {strings.begin(), strings.end()};
 }
 
 json::Value to_json(const Record::Version& version) {
