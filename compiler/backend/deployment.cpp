@@ -375,12 +375,14 @@ bool Deployment::Service::runs_on(const std::string& host) const {
 }
 
 bool Deployment::is_retired(const std::string& host) const {
+  // The retired hosts are at the end of the list.
   for (auto one = hosts.rbegin(); one != hosts.rend() && one->is_retired; ++one)
     if (one->name == host) return true;
   return false;
 }
 
 bool Deployment::needs_server(const std::string& proxy, const std::string& backend) const {
+  // A backend without an entry has external servers, which are always expected.
   const auto found = backends.find({proxy, backend});
   return found == backends.end() ||
          std::ranges::any_of(found->second, [&](const auto& name) { return !unpinned.contains(name); });
@@ -411,7 +413,7 @@ std::vector<std::string> group_paths(const std::string& group) {
 }
 
 std::vector<std::string> service_paths(const Deployment::Service& service) {
-  // The directory stands for the configuration files, so that branches which add some merge without conflict.
+  // The directory is listed instead of its files, so that branches which add files merge without conflict.
   const auto directory = "core/" + service.name;
   auto paths = service.files;
   std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });
