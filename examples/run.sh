@@ -20,9 +20,12 @@ if [[ ! -f examples/$example/cluster.herd ]]; then
 fi
 
 tests/packages.sh build
-tests/build.sh release herdc
+# The first build takes half as long with less optimization.
+preset=quick
+[[ ! -e build/release/herdc ]] || preset=release
+tests/build.sh $preset herdc
 
-herdc=build/release/herdc
+herdc=build/$preset/herdc
 examples/build.sh "$herdc" "examples/$example" --quiet
 
 # shellcheck disable=SC2016 # the backquotes are printed
@@ -45,7 +48,7 @@ cat <<END
 
 Try next:
 
-  export PATH=$root/build/release:\$PATH
+  export PATH=$root/build/$preset:\$PATH
   herdc graph ${flags:+$flags }examples/$example   # what runs where
   herdc init shop && cd shop && herdc deploy   # your own web app, database and proxy
 

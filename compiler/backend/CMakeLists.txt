@@ -27,15 +27,9 @@ set_target_properties(herdc_backend PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
 
 herdc_backend(docker)
 herdc_backend(mesos)
-set(docker ${CMAKE_CURRENT_SOURCE_DIR}/docker/scripts)
-herdc_embed(herdc_backend_mesos mesos_report ${docker} ${docker}/report.sh)
 herdc_backend(marathon)
 herdc_backend(chronos)
 herdc_backend(nomad)
-# Mesos agents and Nomad clients share the parts of provision.sh that do not depend on the program.
-herdc_embed(herdc_backend_nomad client_report ${docker} ${docker}/report.sh)
-set(agent ${CMAKE_CURRENT_SOURCE_DIR}/mesos/scripts)
-herdc_embed(herdc_backend_nomad agent_scripts ${agent} ${agent}/log.sh ${agent}/host.sh ${agent}/private.sh)
 herdc_backend(kubernetes)
 herdc_backend(haproxy)
 target_link_libraries(herdc_backend_haproxy PRIVATE herdc_backend) # it looks up the engines in the registry

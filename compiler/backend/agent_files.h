@@ -7,10 +7,8 @@
 #include "compiler/backend/state.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/formats/artifact/shell_words.h"
-#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
-#include "compiler/support/diagnostics/catalog_mesos.h"
 #include "compiler/support/diagnostics/sink.h"
 
 /// The secrets and variables that provision.sh installs on Mesos agents and on Nomad clients.

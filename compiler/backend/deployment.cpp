@@ -3,16 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
-#include "compiler/model/topology/agent_secrets.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/model/topology/engines/agent_secrets.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/logins.h"
-#include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
@@ -49,10 +48,7 @@ image::MissingPins skipped_declarations(const Input& input) {
   // An app or a job needs its scheduler, and one of the pools if the scheduler has any.
   for (const auto& launcher : topology::launchers_of(model)) {
     auto own_pools = pools;
-    std::erase_if(own_pools, [&](auto pool) {
-      return launcher.engine == "marathon" ? !model::runs_on(model, model[pool], launcher.engine)
-                                           : *model::SlavesView(model[pool]).masters() != launcher.scheduler;
-    });
+    std::erase_if(own_pools, [&](auto pool) { return !topology::has_pool(model, launcher, pool); });
     if (!std::ranges::all_of(own_pools, [&](auto pool) { return pins.contains(pool); })) own_pools.clear();
     for (const auto id : launcher.workloads) {
       needs.emplace(id, launcher.scheduler);
@@ -68,14 +64,6 @@ image::MissingPins skipped_declarations(const Input& input) {
 }
 
 /// Returns the number of hosts in one batch of a rolling update. A percentage is rounded down.
-std::size_t batch_size_of(const model::Model& model, model::ServiceView service, std::size_t hosts) {
-  const auto* value = service->find(schema::field::service::batch_size);
-  const auto text = value == nullptr ? "1" : model::word(model, *value);
-  std::size_t number = 1;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return std::max<std::size_t>(1, text.ends_with('%') ? hosts * number / 100 : number);
-}
-
 /// Returns whether a file is a service's entry in a list of its group or cluster. It is delivered with that
 /// list.
 bool is_list_entry(const std::string& path) {
@@ -94,6 +82,7 @@ class DeploymentBuilder {
 
   Deployment build() && {
     result_.name = tree_.name;
+    result_.identity = identity_of(model_);
     result_.has_registry = bool(model::ClusterView(model_[model_.cluster]).registry());
     for (const auto kind : {BlockType::machines, BlockType::slaves})
       for (const auto group : model_.of_kind(kind))
@@ -126,9 +115,7 @@ class DeploymentBuilder {
                  *pxe_.port()};
     }
     for (const auto& launcher : launchers_)
-      if (pool && host.scheduler.empty() &&
-          (launcher.engine == "marathon" ? model::runs_on(model_, group, launcher.engine)
-                                         : launcher.scheduler == *pool.masters()))
+      if (pool && host.scheduler.empty() && topology::has_pool(model_, launcher, model_.id_of(group)))
         host.scheduler = launcher.name;
     if (pool || !source.public_address.empty() || topology::is_public_address(source.address)) return;
     for (const auto proxy : model::all<model::ProxyView>(model_))
@@ -173,7 +160,7 @@ class DeploymentBuilder {
     service.lacks_limit = !view.memory() || !view.cpus();
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
-    service.batch_size = batch_size_of(model_, view, service.hosts.size());
+    service.batch_size = model::batch_size_of(view.upgrade().batch_size(), std::ssize(service.hosts));
     service.has_builtin_gate = (service.is_ensemble || service.is_gated || view.leader_check()) &&
                                !view.rolling_update().gate() && service.batch_size == 1;
 
@@ -251,12 +238,14 @@ class DeploymentBuilder {
       for (const auto& [target, mount] : view.mounts())
         for (const auto path : model::VolumeView(model_[*mount.volume()]).host_path().variants())
           result_.task_paths.insert(*path);
-      launcher.workloads[view->name] = {
-          view->kind == BlockType::job, writable_volumes(view),
-          topology::uses_mesos(source.engine) ? Deployment::Names{} : secrets_of(view, launcher.origins)};
-      if (source.engine == "kubernetes")  // other schedulers pull through their agents
+      launcher.workloads[view->name] = {view->kind == BlockType::job, writable_volumes(view),
+                                        schema::traits_of(source.engine).uses_mesos
+                                            ? Deployment::Names{}
+                                            : secrets_of(view, launcher.origins)};
+      if (schema::traits_of(source.engine).has_own_nodes)  // other schedulers pull through their agents
         add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets, launcher.origins);
-      if (source.engine != "chronos") return;  // Marathon's password is on the launcher's host already
+      // The password of a scheduler that is a service is already on the launcher's host.
+      if (schema::traits_of(source.engine).scheduler != BlockType::app) return;
       if (const auto password = topology::api_password(model_, source.scheduler, launcher.origins))
         add_secret(password, password->span, launcher.workloads[view->name].secrets, launcher.origins);
     };
@@ -408,8 +397,8 @@ Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
 }
 
 std::vector<std::string> group_paths(const std::string& group) {
-  return {"core/lib.sh", "core/" + group + "-up.sh", "core/" + group + "-up.d", "machines/" + group,
-          "slaves/" + group};
+  return {"core/lib.sh",       "core/project.conf", "core/" + group + "-up.sh", "core/" + group + "-up.d",
+          "machines/" + group, "slaves/" + group};
 }
 
 std::vector<std::string> service_paths(const Deployment::Service& service) {
@@ -417,7 +406,8 @@ std::vector<std::string> service_paths(const Deployment::Service& service) {
   const auto directory = "core/" + service.name;
   auto paths = service.files;
   std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });
-  paths.insert(paths.end(), {directory, "images/lib.sh", "images/gc.sh", "images/build.d"});
+  paths.insert(paths.end(),
+               {directory, "images/lib.sh", "images/project.conf", "images/gc.sh", "images/build.d"});
   return paths;
 }
 
@@ -431,7 +421,7 @@ std::set<std::string> release_paths(const Deployment& deployment, const Deployme
          file != tree.artifacts.end() && file->first.starts_with(directory); ++file)
       paths.insert(file->first);
   };
-  if (host.is_retired) return {"core/lib.sh", retirement_script};
+  if (host.is_retired) return {"core/lib.sh", "core/project.conf", retirement_script};
   std::ranges::for_each(group_paths(host.group), add);
   for (const auto& launcher : deployment.launchers)
     if (std::ranges::count(launcher.hosts, host.name) > 0) add(launcher.engine);

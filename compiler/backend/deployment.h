@@ -18,6 +18,11 @@ inline constexpr const char* host_script = "machines/deploy.sh";
 /// The generated script that removes a deployment from a retired host. No service has such a name.
 inline constexpr const char* retirement_script = "core/herd.retire.sh";
 
+/// Returns "CLUSTER:ENVIRONMENT:PROJECT_ID", under which hosts record the owner of a deployment.
+inline std::string identity_of(const model::Model& model) {
+  return model[model.cluster].name + ":" + model.environment + ":" + model.project_id;
+}
+
 /// The facts that are needed to deploy a generated directory, as plain values. The `origins` of a part are
 /// the spans that determine it, for `herdc blame`.
 struct Deployment {
@@ -123,6 +128,7 @@ struct Deployment {
   };
 
   std::string name;                 ///< of the generated directory: "shop-staging"
+  std::string identity;             ///< see `identity_of`
   std::vector<Host> hosts;          ///< machines, agents, then retired hosts; each deployment locks the first
   std::vector<Service> services;    ///< in start order
   std::vector<Launcher> launchers;  ///< in launch order

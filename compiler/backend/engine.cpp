@@ -6,7 +6,6 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
-#include "compiler/support/diagnostics/catalog_engines.h"
 
 namespace herdc::backend {
 namespace {
@@ -16,9 +15,9 @@ using schema::BlockType;
 /// Searches apps and jobs for the fields that one engine does not support.
 class SupportCheck {
  public:
-  SupportCheck(const Engine& engine, const model::Model& model, DiagnosticSink& sink)
-      : engine_(engine), model_(model), sink_(sink) {
-    for (const auto& field : schema::all_fields()) table_.push_back(support_of(engine, field.id));
+  SupportCheck(const Backend& backend, const model::Model& model, DiagnosticSink& sink)
+      : engine_(*backend.engine), title_(schema::traits_of(backend.name).title), model_(model), sink_(sink) {
+    for (const auto& field : schema::all_fields()) table_.push_back(support_of(engine_, field.id));
   }
 
   void run(const model::Declaration& workload) {
@@ -43,14 +42,14 @@ class SupportCheck {
     const auto name = field.owner == workload_->kind
                           ? std::string(field.name)
                           : std::string(schema::info(field.owner).name) + "." + std::string(field.name);
-    sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, engine_.title, name)
+    sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, title_, name)
         .with_hint(support.note.empty() ? "remove the field, or choose another scheduler with `on`"
                                         : std::string(support.note));
   }
 
   void check_value(const model::Value& value) {
     if (value.has_secrets && !engine_.assembles_secrets)
-      sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, engine_.title, "\\(SECRET)")
+      sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, title_, "\\(SECRET)")
           .with_hint("store the whole string as a secret, or choose another scheduler with `on`");
     else if (value.has_secrets)
       for (const auto secret : model::secrets_in(model_, model::View(value))) check_fields(*secret);
@@ -66,6 +65,7 @@ class SupportCheck {
   }
 
   const Engine& engine_;
+  std::string_view title_;
   const model::Model& model_;
   DiagnosticSink& sink_;
   std::vector<FieldSupport> table_;  ///< indexed by `FieldId`
@@ -88,7 +88,7 @@ void report_unsupported_fields(std::span<const Backend> backends, const model::M
                                DiagnosticSink& sink) {
   for (const auto& backend : backends) {
     if (backend.engine == nullptr) continue;
-    SupportCheck check(*backend.engine, model, sink);
+    SupportCheck check(backend, model, sink);
     for (const auto kind : {BlockType::app, BlockType::job})
       for (const auto id : model::of_kind_on(model, kind, backend.name))
         if (model[id].valid) check.run(model[id]);

@@ -54,16 +54,19 @@ struct Discovery {
   std::vector<Span> origins = {};
   std::optional<ApiTls> tls = {};  ///< absent if the API uses plain HTTP
   bool lists_unhealthy = false;    ///< whether the API ignores health, so that a proxy must check each task
+  /// If the API names the agents of the tasks instead of their addresses: the pools of those agents.
+  std::optional<std::vector<model::DeclId>> named_pools = {};
 };
 
 struct Engine {
-  std::string_view title;  ///< "Nomad"
   /// The fields that the engine translates. A field of `app` or `job` that is not listed is unsupported,
   /// unless the schema marks it as `compiled`. A field of a record or a volume that is not listed is exact.
   std::span<const FieldSupport> support;
   /// Describes how to reach `port` of an app on `scheduler`. The model may have errors.
   Discovery (*discover)(const model::Model& model, model::DeclId scheduler, model::PortView port) = nullptr;
   bool assembles_secrets = false;  ///< Its launcher delivers strings that contain secrets.
+  /// The names of the columns of an `app` line in a proxy's table, after the backend; see stdlib/haproxy.
+  std::string_view discovery_columns = {};
 };
 
 struct Backend;

@@ -36,13 +36,15 @@ std::string ignored_by(std::span<const Backend> backends, const model::Model& mo
   };
   // Several backends configure a host: one installs it, and another one provisions it.
   const bool is_shared = schema::defines_hosts(declaration.kind);
-  if (is_shared && is_field_of(pxe::backend) && model.of_kind(schema::BlockType::pxe).empty())
-    return "a cluster without a `pxe` block";
-  if (declaration.kind == schema::BlockType::slaves) {
-    const bool on_nomad = nomad::claims(model, declaration);
-    const auto &own = on_nomad ? nomad::backend : mesos::backend,
-               &other = on_nomad ? mesos::backend : nomad::backend;
-    if (is_field_of(other) && !is_field_of(own)) return fmt::format("the {} backend", own.name);
+  const auto provisioner = std::ranges::find_if(backends, [&](const Backend& backend) {
+    return is_shared && backend.provisions_agents && backend.claims(model, declaration);
+  });
+  for (const auto& backend : backends) {
+    if (!is_shared || !is_field_of(backend)) continue;
+    if (backend.needs_block && model.of_kind(*backend.needs_block).empty())
+      return fmt::format("a cluster without a `{}` block", schema::info(*backend.needs_block).name);
+    if (backend.provisions_agents && provisioner != backends.end() && !is_field_of(*provisioner))
+      return fmt::format("the {} backend", provisioner->name);
   }
   bool is_honoured = false;
   for (const auto& backend : backends) {
@@ -69,6 +71,14 @@ const Engine& engine_named(std::string_view name) {
 void expand(model::Model& model, ProvenanceGraph* provenance) {
   for (const auto& backend : all())
     if (backend.expand != nullptr) backend.expand(model, provenance);
+}
+
+NodePorts assign_node_ports(const model::Model& model, const std::string& tree, LockedPorts& locked,
+                            DiagnosticSink& sink) {
+  NodePorts ports;
+  for (const auto& backend : all())
+    if (backend.assign_ports != nullptr) ports.merge(backend.assign_ports(model, tree, locked, sink));
+  return ports;
 }
 
 artifact::Tree emit(const Input& input, DiagnosticSink& sink) {

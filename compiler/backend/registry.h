@@ -29,6 +29,10 @@ struct Input {
 
 struct Engine;
 
+using NodePorts = decltype(model::Model::node_ports);
+/// The node ports in herd.lock, by the name of the generated directory and by "APP/PORT".
+using LockedPorts = std::map<std::string, std::map<std::string, std::int64_t>>;
+
 /// A target platform. Each backend defines one of these in its folder, and registry.cpp lists them.
 struct Backend {
   std::string_view name;
@@ -56,6 +60,13 @@ struct Backend {
   void (*expand)(model::Model& model, ProvenanceGraph* provenance) = nullptr;
   /// Set if the backend runs apps or jobs on a scheduler. Its support table then replaces `honours` for them.
   const Engine* engine = nullptr;
+  /// Whether it generates the provision.sh of the pools that it claims.
+  bool provisions_agents = false;
+  /// The kind of the block without which the backend does nothing, if it also honours fields of other blocks.
+  std::optional<schema::BlockType> needs_block = {};
+  /// Returns the node ports of the apps; see `assign_node_ports`.
+  NodePorts (*assign_ports)(const model::Model& model, const std::string& tree, LockedPorts& locked,
+                            DiagnosticSink& sink) = nullptr;
 };
 
 /// Implements `Backend::claims` for a backend that deploys every declaration of the given kinds.
@@ -72,6 +83,11 @@ const Engine& engine_named(std::string_view name);
 
 /// Runs the `expand` of every backend. Call it after lowering and before the checks.
 void expand(model::Model& model, ProvenanceGraph* provenance);
+
+/// Returns the numbers that the schedulers open on their nodes for the proxies, and adds new ones to `locked`
+/// under the name `tree`. The model may have errors.
+NodePorts assign_node_ports(const model::Model& model, const std::string& tree, LockedPorts& locked,
+                            DiagnosticSink& sink);
 
 /// Runs every backend and returns the generated files. Their paths are validated when they are written.
 artifact::Tree emit(const Input& input, DiagnosticSink& sink);

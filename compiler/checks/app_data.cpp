@@ -9,7 +9,6 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::checks {
 namespace {
@@ -31,8 +30,7 @@ bool can_share_a_host(const Model& model, AppView app) {
   const bool is_one_per_host = has_host_constraint(app, {"UNIQUE"});
   const bool versions_overlap = app.upgrade() ? !stops_all_tasks_first(app.upgrade()) : !is_single;
   if (!versions_overlap) return !is_single && !is_one_per_host;
-  // Marathon applies `one_per_host` only to the tasks of one version.
-  return !is_one_per_host || model::runs_on(model, app, "marathon");
+  return !is_one_per_host || model::engine_with(model, app, &schema::EngineTraits::packs_tasks);
 }
 
 }  // namespace
@@ -43,8 +41,8 @@ void check_overlapping_upgrades(const Model& model, DiagnosticSink& sink) {
     if (!app.upgrade() || stops_all_tasks_first(app.upgrade()) || topology::has_persistent_volume(model, app))
       continue;
     const auto reason = topology::exclusivity_of(model, app).single_writer;
-    // Marathon rejects a surge with an external volume, which its backend reports.
-    const bool is_rejected = model::runs_on(model, app, "marathon") && topology::unshared_mount(model, app) &&
+    const bool is_rejected = model::engine_with(model, app, &schema::EngineTraits::guards_external_volumes) &&
+                             topology::unshared_mount(model, app) &&
                              Decimal{} < *app.upgrade().maximum_over_capacity();
     if (!reason || is_rejected) continue;
     const auto mark = sink.mark();
@@ -56,16 +54,16 @@ void check_overlapping_upgrades(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-/// Marathon validates external volumes itself, and its backend reports that.
 void check_unshared_volumes(const Model& model, DiagnosticSink& sink) {
   std::map<DeclId, AppView> writers;  // the first app that writes to each volume
   for (const auto app : all<AppView>(model)) {
     const auto mount = topology::unshared_mount(model, app);
     if (!mount) continue;
     const auto [first, is_new] = writers.emplace(*mount.volume(), app);
-    const auto is_on_marathon = [&](AppView one) { return model::runs_on(model, one, "marathon"); };
-    if (is_new ? *app.instances() <= 1 || is_on_marathon(app)
-               : is_on_marathon(app) && is_on_marathon(first->second))
+    const auto is_guarded = [&](AppView one) {
+      return model::engine_with(model, one, &schema::EngineTraits::guards_external_volumes) != nullptr;
+    };
+    if (is_new ? *app.instances() <= 1 || is_guarded(app) : is_guarded(app) && is_guarded(first->second))
       continue;
     const auto mark = sink.mark();
     sink.report(catalog::several_writers, mount.span(), model[*mount.volume()].path,

@@ -9,7 +9,6 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_network.h"
 
 namespace herdc::checks {
 namespace {

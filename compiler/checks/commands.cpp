@@ -303,7 +303,9 @@ void check_health_programs(const Model& model, DiagnosticSink& sink) {
   for (const auto app : all<AppView>(model))
     for (const auto check : topology::health_checks_of(app))
       if (const auto command = check.command(); command && app.image())
-        check_tools(model, *app, app.image(), *command, command.span(), sink);
+        check_tools(model, *app, app.image(),
+                    topology::shell_command(check).value_or(join(command.to_vector(), " ")), command.span(),
+                    sink);
 }
 
 }  // namespace herdc::checks

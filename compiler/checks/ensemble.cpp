@@ -307,9 +307,10 @@ void check_single_instance(const Model& model, DiagnosticSink& sink) {
 void check_batched_state(const Model& model, DiagnosticSink& sink) {
   using enum model::Replication::Mode;
   for (const auto service : all<ServiceView>(model)) {
-    if (!service.batch_size()) continue;
+    if (!service.upgrade().batch_size()) continue;
     const auto report = [&](std::string_view reason) -> auto& {
-      return sink.report(catalog::stateful_batch, service.batch_size().span(), service->path, reason)
+      return sink
+          .report(catalog::stateful_batch, service.upgrade().batch_size().span(), service->path, reason)
           .with_hint("remove `batch_size`, so that one host is updated at a time");
     };
     const auto replication = model::replication_of(model, *service);

@@ -6,7 +6,6 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/cron.h"
-#include "compiler/support/diagnostics/catalog_chronos.h"
 
 namespace herdc::checks {
 namespace {
@@ -80,13 +79,11 @@ void validate_order(const model::Model& model, DiagnosticSink& sink, std::vector
 
 void validate_scheduler(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
   const auto& scheduler = model[model::scheduler_of(*job)];
-  if (const auto engine = model::engine_of(scheduler);
-      scheduler.valid && (engine.empty() || engine == "marathon"))
+  if (scheduler.valid && !schema::traits_of(model::engine_of(scheduler)).runs_jobs)
     sink.report(catalog::not_a_scheduler, job.on().span(), scheduler.path)
         .with_hint(
             "name one host, an app from `std.chronos.app`, a service from `std.nomad.server` or a "
-            "`kubernetes` "
-            "block");
+            "`kubernetes` block");
 }
 
 }  // namespace

@@ -12,8 +12,6 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_engines.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::checks {
 namespace {
@@ -81,7 +79,7 @@ bool is_translated(const Model& model, AppView app, PortView port) {
   return port.listen() && port.listen().optional() != port.host_port().optional() && app.image() &&
          app.network() != "host" && !app.marathon().contains("networks") &&
          !app.marathon().contains("ip_address") &&
-         (model::runs_on(model, *app, "marathon") || model::runs_on(model, *app, "nomad"));
+         model::engine_with(model, *app, &schema::EngineTraits::has_task_network, false);
 }
 
 /// An app that has its `listen` port in a setting passes the host port only to announce it.

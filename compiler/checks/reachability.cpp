@@ -14,7 +14,6 @@
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_network.h"
 #include "compiler/support/diagnostics/replacing.h"
 
 namespace herdc::checks {

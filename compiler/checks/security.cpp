@@ -12,8 +12,8 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
-#include "compiler/model/topology/kubernetes.h"
-#include "compiler/model/topology/nomad.h"
+#include "compiler/model/topology/engines/kubernetes.h"
+#include "compiler/model/topology/engines/nomad.h"
 #include "compiler/model/topology/routes.h"
 
 namespace herdc::checks {
@@ -103,7 +103,8 @@ class SecretSearch {
  public:
   SecretSearch(const Model& model, const Declaration& declaration, DiagnosticSink& sink)
       : declaration_(declaration),
-        is_on_chronos_(model::runs_on(model, declaration, "chronos")),
+        lacks_secrets_(declaration.kind == schema::BlockType::job &&
+                       model::engine_with(model, declaration, &schema::EngineTraits::uses_mesos)),
         sink_(sink) {}
 
   void run() {
@@ -126,7 +127,7 @@ class SecretSearch {
 
   /// Returns whether a value in `marathon { … }` is the name of one of Marathon's secrets.
   static bool is_secret_reference(const Context& at) {
-    if (at.field != "marathon") return false;
+    if (at.field != schema::info(schema::field::app::marathon).name) return false;
     if (at.parent == "node_stage_secret" || at.parent == "node_publish_secret") return true;
     return at.name == "secret" && (at.outer == "env" || at.parent == "volumes" || at.parent == "pull_config");
   }
@@ -196,7 +197,7 @@ class SecretSearch {
   }
 
   std::string hint(const Context& at) const {
-    if (is_on_chronos_)
+    if (lacks_secrets_)
       return "read it from a mounted file on the agents, or run the job on a host and use a `secret`";
     const auto* use =
         at.field == "env" || at.field == "content" ? "use NAME as the value, or \\(NAME) in the string"
@@ -208,7 +209,7 @@ class SecretSearch {
   }
 
   const Declaration& declaration_;
-  const bool is_on_chronos_;
+  const bool lacks_secrets_;
   DiagnosticSink& sink_;
 };
 

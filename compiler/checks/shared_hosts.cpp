@@ -11,7 +11,6 @@
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/ssh.h"
 #include "compiler/model/workloads.h"
-#include "compiler/support/diagnostics/catalog_network.h"
 
 namespace herdc::checks {
 namespace {

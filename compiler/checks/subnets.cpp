@@ -10,7 +10,6 @@
 #include "compiler/model/topology/networks.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_network.h"
 
 namespace herdc::checks {
 namespace {

@@ -11,6 +11,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/placement.h"
 #include "compiler/model/topology/servers.h"
@@ -137,19 +138,11 @@ class FailureSearch {
       groups[{std::move(hosts), topology::ensemble_of(model_, *service).has_value()}].push_back(
           model_.id_of(*service));
     }
-    topology::Placement agents(model_);
-    topology::Placement clients(
-        model_, topology::nomad_clients_of(model_, model::all_on<model::SlavesView>(model_, "nomad")));
+    topology::Candidates candidates(model_);
     for (const auto id : model_.of_kind(schema::BlockType::app)) {
-      const auto& app = model_[id];
-      if (model::runs_on(model_, app, "kubernetes")) continue;  // its nodes are not declared
-      const auto constraints = topology::constraints_of(app);
+      if (model::engine_with(model_, model_[id], &schema::EngineTraits::has_own_nodes)) continue;
       std::vector<HostId> hosts;
-      if (model::runs_on(model_, app, "marathon"))
-        for (const auto* agent : agents.match(constraints).agents) hosts.push_back(agent->host);
-      if (const auto nomad = model::scheduler_on(model_, app, "nomad"); nomad.valid())
-        for (const auto* client : clients.match(constraints).agents)
-          if (model::SlavesView(model_[client->pool]).masters() == nomad) hosts.push_back(client->host);
+      for (const auto* agent : candidates.agents_for(model_[id])) hosts.push_back(agent->host);
       if (!hosts.empty()) groups[{std::move(hosts), false}].push_back(id);
     }
     for (const auto& [key, workloads] : groups) {
@@ -326,14 +319,16 @@ std::vector<Risk> find_risks(const Model& model) {
   std::vector<Risk> risks;
   for (const auto app : all<AppView>(model)) {
     const bool is_one = *app.instances() == 1, has_volume = topology::has_persistent_volume(model, app);
-    if (is_one && has_volume && !model::runs_on(model, app, "kubernetes"))
+    if (is_one && has_volume && !model::engine_with(model, app, &schema::EngineTraits::has_own_nodes))
       risks.push_back({app->path, "its volume is on that host"});
     else if (is_one && (has_volume || topology::exclusivity_of(model, app).single_writer))
       risks.push_back({app->path, "it must not run twice, so it waits for that host"});
-    else if (*app.instances() > 1 && model::runs_on(model, app, "marathon") && !is_spread(app) &&
-             !topology::has_fixed_port(app))
+    else if (const auto* engine = model::engine_with(model, app, &schema::EngineTraits::packs_tasks);
+             *app.instances() > 1 && engine != nullptr && !is_spread(app) && !topology::has_fixed_port(app))
       risks.push_back(
-          {app->path, "Marathon may place all of its tasks there; set `placement { one_per_host = true }`"});
+          {app->path,
+           fmt::format("{} may place all of its tasks there; set `placement {{ one_per_host = true }}`",
+                       engine->title)});
   }
   std::ranges::sort(risks, NaturalLess{}, &Risk::app);
   return risks;

@@ -9,8 +9,8 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/kubernetes.h"
-#include "compiler/model/topology/nomad.h"
+#include "compiler/model/topology/engines/kubernetes.h"
+#include "compiler/model/topology/engines/nomad.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::checks {

@@ -13,6 +13,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/units.h"
@@ -191,10 +192,8 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
   return valid;
 }
 
-void validate_health(model::HealthView health, DiagnosticSink& sink) {
-  validate_health_type(health, false, sink);
+void validate_health_command(model::ListView<model::Typed<std::string>> command, DiagnosticSink& sink) {
   constexpr std::string_view expected = "a program and its arguments";
-  const auto command = health.command();
   const auto first = command.front();
   if (command && command.empty())
     sink.report(catalog::out_of_range, command.span(), "command", expected, "an empty list");
@@ -253,6 +252,18 @@ void validate_batch_size(AnyView size, DiagnosticSink& sink) {
       .with_hint(R"(write a number of hosts such as `2`, or a share of them such as `"25%"`)");
 }
 
+void validate_app(AppView app, DiagnosticSink& sink) {
+  validate_raw_names(app, sink);
+  for (const auto check : topology::health_checks_of(app)) validate_health_command(check.command(), sink);
+  const auto upgrade = app.upgrade();
+  validate_batch_size(upgrade.batch_size(), sink);
+  if (const auto capacity = upgrade.minimum_health_capacity();
+      upgrade.batch_size() && capacity->millionths() != Decimal::scale)
+    sink.report(catalog::out_of_range, capacity.span(), "minimum_health_capacity",
+                "unset if there is a `batch_size`", *AnyView(capacity.raw()).text())
+        .with_hint("remove one of them");
+}
+
 /// Returns why several containers of a service cannot share a host, or "".
 std::string replica_obstacle(const Model& model, ServiceView service) {
   if (auto obstacle = topology::overlap_obstacle(model, service); !obstacle.empty()) return obstacle;
@@ -289,8 +300,9 @@ void validate_service(ServiceView service, DiagnosticSink& sink) {
         .with_fix(diagnostics::removal_fix(service.swap().span()));
   if (const auto pids = service.pids(); pids && *pids < 1)
     sink.report(catalog::out_of_range, pids.span(), "pids", "at least 1", std::to_string(*pids));
-  validate_batch_size(service.batch_size(), sink);
-  validate_health(service.health(), sink);
+  validate_batch_size(service.upgrade().batch_size(), sink);
+  validate_health_type(service.health(), false, sink);
+  validate_health_command(service.health().command(), sink);
   validate_hosts("on", service.on(), sink);
 }
 
@@ -461,7 +473,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
       model, "memory", [](auto view) { return view.memory(); }, invalid, sink);
   validate_fit(
       model, "cpus", [](auto view) { return view.cpus(); }, invalid, sink);
-  for (const auto app : all<AppView>(model)) validate_one(app, validate_raw_names);
+  for (const auto app : all<AppView>(model)) validate_one(app, validate_app);
   for (const auto machines : all<model::MachinesView>(model)) validate_cpus(machines.cpus(), sink);
   for (const auto pool : all<model::SlavesView>(model)) {
     validate_cpus(pool.cpus(), sink);

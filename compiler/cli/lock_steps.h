@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "compiler/cli/registry_logins.h"
+#include "compiler/cli/project.h"
 
 /// The steps of `herdc lock` that `herdc deploy` also runs.
 namespace herdc::cli {

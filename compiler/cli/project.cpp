@@ -165,6 +165,19 @@ tools::Finding finding_of(const CompiledProject& run, const diagnostics::Diagnos
   return result;
 }
 
+pin::Settings pin_settings(const Options& options) {
+  return {options.refresh, options.unsigned_packages, options.update, options.quiet};
+}
+
+deploy::SecretSettings secret_settings(const Project& project, const Options& options) {
+  const auto& directory = options.remote.secrets_directory;
+  return {directory.empty() ? project.root : directory, options.remote.vault_password_files};
+}
+
+tools::ReadSettings read_settings(const Options& options) {
+  return {options.limits.unpacked, options.quiet};
+}
+
 int report_fatal(const std::string& message, Environment& environment) {
   environment.err << fmt::format("herdc: {}\n", printable(message));
   return exit_fatal;

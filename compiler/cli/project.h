@@ -5,11 +5,14 @@
 #include "compiler/backend/output/manifest.h"
 #include "compiler/cli/options.h"
 #include "compiler/support/diagnostics/render_text.h"
+#include "compiler/tools/audit/image_sources.h"
+#include "compiler/tools/pin/registry_logins.h"
 #include "compiler/tools/project/check.h"
 #include "compiler/tools/report/report.h"
 
 namespace herdc::cli {
 
+using pin::RegistryLogins;
 using tools::CheckedDiagnostic;
 using tools::CompiledProject;
 using tools::Project;
@@ -21,6 +24,9 @@ std::optional<Project> open_project(const std::string& file, Environment& enviro
 
 /// Returns the settings that `options` specify.
 tools::CompileSettings settings_of(const Options& options, Environment& environment);
+pin::Settings pin_settings(const Options& options);
+deploy::SecretSettings secret_settings(const Project& project, const Options& options);
+tools::ReadSettings read_settings(const Options& options);
 /// Compiles `project` as `options` specify. Records provenance in `origins` unless it is null.
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,
                                                  Environment& environment,

@@ -6,7 +6,6 @@
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/streams.h"
@@ -143,7 +142,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   if (!options_.launch_host.empty()) {
     const auto hosts = hosts_of({options_.launch_host}, "--launch-host");
     for (auto& launcher : cluster_.launchers)
-      if (topology::uses_mesos(launcher.engine)) launcher.hosts.assign(hosts.begin(), hosts.end());
+      if (schema::traits_of(launcher.engine).uses_mesos) launcher.hosts.assign(hosts.begin(), hosts.end());
   }
   return status;
 }

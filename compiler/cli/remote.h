@@ -3,10 +3,10 @@
 #include <functional>
 
 #include "compiler/cli/project.h"
-#include "compiler/cli/registry_logins.h"
 #include "compiler/deploy/executor/deploy.h"
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/deploy/transport/ssh.h"
+#include "compiler/tools/pin/registry_logins.h"
 
 /// What the commands that contact hosts share.
 namespace herdc::cli {

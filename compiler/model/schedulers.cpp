@@ -7,11 +7,12 @@ namespace herdc::model {
 using schema::BlockType;
 
 std::string_view engine_of(const Declaration& declaration) {
-  if (declaration.kind == BlockType::kubernetes) return "kubernetes";
   const auto role = as<Workload>(declaration).provides();
-  const bool schedules =
-      declaration.kind == BlockType::app ? role == "chronos" : role == "marathon" || role == "nomad";
-  return schedules ? std::string_view(*role) : std::string_view();
+  for (const auto& engine : schema::engines)
+    if (engine.scheduler == declaration.kind &&
+        (role == engine.name || schema::info(declaration.kind).name == engine.name))
+      return engine.name;
+  return "";
 }
 
 DeclId scheduler_of(const Declaration& declaration) {
@@ -34,10 +35,19 @@ DeclId scheduler_on(const Model& model, const Declaration& declaration, std::str
 
 bool runs_on(const Model& model, const Declaration& declaration, std::string_view engine) {
   if (scheduler_on(model, declaration, engine).valid()) return true;
-  if (engine != "marathon" || (declaration.kind != BlockType::app && declaration.kind != BlockType::slaves))
+  if (engine != schema::default_engine ||
+      (declaration.kind != BlockType::app && declaration.kind != BlockType::slaves))
     return false;
   return std::ranges::all_of(schedulers_of(declaration),
                              [&](DeclId id) { return engine_of(model[id]).empty(); });
+}
+
+const schema::EngineTraits* engine_with(const Model& model, const Declaration& declaration,
+                                        bool schema::EngineTraits::*trait, bool value) {
+  const auto found = std::ranges::find_if(schema::engines, [&](const auto& engine) {
+    return engine.*trait == value && runs_on(model, declaration, engine.name);
+  });
+  return found == schema::engines.end() ? nullptr : &*found;
 }
 
 std::vector<DeclId> only_on(const Model& model, std::vector<DeclId> ids, std::string_view engine) {

@@ -3,12 +3,13 @@
 #include <string_view>
 #include <vector>
 
+#include "compiler/model/schema/engines.h"
 #include "compiler/model/views.h"
 
 /// Schedulers, and the apps, jobs and agent pools that belong to them.
 ///
 /// A scheduler is a declaration, such as a service from `std.nomad.server`. Its engine is the name of the
-/// program and of the backend for it: "marathon", "chronos", "nomad" or "kubernetes".
+/// program and of the backend for it; schema/engines.h lists them.
 ///
 /// Lowering sets a missing `on` to the only scheduler, except for Marathon: an app without `on` runs on
 /// Marathon, even if the cluster declares none. Jobs on a scheduler keep the kind `job`, so `of_kind(job)`
@@ -30,6 +31,10 @@ DeclId scheduler_on(const Model& model, const Declaration& declaration, std::str
 
 /// Returns whether an app, a job or a pool belongs to `engine`. Mesos agents belong to "marathon".
 bool runs_on(const Model& model, const Declaration& declaration, std::string_view engine);
+
+/// Returns the first engine of an app, a job or a pool whose `trait` has `value`, or null.
+const schema::EngineTraits* engine_with(const Model& model, const Declaration& declaration,
+                                        bool schema::EngineTraits::*trait, bool value = true);
 
 /// Returns the elements of `ids` that belong to `engine`, in the same order.
 std::vector<DeclId> only_on(const Model& model, std::vector<DeclId> ids, std::string_view engine);

@@ -93,6 +93,31 @@ void mount_sockets_read_only(Model& model) {
     }
 }
 
+std::int64_t batch_size_of(AnyView size, std::int64_t instances) {
+  const auto text = size.text().value_or("1");
+  const auto number = parse_integer(trim(text, "%")).value_or(1);
+  return std::max<std::int64_t>(1, text.ends_with('%') ? instances * number / 100 : number);
+}
+
+void expand_batch_sizes(Model& model) {
+  for (const auto id : valid_of_kind(model, schema::BlockType::app)) {
+    const AppView app(model[id]);
+    const auto size = app.upgrade().batch_size();
+    if (!size) continue;
+    const auto instances = std::clamp<std::int64_t>(*app.instances(), 1, Decimal::scale);
+    // Schedulers round the number of healthy tasks up, so the fraction is rounded down.
+    const auto healthy = std::max<std::int64_t>(0, instances - batch_size_of(size, instances));
+    const Value capacity{Decimal::from_millionths(healthy * Decimal::scale / instances), size.span()};
+    auto record = *app.upgrade().raw()->get<Record>();
+    std::ranges::find(record.fields, schema::field::upgrade::minimum_health_capacity, [](const auto& entry) {
+      return entry.first;
+    })->second = capacity;
+    for (auto& entry : model.declarations[id].fields)
+      if (entry.field == schema::field::app::upgrade)
+        entry.value = make_shared_value(record, entry.value.span);
+  }
+}
+
 std::vector<std::vector<HostMount>> mounts_by_host(const Model& model) {
   std::vector<std::vector<HostMount>> result(model.hosts.size());
   for (const auto service : all<ServiceView>(model))

@@ -16,7 +16,6 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/workloads.h"
-#include "compiler/pipeline/node_ports.h"
 #include "compiler/pipeline/suppressions.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
@@ -74,6 +73,7 @@ void check(model::Model& model, const Inputs& inputs, DiagnosticSink& sink) {
   with_instance_notes(model, sink, [&] {
     for (const auto id : checks::validate(model, sink)) model.declarations[id].valid = false;
   });
+  model::expand_batch_sizes(model);
   if (sink.has_errors()) return;
   with_instance_notes(model, sink, [&] {
     topology::run_rules(checks::rules(), model, inputs.selected, sink);
@@ -179,7 +179,8 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
 
     backend::expand(cluster.model, inputs.origins);
     model::mount_sockets_read_only(cluster.model);
-    cluster.model.node_ports = assign_node_ports(cluster.model, lowered.tree, c.lowered.lock, sink);
+    cluster.model.node_ports =
+        backend::assign_node_ports(cluster.model, lowered.tree, c.lowered.lock.node_ports, sink);
     check(cluster.model, inputs, sink);
     if (!sink.has_errors()) model::expand_replicas(cluster.model);
     ended("check");

@@ -88,7 +88,7 @@ std::string print(const Compilation& compilation, Phase phase);
 /// Returns the standard library that is embedded in the executable.
 const FileSystem& standard_library();
 
-/// Returns the version of herdc, such as "0.1.0".
+/// Returns the version of herdc, such as "1.0.0".
 std::string_view version();
 
 }  // namespace herdc::pipeline

@@ -4,9 +4,6 @@
 
 #include <algorithm>
 
-#include "compiler/support/diagnostics/catalog_network.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
-
 namespace herdc::pipeline {
 namespace {
 

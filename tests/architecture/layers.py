@@ -34,6 +34,15 @@ FENCES = {
     "catch2/": ["tests/unit/"],
 }
 
+# An engine is named only in these folders. Other code tests its traits; see compiler/model/schema/engines.h.
+ENGINE = re.compile(r'"(marathon|chronos|nomad|kubernetes)"')
+ENGINE_FOLDERS = re.compile(r"compiler/(backend/(marathon|chronos|mesos|nomad|kubernetes)/|model/schema/|model/topology/engines/"
+                            r"|model/validation/mesos_types|tools/import/marathon)")
+ENGINE_EXCEPTIONS = {
+    "compiler/backend/haproxy/routes.cpp",  # the health checks of the products behind `provides`
+    "compiler/cli/options.cpp",  # `herdc import marathon`
+}
+
 
 def sources(root, folder):
     return sorted(path for path in (root / folder).rglob("*") if path.suffix in (".cpp", ".h", ".def"))
@@ -148,11 +157,19 @@ def fence_problems(root):
                         yield f"{name}: only {', '.join(inside) or 'nobody'} may include {header}"
 
 
+def engine_problems(root):
+    for path in sources(root, "compiler"):
+        name = path.relative_to(root).as_posix()
+        if not ENGINE_FOLDERS.match(name) and name not in ENGINE_EXCEPTIONS:
+            for found in ENGINE.findall(re.sub(r"//.*", "", path.read_text(encoding="utf-8"))):
+                yield f"{name}: names the engine {found} instead of a trait"
+
+
 def problems(root):
     table = documented(root)
     if table is None:
         return [f"{PAGE} has no block that begins with ```layers"]
-    return [*table_problems(root, table), *include_problems(root, table), *fence_problems(root)]
+    return [*table_problems(root, table), *include_problems(root, table), *fence_problems(root), *engine_problems(root)]
 
 
 def append(path, text):
@@ -167,6 +184,7 @@ def replace(path, before, after):
 
 # Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
+    (lambda root: append(root / "compiler/checks/jobs.cpp", 'auto engine = "nomad";\n'), "names the engine nomad"),
     (lambda root: append(root / "compiler/support/base/text.h", '#include "compiler/support/source/span.h"\n'), "base may not include"),
     (lambda root: append(root / "compiler/model/graph/dependency_graph.h", '#include "compiler/frontend/syntax/ast.h"\n'),
      "graph may not include"),

@@ -10,10 +10,10 @@ sed -i 's/^ops100,/10.78.0.*,/' "$home/.ssh/known_hosts"
 on ops100 sh -c 'echo MaxStartups 200 >/etc/ssh/sshd_config.d/many.conf && systemctl restart ssh && echo keep >/run/action'
 on ops100 install /dev/stdin /usr/local/bin/bash <<'END'
 #!/bin/sh
-case $4 in
-  identify) read -r line <"/run/record.$2"; echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
-  record) cat "/run/record.$2" || true ;;
-  unlock) [ ! -e "${1%/*}/record" ] || mv "${1%/*}/record" "/run/record.$2" ;;
+case $6 in
+  identify) read -r line <"/run/record.$4"; echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
+  record) cat "/run/record.$4" || true ;;
+  unlock) [ ! -e "${1%/*}/record" ] || mv "${1%/*}/record" "/run/record.$4" ;;
   probe)
     read -r action </run/action
     echo '{"kind": "files", "linked": ["web"]}'

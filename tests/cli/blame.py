@@ -240,7 +240,7 @@ service parts {
         self.assert_code(result, 2)
         self.assertRegex(result.err, r"line number out of range: core/web.sh has \d+ lines")
         result = self.herdc("blame", "lib.sh:1")
-        self.assertIn("core/lib.sh or images/lib.sh", result.err)
+        self.assertIn("core/lib.sh, images/lib.sh or machines/ops/lib.sh", result.err)
         self.assert_code(self.herdc("blame"), 2)
 
     def test_all_lines_of_a_file(self):

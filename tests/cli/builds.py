@@ -106,7 +106,6 @@ class Taken(Builds):
         before = self.files()
         self.source("another")
         result = self.fine("build")
-        self.assertEqual("one by one" in result.out, "HERDC_POSIX" in os.environ)  # replaced as a whole despite the foreign directory
         for name in ("images/built.json", "images/bundle/web.tar", "images/bundle/.gitignore"):
             self.assertEqual(self.files()[TREE + name][0], before[TREE + name][0])
         self.assertNotIn("built.json", self.text(TREE + "herd.manifest.json"))

@@ -2,6 +2,7 @@
 import itertools
 import json
 import os
+import re
 import shutil
 import subprocess
 
@@ -348,8 +349,30 @@ class LineEndings(Repository):
         self.assertIn(b"\0\r\n", self.original.values())
         self.assertIn(b"one\r\ntwo\n", self.original.values())
 
-    def test_files_are_marked_as_generated(self):
-        self.assertIn("linguist-generated: true", self.git("check-attr", "--all", "generated/demo/core/web.sh").stdout)
+    def test_exactly_the_files_that_all_projects_share_are_collapsed(self):
+        for name in "factual", "nomad", "kubernetes", "web":
+            self.assert_code(self.herdc("build", "-o", f"{self.directory}/examples", "--locked", str(ROOT / "examples" / name)), 0)
+        paths = sorted(str(path) for path in self.directory.glob("examples/**/*") if path.is_file())
+        marks = self.git("check-attr", "linguist-generated", "--", *paths).stdout.splitlines()
+        collapsed = {}
+        for path, mark in zip(paths, marks):
+            text = (self.directory / path).read_text(errors="replace")
+            if mark.endswith(": set") and not path.endswith("herd.manifest.json"):
+                kind = re.sub(r".*/examples/[^/]*/((machines|slaves)/)?([^/]*/)?", lambda found: found[1] or found[3] or "", path)
+                collapsed.setdefault((kind, "Nomad client" in text), set()).add(text)
+            elif not mark.endswith(": set") and path.endswith(".sh") and "/images/" not in path:
+                self.assertNotIn("\ndie() {", text, f"{path} has runtime code")
+        self.assertIn(("machines/lib.sh", False), collapsed)
+        self.assertEqual([kind for kind, versions in collapsed.items() if len(versions) > 1], [])
+
+    def test_an_incomplete_copy_is_refused(self):
+        (self.directory / "generated/demo/herd.manifest.json").unlink()
+        shutil.rmtree(self.directory / "generated/demo/core/ops-up.d")
+        script = """source <(sed '/^group_main /d; s|^\\. .*|. generated/demo/core/lib.sh|' generated/demo/core/ops-up.sh)
+            directory=generated/demo/core; find_services"""
+        result = subprocess.run(["bash", "-c", script], cwd=self.directory, capture_output=True, text=True)
+        self.assertEqual(result.returncode, 2, result.stderr)
+        self.assertIn("ops-up.d is missing", result.stderr)
 
     def test_HERD7029_one_message_for_converted_files(self):
         self.git("rm", "--quiet", "generated/demo/.gitattributes")

@@ -44,7 +44,7 @@ class Compose(Import):
     def test_secrets_leave_the_source(self):
         result = self.compose({
             "db": {"image": "postgres", "environment": {"POSTGRES_PASSWORD": "Ohs8eiT$$a"}},
-            "web": {"image": "acme/web:1", "command": ["serve", "-pOhs8eiT$$a", "--token", "iePh4aen"],
+            "web": {"image": "acme/web:1", "command": ["serve", "-pOhs8eiT$$a", "--token", "iePh4aen", "redis-cli -a Eiw3ohxa ping"],
                     "environment": {"URL": "postgres://shop:Ohs8eiT$$a@db/shop", "OTHER": "mysql://a:uu9Aeth@h/"}}})
         self.assert_code(result, 0)
         self.assertIn(r'URL = "postgres://shop:\(postgres-password)@db/shop"', self.source())
@@ -54,7 +54,7 @@ class Compose(Import):
         self.assertEqual((path.read_text(), path.stat().st_mode & 0o777), ("Ohs8eiT$a\n", 0o600))
         self.assert_code(self.herdc("build"), 0)
         for file in [self.directory / "cluster.herd", *self.directory.glob("generated/**/*.*")]:
-            self.assertNotRegex(file.read_text() if file.is_file() else "", "Ohs8eiT|iePh4aen|uu9Aeth")
+            self.assertNotRegex(file.read_text() if file.is_file() else "", "Ohs8eiT|iePh4aen|uu9Aeth|Eiw3ohxa")
 
     def test_a_secret_is_not_copied_by_another_route(self):
         self.write("app/Dockerfile", "FROM debian:13\nARG DB\n")
@@ -125,7 +125,7 @@ class Compose(Import):
 
     def test_a_router_with_middlewares_does_not_become_an_open_route(self):
         labels = {"traefik.http.routers.a.rule": "Host(`a.example.com`) && PathPrefix(`/api`)",
-                  "traefik.http.routers.b.rule": "Host(`b.example.com`)", "traefik.http.routers.b.middlewares": "auth",
+                  "traefik.http.routers.b.rule": "Host(`b.example.com`)", "traefik.http.routers.b.Middlewares": "auth",
                   "traefik.http.services.a.loadbalancer.server.port": "80"}
         result = self.compose({"traefik": {"image": "traefik:3"}, "web": {"image": "nginx:1", "labels": labels}}, "--traefik-routes")
         self.assert_code(result, 1)

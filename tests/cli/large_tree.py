@@ -88,9 +88,9 @@ class LargeTree(Case):
         self.assertEqual(self.build_from_scratch("prlimit", "--nofile=20").returncode, 0)
         self.assert_code(self.herdc("build", "--check"), 0)
 
-    def test_by_journal(self):
+    def test_unmanaged_directory(self):
         self.write("generated/demo/.git/HEAD", "mine")
-        self.assertIn("replaced one by one", self.assert_built(foreign=".git/").out)
+        self.assert_built(foreign=".git/")
 
     def test_nothing_to_do_touches_nothing(self):
         before = self.output.stat().st_ctime_ns, self.file.stat().st_ctime_ns

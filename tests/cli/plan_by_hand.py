@@ -21,6 +21,8 @@ proxy edge {
 }
 """
 
+PREPARE = "machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members"
+
 
 class Shop(Plan):
     def source(self):
@@ -74,7 +76,7 @@ class Members(Plan):
 
     def test_one_more(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[1..4]"), [
-            "core/zookeeper.sh on ops4",
+            PREPARE, "then core/zookeeper.sh on ops4",
             "then core/zookeeper.sh on ops1, ops2 and ops3, one at a time",
             "then core/zookeeper-members.sh on ops1, ops2 or ops3"])
 
@@ -86,7 +88,7 @@ class Members(Plan):
 
     def test_one_in_the_place_of_another(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[2..4]"), [
-            "core/zookeeper.sh on ops4",
+            PREPARE, "then core/zookeeper.sh on ops4",
             "then core/zookeeper-members.sh on ops2 or ops3",
             "then core/zookeeper.sh --leave on ops1, unless permanently down",
             "then core/zookeeper.sh on ops2 and ops3, one at a time"])
@@ -105,7 +107,7 @@ class Members(Plan):
     def test_fewer_than_half_stay(self):
         """The new members sync from the remaining member while the old ones are still running."""
         self.assertEqual(self.todo("ops[1..3]", "ops[3..5]"), [
-            "core/zookeeper.sh on ops4 and ops5",
+            PREPARE, "then core/zookeeper.sh on ops4 and ops5",
             "then core/zookeeper-members.sh on ops3",
             "then core/zookeeper.sh --leave on ops1 and ops2, unless permanently down",
             "then core/zookeeper.sh on ops3"])
@@ -138,14 +140,14 @@ class Members(Plan):
         self.edit(('"ops[1..5]"', '["ops[1..3]", "core[4..5]"]'))
         result = self.herdc("plan")
         self.assert_code(result, 0)
-        self.assertIn("manual step: core/zookeeper.sh on core4 and core5\n", result.out)
+        self.assertIn("manual step: then core/zookeeper.sh on core4 and core5\n", result.out)
 
     def test_a_new_machine_at_the_old_address(self):
         """The host is a new member despite its address, and `--leave` cannot run on the old host."""
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3"]'))
         step, = [step for step in self.steps() if step["kind"] == "members of"]
         self.assertEqual(step["by_hand"], [
-            "core/zookeeper.sh on core3",
+            PREPARE, "then core/zookeeper.sh on core3",
             "then core/zookeeper-members.sh on ops1 or ops2",
             "then core/zookeeper.sh on ops1 and ops2, one at a time"])
         self.assertIn("`core/zookeeper.sh --init-volume`", " ".join(self.herdc("plan").err.split()))

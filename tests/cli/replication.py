@@ -1,5 +1,6 @@
 """Advice and warnings about the number of instances follow from `replication`."""
 import json
+import math
 
 from herdc import Case, main
 
@@ -28,7 +29,7 @@ class Replication(Case):
         self.assertEqual(self.codes(REGISTRY.format("ops", "")), ["HERD4108"])
 
     def batched(self, size, more=""):
-        return self.findings(f"service one {{ image = debian, on = ops, memory = 64MiB, cpus = 0.1, batch_size = {size}, {more} }}")
+        return self.findings(f"service one {{ image = debian, on = ops, memory = 64MiB, cpus = 0.1, upgrade {{ batch_size = {size} }}, {more} }}")
 
     def test_values_of_batch_size(self):
         for size in 1, 50, '"1%"', '"100%"':
@@ -36,6 +37,30 @@ class Replication(Case):
         for size in 0, -1, 1.5, "true", '"2"', '""', '"%"', '"0%"', '"101%"', '"2.5%"', '"+5%"':
             [finding] = self.batched(size)
             self.assertIn("a positive integer or a percentage", finding["message"])
+
+    def test_the_earlier_spelling_is_migrated(self):
+        self.cluster(more='service one { image = debian, on = ops, memory = 64MiB, cpus = 0.1, batch_size = "50%" }\n')
+        self.assert_code(self.herdc("check"), 1)
+        self.assert_code(self.herdc("check", "--fix"), 0)
+        self.assertIn('upgrade { batch_size = "50%" }', (self.directory / "cluster.herd").read_text())
+
+    def definition(self, fields):
+        self.cluster(more=f'app one {{ cmd = "true", cpus = 1, memory = 64MiB, instances = 3, {fields} }}')
+        self.assert_code(self.herdc("build"), 0)
+        return json.loads((self.directory / "generated/demo/marathon/one.json").read_text())
+
+    def test_an_app_has_a_batch_size_too(self):
+        for size, healthy in (1, 2), ('"70%"', 1), (9, 0):
+            strategy = self.definition(f"upgrade {{ batch_size = {size} }}")["upgradeStrategy"]
+            self.assertEqual(math.ceil(3 * strategy["minimumHealthCapacity"]), healthy)
+        self.assertIn("`batch_size`", self.findings(APP.format("upgrade { batch_size = 1, minimum_health_capacity = 0 }"))[0]["message"])
+
+    def test_both_kinds_accept_both_forms_of_a_health_command(self):
+        for command, line in ('"test -e $A"', "test -e $A"), ('["test", "-e", "a b"]', "test -e 'a b'"):
+            self.assertEqual(self.definition(f"health {{ command = {command} }}")["healthChecks"][0]["command"]["value"], line)
+        self.cluster(more='service two { image = debian, on = ops, memory = 64MiB, cpus = 0.1, health { command = "a || b" } }')
+        self.assert_code(self.herdc("build"), 0)
+        self.assertRegex((self.directory / "generated/demo/core/two.sh").read_text(), r'"CMD", ?"/bin/sh", ?"-c", ?"a \|\| b"')
 
     def test_only_a_stateless_service_has_a_batch_size(self):
         mount = 'volume data { host_path = "/srv/data" }, mounts { "/data" = { volume = data, read_only = %s } }'

@@ -17,7 +17,7 @@ GUESSES = [
     SIZED.format('pid = "host"'),
     SIZED.format("instances = 7 // 2"),
     SIZED.format("instances == 2"),
-    SIZED.format("instances ?= 2"),
+    SIZED.format("instances => 2"),
     SIZED.format("instances = 1,5"),
     SIZED.format('env { A = "\\$HOME" }'),
     SIZED.format('env { A = "\\d" }'),

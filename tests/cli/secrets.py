@@ -61,6 +61,7 @@ RECORDS = {
     "app_readiness": ("app", "readiness {{ {field} }}"),
     "app_fetch": ("app", "fetch = [{{ {field} }}]"),
     "external_volume": ("volume", "external {{ {field} }}"),
+    "service_upgrade": ("service", "upgrade {{ {field} }}"),
     "upgrade": ("app", "upgrade {{ {field} }}"),
     "route": ("proxy", 'route "b.example.com" {{ servers = ["10.0.9.9:80"], {field} }}'),
     "route_target": ("proxy", 'route "b.example.com" {{ targets = [{{ {field} }}] }}'),

@@ -120,7 +120,7 @@ class Unchanged(Case):
         self.assertIn(f"new      {SCRIPT}", self.compiled().out)
 
     def test_left_by_a_killed_build(self):
-        left = self.directory / "generated/.herdc-AAAAAA"
+        left = self.directory / "generated/demo/.herdc-AAAAAA"
         left.mkdir(0o700)
         self.compiled()
         self.assertFalse(left.exists())

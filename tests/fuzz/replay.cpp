@@ -7,11 +7,11 @@
 
 int main(int argc, char** argv) {
   using namespace herdc;
-  const std::map<std::string_view, void (*)(std::string_view)> targets = {{"archive", fuzz::archive},
-                                                                          {"compilation", fuzz::compilation},
-                                                                          {"dockerfile", fuzz::dockerfile},
-                                                                          {"formatter", fuzz::formatter},
-                                                                          {"ignore_file", fuzz::ignore_file}};
+  const std::map<std::string_view, void (*)(std::string_view)> targets = {
+      {"archive", fuzz::archive},         {"compilation", fuzz::compilation},
+      {"dockerfile", fuzz::dockerfile},   {"formatter", fuzz::formatter},
+      {"host_report", fuzz::host_report}, {"ignore_file", fuzz::ignore_file},
+      {"import", fuzz::import},           {"language_server", fuzz::language_server}};
   if (argc != 3 || !targets.contains(argv[1])) testing::stop("usage: fuzz_replay TARGET DIRECTORY");
   const auto inputs = testing::read_tree(argv[2]);
   if (inputs.empty()) testing::stop("the corpus is empty");

@@ -74,9 +74,13 @@ def main(directory):
         "dockerfile": [path.read_bytes() for path in files("*Dockerfile")] + literals("tests/unit/*dockerfile*.cpp", " "),
         "ignore_file": literals("tests/unit/*ignore_file_test.cpp"),
         "archive": list(image_archives()),
+        "import": [path.read_bytes() for path in files("*.json") if "/marathon/" in str(path)],
+        "host_report": [],
+        "language_server": [text.replace(b"= ", b"= @", 1) for text in programs] + [path.read_bytes() for path in sources],
     }
     words = {"formatter": ["frontend/syntax/tokens.def"], "dockerfile": ["formats/dockerfile/*.cpp"],
-             "archive": ["formats/oci/*.cpp"],
+             "archive": ["formats/oci/*.cpp"], "host_report": ["deploy/planner/*.cpp"], "import": ["tools/import/*.cpp"],
+             "language_server": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "tools/lsp/server.cpp"],
              "compilation": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "frontend/eval/builtins/*.cpp"]}
     shutil.rmtree(directory, ignore_errors=True)
     for target, inputs in seeds.items():

@@ -23,4 +23,16 @@ void ignore_file(std::string_view input);
 /// `input` as an image configuration.
 void archive(std::string_view input);
 
+/// Parses the output of a host as a report, a deployment record, a history and stored sources. Plans a
+/// deployment and each kind of maintenance with the result.
+void host_report(std::string_view input);
+
+/// Converts JSON as a Compose project, Marathon apps and an inventory, and other input as the census of a
+/// host.
+void import(std::string_view input);
+
+/// Sends `input` to the language server if it starts like a message. Otherwise opens it as a document, and
+/// sends requests for the position of its first `@`.
+void language_server(std::string_view input);
+
 }  // namespace herdc::fuzz

@@ -1,6 +1,7 @@
 // golden_case REPOSITORY DIRECTORY: compiles DIRECTORY/cluster.herd and compares the result with these files:
 //
 //   expected/<cluster>/…   The generated directory, with executable bits and without the manifest.
+//   expected.embedded      The generated files that consist only of embedded scripts, which expected/ omits.
 //   expected.artifacts     The source lines behind each generated line (--print=artifacts).
 //   expected.model, .graph, .ast, .program
 //                          The output of --print. Optional: create an empty file and an update fills it.
@@ -56,6 +57,18 @@ std::string fold(std::string bytes, const std::vector<EmbeddedScript>& scripts) 
   return bytes;
 }
 
+/// Returns the paths in the markers of a folded file, or "" if it has any other line than those, blank lines
+/// and comments.
+std::string embedded_parts(const std::string& folded) {
+  std::string parts;
+  for (const auto& line : split_lines(folded))
+    if (line.starts_with("<<< embedded: "))
+      parts += " " + split(line, " ")[2];
+    else if (!line.empty() && !line.starts_with('#'))
+      return "";
+  return parts;
+}
+
 class Golden {
  public:
   Golden(const std::string& repository, std::string directory)
@@ -72,6 +85,7 @@ class Golden {
       return 1;
     }
     compare_trees(c);
+    compare_text("expected.embedded", embedded_, true);
     compare_text("expected.artifacts", provenance(c), true);
     compare_text("expected.diagnostics", diagnostics::render_text(sink.sorted(), c.sources, {}),
                  !sink.sorted().empty());
@@ -149,6 +163,10 @@ class Golden {
     for (const auto& [path, artifact] : tree.artifacts) {
       const auto below = tree.name + "/" + path;
       const auto bytes = fold(artifact.bytes, scripts_);
+      if (const auto parts = embedded_parts(bytes); !parts.empty()) {
+        embedded_ += fmt::format("{}{}:{}\n", below, artifact.executable ? " (executable)" : "", parts);
+        continue;
+      }
       const auto found = expected.find(below);
       if (found == expected.end()) {
         differ(fmt::format("{} is new\n", below));
@@ -182,6 +200,7 @@ class Golden {
 
   std::string directory_;
   std::vector<EmbeddedScript> scripts_;
+  std::string embedded_;  ///< the text of expected.embedded
   bool differs_ = false;
 };
 

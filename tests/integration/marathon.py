@@ -234,7 +234,7 @@ def health_check(health, ports):
     check = {"protocol": protocol, "intervalSeconds": health["interval"], "timeoutSeconds": health["timeout"],
              "gracePeriodSeconds": health["start_period"], "maxConsecutiveFailures": health["retries"]}
     if protocol == "COMMAND":
-        check["command"] = {"value": health["command"]}
+        check["command"] = {"value": health["command"][-1]}  # after /bin/sh -c
     else:
         check["portIndex"] = ports.index(health["port"]) if "port" in health else 0
     if "HTTP" in protocol:

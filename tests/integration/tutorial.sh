@@ -15,12 +15,16 @@ if [[ ${1-} == --on-host ]]; then
   trap 'stop "$started"' EXIT
   wait_for 60 "dockerd on the host" "$docker" version
   cd "$WORK/shop"
+  PATH=$WORK/bin:$PATH
   while read -r command <&3; do
     log "$command"
+    [[ $command != 'herdc deploy'* ]] || sed -i 's/^  on    = web/&, memory = 256MiB, cpus = 0.5/' cluster.herd # the tutorial's diffs
     # As the tutorial explains, prepare.sh exits with status 3 when it leaves a manual step.
     bash -c "$command" || [[ $? == 3 && $command == */prepare.sh ]] || fail "$command failed"
   done 3<"$WORK/commands" | tee "$WORK/output"
   grep -qF -f index.html "$WORK/output" || fail "curl did not print the page"
+  [[ $("$docker" inspect --format '{{.HostConfig.Memory}}' site) == $((256 << 20)) ]] || fail "herdc deploy did not apply the limit"
+  curl --silent http://10.0.0.1:8080/ | grep -qF -f index.html || fail "the page is gone after herdc deploy"
   exit
 fi
 
@@ -32,7 +36,8 @@ isolate "$@"
 blocks() { awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$root/docs/tutorial/first-service.md"; }
 
 data=$WORK/docker-data
-mkdir -p "$WORK/shop" "$data" "$WORK/client"
+mkdir -p "$WORK/shop" "$data" "$WORK/client" "$WORK/bin"
+cp "$HERDC" "$WORK/bin/herdc"
 blocks "herd cluster.herd" >"$WORK/shop/cluster.herd"
 blocks "html index.html" >"$WORK/shop/index.html"
 blocks "sh host" | grep -vx 'herdc lock' >"$WORK/commands" # it runs below, where there is a registry

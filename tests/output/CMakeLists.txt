@@ -18,5 +18,5 @@ output_test(interrupted ${here}/interrupted.py $<TARGET_FILE:write_tree>)
 output_test(killed ${here}/faults.py $<TARGET_FILE:write_tree> kill)
 output_test(errors ${here}/faults.py $<TARGET_FILE:write_tree> error)
 set_tests_properties(output/killed output/errors PROPERTIES LABELS integration)
-# These examine the atomic exchange, which POSIX lacks.
+# These trace Linux's system calls.
 set_tests_properties(output/trace output/interrupted output/killed output/errors PROPERTIES ENVIRONMENT_MODIFICATION HERDC_POSIX=unset:)

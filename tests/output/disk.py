@@ -48,7 +48,7 @@ def full_disks(checks, program, scratch, trees):
     """Tries every disk size from too small for anything to large enough for both trees."""
     limits = [f"size={kibibytes}k" for kibibytes in range(8, 200, 12)] + [f"nr_inodes={n}" for n in range(4, 72, 3)]
     outcomes = set()
-    for inside in (False, True):  # around the tree; and mounted at it, so that a journal has to do it
+    for inside in (False, True):  # mounted around the tree, and at it
         for limit in limits:
             output = os.path.join(scratch, "full")
             os.makedirs(tree_of(output) if inside else output)
@@ -83,13 +83,13 @@ def mount_points(checks, program, scratch, trees):
     mount("-t", "tmpfs", "tmpfs", tree_of(output))
     for version in ("one", "two"):
         result = run(program, output, version)
-        checks.that("method journal" in result.stdout, "a mount point: by journal", result.stdout + result.stderr)
+        checks.that(result.returncode == 0, "a mount point: success", result.stdout + result.stderr)
         checks.that(state(tree_of(output)) == trees[version], "a mount point: written")
-    checks.that("method nothing" in run(program, output, "two").stdout, "a mount point: nothing to do the second time")
+    checks.that("nothing to do" in run(program, output, "two").stdout, "a mount point: nothing to do the second time")
     mount("-o", "remount,bind,ro", tree_of(output))
     refused(checks, run(program, output, "one"), "a read-only mount", "Read-only file system", "factual")
     checks.that(state(tree_of(output)) == trees["two"], "a read-only mount: untouched")
-    checks.that("method nothing" in run(program, output, "two").stdout, "a read-only mount: nothing to do is fine")
+    checks.that("nothing to do" in run(program, output, "two").stdout, "a read-only mount: nothing to do is fine")
     unmount(tree_of(output))
 
     inner = os.path.join(scratch, "inner")
@@ -106,7 +106,7 @@ def read_only_bind(checks, program, scratch, trees):
     mount("--bind", output, output)
     mount("-o", "remount,bind,ro", output)
     refused(checks, run(program, output, "two"), "a read-only bind mount", "Read-only file system")
-    checks.that("method nothing" in run(program, output, "one").stdout, "a read-only bind mount: nothing to do is fine")
+    checks.that("nothing to do" in run(program, output, "one").stdout, "a read-only bind mount: nothing to do is fine")
     unmount(output)
     checks.that(state(tree_of(output)) == trees["one"] and not strays(output), "a read-only bind mount: untouched")
 
@@ -117,14 +117,16 @@ def unwritable(checks, program, scratch, trees):
     output = os.path.join(scratch, "unwritable")
     run(program, output, "one", check=True)
     os.chmod(output, 0o555)
+    os.chmod(tree_of(output), 0o555)
     refused(checks, run(program, output, "two", before=powerless), "an unwritable directory", "Permission denied",
             output)
-    checks.that("method nothing" in run(program, output, "one", before=powerless).stdout,
+    checks.that("nothing to do" in run(program, output, "one", before=powerless).stdout,
                 "an unwritable directory: nothing to do is fine")
     above = run(program, os.path.join(output, "deeper", "still"), "two", before=powerless)
     refused(checks, above, "an unwritable parent", "Permission denied", "deeper")
     checks.that(state(tree_of(output)) == trees["one"] and not strays(output), "an unwritable directory: untouched")
     os.chmod(output, 0o755)
+    os.chmod(tree_of(output), 0o755)
 
 
 def in_the_way(checks, program, scratch):
@@ -151,9 +153,10 @@ def in_the_way(checks, program, scratch):
     attempt("a link as tree", lambda path: os.symlink(canary, path), "symbolic link", at=tree_of(output))
     attempt("a FIFO as tree", os.mkfifo, "not a directory", at=tree_of(output))
     attempt("a file as tree", file, "not a directory", at=tree_of(output))
-    os.symlink(canary, os.path.join(output, ".herdc-aaaaaa"))
+    os.mkdir(tree_of(output))
+    os.symlink(canary, os.path.join(tree_of(output), ".herdc-aaaaaa"))
     checks.that(run(program, output, "two").returncode == 0, "a link named like a stage is no stage")
-    checks.that(os.path.islink(os.path.join(output, ".herdc-aaaaaa")), "a link named like a stage stays")
+    checks.that(os.path.islink(os.path.join(tree_of(output), ".herdc-aaaaaa")), "a link named like a stage stays")
 
 
 def umasks(checks, program, scratch):

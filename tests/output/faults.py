@@ -3,8 +3,8 @@
 
     faults.py WRITE_TREE kill|error
 
-A first run under strace counts the calls. Then, for each k, one run is killed or gets an error at the k-th call. The
-directory must then be entirely old or entirely new, and the next build must complete it without leftovers. By default
+A first run under strace counts the calls. Then, for each k, one run is killed or gets an error at the k-th call. Each
+file must then be old or new, and the next build must complete the directory without leftovers. By default
 only a sample of k is tested; HERDC_FAULTS=all tests all.
 """
 
@@ -18,8 +18,8 @@ import sys
 from states import Checks, Scratch, run, skip, state, strays
 
 ALL = os.environ.get("HERDC_FAULTS") == "all"
-CALLS = ("openat2 mkdirat mkdir write fchmod linkat statx getdents64 read unlinkat rmdir syncfs fsync renameat "
-         "renameat2 flock close getrandom umask").split()
+CALLS = ("openat2 mkdirat mkdir write fchmod statx getdents64 read unlinkat rmdir syncfs fsync renameat "
+         "flock close getrandom umask").split()
 ERRORS = {"ENOSPC": "No space left on device", "EIO": "Input/output error", "EDQUOT": "Disk quota exceeded",
           "EROFS": "Read-only file system", "EACCES": "Permission denied", "EMFILE": "Too many open files",
           "ENOMEM": "Cannot allocate memory", "EPERM": "Operation not permitted", "EINTR": ""}
@@ -40,10 +40,6 @@ def replace(program, output):
         file.write("the user's\n")
     os.symlink("/etc/passwd", os.path.join(tree, "link"))
     os.mkdir(os.path.join(tree, "empty"))
-
-
-def replace_by_journal(program, output):
-    replace(program, output)
     os.mkdir(os.path.join(output, "factual", ".git"))
     with open(os.path.join(output, "factual", ".git", "HEAD"), "w") as file:
         file.write("ref: refs/heads/main\n")
@@ -53,7 +49,6 @@ class Scenario:
     def __init__(self, program, scratch, prepare):
         self.program = program
         self.name = prepare.__name__
-        self.atomic = prepare is not replace_by_journal
         self.template = os.path.join(scratch, self.name)
         self.output = os.path.join(scratch, self.name + "-now")
         prepare(program, self.template)
@@ -87,15 +82,16 @@ class Scenario:
 
     def pieces_are_whole(self, now):
         """Checks that each file is either old or new, and that no unmanaged file is lost."""
-        for path, entry in (now or {}).items():
+        old = self.old or {}
+        for path, entry in now.items():
             inside_stage = path.startswith(".herdc-")
-            if not inside_stage and entry[2] and entry not in (self.old.get(path), self.new.get(path)):
+            if not inside_stage and entry[2] and entry not in (old.get(path), self.new.get(path)):
                 return False
-        return all(now.get(path) == entry for path, entry in self.old.items() if self.new.get(path) == entry)
+        return all(now.get(path) == entry for path, entry in old.items() if self.new.get(path) == entry)
 
     def old_or_new(self):
         now = self.tree()
-        return now in (self.old, self.new) or (not self.atomic and self.pieces_are_whole(now))
+        return now in (self.old, self.new) or self.pieces_are_whole(now or {})
 
 
 def sample(count):
@@ -171,32 +167,21 @@ def failing_close(checks, scenario):
         checks.that(scenario.tree() == scenario.old, f"{scenario.name}: a failing close leaves the old tree")
 
 
-def obstacles(checks, scenario):
-    """The writer falls back to the journal if links or exchanges are unsupported."""
-    calls = {"linkat": "EPERM EXDEV EMLINK EOPNOTSUPP", "renameat2": "EPERM EXDEV EBUSY EINVAL ENOSYS"}
-    for call, names in calls.items():
-        for name in names.split():
-            if call == "linkat" and scenario.old is None:
-                continue
-            what = f"{scenario.name}: {name} from {call}"
-            result = scenario.inject(call, f"error={name}", 1)
-            checks.that(result.returncode == 0 and "method journal" in result.stdout, f"{what}: by journal",
-                        result.stdout + result.stderr)
-            checks.that(scenario.tree() == scenario.new and not strays(scenario.output), f"{what}: whole")
-
-
 def large_tree(checks, program, output, fault):
-    """A fault while a large tree is written leaves either the old or the new tree."""
+    """A fault while a large tree is staged leaves the old tree, and a later one is repaired."""
     def build(version, *before):
         result = run(program, output, version, "1050", before=before)
         return result, state(os.path.join(output, "factual"))
 
     new = build("two")[1]
-    for call, k in ("mkdirat", 1), ("mkdirat", 50), ("linkat", 1), ("linkat", 900), ("syncfs", 1), ("unlinkat", 500):
-        what, old = f"large tree: {fault} at {call} {k}", build("one")[1]
+    for call, k in ("mkdirat", 1), ("mkdirat", 50), ("fchmod", 400), ("syncfs", 1), ("renameat", 3):
+        what = f"large tree: {fault} at {call} {k}"
+        run(program, output, "one", check=True)
+        old = state(os.path.join(output, "factual"))
         result, now = build("two", "strace", "-fo/dev/null", f"-etrace={call}", f"-einject={call}:{fault}:when={k}")
         checks.that(result.returncode != 0, f"{what}: it fails", result.stdout)
-        checks.that(now == (new if call == "unlinkat" else old), f"{what}: the tree is whole", result.stderr)
+        visible = {path: entry for path, entry in now.items() if not path.startswith(".herdc-")}
+        checks.that(call == "renameat" or visible == old, f"{what}: the old tree stands", result.stderr)
         checks.that(build("two")[1] == new and not strays(output), f"{what}: the next build leaves nothing else")
 
 
@@ -206,13 +191,11 @@ def main():
         skip("strace is not installed")
     checks = Checks()
     with Scratch() as scratch:
-        for prepare in (first, replace, replace_by_journal):
+        for prepare in (first, replace):
             scenario = Scenario(program, scratch, prepare)
             {"kill": kill, "error": error}[kind](checks, scenario)
             if kind == "error":
                 failing_close(checks, scenario)
-            if kind == "error" and scenario.atomic:
-                obstacles(checks, scenario)
         large_tree(checks, program, os.path.join(scratch, "large"), "signal=KILL" if kind == "kill" else "error=ENOSPC")
     checks.end()
 

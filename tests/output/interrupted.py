@@ -7,9 +7,7 @@
 import glob
 import os
 import shutil
-import subprocess
 import sys
-import time
 
 from states import Checks, Scratch, run, skip, state, strays
 
@@ -17,14 +15,12 @@ from states import Checks, Scratch, run, skip, state, strays
 class Killed:
     """Starts from `one` plus an unmanaged file and directory, and kills a build of `two` at the k-th call."""
 
-    def __init__(self, program, scratch, name, call, k, git=False):
+    def __init__(self, program, scratch, name, call, k):
         self.program = program
         self.output = os.path.join(scratch, name)
         run(program, self.output, "one", check=True)
         self.put("core/notes.txt", "the user's\n")
         os.mkdir(self.path("empty"))
-        if git:
-            self.put(".git/HEAD", "ref\n")
         died = run(program, self.output, "two",
                    before=["strace", "-o", "/dev/null", "-e", f"inject={call}:signal=KILL:when={k}"])
         if died.returncode in (0, 1, 2):
@@ -42,97 +38,35 @@ class Killed:
         with open(self.path(path)) as file:
             return file.read()
 
-    def stage(self):
-        return strays(self.output)[0]
-
-    def in_stage(self, path):
-        return os.path.join(self.stage(), "factual", path)
-
     def build(self, version="two"):
         return run(self.program, self.output, version)
 
 
-def edited_while_it_was_replaced(checks, program, scratch):
-    """The old tree is in the staging directory and was edited during the build. The edits keep the file size, so only
-    the digest reveals them."""
-    killed = Killed(program, scratch, "edited", "unlinkat", 1)
-    checks.that("two" in killed.read("core/zookeeper.sh"), "killed after the exchange: the new tree stands")
-    for path, text in (("old/only.sh", "ECHO OLD\n"), ("core/zookeeper.sh", "ECHO ONE\n"), ("core/saved.txt", "new\n")):
-        with open(killed.in_stage(path), "w") as file:
-            file.write(text)
-    os.mkdir(killed.in_stage("old/made"))
+def restored_meanwhile(checks, program, scratch):
+    """git creates a directory that the interrupted build has staged."""
+    killed = Killed(program, scratch, "restored", "renameat", 2)
+    killed.put("haproxy/notes.txt", "the user's\n")
     result = killed.build()
-    checks.that(result.returncode == 1 and "HERD7022" in result.stderr, "an edit stops the build", result.stderr)
-    checks.that(killed.read("core/zookeeper.sh") == "ECHO ONE\n", "an edited file is moved over")
-    checks.that(killed.read("old/only.sh") == "ECHO OLD\n", "an edited file is moved over though it is stale")
-    checks.that(killed.read("core/saved.txt") == "new\n" and os.path.isdir(killed.path("old/made")), "so is a new one")
-    checks.that(killed.read("core/notes.txt") == "the user's\n", "what was linked is there once")
-    os.unlink(killed.path("core/zookeeper.sh"))
-    result = killed.build()
-    checks.that(result.returncode == 0 and "foreign old/" in result.stdout, "then it is built", result.stderr)
-    checks.that(not strays(killed.output), "and nothing is left")
-
-
-def edited_in_the_last_moment(checks, program, scratch):
-    """An edit arrives between the exchange and the cleanup, and cannot be moved into the new tree."""
-    output = os.path.join(scratch, "moment")
-    run(program, output, "one", check=True)
-    slowly = ["strace", "-o", "/dev/null", "-e", "inject=fsync:delay_exit=3000000:when=2"]
-    slow = subprocess.Popen([*slowly, program, output, "two"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
-                            text=True, env=dict(os.environ, LC_ALL="C", ASAN_OPTIONS="detect_leaks=0"))
-    for _ in range(1000):
-        if os.path.exists(os.path.join(output, "factual", "haproxy")):
-            break
-        time.sleep(0.01)
-    stage = strays(output)[0]
-    with open(os.path.join(stage, "factual", "old", "only.sh"), "w") as file:
-        file.write("ECHO OLD\n")
-    os.makedirs(os.path.join(output, "factual", "old", "only.sh"))
-    _, said = slow.communicate(timeout=60)
-    checks.that(slow.returncode == 2 and "the new files are in place" in said, "what cannot be moved over fails", said)
-    with open(os.path.join(stage, "factual", "old", "only.sh")) as file:
-        checks.that(file.read() == "ECHO OLD\n", "and is kept")
-    os.rmdir(os.path.join(output, "factual", "old", "only.sh"))
-    result = run(program, output, "two")
-    checks.that(result.returncode == 0 and "foreign old/" in result.stdout, "until there is room for it", result.stderr)
-    checks.that(not strays(output), "and then nothing is left")
-
-
-def stale_manifest_broken(checks, program, scratch):
-    killed = Killed(program, scratch, "broken", "unlinkat", 1)
-    with open(killed.in_stage("herd.manifest.json"), "w") as file:
-        file.write('{"format": 1, "files": {"../../etc/passwd": {}}}')
-    before = state(killed.output)
-    result = killed.build()
-    checks.that(result.returncode == 1 and "HERD7024" in result.stderr, "a broken manifest in a stage", result.stderr)
-    checks.that(state(killed.output) == before, "a broken manifest in a stage: nothing is removed")
-
-
-def tree_deleted_meanwhile(checks, program, scratch):
-    killed = Killed(program, scratch, "deleted", "unlinkat", 1)
-    shutil.rmtree(killed.path(""))
-    result = killed.build()
-    checks.that(result.returncode == 2 and ".herdc-" in result.stderr, "the user's files have no tree to go to",
-                result.stderr)
-    checks.that(os.path.exists(killed.in_stage("core/notes.txt")), "and are kept")
+    checks.that(result.returncode == 0 and not strays(killed.output), "the build is completed", result.stderr)
+    checks.that(killed.read("haproxy/web.cfg") == "defaults\n", "with the staged file")
+    checks.that(killed.read("haproxy/notes.txt") == "the user's\n", "and the user's")
 
 
 def another_tree_built_next(checks, program, scratch):
     """Any later build first completes the interrupted one."""
-    for git in (False, True):
-        killed = Killed(program, scratch, f"other-{git}", "renameat" if git else "unlinkat", 4 if git else 3, git)
-        result = killed.build("one")
-        checks.that(result.returncode == 0, "after a killed build another one is built", result.stderr)
-        fresh = os.path.join(scratch, f"fresh-{git}")
-        run(program, fresh, "one", check=True)
-        ours = {path: entry for path, entry in state(killed.path("")).items() if path in state(fresh + "/factual")}
-        checks.that(ours == state(fresh + "/factual") and not strays(killed.output), "and is whole")
-        checks.that(killed.read("core/notes.txt") == "the user's\n", "with the user's file")
-        checks.that(os.path.isdir(killed.path("empty")), "and directory")
+    killed = Killed(program, scratch, "other", "renameat", 4)
+    result = killed.build("one")
+    checks.that(result.returncode == 0, "after a killed build another one is built", result.stderr)
+    fresh = os.path.join(scratch, "fresh")
+    run(program, fresh, "one", check=True)
+    ours = {path: entry for path, entry in state(killed.path("")).items() if path in state(fresh + "/factual")}
+    checks.that(ours == state(fresh + "/factual") and not strays(killed.output), "and is whole")
+    checks.that(killed.read("core/notes.txt") == "the user's\n", "with the user's file")
+    checks.that(os.path.isdir(killed.path("empty")), "and directory")
 
 
 def edited_before_the_journal_is_finished(checks, program, scratch):
-    killed = Killed(program, scratch, "journal", "renameat", 3, git=True)
+    killed = Killed(program, scratch, "journal", "renameat", 3)
     plan = run(program, killed.output, "two", "--plan")
     checks.that("interrupted" in plan.stdout and strays(killed.output), "a plan says so and does nothing", plan.stdout)
     for path in ("core/zookeeper.sh", "herd.manifest.json"):
@@ -180,9 +114,7 @@ def main():
         skip("strace is not installed")
     checks = Checks()
     with Scratch() as scratch:
-        for test in (edited_while_it_was_replaced, edited_in_the_last_moment, stale_manifest_broken,
-                     tree_deleted_meanwhile, another_tree_built_next, edited_before_the_journal_is_finished,
-                     planted_journals):
+        for test in (restored_meanwhile, another_tree_built_next, edited_before_the_journal_is_finished, planted_journals):
             test(checks, program, scratch)
     checks.end()
 

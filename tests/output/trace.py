@@ -13,12 +13,10 @@ import sys
 from states import Checks, Scratch, run, skip
 
 
-def trace(program, scratch, name, *versions, git=False, version="two"):
+def trace(program, scratch, name, *versions, version="two"):
     output = os.path.join(scratch, name)
     for earlier in versions:
         run(program, output, earlier, check=True)
-    if git:
-        os.makedirs(os.path.join(output, "factual", ".git", "x"))
     log = output + ".strace"
     result = run(program, output, version, before=["strace", "-y", "-s", "300", "-o", log])
     if result.returncode != 0:
@@ -30,22 +28,6 @@ def trace(program, scratch, name, *versions, git=False, version="two"):
 
 def places(lines, pattern):
     return [number for number, line in enumerate(lines) if re.match(pattern, line)]
-
-
-def exchange_order(checks, lines, what):
-    """New files are synced before the swap, and the swap is synced before the old tree is removed."""
-    written = places(lines, r"write\(\d+<[^>]*\.herdc-|fchmod\(|linkat\(|mkdirat\(")
-    synced = places(lines, r"syncfs\(")
-    complete = places(lines, r'openat2\(.*"complete".*O_CREAT')
-    swapped = places(lines, r"renameat2\(")
-    flushed = places(lines, r"fsync\(")
-    removed = places(lines, r"unlinkat\(")
-    checks.that(len(synced) == 1 and len(swapped) == 1 and len(complete) == 1, f"{what}: one sync, one swap")
-    late = [lines[n] for n in written if n > synced[0] and n < swapped[0] and n > complete[0] + 3]
-    checks.that(not late and min(written) < synced[0], f"{what}: nothing is written after the sync", str(late))
-    checks.that(synced[0] < complete[0] < flushed[0] < swapped[0] < flushed[1],
-                f"{what}: sync, mark, sync, swap, sync the parent")
-    checks.that(all(n > flushed[1] for n in removed), f"{what}: nothing is removed before")
 
 
 def journal_order(checks, lines):
@@ -93,13 +75,8 @@ def main():
         skip("strace is not installed")
     checks = Checks()
     with Scratch() as scratch:
-        first = trace(program, scratch, "first")
-        second = trace(program, scratch, "second", "one")
-        journal = trace(program, scratch, "journal", "one", git=True)
-        exchange_order(checks, first, "first build")
-        exchange_order(checks, second, "exchange")
-        journal_order(checks, journal)
-        for lines, what in ((first, "first build"), (second, "exchange"), (journal, "journal")):
+        for what, lines in ("first build", trace(program, scratch, "first")), ("update", trace(program, scratch, "second", "one")):
+            journal_order(checks, lines)
             confined(checks, lines, what)
         untouched(checks, trace(program, scratch, "current", "two"))
     checks.end()

@@ -50,8 +50,9 @@ void print(std::string_view title, const std::vector<std::string>& paths) {
 }
 
 void print(const herdc::output::Report& report, bool everything) {
-  std::cout << "method " << report.method << '\n';
-  if (!report.reason.empty()) std::cout << "reason " << report.reason << '\n';
+  std::cout << (report.interrupted         ? "interrupted\n"
+                : report.changes.nothing() ? "nothing to do\n"
+                                           : "changes\n");
   if (!everything) return;
   print("added", report.changes.added);
   print("changed", report.changes.changed);

@@ -9,7 +9,7 @@ base_tags=(bookworm-20260824-slim trixie-20261123-slim) # the default, and that 
 # Packages that a host has before prepare.sh runs, in addition to Debian's essential ones.
 docker_packages=(docker.io docker-cli)
 [[ ${HERDC_DEBIAN-} != bookworm ]] || docker_packages=(docker.io)
-machine_packages=("${docker_packages[@]}" iproute2 chrony procps)
+machine_packages=("${docker_packages[@]}" iproute2 chrony jq procps)
 
 # cached KIND KEY FUNCTION: sets $cached to a cache directory. On a cache miss, calls FUNCTION DIRECTORY to fill it.
 cached() {

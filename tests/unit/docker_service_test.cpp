@@ -241,12 +241,12 @@ TEST_CASE("the output has service scripts, group scripts, libraries and setup sc
     const auto feeds = std::count(artifact.bytes.begin(), artifact.bytes.end(), '\n');
     CHECK(artifact.origins.size() == static_cast<std::size_t>(feeds));
   }
-  CHECK(paths == std::vector<std::string>{"core/cows-up.d/db.conf", "core/cows-up.sh", "core/db.sh",
-                                          "core/lib.sh", "images/app/Dockerfile",
-                                          "images/bases.d/debian.conf", "images/build.d/app.conf",
-                                          "images/build.sh", "images/gc.sh", "images/lib.sh",
-                                          "machines/cows/herd-farm-cows.service", "machines/cows/prepare.sh",
-                                          "machines/deploy.sh"});
+  CHECK(paths == std::vector<std::string>{
+                     "core/cows-up.d/db.conf", "core/cows-up.sh", "core/db.sh", "core/lib.sh",
+                     "core/project.conf", "images/app/Dockerfile", "images/bases.d/debian.conf",
+                     "images/build.d/app.conf", "images/build.sh", "images/gc.sh", "images/lib.sh",
+                     "images/project.conf", "machines/cows/herd-farm-cows.service", "machines/cows/lib.sh",
+                     "machines/cows/prepare.sh", "machines/deploy.sh"});
   CHECK(tree.artifacts.at("core/cows-up.d/db.conf").bytes.find("services+=('db cow1 cow2')\n") !=
         std::string::npos);
   CHECK(tree.artifacts.at("machines/cows/prepare.sh").bytes.find("  '10.0.0.2 cow2'\n") != std::string::npos);

@@ -55,6 +55,28 @@ TEST_CASE("a drain is refused if it costs the only copy or a quorum") {
   CHECK_THAT(shop.refusals({Change::reboot, {"h2"}}), ContainsSubstring("--allow-downtime zk"));
 }
 
+TEST_CASE("a host is not taken down if the state of its services or its tasks is unknown") {
+  DeployedShop shop;
+  std::string reason;
+  SECTION("a running service is unpinned") {
+    shop.cluster.unpinned["zk"] = {"zookeeper:3"};
+    CHECK(shop.refusals({Change::reboot, {"h2"}}) == "");
+    shop.report("h2", {.kind = Report::Kind::container, .service = "zk"});
+    reason = "cannot check zk on h2";
+  }
+  SECTION("the scheduler does not respond") {
+    shop.cluster.launchers.push_back({.name = "nomad", .engine = "nomad", .hosts = {"h1"}});
+    shop.cluster.launchers.back().workloads["api"] = {};
+    shop.cluster.hosts[1].scheduler = "nomad";
+    auto& line = shop.report("h1", {.kind = Report::Kind::launcher, .resource = "nomad"});
+    CHECK(shop.refusals({Change::reboot, {"h2"}}) == "");
+    line.error = "no leader";
+    reason = "nomad has not reported its tasks: no leader";
+  }
+  CHECK_THAT(shop.refusals({Change::reboot, {"h2"}}), ContainsSubstring(reason));
+  CHECK_THAT(shop.refusals({Change::drain, {"h2"}}), ContainsSubstring(reason));
+}
+
 TEST_CASE("a reboot names the expected outages, and skips its own machine") {
   DeployedShop shop;
   const auto plan = shop.maintain({.kind = Change::reboot, .hosts = {"h1", "h2", "h3"}, .own_machine = "h2"});

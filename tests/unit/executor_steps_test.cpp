@@ -16,10 +16,10 @@ struct FakeRollout : Transport {
 
   Result<platform::ProgramResult> run(const Deployment::Host& host, const Command& command) override {
     const std::lock_guard lock(mutex);
-    const auto& call = calls.emplace_back(command.words.at(3) + "@" + host.name);
-    if (call.starts_with("routes@") && dead_routes)
-      return platform::ProgramResult{0, fmt::format(R"({{"kind": "routes", "notes": [{}]}})", dead_routes()),
-                                     ""};
+    const auto& call = calls.emplace_back(command.words.at(5) + "@" + host.name);
+    if (call.starts_with("routes@") && (dead_routes || (proxy_starts && hosts_of("routes") != host.name)))
+      return platform::ProgramResult{
+          0, fmt::format(R"({{"kind": "routes", "notes": [{}]}})", dead_routes ? dead_routes() : ""), ""};
     if (call.starts_with("probe@") && join(command.words, " ").find("launcher:") != std::string::npos)
       return platform::ProgramResult{
           status_of(call), R"({"kind": "app", "resource": "api", "id": "api", "scheduler": "nomad"})", ""};
@@ -51,9 +51,10 @@ struct FakeRollout : Transport {
 
   Shop shop;
   std::function<int(const std::string& call)> status_of = [](const auto&) { return 0; };
-  std::function<std::string()> dead_routes;  ///< returns JSON strings; if unset, no proxy is running
-  std::string crashed;                       ///< the call that reports a restart,
-  int crash_at = 1;                          ///< from this repetition on
+  std::function<std::string()> dead_routes;  ///< returns JSON strings; if unset, the proxy is down at first
+  bool proxy_starts = true;
+  std::string crashed;  ///< the call that reports a restart,
+  int crash_at = 1;     ///< from this repetition on
   std::mutex mutex;
   Words calls;
 };
@@ -65,6 +66,12 @@ TEST_CASE("the number of calls of a rolling update is linear in hosts") {
   CHECK(rollout.succeeds());
   const std::size_t updates = 200, rechecks = 3 * 200, proxy_calls = 3 * 200 / batch_size;
   CHECK(rollout.calls.size() <= updates + rechecks + proxy_calls);
+}
+
+TEST_CASE("a deployment fails if its routes cannot be checked") {
+  FakeRollout rollout(3);
+  rollout.proxy_starts = false;
+  CHECK_FALSE(rollout.succeeds());
 }
 
 TEST_CASE("a container that crashes after its health check ends the update") {

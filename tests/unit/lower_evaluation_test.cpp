@@ -249,7 +249,7 @@ TEST_CASE("every default of the schema has the type of its field") {
       "service web {\n"
       "  image = debian\n  on = ops\n  memory = 64MiB\n  cpus = 0.1\n  ports { http = 80 }\n"
       "  mounts { \"/data\" = data }\n  health { command = [\"true\"] }\n  log { files = 2 }\n"
-      "  tmpfs { \"/tmp\" = 1MiB }\n  devices = [\"/dev/fuse\"]\n}\n"
+      "  tmpfs { \"/tmp\" = 1MiB }\n  devices = [\"/dev/fuse\"]\n  upgrade {}\n}\n"
       "machines racks { hosts = \"r1\", address = \"10.0.1.1\", disk \"/\" { device = \"/dev/sda\" } }\n"
       "dns bind {\n  on = ops\n  image = debian\n"
       "  record \"a\" { mx = [\"b\"], srv = [{ target = \"b\", port = 1 }] }\n}\n"

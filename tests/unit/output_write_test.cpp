@@ -7,10 +7,9 @@
 #include <fstream>
 #include <iterator>
 
-#include "compiler/backend/output/exchange.h"
+#include "compiler/backend/output/journal.h"
 #include "compiler/backend/output/write.h"
 #include "compiler/support/base/hash.h"
-#include "compiler/support/platform/system.h"
 #include "tests/unit/catch.h"
 
 using namespace herdc;
@@ -53,7 +52,6 @@ class Writing {
     sink_ = DiagnosticSink{};
     const auto report = build();
     CHECK_FALSE(report.wrote);
-    CHECK(report.method.empty());
     CHECK(listing() == before);
     std::vector<std::string> found;
     for (const auto& d : sink_.sorted())
@@ -105,7 +103,6 @@ TEST_CASE("a first build writes the tree, with its own modes") {
   Writing w;
   const auto report = w.build();
   CHECK(report.wrote);
-  CHECK(report.method == "exchange");
   CHECK(report.changes.added ==
         Paths{".gitattributes", "core/a.sh", "core/b.conf", "herd.manifest.json", "top"});
   CHECK(w.read("core/a.sh") == "a\n");
@@ -122,7 +119,6 @@ TEST_CASE("a build that changes nothing touches nothing") {
   const auto before = w.listing();
   const auto report = w.build();
   CHECK_FALSE(report.wrote);
-  CHECK(report.method == "nothing to do");
   CHECK(report.changes.unchanged.size() == 5);
   CHECK(w.listing() == before);
 }
@@ -169,7 +165,6 @@ TEST_CASE("unmanaged links, special files and empty directories are preserved") 
   const auto link = w.status("link"), pipe = w.status("core/pipe"), empty = w.status("core/empty");
   w.put("top", "other\n");
   const auto report = w.build();
-  CHECK(report.method == (platform::uses_linux_calls() ? "exchange" : "journal"));
   CHECK(report.changes.foreign == Paths{"core/empty/", "core/pipe", "link"});
   CHECK(fs::read_symlink(w.at("link")) == "/etc/passwd");
   CHECK(w.status("link").st_ino == link.st_ino);
@@ -178,7 +173,7 @@ TEST_CASE("unmanaged links, special files and empty directories are preserved") 
   CHECK((w.status("core/empty").st_mode & 07777) == 0700);
 }
 
-TEST_CASE("a non-empty unmanaged directory forces the journal") {
+TEST_CASE("an unmanaged directory stays in place") {
   Writing w;
   w.build();
   w.write(".git/HEAD", "ref\n");
@@ -187,14 +182,12 @@ TEST_CASE("a non-empty unmanaged directory forces the journal") {
   w.tree.artifacts.erase("core/b.conf");
   w.put("new/deep/file", "x", true);
   const auto report = w.build();
-  CHECK(report.method == "journal");
-  CHECK(report.reason.find(".git` is a directory that herdc does not manage") != std::string::npos);
   CHECK(w.status(".git").st_ino == git.st_ino);
   CHECK(w.status("").st_ino == root.st_ino);
   CHECK(w.read("top") == "other\n");
   CHECK((w.status("new/deep/file").st_mode & 07777) == 0755);
   CHECK_FALSE(fs::exists(w.at("core/b.conf")));
-  CHECK(w.build().method == "nothing to do");
+  CHECK_FALSE(w.build().wrote);
 }
 
 TEST_CASE("obsolete files and directories are removed, but unmanaged files are not") {
@@ -312,8 +305,8 @@ TEST_CASE("deleted files and wrong modes are repaired") {
 
 TEST_CASE("a file becomes a directory and a directory a file") {
   Writing w;
-  for (const bool by_journal : {false, true}) {
-    if (by_journal) w.write(".git/HEAD", "ref\n");
+  for (const bool has_git : {false, true}) {
+    if (has_git) w.write(".git/HEAD", "ref\n");
     w.tree.artifacts.clear();
     w.put("a", "file");
     w.put("b/c/d", "deep");
@@ -321,7 +314,7 @@ TEST_CASE("a file becomes a directory and a directory a file") {
     w.tree.artifacts.clear();
     w.put("a/x/y", "deep");
     w.put("b", "file");
-    CHECK(w.build().method == (by_journal || !platform::uses_linux_calls() ? "journal" : "exchange"));
+    CHECK(w.build().wrote);
     CHECK(w.read("a/x/y") == "deep");
     CHECK(w.read("b") == "file");
     fs::remove(w.at("a/x/y"));  // its empty directories are still managed
@@ -411,16 +404,16 @@ TEST_CASE("the manifest of a tree can be read before it is built again") {
 TEST_CASE("only stale staging directories are removed") {
   Writing w;
   w.build();
-  fs::create_directory(w.output() / ".herdc-abc123");
-  fs::permissions(w.output() / ".herdc-abc123", fs::perms(0700));
-  std::ofstream(w.output() / ".herdc-abc123" / "x") << "x";
-  fs::create_directory(w.output() / ".herdc-notours");
-  fs::create_directory(w.output() / ".herdc-abc124");
-  fs::permissions(w.output() / ".herdc-abc124", fs::perms(0755));
+  fs::create_directory(w.at(".herdc-abc123"));
+  fs::permissions(w.at(".herdc-abc123"), fs::perms(0700));
+  std::ofstream(w.at(".herdc-abc123") / "x") << "x";
+  fs::create_directory(w.at(".herdc-notours"));
+  fs::create_directory(w.at(".herdc-abc124"));
+  fs::permissions(w.at(".herdc-abc124"), fs::perms(0755));
   w.build();
-  CHECK_FALSE(fs::exists(w.output() / ".herdc-abc123"));
-  CHECK(fs::exists(w.output() / ".herdc-notours"));
-  CHECK(fs::exists(w.output() / ".herdc-abc124"));
+  CHECK_FALSE(fs::exists(w.at(".herdc-abc123")));
+  CHECK(fs::exists(w.at(".herdc-notours")));
+  CHECK(fs::exists(w.at(".herdc-abc124")));
 }
 
 TEST_CASE("an exception during staging propagates and leaves nothing behind") {
@@ -430,8 +423,8 @@ TEST_CASE("an exception during staging propagates and leaves nothing behind") {
   for (int i = 0; i < 2000; ++i) comparison.changes.added.push_back(std::to_string(i));
   const output::Content without_them;
   const auto directory = output::Directory::open(root);
-  CHECK_THROWS_AS(output::exchange({*directory, "factual", nullptr, comparison, without_them}),
+  CHECK_THROWS_AS(output::write_by_journal({*directory, "factual", nullptr, comparison, without_them}),
                   std::out_of_range);
-  CHECK(fs::is_empty(root));
+  CHECK(fs::is_empty(root + "/factual"));
   fs::remove_all(root);
 }

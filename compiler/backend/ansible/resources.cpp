@@ -126,6 +126,7 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
   root.put("name", Document::string(deployment.name, span));
+  root.put("identity", Document::string(deployment.identity, span));
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
   for (const auto& declaration : model.declarations)

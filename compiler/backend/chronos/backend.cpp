@@ -10,13 +10,12 @@
 #include "compiler/backend/launcher/script.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/topology/launchers.h"
-#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_chronos.h"
 
 namespace herdc::chronos {
 namespace {
@@ -85,7 +84,7 @@ launcher::Row scheduler_row(launcher::Script& script, const model::Model& model,
   return row;
 }
 
-artifact::Artifact launch_script(const backend::Input& input, const std::vector<DeclId>& order) {
+void add_launcher(const backend::Input& input, const std::vector<DeclId>& order, artifact::Tree& tree) {
   const auto& model = input.model;
   launcher::Script script{.engine = "chronos",
                           .marker = model[model.cluster].name,
@@ -101,8 +100,8 @@ artifact::Artifact launch_script(const backend::Input& input, const std::vector<
     origins.insert(origins.begin(), {job->span, job.name().span(), job.on().span(), app.name().span()});
     script.workloads.push_back({job->name + " " + app->name + " job", origins});
   }
-  for (const auto& file : embedded::chronos_scripts) script.code.push_back(file.bytes);
-  return launcher::generate(script, model, input.tree, input.images.missing_pins);
+  for (const auto& file : embedded::chronos_scripts) script.code.push_back(file);
+  launcher::generate(script, model, input.images.missing_pins, tree);
 }
 
 /// Appends a property for each scalar. An entry of a list is named by its key if it has one: "env TZ".
@@ -160,7 +159,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   for (const auto id : order)
     tree.add(print_json(build_job(model, input.images, id, parents[id], sink))
                  .finish(path_of(model[id]), "job " + model[id].path, false));
-  if (!order.empty() || topology::keeps_launcher(model, "chronos")) tree.add(launch_script(input, order));
+  if (!order.empty() || topology::keeps_launcher(model, "chronos")) add_launcher(input, order, tree);
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {

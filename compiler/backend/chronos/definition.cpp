@@ -15,10 +15,8 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/engines/agents.h"
 #include "compiler/model/units.h"
-#include "compiler/support/diagnostics/catalog_chronos.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::chronos {
 namespace {
@@ -313,7 +311,7 @@ class JobBuilder {
 
 }  // namespace
 
-const backend::Engine engine = {.title = "Chronos", .support = supported_fields};
+const backend::Engine engine = {.support = supported_fields};
 
 std::map<model::DeclId, Parents> parents_by_job(const model::Model& model) {
   std::map<model::DeclId, Parents> parents;

@@ -4,7 +4,6 @@
 
 #include "compiler/backend/dhcp/backend.h"
 #include "compiler/model/topology/servers.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::dhcp {
 namespace {

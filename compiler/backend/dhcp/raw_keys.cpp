@@ -9,8 +9,6 @@
 #include "compiler/support/base/file_system.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_dhcp.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::dhcp {
 namespace {

@@ -5,7 +5,6 @@
 #include "compiler/backend/dns/named_conf.h"
 #include "compiler/backend/dns/records.h"
 #include "compiler/model/topology/servers.h"
-#include "compiler/support/diagnostics/catalog_dns.h"
 
 namespace herdc::dns {
 namespace {

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "compiler/backend/dns/records.h"
-#include "compiler/support/diagnostics/catalog_dns.h"
 
 namespace herdc::dns {
 namespace {

@@ -6,8 +6,6 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_dns.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::dns {
 namespace {

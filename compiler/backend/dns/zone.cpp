@@ -6,7 +6,6 @@
 #include <set>
 
 #include "compiler/model/units.h"
-#include "compiler/support/diagnostics/catalog_dns.h"
 
 namespace herdc::dns {
 namespace {

@@ -27,8 +27,7 @@ class Emitter {
         images_(input.images),
         sources_(input.sources),
         cluster_(model_[model_.cluster]),
-        identity_{std::string(input.tree), cluster_->name, model_.environment, model_.project_id,
-                  cluster_->span},
+        identity_{std::string(input.tree), cluster_->name, backend::identity_of(model_), cluster_->span},
         tree_(tree),
         sink_(sink) {}
 
@@ -42,7 +41,7 @@ class Emitter {
       put(retirement_script(addresses(model_.retired_hosts), identity_), backend::retirement_script,
           cluster_owner());
     if (!groups(model_).empty() || !model_.retired_hosts.empty())
-      put(deploy_script(identity_), backend::host_script, cluster_owner());
+      put(deploy_script(cluster_->span), backend::host_script, cluster_owner());
   }
 
  private:
@@ -79,7 +78,8 @@ class Emitter {
     for (const auto id : graph_.build_order)
       if (const auto found = images_.contexts.find(id); found != images_.contexts.end())
         add_image(id, found->second);
-    put(images_library(model_), "images/lib.sh", cluster_owner(), false);
+    put(images_library(cluster_->span), "images/lib.sh", cluster_owner(), false);
+    put(project_settings(model_, identity_), "images/project.conf", cluster_owner(), false);
     put(build_script(*cluster_, cluster_.registry().value_or(""), cluster_.registry().span()),
         "images/build.sh", cluster_owner());
     put(image_removal_script(identity_), "images/gc.sh", cluster_owner());
@@ -127,8 +127,10 @@ class Emitter {
   void add_services() {
     const auto services = model_.of_kind(schema::BlockType::service);
     if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty() ||
-        !model_.retired_hosts.empty())
-      put(library(model_, identity_), "core/lib.sh", cluster_owner(), false);
+        !model_.retired_hosts.empty()) {
+      put(core_library(cluster_->span), "core/lib.sh", cluster_owner(), false);
+      put(project_settings(model_, identity_), "core/project.conf", cluster_owner(), false);
+    }
     for (const auto id : services) {
       if (tree_.is_too_large()) return;
       const auto& service = model_[id];
@@ -179,6 +181,7 @@ class Emitter {
         put(boot_unit_entry(service), directory + "boot.d/" + service.name + ".conf", service.owner, false);
     }
     put(prepare_script(script, identity_), directory + "prepare.sh", owner);
+    put(prepare_library(machines.span), directory + "lib.sh", owner, false);
   }
 
   HostSetup host_setup(DeclId id) const {
@@ -215,7 +218,6 @@ class Emitter {
       const model::ServiceView view(model_[service]);
       GroupServices::Service row{view->name,
                                  owner_of(service),
-
                                  {view->span, view.name().span(), view.on().span(), view.after().span()},
                                  view.on().span()};
       row.runs_once = model::runs_once(model_, view);

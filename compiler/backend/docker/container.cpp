@@ -15,7 +15,6 @@
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::docker {
 

@@ -10,7 +10,6 @@
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::docker {
 namespace {

@@ -139,7 +139,11 @@ void complete_membership_step(const backend::Transition& transition, const backe
   }
   if (kept.empty() || (added.empty() && removed.empty())) return;
   const auto kept_hosts = enumerate(kept) + (kept.size() > 1 ? ", one at a time" : "");
-  if (!added.empty()) add_script_run(".sh", enumerate(added), step);
+  if (!added.empty()) {
+    step.manual_steps.emplace_back(
+        "machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members");
+    add_script_run(".sh", enumerate(added), step);
+  }
   if (removed.empty()) add_script_run(".sh", kept_hosts, step);  // so that they can resolve the new hosts
   add_script_run("-members.sh", enumerate(kept, "or"), step);
   if (removed.empty()) return;

@@ -7,14 +7,13 @@
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/links.h"
-#include "compiler/model/topology/marathons.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::docker {
 namespace {
@@ -31,16 +30,11 @@ void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, S
   }
 }
 
-/// Marathon connects to the tasks for the checks that it runs itself, by the names of their agents.
+/// Adds the names of the agents for a scheduler that runs health checks itself.
 void add_agent_entries(ContainerBuilder& builder, std::set<model::HostId>& added) {
   const auto& model = builder.model();
-  if (!topology::is_marathon(model[builder.id()])) return;
-  for (const auto app : model::all_on<model::AppView>(model, "marathon"))
-    if (const auto checks = topology::marathon_checks_of(app); !checks.empty()) {
-      for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
-        add_host_entries_of(builder, pool, checks.front(), added);
-      return;
-    }
+  if (const auto check = topology::first_own_check(model, model[builder.id()]); check.known())
+    for (const auto pool : topology::mesos_pools(model)) add_host_entries_of(builder, pool, check, added);
 }
 
 /// Lets the container resolve, without DNS, the hosts of its own service and of everything that it depends

@@ -9,7 +9,6 @@
 #include "compiler/model/topology/links.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::docker {
 namespace {

@@ -7,54 +7,15 @@
 #include <array>
 
 #include "compiler/backend/image/contexts.h"
-#include "compiler/backend/image/login_table.h"
-#include "compiler/backend/launcher/script.h"
-#include "compiler/support/base/assert.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 namespace {
 
-/// Returns the contents of scripts/NAME.sh.
-std::string_view script_part(std::string_view name) {
-  if (name == "assemble") return launcher::assembler().substr(launcher::assembler().find('\n') + 1);
-  const auto& files = embedded::docker_scripts;
-  const auto path = std::string(name) + ".sh";
-  const auto file = std::find_if(files.begin(), files.end(), [&](const auto& f) { return f.path == path; });
-  HERDC_ASSERT(file != files.end(), "the script fragment " + path + " must be embedded");
-  // Skip the first line, a shellcheck directive that the enclosing script makes redundant.
-  return file->bytes.substr(file->bytes.find('\n') + 1);
-}
-
-std::string literal(std::string_view text) {
-  return ShellWord::literal(text).text();
-}
-
-/// Adds the lines that every script starts with. `about` describes the script.
-void add_head(artifact::Lines& lines, const std::string& about, std::initializer_list<Span> spans) {
-  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
-  lines.add("# " + artifact::comment_text(about), spans);
-  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared functions");
-  lines.add("# shellcheck disable=SC2016 # a `$` in single quotes is literal on purpose");
-  lines.add("set -euo pipefail");
-}
-
-void add_library(artifact::Lines& lines) {
-  lines.add("# shellcheck source=/dev/null # lib.sh is checked separately");
-  lines.add(". \"$(dirname -- \"${BASH_SOURCE[0]}\")/lib.sh\"");
-}
-
-void add_part(artifact::Lines& lines, std::string_view name) {
-  auto text = script_part(name);
-  while (text.ends_with('\n')) text.remove_suffix(1);
-  lines.add(text);
-}
-
-std::string literals(const std::vector<std::string>& strings) {
-  std::vector<std::string> words;
-  for (const auto& text : strings) words.push_back(literal(text));
-  return "(" + join(words, " ") + ")";
-}
+using runtime::add_library;
+using runtime::literal;
+using runtime::literals;
 
 /// Adds the function `at_host NAME`, which sets the variables of one host.
 void add_rows(artifact::Lines& lines, const std::vector<Row>& rows) {
@@ -283,11 +244,10 @@ void add_container(artifact::Lines& lines, const Container& container) {
 }  // namespace
 
 artifact::Lines service_script(const Container& container) {
-  artifact::Lines lines(container.span);
-  add_head(lines,
-           fmt::format("Manages service {} of cluster {}. Run it on each of the service's hosts. See --help.",
-                       container.service, container.cluster),
-           {container.span, container.cluster_span});
+  auto lines = runtime::script_head(
+      fmt::format("Manages service {} of cluster {}. Run it on each of the service's hosts.",
+                  container.service, container.cluster),
+      {container.span, container.cluster_span});
   add_library(lines);
   lines.add("");
   add_names(lines, container);
@@ -297,11 +257,9 @@ artifact::Lines service_script(const Container& container) {
 }
 
 artifact::Lines job_script(const Container& container, const artifact::Lines& settings) {
-  artifact::Lines lines(container.span);
-  add_head(lines,
-           fmt::format("Manages job {} of cluster {}. Run it on the job's host. See --help.",
-                       container.service, container.cluster),
-           {container.span, container.cluster_span});
+  auto lines = runtime::script_head(fmt::format("Manages job {} of cluster {}. Run it on the job's host.",
+                                                container.service, container.cluster),
+                                    {container.span, container.cluster_span});
   add_library(lines);
   lines.add("");
   add_names(lines, container);
@@ -312,11 +270,10 @@ artifact::Lines job_script(const Container& container, const artifact::Lines& se
 }
 
 artifact::Lines members_script(const Container& container) {
-  artifact::Lines lines(container.span);
-  add_head(lines,
-           fmt::format("Manages the members of ensemble {} in cluster {}. Run it on one of them. See --help.",
-                       container.service, container.cluster),
-           {container.span, container.cluster_span});
+  auto lines = runtime::script_head(
+      fmt::format("Manages the members of ensemble {} in cluster {}. Run it on one of them.",
+                  container.service, container.cluster),
+      {container.span, container.cluster_span});
   add_library(lines);
   lines.add("");
   add_names(lines, container);
@@ -328,60 +285,59 @@ artifact::Lines members_script(const Container& container) {
 
 namespace {
 
-void add_parts(artifact::Lines& lines, std::initializer_list<std::string_view> names) {
-  for (const auto name : names) {
-    lines.add("");
-    add_part(lines, name);
-  }
+using Parts = std::vector<std::string_view>;
+
+/// Returns the shared parts of the runtime, followed by those of this backend.
+Parts parts(const Parts& shared, const Parts& own) {
+  Parts texts;
+  for (const auto name : shared) texts.push_back(runtime::part(name));
+  for (const auto name : own) texts.push_back(runtime::part(name, embedded::docker_scripts));
+  return texts;
 }
 
 void add_owner(artifact::Lines& lines, const Identity& identity) {
   lines.add("deployment=" + literal(identity.deployment), identity.span);
-  lines.add("identity=" +
-                literal(fmt::format("{}:{}:{}", identity.cluster, identity.environment, identity.project_id)),
-            identity.span);
-}
-
-/// Renders the first lines of a lib.sh.
-artifact::Lines library_head(Span cluster) {
-  artifact::Lines lines(cluster);
-  lines.add(image::banner)
-      .add("#")
-      .add("# Functions shared by the scripts in this directory. Do not run this file directly.");
-  lines.add("# shellcheck shell=bash");
-  lines.add("# shellcheck disable=SC2034 # not every script uses every name");
-  return lines;
+  lines.add("identity=" + literal(identity.text), identity.span);
 }
 
 }  // namespace
 
-artifact::Lines library(const model::Model& model, const Identity& identity) {
-  auto lines = library_head(identity.span);
-  add_owner(lines.add(""), identity);
-  add_parts(lines,
-            {"log",      "report",  "host",     "owner",      "inventory", "image",   "volumes",  "data",
-             "firewall", "network", "names",    "containers", "apply",     "health",  "start",    "roll",
-             "leave",    "inputs",  "assemble", "secrets",    "surge",     "exec",    "commands", "job",
-             "timer",    "members", "entries",  "group",      "retire",    "adoption"});
-  lines.append(image::login_table(model, topology::all_logins(model)));
-  image::add_require_pins(lines);
+artifact::Lines core_library(Span origin) {
+  return runtime::library(
+      origin,
+      parts({"messages", "report", "host_name", "assemble", "logins", "pins"},
+            {"project",  "log",     "host",    "owner",      "inventory", "image",    "volumes", "data",
+             "firewall", "network", "names",   "containers", "apply",     "health",   "start",   "roll",
+             "leave",    "inputs",  "secrets", "surge",      "exec",      "commands", "job",     "timer",
+             "members",  "entries", "group",   "retire",     "adoption"}));
+}
+
+artifact::Lines images_library(Span origin) {
+  return runtime::library(origin,
+                          parts({"messages", "report", "logins", "pins"},
+                                {"project", "log", "image", "context", "builder", "entries", "build", "gc"}));
+}
+
+artifact::Lines prepare_library(Span origin) {
+  return runtime::library(
+      origin, parts({"messages", "report", "host_name"}, {"log", "host", "owner", "inventory", "takeover",
+                                                          "daemon", "clock", "boot", "firewall", "prepare"}));
+}
+
+artifact::Lines project_settings(const model::Model& model, const Identity& identity) {
+  auto lines = entry_head(identity.span, "The values that lib.sh needs.");
+  add_owner(lines, identity);
+  lines.append(runtime::login_table(model, topology::all_logins(model)));
   return lines;
 }
 
-artifact::Lines images_library(const model::Model& model) {
-  auto lines = library_head(model[model.cluster].span);
-  add_parts(lines, {"log", "report", "image", "context", "builder", "entries", "build", "gc"});
-  lines.append(image::login_table(model, topology::all_logins(model)));
-  image::add_require_pins(lines);
-  return lines;
-}
-
-artifact::Lines deploy_script(const Identity& identity) {
-  artifact::Lines lines(identity.span);
-  add_head(lines, "Runs one step of a deployment on a host. See --help.", {identity.span});
-  add_owner(lines.add(""), identity);
-  add_parts(lines, {"log", "report", "owner", "inventory", "takeover", "capture", "deploy", "probe", "proxy",
-                    "drain", "maintenance", "reinstall", "adoption"});
+artifact::Lines deploy_script(Span cluster) {
+  auto lines = runtime::script_head("Runs one step of a deployment on a host.", {cluster});
+  lines.add("").add("deployment=${1-} identity=${2-}");
+  for (const auto text :
+       parts({"messages", "report"}, {"log", "owner", "inventory", "takeover", "capture", "deploy", "probe",
+                                      "proxy", "drain", "maintenance", "reinstall", "adoption"}))
+    lines.add("").add(text);
   lines.add("").add("deploy_main \"$@\"");
   return lines;
 }
@@ -393,14 +349,17 @@ artifact::Lines entry_head(Span span, std::string_view about) {
 }
 
 artifact::Lines group_script(const GroupServices& group) {
-  artifact::Lines lines(group.span);
-  add_head(lines,
-           fmt::format("Manages all services on a host of group {} in cluster {}. See --help.", group.group,
-                       group.cluster),
-           {group.span, group.cluster_span});
+  auto lines = runtime::script_head(
+      fmt::format("Manages all services on a host of group {} in cluster {}.", group.group, group.cluster),
+      {group.span, group.cluster_span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(group.cluster), {group.span, group.cluster_span});
   lines.add("group=" + literal(group.group));
+  if (!group.services.empty()) {
+    auto origins = origins_of_only_service(group);
+    origins.push_back(group.span);
+    lines.add("has_services=yes", origins);
+  }
   lines.add("");
   add_rows(lines, rows_of(group.hosts));
   lines.add("").add("group_main \"$@\"");
@@ -420,9 +379,8 @@ artifact::Lines group_entry(const GroupServices::Service& service) {
 artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const Identity& identity) {
   std::vector origins = {identity.span};
   for (const auto& host : hosts) origins.push_back(host.span);
-  artifact::Lines lines(identity.span);
-  add_head(lines, fmt::format("Retires a host of cluster {}. See --help.", identity.cluster),
-           {identity.span});
+  auto lines =
+      runtime::script_head(fmt::format("Retires a host of cluster {}.", identity.cluster), {identity.span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(identity.cluster)).add("");
   add_rows(lines, rows_of(hosts));
@@ -446,11 +404,10 @@ std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, co
 }
 
 artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity) {
-  artifact::Lines lines(host_setup.span);
-  add_head(lines,
-           fmt::format("Prepares a host of group {} to run the containers of cluster {}. See --help.",
-                       host_setup.group, host_setup.cluster),
-           {host_setup.span, host_setup.cluster_span});
+  auto lines =
+      runtime::script_head(fmt::format("Prepares a host of group {} to run the containers of cluster {}.",
+                                       host_setup.group, host_setup.cluster),
+                           {host_setup.span, host_setup.cluster_span});
   lines.add("").add("cluster=" + literal(host_setup.cluster), {host_setup.span, host_setup.cluster_span});
   add_owner(lines, identity);
   lines.add("group=" + literal(host_setup.group));
@@ -477,8 +434,7 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
     }
   }
   add_rows(lines, rows);
-  add_parts(lines, {"log", "report", "host", "owner", "inventory", "takeover", "daemon", "clock", "boot",
-                    "firewall", "prepare"});
+  add_library(lines.add(""));
   std::vector spans{host_setup.span, host_setup.cluster_span};
   spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
   if (!host_setup.boot_unit.empty())
@@ -489,8 +445,8 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
 
 artifact::Lines build_script(const model::Declaration& cluster, const std::string& registry,
                              Span registry_span, bool is_locked) {
-  artifact::Lines lines(cluster.span);
-  add_head(lines, fmt::format("Builds the images of cluster {}. See --help.", cluster.name), {cluster.span});
+  auto lines =
+      runtime::script_head(fmt::format("Builds the images of cluster {}.", cluster.name), {cluster.span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(cluster.name));
   lines.add("registry=" + literal(registry), registry_span);
@@ -501,13 +457,10 @@ artifact::Lines build_script(const model::Declaration& cluster, const std::strin
 }
 
 artifact::Lines image_removal_script(const Identity& identity) {
-  artifact::Lines lines(identity.span);
-  add_head(lines,
-           fmt::format("Removes unused images of cluster {} from this host. See --help.", identity.cluster),
-           {identity.span});
+  auto lines = runtime::script_head(
+      fmt::format("Removes unused images of cluster {} from this host.", identity.cluster), {identity.span});
   add_library(lines);
   lines.add("").add("cluster=" + literal(identity.cluster));
-  add_owner(lines, identity);
   lines.add("").add("read_images").add("gc_main \"$@\"");
   return lines;
 }

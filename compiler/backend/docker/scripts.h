@@ -16,18 +16,21 @@ namespace herdc::docker {
 /// The identity under which hosts record a deployment; see scripts/owner.sh.
 struct Identity {
   std::string deployment;  ///< The name of the generated directory.
-  std::string cluster, environment, project_id;
-  Span span;  ///< Of the cluster.
+  std::string cluster;
+  std::string text;  ///< See `backend::identity_of`.
+  Span span;         ///< Of the cluster.
 };
 
 /// Renders machines/deploy.sh, which docs/reference/host-reports.md describes.
-artifact::Lines deploy_script(const Identity& identity);
+artifact::Lines deploy_script(Span cluster);
 
-/// Renders core/lib.sh, the functions that all service scripts share.
-artifact::Lines library(const model::Model& model, const Identity& identity);
+/// Each renders a lib.sh: that of core/, of images/ and of machines/GROUP/.
+artifact::Lines core_library(Span origin);
+artifact::Lines images_library(Span origin);
+artifact::Lines prepare_library(Span origin);
 
-/// Renders images/lib.sh, the functions that the image scripts share.
-artifact::Lines images_library(const model::Model& model);
+/// Renders the project.conf that the lib.sh in core/ and in images/ source.
+artifact::Lines project_settings(const model::Model& model, const Identity& identity);
 
 /// Renders core/SERVICE.sh.
 artifact::Lines service_script(const Container& container);

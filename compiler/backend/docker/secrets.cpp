@@ -7,7 +7,6 @@
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::docker {
 namespace {

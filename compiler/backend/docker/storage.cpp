@@ -10,8 +10,6 @@
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::docker {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "compiler/backend/registry.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -54,9 +54,9 @@ void check_slot_count(const RouteBuilder& builder, AppView app, std::int64_t cou
         .with_fix(diagnostics::replacement_fix(span, std::to_string(instances)));
 }
 
-/// Records the addresses of the agents, because Marathon identifies the agent of a task by its host name.
-void add_agents(RouteBuilder& builder) {
-  for (const auto id : model::of_kind_on(builder.model, schema::BlockType::slaves, "marathon"))
+/// Records the addresses of the agents, for an API that identifies the agent of a task by its host name.
+void add_agents(RouteBuilder& builder, const std::vector<model::DeclId>& pools) {
+  for (const auto id : pools)
     for (const auto host : builder.model.hosts_of(id)) {
       const auto& row = builder.model.hosts[host];
       if (!row.address.empty()) builder.proxy.hosts.push_back({row.name, {row.address, row.span}});
@@ -89,8 +89,8 @@ void add_slots(RouteBuilder& builder, const backend::Discovery& discovery, std::
   const auto slots = builder.source.slots();
   target.instances = *app.instances();
   origins.insert(origins.end(), {app.instances().span(), slots.span()});
-  const auto prefix = engine == "marathon" ? fmt::format("{}.{}", app->name, target.port->key)
-                                           : name_prefix(builder.model, target);
+  const auto prefix = engine == schema::default_engine ? fmt::format("{}.{}", app->name, target.port->key)
+                                                       : name_prefix(builder.model, target);
   target.slots = Slots{.prefix = prefix + ".task",
                        .count = slots.value_or(std::max(min_slots, 2 * target.instances)),
                        .scheduler = scheduler->name,
@@ -101,7 +101,8 @@ void add_slots(RouteBuilder& builder, const backend::Discovery& discovery, std::
   if (builder.proxy.apis.contains(scheduler->name)) return;
   builder.proxy.apis[scheduler->name] = {engine, discovery.endpoints, discovery.tls, scheduler.name().span(),
                                          scheduler.provides().span()};
-  if (engine == "marathon" && builder.proxy.hosts.empty()) add_agents(builder);
+  builder.proxy.resolves_agents |= discovery.named_pools.has_value();
+  if (discovery.named_pools && builder.proxy.hosts.empty()) add_agents(builder, *discovery.named_pools);
 }
 
 /// Returns the port that the HTTP check in the `health` of `app` uses, or an absent view.

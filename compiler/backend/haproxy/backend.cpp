@@ -9,7 +9,6 @@
 #include "compiler/backend/haproxy/render.h"
 #include "compiler/backend/image/contexts.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::haproxy {
 namespace {

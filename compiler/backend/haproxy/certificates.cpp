@@ -5,10 +5,9 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/sections.h"
 #include "compiler/backend/image/contexts.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/support/base/regex.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 namespace {

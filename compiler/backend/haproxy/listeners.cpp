@@ -5,7 +5,6 @@
 #include <array>
 
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 namespace {

@@ -97,6 +97,7 @@ struct Proxy {
   Span routes_span;                                          ///< the `route` field
   std::map<std::string, SchedulerApi> apis;                  ///< by the name of the scheduler
   std::vector<std::pair<std::string, SpannedString>> hosts;  ///< the names and addresses of the Mesos agents
+  bool resolves_agents = false;                              ///< an API returns the names of agents
 };
 
 /// Builds the settings of a `proxy` declaration, and reports those that HAProxy cannot represent.

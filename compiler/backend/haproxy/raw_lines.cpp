@@ -9,8 +9,6 @@
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/instances.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::haproxy {
 namespace {

@@ -12,6 +12,8 @@
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
 #include "compiler/backend/image/contexts.h"
+#include "compiler/backend/registry.h"
+#include "compiler/model/schema/engines.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
@@ -184,13 +186,12 @@ artifact::Lines render_app_table(const Proxy& proxy) {
                         proxy.cluster),
             {proxy.routes_span, proxy.cluster_span});
   add_apis(lines, proxy);
-  const auto uses = [&](std::string_view engine) {
-    return std::ranges::any_of(proxy.apis, [&](const auto& entry) { return entry.second.engine == engine; });
-  };
   lines.add("");
-  if (uses("marathon"))
-    lines.add("# app BACKEND/SLOT-PREFIX MARATHON APP-ID PORT-NAME SLOTS [CHECK-PORT-NAME]");
-  if (uses("nomad")) lines.add("# app BACKEND/SLOT-PREFIX NOMAD SERVICE - SLOTS [CHECK-SERVICE]");
+  for (const auto& engine : schema::engines)
+    if (std::ranges::any_of(proxy.apis,
+                            [&](const auto& entry) { return entry.second.engine == engine.name; }))
+      lines.add(
+          fmt::format("# app BACKEND/SLOT-PREFIX {}", backend::engine_named(engine.name).discovery_columns));
   for (const auto& route : proxy.routes)
     for (const auto& target : route.targets) {
       if (!target.slots) continue;
@@ -203,7 +204,7 @@ artifact::Lines render_app_table(const Proxy& proxy) {
                             slots.check_port.empty() ? "" : " " + slots.check_port),
                 origins);
     }
-  if (uses("marathon"))
+  if (proxy.resolves_agents)
     lines.add("").add("# host NAME ADDRESS (agents; unlisted hosts are resolved by name)");
   for (const auto& [name, address] : proxy.hosts)
     lines.add(fmt::format("host {} {}", name, address.text), {address.span, proxy.routes_span});

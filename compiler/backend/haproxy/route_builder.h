@@ -2,7 +2,6 @@
 
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/model/views.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 

@@ -8,7 +8,6 @@
 
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
 
 namespace herdc::haproxy {
 namespace {

@@ -40,11 +40,7 @@ struct Blocked {
 /// Returns the rows for those declarations of `kind` that lack a pin.
 std::vector<Blocked> blocked(const model::Model& model, const MissingPins& pins, schema::BlockType kind);
 
-/// Adds the table `missing_pins` to a script, unless `rows` is empty.
+/// Adds the table `missing_pins` for runtime/scripts/pins.sh, unless `rows` is empty.
 void add_missing_pins(artifact::Lines& lines, const std::vector<Blocked>& rows);
-
-/// Adds the shell function `require_pins NAME`, which fails with an error message if NAME is in the table. It
-/// needs the script's `log_error`.
-void add_require_pins(artifact::Lines& lines);
 
 }  // namespace herdc::image

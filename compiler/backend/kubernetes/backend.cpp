@@ -13,7 +13,6 @@
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/parallel.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::kubernetes {
 namespace {
@@ -180,7 +179,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
        build_manifests({model, input.images, input.tree}, rows, input.max_size, tree.size, sink))
     tree.add(std::move(manifest.file));
   for (const auto target : targets) add_directory_files(model, target, tree);
-  if (!sink.has_errors()) tree.add(launch_script(input, rows));
+  if (!sink.has_errors()) add_launcher(input, rows, tree);
 }
 
 }  // namespace herdc::kubernetes

@@ -22,6 +22,12 @@ bool claims(const model::Model& model, const model::Declaration& declaration);
 /// Reports changes to the persistent volumes of an app, which are immutable in a StatefulSet.
 void check_claim_changes(const backend::PlanContext& context);
 
+/// A port keeps its number while that is in the range of its Kubernetes cluster. A new one gets the lowest
+/// number that `locked` does not list: environments may share a Kubernetes cluster, and a removed app holds
+/// its number until it is pruned. Reports clusters without `nodes` or without a free number.
+backend::NodePorts assign_node_ports(const model::Model& model, const std::string& tree,
+                                     backend::LockedPorts& locked, DiagnosticSink& sink);
+
 extern const backend::Engine engine;
 
 /// The kinds of the resources that `state` produces: apps and jobs.
@@ -49,6 +55,7 @@ inline constexpr backend::Backend backend = {
     .resource_kinds = resource_kinds,
     .plan_checks = plan_checks,
     .engine = &engine,
+    .assign_ports = &assign_node_ports,
 };
 
 }  // namespace herdc::kubernetes

@@ -7,8 +7,6 @@
 #include "compiler/model/units.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_engines.h"
-#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -11,7 +11,6 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -9,7 +9,7 @@
 
 namespace herdc::kubernetes {
 
-artifact::Artifact launch_script(const backend::Input& input, const std::vector<LaunchRow>& rows) {
+void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& rows, artifact::Tree& tree) {
   const auto& model = input.model;
   launcher::Script script{.engine = "kubernetes",
                           .marker = input.tree,
@@ -40,8 +40,8 @@ artifact::Artifact launch_script(const backend::Input& input, const std::vector<
     }
     script.workloads.push_back({words, origins});
   }
-  for (const auto& file : embedded::kubernetes_scripts) script.code.push_back(file.bytes);
-  return launcher::generate(script, model, input.tree, input.images.missing_pins);
+  for (const auto& file : embedded::kubernetes_scripts) script.code.push_back(file);
+  launcher::generate(script, model, input.images.missing_pins, tree);
 }
 
 }  // namespace herdc::kubernetes

@@ -16,6 +16,6 @@ struct LaunchRow {
 };
 
 /// Generates kubernetes/launch.sh. `rows` are in launch order.
-artifact::Artifact launch_script(const backend::Input& input, const std::vector<LaunchRow>& rows);
+void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& rows, artifact::Tree& tree);
 
 }  // namespace herdc::kubernetes

@@ -6,11 +6,10 @@
 #include <set>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/model/topology/kubernetes.h"
+#include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::kubernetes {
 namespace {

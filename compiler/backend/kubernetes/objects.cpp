@@ -12,7 +12,6 @@
 #include "compiler/support/base/cron.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_kubernetes.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -8,7 +8,6 @@
 #include "compiler/model/topology/placement.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::kubernetes {
 namespace {

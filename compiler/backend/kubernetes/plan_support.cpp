@@ -8,7 +8,6 @@
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/model_diff.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::kubernetes {
 namespace {

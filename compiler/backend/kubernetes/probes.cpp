@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::kubernetes {
 namespace {
@@ -43,7 +42,7 @@ Document health_probe(const Builder& builder, model::AppHealthView health) {
   if (health.port())
     report(health.port(), "cannot have a `port`; use a variable such as `$PORT0` in the command");
   auto probe = Document::object(health.span());
-  for (const auto& word : {std::string("/bin/sh"), std::string("-c"), command.value_or("")})
+  for (const auto& word : command.to_vector())
     append(probe, "exec.command", literal(builder, word, command.span()));
   return probe;
 }

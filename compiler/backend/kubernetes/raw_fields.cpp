@@ -9,8 +9,6 @@
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_kubernetes.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::kubernetes {
 namespace {

@@ -147,7 +147,6 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
 
 }  // namespace
 
-const backend::Engine engine = {
-    .title = "Kubernetes", .support = support, .discover = &discover, .assembles_secrets = true};
+const backend::Engine engine = {.support = support, .discover = &discover, .assembles_secrets = true};
 
 }  // namespace herdc::kubernetes

@@ -6,13 +6,11 @@
 
 #include <set>
 
-#include "compiler/backend/image/contexts.h"
-#include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/quoting.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 
 namespace herdc::launcher {
 namespace {
@@ -107,12 +105,6 @@ void add_tables(artifact::Lines& lines, const Script& script, const model::Model
   add_map(lines, "The strings that contain secrets.", "secret_templates", templates);
 }
 
-/// Appends a shell file without its first line.
-void add_code(artifact::Lines& lines, std::string_view text) {
-  text.remove_prefix(text.find('\n') + 1);
-  lines.add("").add(text.substr(0, text.size() - 1));
-}
-
 }  // namespace
 
 void add_api_password(Script& script, Row& row, const model::Model& model, model::DeclId scheduler) {
@@ -123,39 +115,34 @@ void add_api_password(Script& script, Row& row, const model::Model& model, model
   if (secret && secret.file()) script.secret_files.emplace(secret->name, Row{*secret.file(), origins});
 }
 
-std::string_view assembler() {
-  return std::ranges::find(embedded::launcher_scripts, "assemble.sh",
-                           [](const auto& file) { return file.path; })
-      ->bytes;
-}
-
-artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,
-                            const image::MissingPins& pins) {
+void generate(const Script& script, const model::Model& model, const image::MissingPins& pins,
+              artifact::Tree& tree) {
   const auto& cluster = model[model.cluster];
-  artifact::Lines lines(cluster.span);
-  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
-  lines.add(
-      fmt::format("# Launches the apps and jobs of cluster {} in this directory. See --help.", cluster.name));
-  lines.add(
-      "# jq has its own variables, no engine uses all of the shared code, and functions are called by name.");
-  lines.add("# shellcheck disable=SC2016,SC2034,SC2317").add("set -euo pipefail").add("");
-  lines.add("cluster=" + posix_word(script.marker)).add("deployment_name=" + posix_word(tree));
+  auto lines = runtime::script_head(
+      fmt::format("Launches the apps and jobs of cluster {} in this directory.", cluster.name),
+      {cluster.span});
+  lines.add("");
+  lines.add("cluster=" + posix_word(script.marker)).add("deployment_name=" + posix_word(tree.name));
   lines.add(
       "identity=" + posix_word(fmt::format("{}/{}/{}", cluster.name, model.environment, model.project_id)) +
       " # cluster, environment and project");
   add_tables(lines, script, model);
-  if (!script.logins.empty()) lines.append(image::login_table(model, script.logins));
+  if (!script.logins.empty()) lines.append(runtime::login_table(model, script.logins));
   std::vector<image::Blocked> blocked;
   for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
     for (const auto id : model::of_kind_on(model, kind, script.engine))
       if (pins.contains(id)) blocked.push_back({model[id].name, pins.at(id), model[id].span});
   image::add_missing_pins(lines, blocked);
-  image::add_require_pins(lines);
+  runtime::add_library(lines.add(""));
+  lines.add("launch_main \"$@\"");
+  tree.add(std::move(lines).finish(script.engine + "/launch.sh", "cluster " + cluster.name, true));
+
+  std::vector parts{runtime::part("logins"), runtime::part("pins"), runtime::part("assemble")};
   for (const auto& file : embedded::launcher_scripts)
-    if (script.uses_http || file.path != "http.sh") add_code(lines, file.bytes);
-  for (const auto text : script.code) add_code(lines, text);
-  lines.add("").add("launch_main \"$@\"");
-  return std::move(lines).finish(script.engine + "/launch.sh", "cluster " + cluster.name, true);
+    if (script.uses_http || file.path != "http.sh") parts.push_back(runtime::body(file));
+  for (const auto& file : script.code) parts.push_back(runtime::body(file));
+  tree.add(runtime::library(cluster.span, parts)
+               .finish(script.engine + "/lib.sh", "cluster " + cluster.name, false));
 }
 
 }  // namespace herdc::launcher

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "compiler/backend/image/missing_pins.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/model/model.h"
 #include "compiler/model/topology/logins.h"
@@ -31,19 +32,15 @@ struct Script {
   std::vector<Row> workloads = {};               ///< "NAME SCHEDULER app|job WORD...", in launch order
   std::map<std::string, Row> secret_files = {};  ///< the path of each secret that has a `file`, by name
   topology::Logins logins = {};                  ///< those that the script passes to the scheduler
-  std::vector<std::string_view> code = {};       ///< shell files whose first line is a shellcheck directive
+  std::vector<embedded::File> code = {};         ///< the shell files of the engine
 };
 
 /// Appends a word to `row` for the shell function `credential`: the name of the secret that the API of a
 /// Marathon or a Chronos requires, or "-".
 void add_api_password(Script& script, Row& row, const model::Model& model, model::DeclId scheduler);
 
-/// Returns scripts/assemble.sh, for the other scripts that deliver secrets.
-std::string_view assembler();
-
-/// Generates ENGINE/launch.sh for the generated directory named `tree`. The script skips the apps and jobs in
-/// `pins`.
-artifact::Artifact generate(const Script& script, const model::Model& model, const std::string& tree,
-                            const image::MissingPins& pins);
+/// Adds ENGINE/launch.sh and its lib.sh to `tree`. The script skips the apps and jobs in `pins`.
+void generate(const Script& script, const model::Model& model, const image::MissingPins& pins,
+              artifact::Tree& tree);
 
 }  // namespace herdc::launcher

@@ -64,37 +64,14 @@ Document number(std::string digits) {
   return {artifact::Number{std::move(digits)}, {}};
 }
 
-/// Evaluates a word for one row of the host table, as Bash does. Accepts only what `ShellWord` writes.
+/// Returns the value of a word for one row of the host table.
 Flag evaluate(const docker::Word& word, const docker::Row& row) {
-  const auto& text = word.text.text();
   Flag result;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    if (text[at] == '"') {
-      const auto end = text.find('"', at + 1);
-      const auto name = text.substr(at + 2, end - at - 2);
-      const auto column = std::ranges::find(row.columns, name, [](const auto& pair) { return pair.first; });
-      result.value += column == row.columns.end() ? row.address : column->second;
-      result.varies = true;
-      at = end;
-    } else if (text[at] == '\'') {
-      const auto end = text.find('\'', at + 1);
-      result.value += text.substr(at + 1, end - at - 1);
-      at = end;
-    } else if (text[at] == '$') {
-      for (at += 2; text[at] != '\''; ++at) {
-        char c = text[at];
-        if (c == '\\' && text[++at] == 'x') {
-          c = static_cast<char>(std::stoi(text.substr(at + 1, 2), nullptr, 16));
-          at += 2;
-        } else if (c == '\\') {
-          c = text[at] == 'n' ? '\n' : text[at] == 't' ? '\t' : text[at];
-        }
-        result.value += c;
-      }
-    } else {
-      result.value += text[at] == '\\' ? text[++at] : text[at];
-    }
-  }
+  result.value = word.text.expand([&](const std::string& name) {
+    result.varies = true;
+    const auto column = std::ranges::find(row.columns, name, [](const auto& pair) { return pair.first; });
+    return column == row.columns.end() ? row.address : column->second;
+  });
   return result;
 }
 
@@ -105,7 +82,8 @@ void add_task_variables(const model::Model& model, const Unit& unit, std::size_t
     flags.push_back({"env", name + "=" + value});
   };
   set("HOST", unit.containers[index]);
-  if (model::runs_on(model, *unit.view, "marathon")) set("MARATHON_APP_ID", model::app_id(unit.view));
+  if (model::engine_with(model, *unit.view, &schema::EngineTraits::uses_mesos))
+    set("MARATHON_APP_ID", model::app_id(unit.view));
   std::vector<std::string> numbers;
   for (const auto& [name, port] : unit.view.ports().in_written_order()) {
     const auto text = std::to_string(unit.ports.at(name));
@@ -122,14 +100,15 @@ void add_task_variables(const model::Model& model, const Unit& unit, std::size_t
 /// Adds the flags for the fields that only apps have.
 void add_app_flags(model::AppView app, std::vector<Flag>& flags) {
   flags.push_back({"restart", "always"});
-  if (const auto health = app.health(); health.command())
-    flags.insert(flags.end(), {{"health-cmd", "CMD-SHELL"},
-                               {"health-cmd", *health.command()},
-                               {"health-interval",
+  if (const auto health = app.health(); health.command()) {
+    flags.push_back({"health-cmd", "CMD"});
+    for (const auto word : health.command()) flags.push_back({"health-cmd", *word});
+    flags.insert(flags.end(), {{"health-interval",
                                 image::docker_duration(std::min(*health.interval(), max_health_interval))},
                                {"health-timeout", image::docker_duration(*health.timeout())},
                                {"health-start-period", image::docker_duration(*health.start_period())},
                                {"health-retries", std::to_string(*health.retries())}});
+  }
   if (app.cmd()) flags.insert(flags.end(), {{"entrypoint", "/bin/sh"}, {"", "-c"}, {"", *app.cmd()}});
 }
 

@@ -9,9 +9,9 @@
 #include "compiler/backend/image/data_owner.h"
 #include "compiler/backend/image/health.h"
 #include "compiler/backend/image/quoting.h"
-#include "compiler/backend/launcher/script.h"
 #include "compiler/backend/local/flags.h"
 #include "compiler/backend/local/proxy.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
@@ -106,7 +106,7 @@ class Generator {
       ignore(port.allow_from().exists(), "allow_from");
       ignore(port.labels().exists(), "ports.labels");
       if (port.service() && *port.service() != unit.ports.at(key) &&
-          model::runs_on(model_, *unit.view, "kubernetes"))
+          model::engine_with(model_, *unit.view, &schema::EngineTraits::has_task_network))
         selection_.note("Its name leads to the port of the container, and not to the `service` port",
                         fmt::format("{} ({})", name, key));
     }
@@ -185,7 +185,7 @@ class Generator {
     if (unit.job || unit.view.network() == "none") return;
     if (unit.view.is_app()) {
       // The name of its Service. The other schedulers give an app no name.
-      if (model::runs_on(model_, *unit.view, "kubernetes"))
+      if (model::engine_with(model_, *unit.view, &schema::EngineTraits::has_task_network))
         append(service.object_at("networks", {}).object_at("default", {}), "aliases",
                literal(replace_all(replace_all(unit.view->name, "_", "-"), ".", "-")));
       return;
@@ -443,18 +443,15 @@ class Generator {
   void add_images() {
     if (images_.empty()) return;
     const auto& cluster = model_[model_.cluster];
-    put("images/lib.sh", generated_.artifacts.at("images/lib.sh").bytes);
+    for (const auto* path : {"images/lib.sh", "images/project.conf"})
+      put(path, generated_.artifacts.at(path).bytes);
     bool has_builds = false;
     for (const auto id : images_) {
       auto context = input_.images.contexts.at(id);
       has_builds = has_builds || !context.builds.empty();
       context.architectures.assign(topology::all_architectures.begin(), topology::all_architectures.end());
-      docker::ImageBuild image{model_[id].name,
-
-                               {model_[id].span},
-                               &context,
-                               {},
-                               model::ImageView(model_[id])};
+      docker::ImageBuild image{
+          model_[id].name, {model_[id].span}, &context, {}, model::ImageView(model_[id])};
       for (const auto parent : context.parents) image.parents.push_back(model_[parent].name);
       result_.files.add(
           docker::image_entry(image).finish("images/build.d/" + image.directory + ".conf", "", false));
@@ -471,7 +468,7 @@ class Generator {
     for (const auto& [key, volume] : volumes_)
       if (!volume.owner.empty())
         volumes += command({"create_volume", volume.name, volume.owner, volume.image});
-    auto text = fmt::format("{}\n{}", embedded::compose_scripts.front().bytes, launcher::assembler());
+    auto text = fmt::format("{}\n{}\n", embedded::compose_scripts.front().bytes, runtime::part("assemble"));
     for (const auto& [name, body] :
          {std::pair{"read_secrets", reads_}, std::pair{"create_volumes", volumes},
           std::pair{"start_all", steps_}, std::pair{"show_urls", routes_ + ports_}})

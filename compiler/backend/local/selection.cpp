@@ -6,8 +6,8 @@
 
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/topology/ensemble.h"
-#include "compiler/model/topology/kubernetes.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/topology/routes.h"
@@ -53,9 +53,10 @@ std::string_view word_at(std::string_view text, std::size_t at) {
 
 /// Returns the ports on which the containers listen. Other pods may rely on the numbers of Kubernetes.
 std::map<std::string, std::int64_t> port_numbers(const model::Model& model, model::Workload workload) {
-  const auto of_pod = workload.is_app() && model::runs_on(model, *workload, "kubernetes")
-                          ? topology::pod_ports(model::AppView(*workload))
-                          : std::vector<std::int64_t>{};
+  const auto of_pod =
+      workload.is_app() && model::engine_with(model, *workload, &schema::EngineTraits::has_task_network)
+          ? topology::pod_ports(model::AppView(*workload))
+          : std::vector<std::int64_t>{};
   std::map<std::string, std::int64_t> numbers;
   for (const auto& [name, port] : workload.ports().in_written_order()) {
     const auto assigned = of_pod.empty() ? first_assigned_port + std::ssize(numbers) : of_pod[numbers.size()];
@@ -118,7 +119,8 @@ void Selection::omit_infrastructure() {
 std::string Selection::reason_to_omit(DeclId id, model::JobView job) const {
   const auto app = model::as<model::AppView>(model[id]);
   // A job of Chronos without a schedule can depend on a scheduled one.
-  if (model::runs_on(model, model[id], "chronos")) return "Chronos runs it";
+  if (const auto* engine = model::engine_with(model, model[id], &schema::EngineTraits::runs_apps, false))
+    return fmt::format("{} runs it", engine->title);
   if (app && !app.image()) return "it has no image";
   if (app ? *app.instances() == 0 : !job && model.hosts_of(id).empty()) return "it has no instances";
   if (job && model::mode_of(job) != model::JobMode::once) return "it is a scheduled or manual job";

@@ -4,9 +4,9 @@
 
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/agents.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/agents.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 

@@ -13,7 +13,6 @@
 #include "compiler/model/apps.h"
 #include "compiler/model/model.h"
 #include "compiler/model/views.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::marathon {

@@ -8,8 +8,8 @@
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/launchers.h"
-#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/parallel.h"
 
@@ -60,7 +60,7 @@ class AppEmitter {
       tree_.add(std::move(apps[i]->file));
     }
     cross_check_.check_groups();
-    tree_.add(launch_script(input_, std::move(rows_), sink_));
+    add_launcher(input_, std::move(rows_), tree_, sink_);
   }
 
  private:

@@ -6,6 +6,7 @@
 
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/model/apps.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ports.h"
 
 namespace herdc::marathon {
@@ -27,7 +28,8 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   backend::Discovery result{.endpoints = {},
                             .service = model::app_id(app),
                             .port = port_selector(targets, app, port),
-                            .origins = {targets.span()}};
+                            .origins = {targets.span()},
+                            .named_pools = topology::mesos_pools(model)};
   const model::ServiceView marathon(model[scheduler]);
   const auto ports = marathon.ports();
   const auto api = ports.contains("http") || ports.empty() ? ports["http"] : (*ports.begin()).second;

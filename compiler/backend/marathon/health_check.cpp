@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/image/quoting.h"
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/support/base/spelling.h"
@@ -79,8 +80,11 @@ class HealthCheckBuilder {
   void put_command() {
     const auto command = health_.command();
     if (!command) return report(health_.protocol(), "needs a `command`");
+    std::vector<std::string> words;  // Marathon has only the shell form
+    for (const auto word : command) words.push_back(image::posix_word(*word));
     entry_.put("command", Document::object(command.span()))
-        .put("value", Document::string(*command, command.span()));
+        .put("value",
+             Document::string(topology::shell_command(health_).value_or(join(words, " ")), command.span()));
     if (health_.port())
       report(health_.port(), "cannot have a `port`; use a variable such as `$PORT0` in the command");
   }

@@ -3,9 +3,8 @@
 #include <fmt/format.h>
 #include <herdc/embedded_marathon_scripts.h>
 
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/views.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::marathon {
 namespace {
@@ -56,8 +55,8 @@ void check_dependencies(const model::Model& model, const std::vector<DeclId>& al
   }
 }
 
-artifact::Artifact launch_script(const backend::Input& input, std::vector<launcher::Row> apps,
-                                 DiagnosticSink& sink) {
+void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, artifact::Tree& tree,
+                  DiagnosticSink& sink) {
   const auto& model = input.model;
   launcher::Script script{.engine = "marathon",
                           .marker = model[model.cluster].name,
@@ -67,8 +66,8 @@ artifact::Artifact launch_script(const backend::Input& input, std::vector<launch
     script.schedulers.push_back(marathon_endpoints(script, model, id, sink));
   if (script.schedulers.empty())
     script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});
-  for (const auto& file : embedded::marathon_scripts) script.code.push_back(file.bytes);
-  return launcher::generate(script, model, input.tree, input.images.missing_pins);
+  for (const auto& file : embedded::marathon_scripts) script.code.push_back(file);
+  launcher::generate(script, model, input.images.missing_pins, tree);
 }
 
 }  // namespace herdc::marathon

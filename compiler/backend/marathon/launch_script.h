@@ -13,8 +13,8 @@ inline constexpr const char* external_marathon = "marathon";
 
 /// Generates marathon/launch.sh for `apps`, which are in launch order. Reports a Marathon service whose API
 /// the script cannot reach.
-artifact::Artifact launch_script(const backend::Input& input, std::vector<launcher::Row> apps,
-                                 DiagnosticSink& sink);
+void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, artifact::Tree& tree,
+                  DiagnosticSink& sink);
 
 /// Reports dependencies of `app` that run on another Marathon.
 void check_dependencies(const model::Model& model, const std::vector<model::DeclId>& all, model::DeclId app,

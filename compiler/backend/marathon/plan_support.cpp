@@ -12,10 +12,9 @@
 #include "compiler/backend/marathon/launch_script.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::marathon {
 namespace {

@@ -7,6 +7,7 @@
 
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/backend/marathon/app_builder.h"
+#include "compiler/formats/artifact/merge.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -164,57 +165,24 @@ class RawFieldConverter {
   AppBuilder& builder_;
 };
 
-/// The merge of raw fields into the definition that was built from the app's typed fields.
-class RawFieldMerger {
- public:
-  explicit RawFieldMerger(AppBuilder& builder) : builder_(builder) {}
-
-  void into(Document& existing, Document&& added, const std::string& path) {
-    if (existing.is_default) {
-      existing = std::move(added);
-    } else if (is_same_bool(existing, added)) {
-      return;
-    } else if (existing.as_object() != nullptr && added.as_object() != nullptr) {
-      for (auto& [name, member] : *added.as_object()) into_member(existing, name, std::move(member), path);
-    } else if ((path == "container.volumes" || path == "container.docker.parameters") &&
-               existing.as_array() != nullptr && added.as_array() != nullptr) {
-      for (auto& item : *added.as_array()) existing.add(std::move(item));
-    } else {
-      builder_.sink()
-          .report(catalog::field_set_twice, added.span, path)
-          .with_note(existing.span, "it is also set by this")
-          .with_hint("remove one of them")
-          .with_fix(diagnostics::removal_fix(added.span));
-    }
-  }
-
- private:
-  /// Repeating a bool, such as `require_ports = true` next to a fixed host port, is not a conflict.
-  static bool is_same_bool(const Document& existing, const Document& added) {
-    const auto* flag = existing.as_bool();
-    const auto* other = added.as_bool();
-    return flag != nullptr && other != nullptr && *flag == *other;
-  }
-
-  void into_member(Document& existing, const std::string& name, Document&& member, const std::string& path) {
-    const auto inner = path.empty() ? name : path + "." + name;
-    if (const auto found_member = existing.as_object()->find(name);
-        found_member != existing.as_object()->end())
-      into(found_member->second, std::move(member), inner);
-    else
-      existing.put(name, std::move(member));
-  }
-
-  AppBuilder& builder_;
-};
-
 }  // namespace
 
 void merge_raw_fields(AppBuilder& builder) {
   const AnyView raw(builder.app().marathon());
   if (!raw) return;
+  const artifact::MergeRules rules{
+      [](const std::string& path) {
+        return path == "container.volumes" || path == "container.docker.parameters";
+      },
+      [&](const Document& existing, const Document& added, const std::string& path) {
+        builder.sink()
+            .report(catalog::field_set_twice, added.span, path)
+            .with_note(existing.span, "it is also set by this")
+            .with_hint("remove one of them")
+            .with_fix(diagnostics::removal_fix(added.span));
+      }};
   if (auto converted = RawFieldConverter(builder).object(raw, app_schema(), ""))
-    RawFieldMerger(builder).into(builder.document, std::move(*converted), "");
+    artifact::merge(builder.document, std::move(*converted), rules);
 }
 
 }  // namespace herdc::marathon

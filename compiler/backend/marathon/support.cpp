@@ -59,6 +59,8 @@ constexpr backend::FieldSupport supported_fields[] = {
 
 }  // namespace
 
-const backend::Engine engine = {.title = "Marathon", .support = supported_fields, .discover = &discover};
+const backend::Engine engine = {.support = supported_fields,
+                                .discover = &discover,
+                                .discovery_columns = "MARATHON APP-ID PORT-NAME SLOTS [CHECK-PORT-NAME]"};
 
 }  // namespace herdc::marathon

@@ -6,7 +6,7 @@
 
 #include "compiler/backend/image/data_owner.h"
 #include "compiler/backend/marathon/validate.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {

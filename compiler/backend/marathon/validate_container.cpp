@@ -8,7 +8,7 @@
 
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/model/host_paths.h"
-#include "compiler/model/topology/agent_secrets.h"
+#include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {

@@ -4,15 +4,15 @@
 
 #include <algorithm>
 
-#include "compiler/backend/image/login_table.h"
 #include "compiler/backend/mesos/app_support.h"
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/logins.h"
-#include "compiler/model/topology/marathons.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
@@ -253,7 +253,7 @@ class PoolBuilder {
   /// The agent would publish the logins if it received them through its flag `docker_config`.
   void add_logins() {
     const auto logins = topology::logins_of(model_, model_.id_of(*pool_));
-    result_.logins = image::login_table(model_, logins);
+    result_.logins = runtime::login_table(model_, logins);
     if (logins.empty() || pool_.env().contains("DOCKER_CONFIG")) return;
     auto& entry = result_.private_entries.emplace_back(
         backend::PrivateEntry{"", "DOCKER_CONFIG", "", topology::agent_docker_directory, {}, {}});

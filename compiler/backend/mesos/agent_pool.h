@@ -8,7 +8,6 @@
 #include "compiler/backend/mesos/flag_table.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"
-#include "compiler/support/diagnostics/catalog_mesos.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::mesos {
@@ -67,7 +66,7 @@ struct AgentPool {
   std::vector<AgentHost> hosts;
   std::optional<Package> package;
   std::vector<backend::PrivateEntry> private_entries;
-  artifact::Lines logins{{}};  ///< see `image::login_table`
+  artifact::Lines logins{{}};  ///< see `runtime::login_table`
 };
 
 /// Returns whether the agents of `pool` run ClusterD, according to `targets.layout` or else to their package.
@@ -105,5 +104,7 @@ std::optional<Flag> resolve_flag(const std::string& name, FlagType guess, const 
 
 /// Renders slaves/POOL/provision.sh.
 artifact::Lines provision_script(const AgentPool& agents);
+/// Renders the lib.sh of that script.
+artifact::Lines provision_library(Span pool);
 
 }  // namespace herdc::mesos

@@ -7,7 +7,6 @@
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
-#include "compiler/support/diagnostics/catalog_mesos.h"
 
 namespace herdc::mesos {
 namespace {
@@ -30,6 +29,7 @@ class PoolEmitter {
     }
     if (agents_.package && agents_.package->key != nullptr) add_key(*agents_.package);
     put(directory_ + "provision.sh", provision_script(agents_), true);
+    put(directory_ + "lib.sh", provision_library(agents_.span), false);
   }
 
  private:

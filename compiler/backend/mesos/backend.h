@@ -58,6 +58,7 @@ inline constexpr backend::Backend backend = {
     .claims = &claims,
     .resource_kinds = resource_kinds,
     .rules = model_rules,
+    .provisions_agents = true,
 };
 
 }  // namespace herdc::mesos

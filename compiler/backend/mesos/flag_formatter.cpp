@@ -6,7 +6,7 @@
 #include <array>
 
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/engines/agents.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 

@@ -8,7 +8,6 @@
 #include "compiler/model/model.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/json.h"
-#include "compiler/support/diagnostics/catalog_mesos.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::mesos {

@@ -9,7 +9,7 @@
 
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/engines/agents.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 

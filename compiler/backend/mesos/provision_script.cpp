@@ -1,44 +1,17 @@
 #include <fmt/format.h>
-#include <herdc/embedded_mesos_report.h>
 #include <herdc/embedded_mesos_scripts.h>
 
-#include <algorithm>
-
-#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::mesos {
 namespace {
 
-std::string literal(std::string_view text) {
-  return artifact::ShellWord::literal(text).text();
-}
+using runtime::literal;
+using runtime::literals;
 
-std::string literals(const std::vector<std::string>& words) {
-  std::vector<std::string> quoted;
-  for (const auto& word : words) quoted.push_back(literal(word));
-  return join(quoted, " ");
-}
-
-/// Appends NAME.sh of `files` without its first line, which is a shellcheck directive.
-void add_part(artifact::Lines& lines, const auto& files, std::string_view name) {
-  const auto path = std::string(name) + ".sh";
-  const auto file = std::find_if(files.begin(), files.end(), [&](const auto& f) { return f.path == path; });
-  auto text = file->bytes.substr(file->bytes.find('\n') + 1);
-  while (text.ends_with('\n')) text.remove_suffix(1);
-  lines.add("").add(text);
-}
-
-void add_head(artifact::Lines& lines, const AgentPool& agents) {
-  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
-  lines.add(fmt::format("# Provisions a host of pool {} as a Mesos agent of cluster {}. See --help.",
-                        agents.pool, agents.cluster),
-            {agents.span, agents.cluster_span});
-  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared code below");
-  lines.add("# shellcheck disable=SC2016 # a `$` in single quotes is literal");
-  lines.add("set -euo pipefail");
+void add_names(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("");
   lines.add("cluster=" + literal(agents.cluster), {agents.span, agents.cluster_span});
   lines.add("pool=" + literal(agents.pool));
@@ -87,7 +60,7 @@ void add_row(artifact::Lines& lines, const AgentHost& host, std::size_t position
     words.insert(words.end(), {setting.file, setting.text});
     origins.insert(origins.end(), setting.origins.begin(), setting.origins.end());
   }
-  lines.add(fmt::format("    {}) host_index={} address={} host_flags=({}) ;;", literal(host.name), position,
+  lines.add(fmt::format("    {}) host_index={} address={} host_flags={} ;;", literal(host.name), position,
                         literal(host.address), literals(words)),
             origins);
 }
@@ -102,7 +75,7 @@ void add_table(artifact::Lines& lines, const AgentPool& agents) {
   std::vector<std::string> qualified;
   for (const auto& host : agents.hosts)
     if (host.name.find('.') != std::string::npos) qualified.push_back(host.name);
-  if (!qualified.empty()) lines.add(fmt::format("qualified_hosts=({})", literals(qualified)), origins);
+  if (!qualified.empty()) lines.add("qualified_hosts=" + literals(qualified), origins);
   lines.add("at_host() {").add("  case $1 in");
   for (std::size_t i = 0; i < agents.hosts.size(); ++i) add_row(lines, agents.hosts[i], i);
   lines.add("    *) return 1 ;;").add("  esac").add("}");
@@ -111,20 +84,28 @@ void add_table(artifact::Lines& lines, const AgentPool& agents) {
 }  // namespace
 
 artifact::Lines provision_script(const AgentPool& agents) {
-  artifact::Lines lines(agents.span);
-  add_head(lines, agents);
+  auto lines =
+      runtime::script_head(fmt::format("Provisions a host of pool {} as a Mesos agent of cluster {}.",
+                                       agents.pool, agents.cluster),
+                           {agents.span, agents.cluster_span});
+  add_names(lines, agents);
   add_masters(lines, agents);
   add_flags(lines, agents);
   add_package(lines, agents);
   backend::add_private_entries(lines, agents.private_entries);
   lines.append(agents.logins);
   add_table(lines, agents);
-  add_part(lines, embedded::mesos_report, "report");
-  for (const auto* part : {"log", "host", "differences", "init", "package", "defaults", "versions", "private",
-                           "registration", "provision"})
-    add_part(lines, embedded::mesos_scripts, part);
-  lines.add("").add("provision_main \"$@\"");
+  runtime::add_library(lines.add(""));
+  lines.add("provision_main \"$@\"");
   return lines;
+}
+
+artifact::Lines provision_library(Span pool) {
+  auto parts = runtime::agent_parts();
+  for (const auto* name :
+       {"differences", "init", "package", "defaults", "versions", "registration", "provision"})
+    parts.push_back(runtime::part(name, embedded::mesos_scripts));
+  return runtime::library(pool, parts);
 }
 
 }  // namespace herdc::mesos

@@ -4,8 +4,8 @@
 
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/agents.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/agents.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 

@@ -39,6 +39,7 @@ inline constexpr backend::Backend backend = {
     .resource_kinds = resource_kinds,
     .rules = model_rules,
     .engine = &engine,
+    .provisions_agents = true,
 };
 
 }  // namespace herdc::nomad

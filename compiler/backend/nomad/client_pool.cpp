@@ -10,7 +10,6 @@
 #include "compiler/model/topology/logins.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "compiler/backend/agent_files.h"
 #include "compiler/formats/artifact/document.h"
-#include "compiler/model/topology/nomad.h"
+#include "compiler/model/topology/engines/nomad.h"
 
 namespace herdc::nomad {
 

@@ -1,15 +1,13 @@
 #include "compiler/backend/nomad/clients.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_agent_scripts.h>
-#include <herdc/embedded_client_report.h>
 #include <herdc/embedded_nomad_scripts.h>
 
 #include <algorithm>
 
-#include "compiler/backend/image/login_table.h"
 #include "compiler/backend/image/packages.h"
 #include "compiler/backend/nomad/client_pool.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
@@ -18,18 +16,7 @@ namespace herdc::nomad {
 namespace {
 
 using artifact::Lines;
-
-std::string shell_literal(std::string_view text) {
-  return artifact::ShellWord::literal(text).text();
-}
-
-/// Returns an embedded script without its first line, which is a shebang or a shellcheck directive.
-std::string_view script_body(const auto& files, std::string_view path) {
-  const auto file = std::find_if(files.begin(), files.end(), [&](const auto& f) { return f.path == path; });
-  auto text = file->bytes.substr(file->bytes.find('\n') + 1);
-  while (text.ends_with('\n')) text.remove_suffix(1);
-  return text;
-}
+using runtime::literal;
 
 /// Returns the pin of the clients' package, whose members are empty if herd.lock has none.
 model::DebPin client_pin(const model::Model& model, const ClientPool& clients) {
@@ -44,10 +31,10 @@ void add_client_package(Lines& lines, const model::Model& model, const ClientPoo
   const std::vector origins{source.span(), source.repository().span(), source.version().span(),
                             clients.pool.architecture().span(), clients.pool.masters().span()};
   lines.add("").add("# The package that contains the Nomad binary, as herd.lock pins it.");
-  lines.add("package_name=" + shell_literal(*source.name()), origins);
-  lines.add("package_version=" + shell_literal(pin.version), origins);
-  lines.add("package_url=" + shell_literal(pin.url), origins);
-  lines.add("package_sha256=" + shell_literal(pin.digest.substr(pin.digest.find(':') + 1)), origins);
+  lines.add("package_name=" + literal(*source.name()), origins);
+  lines.add("package_version=" + literal(pin.version), origins);
+  lines.add("package_url=" + literal(pin.url), origins);
+  lines.add("package_sha256=" + literal(pin.digest.substr(pin.digest.find(':') + 1)), origins);
 }
 
 void add_client_hosts(Lines& lines, const model::Model& model, model::SlavesView pool) {
@@ -55,9 +42,8 @@ void add_client_hosts(Lines& lines, const model::Model& model, model::SlavesView
   std::vector<std::string> qualified;
   for (const auto id : pool.hosts())
     if (const auto& name = model.hosts[*id].name; name.find('.') != std::string::npos)
-      qualified.push_back(shell_literal(name));
-  if (!qualified.empty())
-    lines.add(fmt::format("qualified_hosts=({})", join(qualified, " ")), pool.hosts().span());
+      qualified.push_back(name);
+  if (!qualified.empty()) lines.add("qualified_hosts=" + runtime::literals(qualified), pool.hosts().span());
   lines.add("at_host() {").add("  case $1 in");
   for (const auto id : pool.hosts()) {
     const auto& host = model.hosts[*id];
@@ -65,8 +51,8 @@ void add_client_hosts(Lines& lines, const model::Model& model, model::SlavesView
     for (const auto& [name, value] : pool.attributes())
       origins.insert(origins.end(), {value.span(), value.key_span()});
     const auto json = artifact::print_json(host_config(model, pool, *id)).finish("", "", false).bytes;
-    lines.add(fmt::format("    {}) address={} host_config={} ;;", shell_literal(host.name),
-                          shell_literal(host.address), shell_literal(trim(json, "\n"))),
+    lines.add(fmt::format("    {}) address={} host_config={} ;;", literal(host.name), literal(host.address),
+                          literal(trim(json, "\n"))),
               origins);
   }
   lines.add("    *) return 1 ;;").add("  esac").add("}");
@@ -75,41 +61,33 @@ void add_client_hosts(Lines& lines, const model::Model& model, model::SlavesView
 Lines client_script(const model::Model& model, const ClientPool& clients) {
   const auto& cluster = model[model.cluster];
   const auto pool = clients.pool;
-  Lines lines(pool->span);
-  lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
-  lines.add(fmt::format("# Provisions a host of pool {} as a Nomad client of cluster {}. See --help.",
-                        pool->name, cluster.name),
-            {pool->span, cluster.span});
-  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared code below");
-  lines.add("# shellcheck disable=SC2016 # a `$` in single quotes is literal");
-  lines.add("# shellcheck disable=SC2317 # some of the shared functions are only for Mesos agents");
-  lines.add("set -euo pipefail").add("");
-  lines.add("cluster=" + shell_literal(cluster.name), {pool->span, cluster.span});
-  lines.add("pool=" + shell_literal(pool->name));
+  auto lines = runtime::script_head(
+      fmt::format("Provisions a host of pool {} as a Nomad client of cluster {}.", pool->name, cluster.name),
+      {pool->span, cluster.span});
+  lines.add("");
+  lines.add("cluster=" + literal(cluster.name), {pool->span, cluster.span});
+  lines.add("pool=" + literal(pool->name));
   const auto* port = clients.config.find("ports.http");
   lines.add(fmt::format("http_port={}", port == nullptr ? 4646 : artifact::integer_of(*port)),
             port == nullptr ? pool->span : port->span);
-  lines.add("certificate=" + shell_literal(clients.config.string_at("tls.cert_file")), pool.masters().span());
+  lines.add("certificate=" + literal(clients.config.string_at("tls.cert_file")), pool.masters().span());
 
   lines.add("")
       .add("# Addresses of the servers. The route to them determines the client's IP address.")
       .add("masters=(");
-  for (const auto& server : clients.servers) lines.add("  " + shell_literal(server.address), server.origins);
+  for (const auto& server : clients.servers) lines.add("  " + literal(server.address), server.origins);
   lines.add(")");
   add_client_package(lines, model, clients);
   lines.add("").add("# Directories that tasks mount, with their owners.");
   lines.add("directories=(");
   for (const auto& [path, own] : clients.directories)
-    lines.add(fmt::format("  {} {}", shell_literal(path), shell_literal(own.owner)), own.origins);
+    lines.add(fmt::format("  {} {}", literal(path), literal(own.owner)), own.origins);
   lines.add(")");
   backend::add_private_entries(lines, clients.private_entries);
-  lines.append(image::login_table(model, topology::logins_of(model, model.id_of(*pool))));
+  lines.append(runtime::login_table(model, topology::logins_of(model, model.id_of(*pool))));
   add_client_hosts(lines, model, pool);
-  lines.add("").add(script_body(embedded::client_report, "report.sh"));
-  for (const auto* part : {"log.sh", "host.sh", "private.sh"})
-    lines.add("").add(script_body(embedded::agent_scripts, part));
-  lines.add("").add(script_body(embedded::nomad_scripts, "provision.sh"));
-  lines.add("").add("provision_main \"$@\"");
+  runtime::add_library(lines.add(""));
+  lines.add("provision_main \"$@\"");
   return lines;
 }
 
@@ -117,7 +95,7 @@ void emit_keys_script(const model::Model& model, artifact::Tree& tree) {
   for (const auto service : model::all<model::ServiceView>(model)) {
     if (!topology::is_nomad(*service) || !topology::nomad_servers(model, model.id_of(*service)).ca) continue;
     Lines lines(service.provides().span());
-    lines.add("#!/usr/bin/env bash").add(image::banner).add(script_body(embedded::nomad_scripts, "keys.sh"));
+    lines.add("#!/usr/bin/env bash").add(image::banner).add(runtime::part("keys", embedded::nomad_scripts));
     tree.add(lines.finish("nomad/keys.sh", "cluster " + model[model.cluster].name, true));
     return;
   }
@@ -186,6 +164,9 @@ void emit_clients(const backend::Input& input, artifact::Tree& tree, DiagnosticS
     const auto owner = "slaves " + model[id].path;
     tree.add(artifact::print_json(clients.config).finish(directory + "client.json", owner, false));
     tree.add(client_script(model, clients).finish(directory + "provision.sh", owner, true));
+    auto parts = runtime::agent_parts();
+    parts.push_back(runtime::part("provision", embedded::nomad_scripts));
+    tree.add(runtime::library(model[id].span, parts).finish(directory + "lib.sh", owner, false));
   }
   if (!pools.empty()) check_client_registry(model, sink);
 }

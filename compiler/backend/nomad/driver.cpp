@@ -10,7 +10,6 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {

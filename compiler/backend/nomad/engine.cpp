@@ -4,7 +4,7 @@
 
 #include "compiler/backend/nomad/backend.h"
 #include "compiler/backend/nomad/job_builder.h"
-#include "compiler/model/topology/nomad.h"
+#include "compiler/model/topology/engines/nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -165,7 +165,9 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
 
 }  // namespace
 
-const backend::Engine engine = {
-    .title = "Nomad", .support = support, .discover = &discover, .assembles_secrets = true};
+const backend::Engine engine = {.support = support,
+                                .discover = &discover,
+                                .assembles_secrets = true,
+                                .discovery_columns = "NOMAD SERVICE - SLOTS [CHECK-SERVICE]"};
 
 }  // namespace herdc::nomad

@@ -12,8 +12,6 @@
 #include "compiler/model/topology/placement.h"
 #include "compiler/support/base/cron.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_engines.h"
-#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {

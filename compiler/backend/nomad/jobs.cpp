@@ -8,12 +8,11 @@
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/backend/nomad/launch_script.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/nomad.h"
 #include "compiler/model/topology/launchers.h"
-#include "compiler/model/topology/nomad.h"
 #include "compiler/support/base/parallel.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -141,7 +140,7 @@ void emit_jobs(const backend::Input& input, artifact::Tree& tree, DiagnosticSink
     for (auto& found : sinks[i].take_since(0)) sink.add(std::move(found));
     tree.add(std::move(files[i]));
   }
-  tree.add(launch_script(input, schedulers, order, sink));
+  add_launcher(input, schedulers, order, tree, sink);
 }
 
 void check_jobs(const model::Model& model, DiagnosticSink& sink) {

@@ -7,9 +7,8 @@
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
-#include "compiler/model/topology/nomad.h"
+#include "compiler/model/topology/engines/nomad.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {
@@ -21,12 +20,13 @@ class LaunchScript {
   LaunchScript(const backend::Input& input, DiagnosticSink& sink)
       : input_(input), model_(input.model), sink_(sink) {}
 
-  artifact::Artifact build(const std::vector<DeclId>& schedulers, const std::vector<DeclId>& order) && {
+  void build(const std::vector<DeclId>& schedulers, const std::vector<DeclId>& order,
+             artifact::Tree& tree) && {
     for (const auto id : schedulers) add_scheduler(id);
     for (const auto id : order) add_workload(id);
     for (const auto& file : embedded::nomad_scripts)
-      if (file.path.starts_with("launch/")) script_.code.push_back(file.bytes);
-    return launcher::generate(script_, model_, input_.tree, input_.images.missing_pins);
+      if (file.path.starts_with("launch/")) script_.code.push_back(file);
+    launcher::generate(script_, model_, input_.images.missing_pins, tree);
   }
 
  private:
@@ -99,9 +99,9 @@ class LaunchScript {
 
 }  // namespace
 
-artifact::Artifact launch_script(const backend::Input& input, const std::vector<DeclId>& schedulers,
-                                 const std::vector<DeclId>& order, DiagnosticSink& sink) {
-  return LaunchScript(input, sink).build(schedulers, order);
+void add_launcher(const backend::Input& input, const std::vector<DeclId>& schedulers,
+                  const std::vector<DeclId>& order, artifact::Tree& tree, DiagnosticSink& sink) {
+  LaunchScript(input, sink).build(schedulers, order, tree);
 }
 
 }  // namespace herdc::nomad

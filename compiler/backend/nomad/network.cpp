@@ -8,7 +8,6 @@
 #include "compiler/model/topology/apps.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {

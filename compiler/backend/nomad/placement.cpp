@@ -7,7 +7,6 @@
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/support/base/regex.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {

@@ -8,9 +8,8 @@
 
 #include "compiler/backend/image/release.h"
 #include "compiler/backend/nomad/job_builder.h"
+#include "compiler/formats/artifact/merge.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
-#include "compiler/support/diagnostics/catalog_nomad.h"
 
 namespace herdc::nomad {
 namespace {
@@ -150,34 +149,21 @@ class RawFieldConverter {
   DiagnosticSink& sink_;
 };
 
-/// Merges objects, appends to lists and replaces defaults. Anything else would override a field of the app.
-void merge(Document& existing, Document&& added, const std::string& name, DiagnosticSink& sink) {
-  if (existing.is_default) {
-    existing = std::move(added);
-  } else if (existing.as_object() != nullptr && added.as_object() != nullptr) {
-    for (auto& [key, member] : *added.as_object())
-      if (const auto found = existing.as_object()->find(key); found != existing.as_object()->end())
-        merge(found->second, std::move(member), key, sink);
-      else
-        existing.put(key, std::move(member));
-  } else if (existing.as_array() != nullptr && added.as_array() != nullptr && name != "args" &&
-             name != "entrypoint") {
-    for (auto& item : *added.as_array()) existing.add(std::move(item));
-  } else {
-    sink.report(catalog::nomad_field_set_twice, added.span, name)
-        .with_note(existing.span, "herdc derives it from this")
-        .with_hint("remove it from `nomad`, and set the corresponding field of the app or the job");
-  }
-}
-
 }  // namespace
 
 void merge_raw_fields(JobBuilder& builder) {
   const auto raw = builder.app ? builder.app.nomad() : builder.job.nomad();
+  const artifact::MergeRules rules{
+      [](const std::string& path) { return !path.ends_with(".args") && !path.ends_with(".entrypoint"); },
+      [&](const Document& existing, const Document& added, const std::string& path) {
+        builder.sink.report(catalog::nomad_field_set_twice, added.span, path.substr(path.rfind('.') + 1))
+            .with_note(existing.span, "herdc derives it from this")
+            .with_hint("remove it from `nomad`, and set the corresponding field of the app or the job");
+      }};
   const auto merge_part = [&](Document& part, model::MapView<AnyView> fields, const char* type) {
     if (!fields) return;
     if (auto converted = RawFieldConverter(builder).convert(AnyView(fields.raw()), type, type))
-      merge(part, std::move(*converted), type, builder.sink);
+      artifact::merge(part, std::move(*converted), rules, type);
   };
   merge_part(builder.root, raw.job(), "Job");
   merge_part(builder.group, raw.group(), "TaskGroup");

@@ -9,7 +9,6 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/capacity.h"
 #include "compiler/model/units.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
 
 namespace herdc::nomad {
 namespace {

@@ -10,6 +10,7 @@
 #include "compiler/backend/output/stage.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
+#include "compiler/support/base/parallel.h"
 #include "compiler/support/base/result.h"
 #include "compiler/support/base/text.h"
 
@@ -25,8 +26,7 @@ struct Journal {
     std::string was;  ///< digest of the replaced file; "" for a new file
   };
   std::map<std::string, Write> writes;
-  /// Maps each new directory to an empty one in the staging directory. Renaming that needs no free disk
-  /// space.
+  /// Maps each outermost new directory to its name in the stage, where it already has all of its files.
   std::map<std::string, std::string> directories;
   std::map<std::string, std::string> removals;  ///< path → digest
 };
@@ -173,24 +173,25 @@ Status put_file(const Directory& tree, const Directory& stage, const std::string
   return stage.rename_to(staged, *parent, base_name(path));
 }
 
+/// Moves a staged directory into place. During recovery, one that git has restored meanwhile is kept, and the
+/// comparison that follows examines its files.
 Status put_directory(const Directory& tree, const Directory& stage, const std::string& path,
-                     const std::string& staged) {
-  const auto parent = parent_in(tree, path);
-  if (!parent) return parent.failure();
-  const auto there = parent->entry(base_name(path));
-  if (!there) return there.failure();
+                     const std::string& staged, bool is_recovery) {
   const auto ready = stage.entry(staged);
   if (!ready) return ready.failure();
-  if (there->exists() || !ready->exists()) return success();
-  return stage.rename_to(staged, *parent, base_name(path));
+  if (!ready->exists()) return success();
+  const auto parent = parent_in(tree, path);
+  if (!parent) return parent.failure();
+  const auto status = stage.rename_to(staged, *parent, base_name(path));
+  return !status && is_recovery && status.failure().error_number == ENOTEMPTY ? success() : status;
 }
 
 /// Applies a journal. Idempotent, so that it can be repeated after a crash.
-Status apply(const Directory& tree, const Directory& stage, const Journal& journal) {
+Status apply(const Directory& tree, const Directory& stage, const Journal& journal, bool is_recovery) {
   for (const auto& [path, digest] : journal.removals)
     if (const auto status = remove_file(tree, path, digest); !status) return status;
   for (const auto& [path, staged] : journal.directories)
-    if (const auto status = put_directory(tree, stage, path, staged); !status) return status;
+    if (const auto status = put_directory(tree, stage, path, staged, is_recovery); !status) return status;
   for (const auto& [path, write] : journal.writes)
     if (path != manifest_name)
       if (const auto status = put_file(tree, stage, path, write.staged); !status) return status;
@@ -204,27 +205,57 @@ Status apply(const Directory& tree, const Directory& stage, const Journal& journ
 }
 
 Status finish(const Directory& tree, const std::string& stage_name, const Directory& stage,
-              const Journal& journal) {
-  if (const auto status = apply(tree, stage, journal); !status)
+              const Journal& journal, bool is_recovery) {
+  if (const auto status = apply(tree, stage, journal, is_recovery); !status)
     return Failure{fmt::format("{}; `{}` is partially written; the next build will complete it",
                                status.failure().message, tree.display_path()),
                    status.failure().error_number};
   auto status = stage.remove_file(journal_name);
   if (status) status = tree.remove_all(stage_name);
-  return status ? status : Status(cleanup_failure(status.failure(), stage));
+  if (status) return status;
+  return Failure{
+      fmt::format(
+          "the new files are in place, but `{}` could not be cleaned up; the next build will retry: {}",
+          stage.display_path(), status.failure().message),
+      status.failure().error_number};
 }
 
+struct StagedFile {
+  std::string name;  ///< relative to its directory
+  const NewFile* file;
+};
+
+/// Creates `files` in `directory`. After a failure, some of them may be missing or incomplete.
+Status create_files(const Directory& directory, const std::vector<StagedFile>& files) {
+  std::vector<Status> results(files.size(), success());
+  parallel_for_batches(files.size(), [&](std::size_t begin, std::size_t end) {
+    for (auto i = begin; i < end; ++i) {
+      results[i] = directory.create_file(files[i].name, files[i].file->bytes, files[i].file->mode());
+      if (!results[i]) return;
+    }
+  });
+  const auto failed = std::ranges::find_if_not(results, &Status::ok);
+  return failed == results.end() ? success() : *failed;
+}
+
+/// Writes the new and changed files to the stage, and returns the journal that moves them into place.
 class JournalBuilder {
  public:
   JournalBuilder(const WriteJob& work, const Directory& tree, const Directory& stage)
       : work_(work), tree_(tree), stage_(stage) {}
 
   Result<Journal> stage_all() {
-    if (const auto status = stage_directories(); !status) return status.failure();
     const auto& changes = work_.comparison.changes;
+    std::map<std::string, std::vector<StagedFile>> by_directory;
     for (const auto* paths : {&changes.added, &changes.changed, &changes.modes})
       for (const auto& path : *paths)
-        if (const auto status = stage_file(path); !status) return status.failure();
+        by_directory[parent_path(path)].push_back({base_name(path), &work_.content.files.at(path)});
+    for (auto& [directory, files] : by_directory) {
+      const auto created = outermost_new_directory(directory);
+      const auto status =
+          created.empty() ? stage_files(directory, files) : stage_directory(created, directory, files);
+      if (!status) return status.failure();
+    }
     journal_.removals = work_.comparison.removed_digests;
     return std::move(journal_);
   }
@@ -232,27 +263,38 @@ class JournalBuilder {
  private:
   std::string next_name() { return std::to_string(count_++); }
 
-  Status stage_directories() {
-    const auto& entry_at = work_.comparison.snapshot.entries;
-    for (const auto& [file, content] : work_.content.files)
-      for (const auto& path : directories_above(file)) {
-        const auto found = entry_at.find(path);
-        if (found != entry_at.end() && found->second.kind == FileKind::directory) continue;
-        const auto [entry, fresh] = journal_.directories.try_emplace(path);
-        if (!fresh) continue;
-        entry->second = next_name();
-        if (const auto status = stage_.create_directory(entry->second, 0755); !status) return status;
-      }
-    return success();
+  /// Returns the first directory on the way to `directory` that does not exist yet, or "" if all do.
+  std::string outermost_new_directory(const std::string& directory) const {
+    const auto& entries = work_.comparison.snapshot.entries;
+    auto way = directories_above(directory);
+    way.insert(directory);
+    for (const auto& path : way)
+      if (const auto found = entries.find(path);
+          found == entries.end() || found->second.kind != FileKind::directory)
+        return path;
+    return "";
   }
 
-  Status stage_file(const std::string& path) {
-    const auto& file = work_.content.files.at(path);
-    const auto was = digest_at(tree_, path);
-    if (!was) return was.failure();
-    const auto staged = next_name();
-    journal_.writes[path] = {staged, sha256(file.bytes), *was};
-    return stage_.create_file(staged, file.bytes, file.mode());
+  /// Stages the files of `directory`, which is the new directory `created` or is below it.
+  Status stage_directory(const std::string& created, const std::string& directory,
+                         const std::vector<StagedFile>& files) {
+    auto& staged = journal_.directories[created];
+    if (staged.empty()) staged = next_name();
+    auto below = stage_.make_below(staged + directory.substr(created.size()));
+    if (!below) return below.failure();
+    return create_files(std::move(*below).with_display_path(tree_.display_path(directory)), files);
+  }
+
+  /// Stages files of an existing directory, each under a number.
+  Status stage_files(const std::string& directory, std::vector<StagedFile> files) {
+    for (auto& [name, file] : files) {
+      const auto path = join_path(directory, name);
+      const auto was = digest_at(tree_, path);
+      if (!was) return was.failure();
+      name = next_name();
+      journal_.writes[path] = {name, file->sha256, *was};
+    }
+    return create_files(stage_, files);
   }
 
   const WriteJob& work_;
@@ -294,7 +336,7 @@ Status write_into(const WriteJob& work, const Directory& tree) {
   if (!journal) return journal.failure();
   if (const auto status = commit(*named, *journal); !status) return status;
   stage->keep();
-  return finish(tree, stage->name(), *named, *journal);
+  return finish(tree, stage->name(), *named, *journal, false);
 }
 
 /// Checks that each affected file is missing or has its old or its new contents. Reports the others.
@@ -329,7 +371,7 @@ Status recover_journal(const Directory& tree, const std::string& stage_name, Dia
     return Failure{fmt::format("cannot complete an interrupted build: `{}`: {}",
                                stage->display_path(journal_name), journal.failure().message)};
   if (!untouched(tree, *journal, sink)) return success();
-  return finish(tree, stage_name, *stage, *journal);
+  return finish(tree, stage_name, *stage, *journal, true);
 }
 
 }  // namespace

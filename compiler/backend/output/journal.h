@@ -1,14 +1,26 @@
 #pragma once
 
-#include "compiler/backend/output/exchange.h"
+#include <string>
+
+#include "compiler/backend/output/compare.h"
+#include "compiler/backend/output/paths.h"
 
 namespace herdc::output {
 
-/// Updates a directory in place when an atomic exchange is not possible.
+/// A generated directory to write, and the comparison with its current state.
+struct WriteJob {
+  const Directory& output;  ///< locked
+  const std::string& name;  ///< of the generated directory in `output`
+  const Directory* tree;    ///< null if it does not exist yet
+  const Comparison& comparison;
+  const Content& content;
+};
+
+/// Updates a directory in place.
 ///
-/// Stages all new files inside the directory, commits a journal, then renames each file into place, the
-/// manifest last. A crash before the commit changes nothing; after it, the next build completes the update.
-/// Readers may see a mix of old and new files in between.
+/// Stages all new files inside the directory, commits a journal, then renames each file and each new
+/// directory into place, the manifest last. A crash before the commit changes nothing; after it, the next
+/// build completes the update. Readers may see a mix of old and new files in between.
 Status write_by_journal(const WriteJob& work);
 
 /// Completes or rolls back the updates that killed builds left in `tree`. If a file was edited since, reports

@@ -43,14 +43,13 @@ Status add_directory(const Directory& parent, const std::string& path, const Ent
 }
 
 Status scan_directory(const Directory& directory, const std::string& path, Snapshot& snapshot) {
-  const auto files = directory.list();
+  const auto files = directory.names();
   if (!files) return files.failure();
-  for (const auto& file : *files) {
-    const auto entry = directory.entry(file.name);
+  for (const auto& name : *files) {
+    const auto entry = directory.entry(name);
     if (!entry) return entry.failure();
     if (!entry->exists()) continue;  // deleted since it was listed
-    const auto row =
-        snapshot.entries.emplace_hint(snapshot.entries.end(), join_path(path, file.name), *entry);
+    const auto row = snapshot.entries.emplace_hint(snapshot.entries.end(), join_path(path, name), *entry);
     if (entry->kind != FileKind::directory) continue;
     if (const auto status = add_directory(directory, row->first, *entry, snapshot); !status) return status;
   }

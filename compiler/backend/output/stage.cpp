@@ -143,13 +143,6 @@ Result<std::vector<std::string>> stale_stages(const Directory& parent) {
   return stale;
 }
 
-Failure cleanup_failure(const Failure& failure, const Directory& stage) {
-  return {fmt::format(
-              "the new files are in place, but `{}` could not be cleaned up; the next build will retry: {}",
-              stage.display_path(), failure.message),
-          failure.error_number};
-}
-
 ScopedZeroUmask::ScopedZeroUmask() : saved_(::umask(0)) {}
 ScopedZeroUmask::~ScopedZeroUmask() {
   ::umask(saved_);

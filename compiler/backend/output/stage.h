@@ -74,9 +74,6 @@ class Stage {
 /// hold the lock on the output directory.
 Result<std::vector<std::string>> stale_stages(const Directory& parent);
 
-/// Wraps a failure that occurred after the new files went live, to say that only the cleanup failed.
-Failure cleanup_failure(const Failure& failure, const Directory& stage);
-
 /// A guard that sets the umask to 0, so that files get exactly the requested mode.
 class ScopedZeroUmask {
  public:

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include "compiler/backend/output/exchange.h"
 #include "compiler/backend/output/journal.h"
 #include "compiler/backend/output/paths.h"
 #include "compiler/backend/output/stage.h"
@@ -25,17 +24,6 @@ Result<std::optional<Directory>> open_tree(const Directory& output, const std::s
   return std::optional<Directory>(std::move(*tree));
 }
 
-/// Returns a known reason why `tree` cannot be exchanged atomically, or "".
-std::string obstacle(const Directory& tree, const Snapshot& snapshot) {
-  if (tree.self().mount_point) return fmt::format("`{}` is a mount point", tree.display_path());
-  if (!snapshot.full_foreign_directories.empty())
-    return fmt::format("`{}` is a directory that herdc does not manage",
-                       tree.display_path(*snapshot.full_foreign_directories.begin()));
-  for (const auto& [path, entry] : snapshot.entries)
-    if (entry.mount_point) return fmt::format("`{}` is a mount point", tree.display_path(path));
-  return "";
-}
-
 Result<Comparison> compare_with(const std::optional<Directory>& tree, const Content& content,
                                 DiagnosticSink& sink) {
   if (tree) return compare(*tree, content, sink);
@@ -45,22 +33,10 @@ Result<Comparison> compare_with(const std::optional<Directory>& tree, const Cont
   return fresh;
 }
 
-Status apply_changes(const WriteJob& work, Report& report) {
-  report.reason = work.tree == nullptr ? "" : obstacle(*work.tree, work.comparison.snapshot);
-  if (report.reason.empty()) {
-    const auto attempt = exchange(work);
-    if (!attempt) return attempt.failure();
-    report.reason = attempt->obstacle.value_or("");
-  }
-  report.method = report.reason.empty() ? "exchange" : "journal";
-  return report.reason.empty() ? success() : write_by_journal(work);
-}
-
 Result<Report> write_locked(const Directory& output, const std::string& name, const Content& content,
                             DiagnosticSink& sink) {
   const auto errors = sink.errors();
   const auto refused = [&] { return sink.errors() > errors; };
-  if (const auto status = recover_exchanges(output, sink); !status) return status.failure();
   auto tree = open_tree(output, name);
   if (!tree) return tree.failure();
   if (*tree)
@@ -68,12 +44,11 @@ Result<Report> write_locked(const Directory& output, const std::string& name, co
   if (refused()) return Report{};
   auto comparison = compare_with(*tree, content, sink);
   if (!comparison) return comparison.failure();
-  Report report{{}, false, "nothing to do", "", false};
-  if (refused()) return Report{std::move(comparison->changes), false, "", "", false};
-  report.wrote = !comparison->changes.nothing();
+  Report report;
+  report.wrote = !refused() && !comparison->changes.nothing();
   const WriteJob work{output, name, *tree ? &**tree : nullptr, *comparison, content};
   if (report.wrote)
-    if (const auto status = apply_changes(work, report); !status) return status.failure();
+    if (const auto status = write_by_journal(work); !status) return status.failure();
   report.changes = std::move(comparison->changes);
   return report;
 }
@@ -93,18 +68,16 @@ Result<Report> plan_locked(const Directory& output, const std::string& name, con
   if (*tree) {
     const auto unfinished = has_unfinished_journal(**tree);
     if (!unfinished) return unfinished.failure();
-    if (*unfinished) return Report{{}, false, "journal", "the previous build was interrupted", true};
+    if (*unfinished) return Report{.changes = {}, .interrupted = true};
   }
   const auto errors = sink.errors();
   auto comparison = compare_with(*tree, content, sink);
   if (!comparison) return comparison.failure();
-  Report report{std::move(comparison->changes), false, "", "", false};
+  Report report{std::move(comparison->changes)};
   if (sink.errors() > errors) return report;
   for (const auto& path : report.changes.foreign)
     if (is_unexpected(path.substr(0, path.size() - path.ends_with('/')), comparison->snapshot))
       report.unexpected.push_back(path);
-  report.reason = *tree ? obstacle(**tree, comparison->snapshot) : "";
-  report.method = report.changes.nothing() ? "nothing to do" : report.reason.empty() ? "exchange" : "journal";
   return report;
 }
 
@@ -129,7 +102,7 @@ Result<Report> plan_tree(const artifact::Tree& tree, const ManifestFacts& facts,
   const auto output = LockedOutput::for_reading(output_directory, wait);
   if (output) return plan_locked(output->directory(), tree.name, content, sink);
   if (output.failure().error_number != ENOENT) return output.failure();
-  Report report{{}, false, "exchange", "", false};
+  Report report;
   for (const auto& [path, file] : content.files) report.changes.added.push_back(path);
   return report;
 }

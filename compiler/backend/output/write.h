@@ -16,9 +16,6 @@ namespace herdc::output {
 struct Report {
   Changes changes;
   bool wrote = false;
-  /// "exchange", "journal" or "nothing to do". Empty if a diagnostic stopped the build.
-  std::string method;
-  std::string reason;  ///< why an atomic exchange was not possible
   /// Set by `plan_tree` if an interrupted build must be completed before the changes can be computed.
   bool interrupted = false;
   Fingerprint fingerprint = {};  ///< set by `write_tree`

@@ -54,6 +54,7 @@ inline constexpr backend::Backend backend = {
     .resource_kinds = installation_kinds,
     .plan_checks = plan_checks,
     .expand = &add_service,
+    .needs_block = schema::BlockType::pxe,
 };
 
 }  // namespace herdc::pxe

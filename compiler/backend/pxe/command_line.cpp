@@ -6,7 +6,6 @@
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_pxe.h"
 
 namespace herdc::pxe {
 namespace {

@@ -12,7 +12,6 @@
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_pxe.h"
 
 namespace herdc::pxe {
 namespace {
@@ -222,9 +221,9 @@ void check_package_release(const model::Model& model, const Role& role, Diagnost
        model::image_ancestry(model, model::as<model::ServiceView>(model, pool.masters()).image().raw()))
     for (const auto step : model::ImageView(*image).steps())
       if (!package) package = step.package();
-  if (const auto suite = package.suite().value_or(""); suite != installed && release.matches(suite) &&
-                                                       release.matches(installed) &&
-                                                       model::runs_on(model, *pool, "marathon"))
+  if (const auto suite = package.suite().value_or("");
+      suite != installed && release.matches(suite) && release.matches(installed) &&
+      model::engine_with(model, *pool, &schema::EngineTraits::uses_mesos))
     sink.report(catalog::package_of_other_release, role.os, pool->name, suite, installed)
         .with_hint(
             "use `std.host.bookworm` for Debian 12 and `std.host.image` for Debian 13, or set the pool's "

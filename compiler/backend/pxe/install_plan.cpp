@@ -9,7 +9,6 @@
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::pxe {
 namespace {

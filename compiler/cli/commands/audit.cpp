@@ -4,9 +4,8 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/image_sources.h"
 #include "compiler/cli/project.h"
-#include "compiler/support/diagnostics/catalog_audit.h"
+#include "compiler/tools/audit/image_sources.h"
 
 namespace herdc::cli {
 namespace {
@@ -41,7 +40,7 @@ class Audit {
   bool is_text() const { return options_.format == "text"; }
 
   void audit_path(const std::string& path) {
-    const auto images = read_images_at(path, options_, environment_);
+    const auto images = tools::read_images_at(path, read_settings(options_), environment_);
     if (!images) return report_unreadable(images.failure(), path);
     for (const auto& image : *images) add(image, path);
   }
@@ -50,15 +49,15 @@ class Audit {
     const auto source = environment_.variable("DOCKER_HOST").value_or("docker");
     auto names = options_.audit.inputs;
     if (names.empty()) {
-      auto running = running_containers(environment_);
+      auto running = tools::running_containers(environment_);
       if (!running) return running.failure();
       containers_ = std::move(*running);
-      auto ids = options_.audit.running ? names : engine_image_ids(environment_);
+      auto ids = options_.audit.running ? names : tools::engine_image_ids(environment_);
       if (!ids) return ids.failure();
       names = std::move(*ids);
       for (const auto& container : containers_) names.push_back(container.image_id);
     }
-    const auto images = inspect_images(names, environment_);
+    const auto images = tools::inspect_images(names, environment_);
     if (!images) return images.failure();
     for (std::size_t i = 0; i < images->size(); i += images_per_save)
       audit_saved(std::span(*images).subspan(i, std::min(images_per_save, images->size() - i)), source);
@@ -66,10 +65,10 @@ class Audit {
     return success();
   }
 
-  void audit_saved(std::span<const EngineImage> wanted, const std::string& source) {
+  void audit_saved(std::span<const tools::EngineImage> wanted, const std::string& source) {
     std::vector<std::string> command{"docker", "save"};
     for (const auto& image : wanted) command.push_back(image.id);
-    auto saved = read_images_from(command, options_, environment_);
+    auto saved = tools::read_images_from(command, read_settings(options_), environment_);
     if (!saved && wanted.size() > 1) {  // one image must not prevent the audit of the others
       for (const auto& image : wanted) audit_saved({&image, 1}, source);
       return;
@@ -83,7 +82,7 @@ class Audit {
     }
   }
 
-  void add_from_engine(oci::Image& image, const EngineImage& known, const std::string& source) {
+  void add_from_engine(oci::Image& image, const tools::EngineImage& known, const std::string& source) {
     image.names.insert(known.tags.begin(), known.tags.end());
     image.digests.insert(known.digests.begin(), known.digests.end());
     add(image, source);

@@ -3,11 +3,11 @@
 #include <ostream>
 
 #include "compiler/backend/output/write.h"
-#include "compiler/cli/build_cache.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
+#include "compiler/tools/project/build_cache.h"
 
 namespace herdc::cli {
 namespace {
@@ -102,9 +102,6 @@ void show_report(const output::Report& report, const std::string& tree, const Op
   environment.out << fmt::format("{}: {} new, {} changed, {} removed, {} unchanged\n", tree,
                                  changes.added.size(), changes.changed.size() + changes.modes.size(),
                                  changes.removed.size(), changes.unchanged.size());
-  if (report.method == "journal")
-    environment.out << fmt::format("note: files were replaced one by one instead of atomically: {}\n",
-                                   report.reason);
 }
 
 /// Performs a dry run for every cluster, so that a conflict in one prevents writing any.
@@ -161,16 +158,16 @@ void report_conversions(const Reports& reports, const Options& options, Diagnost
 }
 
 /// Caches the build if it reported nothing and left herd.lock unchanged.
-void update_cache(const CompiledProject& run, Reports reports, const RecordingFileSystem& files,
+void update_cache(const CompiledProject& run, Reports reports, const tools::RecordingFileSystem& files,
                   const Options& options, const Environment& environment) {
   if (!run.sink.sorted().empty() || !(run.compilation.lock == run.compilation.lowered.lock)) return;
-  std::vector<CachedBuild::Tree> trees;
+  std::vector<tools::CachedBuild::Tree> trees;
   for (auto& [tree, report] : reports) trees.push_back({tree, std::move(report.fingerprint)});
-  cache_build(files, std::move(trees), run.sink.suppressed_count(), options, environment);
+  tools::cache_build(files, std::move(trees), run.sink.suppressed_count(), options.line, environment);
 }
 
 int write_trees(const Project& project, CompiledProject& run, const std::string& directory,
-                const RecordingFileSystem& files, const Options& options, Environment& environment) {
+                const tools::RecordingFileSystem& files, const Options& options, Environment& environment) {
   Reports reports;
   std::optional<Failure> failure;
   for (const auto& cluster : run.compilation.clusters) {
@@ -197,7 +194,7 @@ int write_trees(const Project& project, CompiledProject& run, const std::string&
 
 /// Writes herd.lock before the generated files, so that a crash in between cannot lose ordinals.
 int write(const Project& project, CompiledProject& run, const std::string& directory,
-          const RecordingFileSystem& files, const Options& options, Environment& environment) {
+          const tools::RecordingFileSystem& files, const Options& options, Environment& environment) {
   const auto& c = run.compilation;
   for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
   const bool lock_changed = !(c.lock == c.lowered.lock);
@@ -266,14 +263,14 @@ int run_build(const Options& options, Environment& environment) {
   if (!options.layers.empty()) return print_layers(*project, options, environment);
   const auto directory = output_directory(*project, options);
   if (!options.print && !options.timings && !options.compare)
-    if (const auto last = find_cached_build(*project->files, directory, options, environment)) {
+    if (const auto last = tools::find_cached_build(*project->files, directory, options.line, environment)) {
       if (!options.quiet) environment.err << diagnostics::render_summary({}, last->suppressed);
       for (const auto& tree : last->trees)
         show_up_to_date(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
                         environment);
       return exit_success;
     }
-  auto recording = std::make_unique<RecordingFileSystem>(std::move(project->files));
+  auto recording = std::make_unique<tools::RecordingFileSystem>(std::move(project->files));
   const auto& files = *recording;
   project->files = std::move(recording);
   const std::shared_ptr<CompiledProject> run = compile_project(*project, options, environment);

@@ -89,7 +89,7 @@ class DeployCommand {
         remote_(remote),
         options_(options),
         environment_(environment),
-        logins_(project, options, environment) {
+        logins_(secret_settings(project, options), environment) {
     if (!options.dry_run) return;
     auto overlay = std::make_unique<OverlayFileSystem>(std::move(project.files));
     overlay_ = overlay.get();

@@ -82,7 +82,7 @@ class ExecCommand {
   }
 
   Result<int> in_app(const deploy::Deployment::Launcher& launcher) {
-    if (topology::uses_mesos(launcher.engine))
+    if (schema::traits_of(launcher.engine).uses_mesos)
       return Failure{
           fmt::format("`{}` runs on {}, which cannot run a command in a task", name_, launcher.name)};
     if (options_.remote.is_temporary) return Failure{"`--rm` applies only to services and jobs on hosts"};

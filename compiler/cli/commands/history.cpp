@@ -171,7 +171,7 @@ class RollbackCommand {
       if (paths.empty()) return;
       steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}", entry.restores,
                                   join(paths, ", ")));
-      if (std::ranges::any_of(current_->compilation.clusters.front().images.contexts,
+      if (std::ranges::any_of((*select_cluster(current_->compilation, options_))->images.contexts,
                               [](const auto& image) { return image.second.source != nullptr; }))
         steps.emplace_back("# also revert any change to the build contexts of images");
     }

@@ -10,7 +10,6 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/new_project.h"
-#include "compiler/cli/pin_images.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/regex.h"
@@ -18,6 +17,7 @@
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/repository.h"
+#include "compiler/tools/pin/pin_images.h"
 
 namespace herdc::cli {
 namespace {
@@ -247,11 +247,11 @@ class ImportCommand {
     std::ostringstream discarded;
     Environment quiet{discarded,         environment_.err, environment_.terminal, environment_.variable,
                       environment_.open, environment_.run, environment_.seconds};
-    RegistryLogins logins(project_, options_, quiet);
+    RegistryLogins logins(secret_settings(project_, options_), quiet);
     for (const auto& cluster : compilation.clusters) {
       auto images = image::third_party_images(cluster.model);
       std::erase_if(images, [&](const auto& use) { return !tried_.insert(use.name.text()).second; });
-      pin_images(images, logins, options_, lock_, quiet);
+      pin::pin_images(images, logins, pin_settings(options_), lock_, quiet);
     }
   }
 
@@ -312,7 +312,7 @@ class ImportCommand {
                                     entry);
     if (has_errors) environment_.err << "herdc: the result has errors, which `herdc check` shows\n";
     if (has_losses && !options_.import.accepts_losses)
-      environment_.err << "herdc: some settings were lost; add them by hand, or use --accept-losses\n";
+      environment_.err << "herdc: some settings were lost; add them manually, or use --accept-losses\n";
     return has_errors || (has_losses && !options_.import.accepts_losses) ? exit_findings : exit_success;
   }
 

@@ -5,18 +5,18 @@
 #include <ostream>
 #include <set>
 
+#include "compiler/backend/registry.h"
 #include "compiler/cli/commands.h"
-#include "compiler/cli/git_packages.h"
 #include "compiler/cli/lock_steps.h"
-#include "compiler/cli/pin_addresses.h"
-#include "compiler/cli/pin_images.h"
-#include "compiler/cli/pin_packages.h"
 #include "compiler/cli/project.h"
 #include "compiler/model/topology/architectures.h"
-#include "compiler/pipeline/node_ports.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/random.h"
+#include "compiler/tools/pin/git_packages.h"
+#include "compiler/tools/pin/pin_addresses.h"
+#include "compiler/tools/pin/pin_images.h"
+#include "compiler/tools/pin/pin_packages.h"
 
 namespace herdc::cli {
 namespace {
@@ -26,7 +26,7 @@ constexpr std::uint64_t max_entry_bytes = 16u << 20;
 /// Everything that can be pinned, in all clusters and in all compiled environments.
 struct Pinnable {
   std::vector<image::ThirdPartyImage> third_party;
-  std::vector<PinnedFile> debs;
+  std::vector<pin::PinnedFile> debs;
   std::set<std::string> images, dns_names;
   std::map<std::string, std::string> packages;  ///< digests by directory
 };
@@ -71,7 +71,7 @@ Pinnable find_pinnable(const ProjectCheck& check, const Options& options) {
     for (const auto& cluster : run->compilation.clusters) {
       std::ranges::move(image::third_party_images(cluster.model), std::back_inserter(found.third_party));
       for (const auto& package : image::third_party_packages(cluster.model))
-        found.debs.push_back(pinned_file(package, cluster.model, options));
+        found.debs.push_back(pin::pinned_file(package, cluster.model, pin_settings(options)));
       for (const auto id : cluster.model.of_kind(schema::BlockType::image))
         found.images.insert(cluster.model[id].name);
     }
@@ -87,7 +87,7 @@ sema::Lock with_new_ordinals(const ProjectCheck& check) {
       for (const auto& [service, ordinals] : cluster.model.ordinals)
         lock.ordinals[cluster.tree.name][service] = ordinals;
       // Each compilation has chosen its node ports without knowing those of the others.
-      pipeline::assign_node_ports(cluster.model, cluster.tree.name, lock, repeated);
+      backend::assign_node_ports(cluster.model, cluster.tree.name, lock.node_ports, repeated);
     }
   return lock;
 }
@@ -103,7 +103,7 @@ std::optional<std::string> unknown_refresh(const Options& options, const Pinnabl
   for (const auto& name : options.refresh)
     if (name != "all" && !names.contains(name) &&
         std::ranges::none_of(pinnable.third_party,
-                             [&](const auto& use) { return names_image(name, use.name); }))
+                             [&](const auto& use) { return pin::names_image(name, use.name); }))
       return fmt::format(
           "`--refresh {}` does not match a base image, image or package; possible values are: {}", name,
           fmt::join(names, ", "));
@@ -180,7 +180,8 @@ int update_lock(const Project& project, const Options& options, Environment& env
   auto& overlaid = overlay->contents;
   const Project resolved{project.root, project.entry, std::move(overlay)};
   if (auto lock = previous; lock.usable) {
-    if (const auto pinned = pin_addresses(dns_names_of(check), options, lock, environment); !pinned)
+    if (const auto pinned = pin::pin_addresses(dns_names_of(check), pin_settings(options), lock, environment);
+        !pinned)
       return report_fatal(pinned.failure().message, environment);
     overlaid[std::string(pipeline::lock_file)] = sema::write_lock(lock);
     if (lock != previous) check = check_project(resolved, compile_only, environment);
@@ -196,19 +197,19 @@ int update_lock(const Project& project, const Options& options, Environment& env
   lock.packages = pinnable.packages;
   std::erase_if(lock.git_packages,
                 [&](const auto& entry) { return !first.program.git_packages.contains(entry.first); });
-  RegistryLogins logins(project, options, environment);
+  RegistryLogins logins(secret_settings(project, options), environment);
   for (const auto& run : check.runs)
     for (const auto& cluster : run->compilation.clusters) logins.add(cluster.model);
-  bool complete = pin_images(pinnable.third_party, logins, options, lock, environment);
-  complete &= pin_files(pinnable.debs, options, lock.debs, environment);
+  bool complete = pin::pin_images(pinnable.third_party, logins, pin_settings(options), lock, environment);
+  complete &= pin::pin_files(pinnable.debs, pin_settings(options), lock.debs, environment);
   const bool pinned_any =
       lock.bases != first.lock.bases || lock.verdicts != first.lock.verdicts || lock.debs != first.lock.debs;
   if (!complete && !pinned_any) return exit_fatal;
   if (complete && sees_all_users(project, first, options)) {
     std::erase_if(lock.addresses,
                   [&](const auto& entry) { return !pinnable.dns_names.contains(entry.first); });
-    prune_pins(pinnable.third_party, options, lock, environment);
-    prune_file_pins(pinnable.debs, options, lock.debs, environment);
+    pin::prune_pins(pinnable.third_party, pin_settings(options), lock, environment);
+    pin::prune_file_pins(pinnable.debs, pin_settings(options), lock.debs, environment);
   }
   force_rebuilds(pinnable.images, options, lock);
   return std::max(write(lock, previous), complete ? exit_success : exit_fatal);
@@ -222,7 +223,8 @@ int run_lock(const Options& options, Environment& environment) {
   auto compile_only = options;
   compile_only.print = pipeline::Phase::model;
   const auto first = compile_project(*project, compile_only, environment);
-  if (const auto vendored = vendor_git_packages(*project, first->compilation, options, environment);
+  if (const auto vendored =
+          pin::vendor_git_packages(*project, first->compilation, pin_settings(options), environment);
       !vendored)
     return report_fatal(vendored.failure().message, environment);
   bool has_new_pins = false, has_new_id = false;

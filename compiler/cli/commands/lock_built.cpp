@@ -6,11 +6,10 @@
 #include "compiler/backend/image/source_context.h"
 #include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
-#include "compiler/cli/image_sources.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_audit.h"
+#include "compiler/tools/audit/image_sources.h"
 
 namespace herdc::cli {
 namespace {
@@ -103,7 +102,7 @@ class BuildAuditor {
   }
 
  private:
-  Images from_registry(const model::Build& build, const std::string& architecture) {
+  tools::Images from_registry(const model::Build& build, const std::string& architecture) {
     if (build.digest.empty()) return Failure{"the image was not pushed"};
     const auto repository = build.reference.substr(0, build.reference.rfind(':'));
     std::vector<std::string> command{"skopeo",
@@ -113,16 +112,18 @@ class BuildAuditor {
                                      "docker-archive:/dev/stdout",
                                      "--override-arch=" + architecture};
     std::ranges::move(logins_.skopeo_options(repository), std::back_inserter(command));
-    auto images = read_images_from(command, options_, environment_);
+    auto images = tools::read_images_from(command, read_settings(options_), environment_);
     if (images) images->front().digests.insert(build.digest);  // skopeo has verified it
     return images;
   }
 
   /// The containerd image store does not know the ID.
-  Images from_engine(const model::Build& build) {
-    auto images = read_images_from({"docker", "save", build.id}, options_, environment_);
+  tools::Images from_engine(const model::Build& build) {
+    auto images =
+        tools::read_images_from({"docker", "save", build.id}, read_settings(options_), environment_);
     if (images || images.failure().error_number == 0) return images;
-    auto tagged = read_images_from({"docker", "save", build.reference}, options_, environment_);
+    auto tagged =
+        tools::read_images_from({"docker", "save", build.reference}, read_settings(options_), environment_);
     return tagged ? tagged : images;
   }
 
@@ -130,8 +131,8 @@ class BuildAuditor {
   /// failure has one line for each source.
   Result<oci::Image> fetch(const model::Build& build, const std::string& bundle,
                            const std::string& architecture) {
-    const std::pair<std::string_view, std::function<Images()>> sources[] = {
-        {"bundle", [&] { return read_images_at(bundle, options_, environment_); }},
+    const std::pair<std::string_view, std::function<tools::Images()>> sources[] = {
+        {"bundle", [&] { return tools::read_images_at(bundle, read_settings(options_), environment_); }},
         {"Docker engine", [&] { return from_engine(build); }},
         {"registry", [&] { return from_registry(build, architecture); }}};
     std::vector<std::string> reasons;
@@ -237,7 +238,7 @@ int run_lock_built(const Options& options, Environment& environment) {
     const auto name = fmt::format("{}/{}", cluster.tree.name, output::builds_name);
     if ((*trees)->status(name).kind == FileKind::missing) continue;
     any = true;
-    RegistryLogins logins(*project, options, environment);
+    RegistryLogins logins(secret_settings(*project, options), environment);
     logins.add(cluster.model);
     if (const auto recorded = record_builds(cluster, directory, *run, lock, logins, options, environment);
         !recorded)

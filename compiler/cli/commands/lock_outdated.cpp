@@ -4,10 +4,10 @@
 #include <ranges>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/pin_images.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
+#include "compiler/tools/pin/pin_images.h"
 
 /// `herdc lock --outdated`.
 namespace herdc::cli {
@@ -35,7 +35,7 @@ class OutdatedReport {
   explicit OutdatedReport(Environment& environment) : environment_(environment) {}
 
   void add_image(const dockerfile::ImageName& name, const std::string& pinned, RegistryLogins& logins) {
-    const auto state = query_tag(name, logins, environment_);
+    const auto state = pin::query_tag(name, logins, environment_);
     if (!state) return fail(name.text(), state.failure());
     if (!pinned.empty() && state->digest != pinned)
       add(name.text(), fmt::format("digest {:.19}", state->digest), "herdc lock --refresh " + name.text());
@@ -92,7 +92,7 @@ int run_lock_outdated(const Options& options, Environment& environment) {
   auto compile_only = options;
   compile_only.print = pipeline::Phase::graph;
   const auto check = check_project(*project, compile_only, environment);
-  RegistryLogins logins(*project, options, environment);
+  RegistryLogins logins(secret_settings(*project, options), environment);
   std::map<std::string, image::ThirdPartyImage> images;
   for (const auto& run : check.runs) {
     if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);

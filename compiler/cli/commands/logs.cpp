@@ -39,7 +39,7 @@ class LogFinder {
       for (const auto id : launcher.workloads) {
         names.push_back(model_[id].name);
         if (model_[id].name != name_ && model_[id].path != name_) continue;
-        if (topology::uses_mesos(launcher.engine)) {
+        if (schema::traits_of(launcher.engine).uses_mesos) {
           on_mesos = fmt::format(
               "the logs of `{}` on `{}` are the files `stdout` and `stderr` in the Mesos sandbox of each "
               "task, which the web interface of Mesos links to",

@@ -9,7 +9,6 @@
 #include "compiler/cli/project.h"
 #include "compiler/deploy/plan/groups.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/repository.h"
 #include "compiler/tools/project/comparison.h"

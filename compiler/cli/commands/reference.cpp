@@ -10,6 +10,7 @@
 #include "compiler/frontend/resolve/functions.h"
 #include "compiler/frontend/syntax/tokens.h"
 #include "compiler/frontend/syntax/units.h"
+#include "compiler/model/schema/engines.h"
 #include "compiler/model/schema/schema.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/model/validation/type_names.h"
@@ -129,14 +130,14 @@ These tables show which fields each engine supports. An unsupported field is an 
 listed is supported wherever its record is. An engine may also reject individual values, which is always an error.
 )";
 
-/// Returns the engines that run declarations of `kind`.
-std::vector<const backend::Engine*> engines_for(schema::BlockType kind) {
-  std::vector<const backend::Engine*> engines;
+/// Returns the backends of the engines that run declarations of `kind`.
+std::vector<const backend::Backend*> engines_for(schema::BlockType kind) {
+  std::vector<const backend::Backend*> engines;
   for (const auto& one : backend::all())
     if (one.engine != nullptr &&
         backend::support_of(*one.engine, *schema::find_field(kind, "image")).fidelity !=
             Fidelity::unsupported)
-      engines.push_back(one.engine);
+      engines.push_back(&one);
   return engines;
 }
 
@@ -161,7 +162,8 @@ void collect_fields(schema::BlockType shape, std::vector<const Field*>& found) {
 std::string matrix(schema::BlockType kind) {
   const auto engines = engines_for(kind);
   std::string head = "| field |", rule = "|---|", rows, notes;
-  for (const auto* engine : engines) head += fmt::format(" {} |", engine->title), rule += "---|";
+  for (const auto* engine : engines)
+    head += fmt::format(" {} |", schema::traits_of(engine->name).title), rule += "---|";
   std::vector<const Field*> fields;
   collect_fields(kind, fields);
   for (const auto* field : fields) {
@@ -171,11 +173,12 @@ std::string matrix(schema::BlockType kind) {
     std::string cells;
     bool is_listed = field->owner == kind;
     for (const auto* engine : engines) {
-      const auto support = backend::support_of(*engine, field->id);
+      const auto support = backend::support_of(*engine->engine, field->id);
       cells += fmt::format(" {} |", support_word(support.fidelity));
       is_listed |= support.fidelity != Fidelity::exact;
       if (support.fidelity == Fidelity::approximate)
-        notes += fmt::format("- `{}` on {}: {}.\n", name, engine->title, support.note);
+        notes +=
+            fmt::format("- `{}` on {}: {}.\n", name, schema::traits_of(engine->name).title, support.note);
     }
     if (is_listed) rows += fmt::format("| `{}` |{}\n", name, cells);
   }
@@ -234,8 +237,9 @@ std::string details(const BlockTypeInfo& shape, const Field& field) {
       fmt::format("  per host  {}\n", field.is(schema::varies) ? "yes (values may refer to `host`)" : "no");
   if (shape.shape == schema::BlockType::app || shape.shape == schema::BlockType::job)
     for (const auto* engine : engines_for(shape.shape)) {
-      const auto support = backend::support_of(*engine, field.id);
-      text += fmt::format("  on {}: {}{}\n", engine->title, support_word(support.fidelity),
+      const auto support = backend::support_of(*engine->engine, field.id);
+      text += fmt::format("  on {}: {}{}\n", schema::traits_of(engine->name).title,
+                          support_word(support.fidelity),
                           support.note.empty() ? "" : fmt::format(" ({})", support.note));
     }
   return text;

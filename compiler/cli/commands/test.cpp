@@ -8,7 +8,6 @@
 #include "compiler/cli/project.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 #include "compiler/support/diagnostics/render_text.h"
 #include "compiler/tools/testing/mutations.h"
 #include "compiler/tools/testing/test_runner.h"

@@ -25,12 +25,27 @@ std::string probe_entry(std::string_view kind, const std::string& resource, Word
   return fmt::format("{}:{}={}", kind, resource, join(command, " "));
 }
 
-/// Replaces each line of a secret that is long enough not to occur by chance.
+/// Replaces each line of a secret that is long enough not to occur by chance, as scripts/capture.sh does on a
+/// host. The longest come first, because one may contain another.
 std::string redact(std::string text, const Secrets& secrets) {
+  Words lines;
   for (const auto& [name, value] : secrets)
-    for (const auto& line : split(value, "\n"))
-      if (line.size() >= 4) text = replace_all(text, line, "********");
+    std::ranges::copy_if(split(value, "\n"), std::back_inserter(lines),
+                         [](const auto& line) { return line.size() >= 4; });
+  std::ranges::sort(lines, std::greater{}, &std::string::size);
+  for (const auto& line : lines) text = replace_all(text, line, "********");
   return text;
+}
+
+/// Redacts the log, and the members of the report that have free text.
+void redact(Answer& answer, const Secrets& secrets) {
+  const auto hide = [&](std::string& text) { text = redact(text, secrets); };
+  hide(answer.log);
+  for (auto& report : answer.report.lines) {
+    for (auto* text : {&report.error, &report.waiting, &report.summary}) hide(*text);
+    for (auto* texts : {&report.changes, &report.notes, &report.drift, &report.removals})
+      std::ranges::for_each(*texts, hide);
+  }
 }
 
 std::string describe_owner() {
@@ -97,7 +112,8 @@ std::map<std::string, Answer> Hosts::on_each(const Names& names,
 }
 
 Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
-  command.words = concat({{"deploy.sh", host, token_}, command.words});
+  command.words =
+      concat({{"deploy.sh", scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
   command.files["deploy.sh"] = {tree_.artifacts.at(backend::host_script).bytes};
   return transport_.run(hosts_.at(host), command);
 }
@@ -132,7 +148,7 @@ Answer Hosts::launch(const Deployment::Launcher& launcher, const Words& argument
   auto result = launcher.is_local ? transport_.run(hosts_.at(host), command) : run(host, std::move(command));
   if (result) *result = {result->exit_code, output + result->output, log + result->errors};
   auto answer = parse_answer(result);
-  if (launcher.is_local) answer.log = redact(answer.log, secrets_);
+  if (launcher.is_local) redact(answer, secrets_);
   return answer;
 }
 

@@ -52,9 +52,13 @@ RouteCheck check_routes(const Hosts& hosts, const ProxyRoutes& routes, const Nam
   if (backends.empty()) return {{0}};
   RouteCheck check{hosts.call(
       routes.host, {concat({{"routes", routes.proxy, route_seconds}, {backends.begin(), backends.end()}})})};
-  if (const auto* line = check.answer.report.find(Report::Kind::routes))
+  if (const auto* line = check.answer.report.find(Report::Kind::routes)) {
     for (const auto& backend : line->notes)
       if (backends.contains(backend)) check.dead.insert(backend);
+  } else if (check.answer.ok() && (!routes.working.empty() || hosts.scope.includes(routes.proxy))) {
+    // Only a proxy that was down before, and that is not being deployed, may stay down.
+    check.answer = {.status = 1, .log = "the proxy is not running, or its runtime API does not respond"};
+  }
   return check;
 }
 

@@ -11,7 +11,6 @@
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::plan {
 namespace {
@@ -200,7 +199,7 @@ void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& 
       deleted.push_back(host.name);
   if (deleted.empty()) return;
   std::set<std::string> names(deleted.begin(), deleted.end());
-  // A member of an ensemble must still be removed by hand, so its host keeps its place in the plan.
+  // A member of an ensemble must still be removed manually, so its host keeps its place in the plan.
   auto unattended = names;
   for (auto& step : steps)
     if (names.contains(step.host) && !step.manual_steps.empty()) {

@@ -12,6 +12,7 @@
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/model_diff.h"
 #include "compiler/model/units.h"
 #include "compiler/model/views.h"
@@ -51,7 +52,8 @@ Phrases describe_app(const model::Model& model, model::AppView app) {
   add_resources(app, phrases);
   const auto health = app.health() ? app.health() : app.health_checks().front();
   const auto request = (health.protocol() ? *health.protocol() + " " : "") + health.path().value_or("/");
-  phrases.push_back(describe_health_check(health ? health.command().value_or(request) : ""));
+  const auto command = topology::shell_command(health).value_or(join(health.command().to_vector(), " "));
+  phrases.push_back(describe_health_check(health.command() ? command : health ? request : ""));
   return phrases;
 }
 

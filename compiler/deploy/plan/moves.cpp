@@ -11,7 +11,6 @@
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::plan {
 namespace {

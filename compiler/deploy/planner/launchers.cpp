@@ -148,7 +148,7 @@ class LauncherPlanner {
           if (std::ranges::count(agent->restarts, entry->app) > 0) apps.insert(entry->app);
     for (const auto& app : apps)
       for (const auto& launcher : cluster_.launchers) {
-        if (!topology::uses_mesos(launcher.engine) || !launcher.workloads.contains(app)) continue;
+        if (!schema::traits_of(launcher.engine).uses_mesos || !launcher.workloads.contains(app)) continue;
         if (scope_.host_of(launcher).empty() || !scope_.includes(app)) {
           note(fmt::format("app {0} has a new secret; restart it with `{1}/launch.sh --restart={0} {0}`", app,
                            launcher.engine));

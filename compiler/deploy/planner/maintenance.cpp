@@ -144,7 +144,18 @@ class MaintenancePlanner {
                                           service.name, host.name));
   }
 
+  /// The scripts of an unpinned service do not run, so its health and its quorum are unknown.
+  void refuse_unpinned(const Host& host) {
+    for (const auto& line : draft_.reports.at(host.name).lines)
+      if (line.kind == Report::Kind::container && cluster_.unpinned.contains(line.service) &&
+          !change_.tolerated.contains(line.service))
+        plan_.refusals.push_back(fmt::format(
+            "cannot check {} on {}, because it lacks a pin; run `herdc lock`, or use the deployed source",
+            line.service, host.name));
+  }
+
   void find_outages(const Host& host) {
+    refuse_unpinned(host);
     for (const auto* service : scope_.services_on(host.name))
       if (!service->job && service->replica_of.empty() && !holds_address(cluster_, *service) &&
           draft_.is_healthy(host.name, service->name))
@@ -334,6 +345,14 @@ std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::strin
   if (host.empty()) {
     draft.plan.refusals.push_back(
         fmt::format("cannot {} {}: no host of {} is available", verb, agent.name, launcher->name));
+    return {};
+  }
+  // Without a report, the tasks and their data on the agent are unknown.
+  if (const auto* line = draft.find(host, Report::Kind::launcher, launcher->name);
+      verb == "drain" && !launcher->workloads.empty() && (line == nullptr || !line->error.empty())) {
+    draft.plan.refusals.push_back(fmt::format("cannot drain {}: {} has not reported its tasks: {}",
+                                              agent.name, launcher->name,
+                                              line == nullptr ? "deploy its apps first" : line->error));
     return {};
   }
   Step settle{.kind = Step::Kind::settle,

@@ -14,7 +14,6 @@
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
 
 namespace herdc::deploy {
 namespace {

@@ -57,15 +57,22 @@ std::string ansi_c(std::string_view value) {
 
 ShellWord ShellWord::literal(std::string_view value) {
   if (!value.empty() && std::all_of(value.begin(), value.end(), is_plain))
-    return ShellWord(std::string(value));
-  if (!is_printable_utf8(value)) return ShellWord(ansi_c(value));
-  return ShellWord("'" + replace_all(value, "'", "'\\''") + "'");
+    return ShellWord(std::string(value), value);
+  if (!is_printable_utf8(value)) return ShellWord(ansi_c(value), value);
+  return ShellWord("'" + replace_all(value, "'", "'\\''") + "'", value);
 }
 
 ShellWord ShellWord::variable(std::string_view name) {
   HERDC_ASSERT(std::ranges::all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_'; }),
                "a shell variable must have a name that needs no quoting");
-  return ShellWord("\"$" + std::string(name) + "\"");
+  return ShellWord("\"$" + std::string(name) + "\"", '\0' + std::string(name) + '\0');
+}
+
+std::string ShellWord::expand(const std::function<std::string(const std::string&)>& variable) const {
+  const auto parts = split(value_, std::string(1, '\0'));
+  std::string result;
+  for (std::size_t i = 0; i < parts.size(); ++i) result += i % 2 == 0 ? parts[i] : variable(parts[i]);
+  return result;
 }
 
 std::string comment_text(std::string_view text) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -18,13 +19,20 @@ class ShellWord {
   /// Returns `"$name"`. `name` must consist of letters, digits and `_`.
   static ShellWord variable(std::string_view name);
 
-  ShellWord& operator+=(const ShellWord& other) { return text_ += other.text_, *this; }
+  ShellWord& operator+=(const ShellWord& other) {
+    text_ += other.text_;
+    value_ += other.value_;
+    return *this;
+  }
   friend ShellWord operator+(ShellWord left, const ShellWord& right) { return left += right; }
   const std::string& text() const { return text_; }
+  /// Returns the string that Bash makes of the word. `variable` returns the value of a variable, by its name.
+  std::string expand(const std::function<std::string(const std::string&)>& variable) const;
 
  private:
-  explicit ShellWord(std::string text) : text_(std::move(text)) {}
+  ShellWord(std::string text, std::string_view value) : text_(std::move(text)), value_(value) {}
   std::string text_;
+  std::string value_;  ///< without quoting; the name of each variable is between two NULs
 };
 
 /// Converts `text` to one printable line for use in a comment.

@@ -188,6 +188,12 @@ EvalResult Conversion::convert_list(const Value& value, const Type& type) {
   const auto* list = value.get<model::List>();
   if (list == nullptr) {
     const auto* text = value.get<std::string>();
+    if (text != nullptr && type.shell_form) {
+      const auto line = convert_scalar(value, Scalar::shell);
+      if (!line) return std::nullopt;
+      return model::make_shared_value(
+          model::List{{std::string("/bin/sh"), span_}, {std::string("-c"), span_}, *line}, span_);
+    }
     // `allow_from = "cluster"` and `on = nomad` need no brackets.
     if (text != nullptr ? type.element.front().scalar == Scalar::client_network : name_ == "on")
       return convert_list(model::make_shared_value(model::List{value}, value.span), type);

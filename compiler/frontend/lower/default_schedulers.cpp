@@ -7,7 +7,6 @@
 
 #include "compiler/model/schedulers.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_engines.h"
 
 namespace herdc::sema {
 namespace {
@@ -23,8 +22,8 @@ Candidates find_schedulers(Evaluator& ev, const model::Model& model) {
     const auto engine = model::engine_of(declaration);
     if (engine.empty()) continue;
     const auto id = model.id_of(declaration), cluster = ev.instances().cluster_of(id);
-    if (engine != "chronos") found[{cluster, BlockType::app}].push_back(id);
-    if (engine != "marathon") found[{cluster, BlockType::job}].push_back(id);
+    if (schema::traits_of(engine).runs_apps) found[{cluster, BlockType::app}].push_back(id);
+    if (schema::traits_of(engine).runs_jobs) found[{cluster, BlockType::job}].push_back(id);
   }
   for (auto& [key, ids] : found) std::ranges::sort(ids, {}, [&](DeclId id) { return model[id].path; });
   return found;
@@ -94,8 +93,10 @@ void select_schedulers(Evaluator& ev, model::Model& model) {
       continue;
     }
     const auto& candidates = schedulers[{ev.instances().cluster_of(id), declaration.kind}];
-    const auto is_marathon = [&](DeclId one) { return model::engine_of(model[one]) == "marathon"; };
-    if (is_app && candidates.size() < 2 && std::ranges::all_of(candidates, is_marathon)) continue;
+    const auto is_default = [&](DeclId one) {
+      return model::engine_of(model[one]) == schema::default_engine;
+    };
+    if (is_app && candidates.size() < 2 && std::ranges::all_of(candidates, is_default)) continue;
     if (candidates.size() != 1) {
       report_missing_choice(ev, model, id, candidates);
       declaration.valid = false;

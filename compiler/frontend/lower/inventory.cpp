@@ -132,7 +132,7 @@ void add_hosts(Evaluator& ev, Model& model) {
     if (!schema::defines_hosts(model[id].kind) || !model[id].valid) continue;
     const auto hosts = model.hosts_of(id);
     for (const auto field : schema::info(model[id].kind).fields) override_field(model, id, hosts, field);
-    if (!hosts.empty() && model::runs_on(model, model[id], "marathon"))
+    if (!hosts.empty() && model::engine_with(model, model[id], &schema::EngineTraits::uses_mesos))
       add_attribute_flag(ev, model, id, hosts);
   }
 }

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "compiler/model/validation/type_names.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 #include "compiler/support/diagnostics/replacing.h"
 
 namespace herdc::sema {

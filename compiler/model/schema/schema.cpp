@@ -192,6 +192,7 @@ std::vector<Field> build_fields() {
     fields.push_back(
         {row.id, row.owner, row.name, row.type, parse_type(row.type), row.fallback, row.rules, row.doc});
     fields.back().type.any_case = fields.back().is(any_case);
+    fields.back().type.shell_form = fields.back().is(shell_form);
   }
   return fields;
 }

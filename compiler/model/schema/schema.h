@@ -35,10 +35,11 @@ namespace field {
 enum Rules : std::uint8_t {
   none = 0,
   required = 1,
-  varies = 2,     ///< The value may read `host` and thus differ between hosts.
-  compiled = 4,   ///< Used only by the compiler's checks and ordering, so no backend has to honor it.
-  keyed = 8,      ///< A map of records that are written as labeled blocks: `route "NAME" { … }`.
-  any_case = 16,  ///< A choice that is case-insensitive, like Marathon's enums.
+  varies = 2,       ///< The value may read `host` and thus differ between hosts.
+  compiled = 4,     ///< Used only by the compiler's checks and ordering, so no backend has to honor it.
+  keyed = 8,        ///< A map of records that are written as labeled blocks: `route "NAME" { … }`.
+  any_case = 16,    ///< A choice that is case-insensitive, like Marathon's enums.
+  shell_form = 32,  ///< A command, which may also be a string. That stands for ["/bin/sh", "-c", STRING].
 };
 constexpr Rules operator|(Rules a, Rules b) {
   return static_cast<Rules>(int{a} | int{b});
@@ -130,6 +131,7 @@ struct Type {
   std::vector<BlockType> shapes;   ///< record: exactly one; reference: the accepted kinds
   std::string component = {};      ///< reference: if set, the component that the target must be made from
   bool any_case = false;           ///< choice: whether matching is case-insensitive
+  bool shell_form = false;         ///< list: whether a shell command is accepted instead
 
   /// Formats the type in the notation of the language. The key type of a map is omitted.
   std::string to_text() const;

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "compiler/model/apps.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/text.h"
 
@@ -104,6 +104,12 @@ Exclusivity exclusivity_of(const model::Model& model, model::AppView app) {
     result.single_writer = mount.span();
   result.stops_first = result.single_writer || (*app.instances() <= 1 && stateful_host_mount(model, app));
   return result;
+}
+
+model::Typed<std::string> shell_command(model::AppHealthView check) {
+  const auto words = check.command().to_vector();
+  if (words.size() != 3 || words[0] != "/bin/sh" || words[1] != "-c") return {};
+  return model::Typed<std::string>(&check.command().raw()->get<model::List>()->back());
 }
 
 std::vector<Span> marathon_checks_of(model::AppView app) {

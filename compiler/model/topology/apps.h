@@ -55,6 +55,9 @@ Exclusivity exclusivity_of(const model::Model& model, model::AppView app);
 /// Returns the spans of the checks that Marathon runs itself, for which it must resolve the names of agents.
 std::vector<Span> marathon_checks_of(model::AppView app);
 
+/// Returns the `command` of a check if it is a shell command, and an absent value for any other program.
+model::Typed<std::string> shell_command(model::AppHealthView check);
+
 /// Returns whether the agent's flag `name`, a list or a comma-separated string, contains `word`. Letter case
 /// is ignored. A flag that is read from a file counts as containing every word.
 bool flag_contains(const model::Model& model, const Agent& agent, std::string_view name,

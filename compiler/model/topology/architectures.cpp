@@ -4,7 +4,7 @@
 #include <set>
 
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/placement.h"
+#include "compiler/model/topology/engines/candidates.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::topology {
@@ -12,35 +12,6 @@ namespace {
 
 using model::DeclId;
 using schema::BlockType;
-
-/// Finds the architectures of the agents and nodes that can run an app or a job.
-class SchedulerHosts {
- public:
-  explicit SchedulerHosts(const model::Model& model)
-      : model_(model),
-        agents_(model),
-        clients_(model, nomad_clients_of(model, model::all_on<model::SlavesView>(model, "nomad"))) {}
-
-  std::set<std::string> architectures(const model::Declaration& workload) {
-    std::set<std::string> found;
-    const auto add_pools = [&](Placement& placement, DeclId masters) {
-      for (const auto& [pool, count] : placement.match(constraints_of(workload)).pools)
-        if (!masters.valid() || model::SlavesView(model_[pool]).masters() == masters)
-          found.insert(architecture_of(model_[pool]));
-    };
-    if (model::runs_on(model_, workload, "marathon") || model::runs_on(model_, workload, "chronos"))
-      add_pools(agents_, {});
-    if (const auto servers = model::scheduler_on(model_, workload, "nomad"); servers.valid())
-      add_pools(clients_, servers);
-    if (const auto target = model::scheduler_on(model_, workload, "kubernetes"); target.valid())
-      found.insert(architecture_of(model_[target]));
-    return found;
-  }
-
- private:
-  const model::Model& model_;
-  Placement agents_, clients_;
-};
 
 }  // namespace
 
@@ -86,7 +57,7 @@ Architectures::Architectures(const model::Model& model) {
       for (auto [need, end] = needs.equal_range(id); need != end; ++need) pending.push_back(need->second);
     }
   };
-  SchedulerHosts schedulers(model);
+  Candidates schedulers(model);
   for (const auto kind : {BlockType::app, BlockType::job})
     for (const auto id : model.of_kind(kind)) {
       auto found = schedulers.architectures(model[id]);

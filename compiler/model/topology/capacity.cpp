@@ -9,7 +9,6 @@
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/units.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::topology {
 namespace {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/engines/agents.h"
 #include "compiler/model/views.h"
 #include "compiler/support/diagnostics/sink.h"
 

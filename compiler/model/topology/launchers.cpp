@@ -5,7 +5,7 @@
 #include <set>
 
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 
 namespace herdc::topology {
 namespace {
@@ -53,11 +53,18 @@ Launcher launcher_for(const model::Model& model, DeclId id) {
 
 }  // namespace
 
+bool has_pool(const model::Model& model, const Launcher& launcher, DeclId pool) {
+  return launcher.engine == schema::default_engine
+             ? model::runs_on(model, model[pool], launcher.engine)
+             : *model::SlavesView(model[pool]).masters() == launcher.scheduler;
+}
+
 bool keeps_launcher(const model::Model& model, std::string_view engine) {
   const auto schedulers = all_schedulers(model);
   const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
+  const auto uses_mesos = [&](DeclId id) { return schema::traits_of(engine_of(id)).uses_mesos; };
   return std::ranges::count(schedulers, engine, engine_of) > 0 &&
-         (engine == "chronos" || !std::ranges::all_of(schedulers, uses_mesos, engine_of));
+         (schema::traits_of(engine).runs_jobs || !std::ranges::all_of(schedulers, uses_mesos));
 }
 
 std::vector<Launcher> launchers_of(const model::Model& model) {
@@ -72,8 +79,8 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
 
   std::vector<Launcher> launchers;
   if (workloads.contains({}))
-    launchers.push_back({.name = "marathon",
-                         .engine = "marathon",
+    launchers.push_back({.name = std::string(schema::default_engine),
+                         .engine = schema::default_engine,
                          .scheduler = {},
                          .workloads = workloads[{}],
                          .origins = provides_origins(model)});
@@ -91,7 +98,8 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
     if (launcher.workloads.size() == 1) launcher.origins.push_back(model[launcher.workloads.front()].span);
     launchers.push_back(std::move(launcher));
   }
-  std::ranges::stable_partition(launchers, [](const Launcher& one) { return one.engine == "marathon"; });
+  std::ranges::stable_partition(launchers,
+                                [](const Launcher& one) { return one.engine == schema::default_engine; });
   return launchers;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "compiler/model/model.h"
+#include "compiler/model/schema/engines.h"
 
 /// The calls of ENGINE/launch.sh with which herdc deploys, examines and runs the apps and jobs on schedulers.
 /// docs/reference/host-reports.md describes the interface that all of these scripts have.
@@ -24,11 +25,8 @@ struct Launcher {
   std::vector<Span> origins = {};             ///< of everything except `workloads`
 };
 
-/// Returns whether an engine runs its tasks on Mesos. Their secrets and logs are then on the agents, and the
-/// launcher has access to neither.
-inline bool uses_mesos(std::string_view engine) {
-  return engine == "marathon" || engine == "chronos";
-}
+/// Returns whether the agents of `pool` run the tasks that `launcher` launches.
+bool has_pool(const model::Model& model, const Launcher& launcher, model::DeclId pool);
 
 /// Returns whether `engine` needs a launcher even without apps and jobs, to remove the last ones. That is the
 /// case for Chronos, whose jobs would keep running unseen, and wherever they can move to another engine.

@@ -1,17 +1,10 @@
 #include "compiler/model/topology/logins.h"
 
-#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/candidates.h"
 #include "compiler/model/workloads.h"
 
 namespace herdc::topology {
 namespace {
-
-bool pulls_for(const model::Model& model, model::SlavesView pool, const model::Declaration& workload) {
-  if (workload.kind != schema::BlockType::app && workload.kind != schema::BlockType::job) return false;
-  if (model::runs_on(model, *pool, "nomad"))
-    return pool.masters() == model::scheduler_on(model, workload, "nomad");
-  return model::runs_on(model, workload, "marathon") || model::runs_on(model, workload, "chronos");
-}
 
 std::string registry_of_image(const model::Model& model, const model::Declaration& image) {
   if (image.kind != schema::BlockType::base)
@@ -41,7 +34,7 @@ Logins logins_of(const model::Model& model, model::DeclId id) {
   const auto pool = model::as<model::SlavesView>(model[id]);
   for (const auto& edge : model.edges)
     if (edge.kind == model::EdgeKind::builds &&
-        (pool ? pulls_for(model, pool, model[edge.from]) : edge.from == id))
+        (pool ? serves(model, pool, model[edge.from]) : edge.from == id))
       if (const auto login = declared.find(registry_of_image(model, model[edge.to])); login != declared.end())
         needed.insert(*login);
   return needed;

@@ -22,7 +22,6 @@ struct Network {
   int prefix_length;
 
   bool contains(std::uint32_t address) const { return first <= address && address <= last; }
-  std::string netmask() const { return address_text(~(last - first)); }
 };
 
 /// Returns the networks without errors, sorted by address. In a cluster without errors they do not overlap.

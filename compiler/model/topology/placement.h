@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/model/topology/agents.h"
+#include "compiler/model/topology/engines/agents.h"
 
 namespace herdc::topology {
 

@@ -52,7 +52,7 @@ std::vector<PortReference> port_references(const model::Model& model, model::App
 std::vector<PortReference> all_port_references(const model::Model& model, model::AppView app) {
   auto references = port_references(model, app);
   for (const auto check : health_checks_of(app))
-    if (const auto command = check.command()) add_references(*command, command.span(), references);
+    if (const auto command = shell_command(check)) add_references(*command, command.span(), references);
   return references;
 }
 

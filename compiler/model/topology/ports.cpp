@@ -46,7 +46,7 @@ bool is_restricted(Clients allow_from) {
 std::optional<AgentPort> agent_port(const model::Model& model, const model::Declaration& group,
                                     model::HostId host) {
   const auto pool = model::as<model::SlavesView>(group);
-  if (!pool || !model::runs_on(model, group, "marathon")) return std::nullopt;
+  if (!pool || !model::engine_with(model, group, &schema::EngineTraits::uses_mesos)) return std::nullopt;
   const auto flag = pool.flags().at(host)["port"].at(host);
   const auto number =
       flag.as_string() ? parse_integer(*flag.as_string()) : flag.as<std::int64_t>().optional();

@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "compiler/model/model.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::topology {

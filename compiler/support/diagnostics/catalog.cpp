@@ -4,20 +4,6 @@
 #include <array>
 
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_audit.h"
-#include "compiler/support/diagnostics/catalog_chronos.h"
-#include "compiler/support/diagnostics/catalog_dhcp.h"
-#include "compiler/support/diagnostics/catalog_dns.h"
-#include "compiler/support/diagnostics/catalog_engines.h"
-#include "compiler/support/diagnostics/catalog_haproxy.h"
-#include "compiler/support/diagnostics/catalog_kubernetes.h"
-#include "compiler/support/diagnostics/catalog_marathon.h"
-#include "compiler/support/diagnostics/catalog_mesos.h"
-#include "compiler/support/diagnostics/catalog_network.h"
-#include "compiler/support/diagnostics/catalog_nomad.h"
-#include "compiler/support/diagnostics/catalog_plan.h"
-#include "compiler/support/diagnostics/catalog_pxe.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::diagnostics {
 namespace {

@@ -7,16 +7,16 @@
 
 #include "compiler/support/diagnostics/definition.h"
 
-/// Defines one constant per diagnostic, such as `catalog::unknown_field`. Diagnostics that only one layer
-/// reports are in catalog_LAYER.h.
+/// Defines one constant per diagnostic, such as `catalog::unknown_field`.
 namespace herdc::diagnostics::catalog {
 
 using Name = std::string_view;  ///< an argument shown in backticks, such as a field name
 using Text = std::string_view;  ///< an argument that is a phrase or a list
 
-#define DIAGNOSTIC(number, severity, name, text, ...) \
-  inline constexpr Definition<__VA_ARGS__> name{{number, Severity::severity, #name}, text};
-#include "compiler/support/diagnostics/catalog/shared.def"
+#define DIAGNOSTIC(number, severity, name, text, ...)                                       \
+  inline constexpr Definition<__VA_ARGS__> name{{number, Severity::severity, #name}, text}; \
+  static_assert(!is_optional(name.code) || !is_error(Severity::severity), "an error cannot be optional");
+#include "compiler/support/diagnostics/catalog/all.def"
 #undef DIAGNOSTIC
 
 }  // namespace herdc::diagnostics::catalog

@@ -112,29 +112,20 @@ Result<Entry> Directory::entry(const std::string& name) const {
   return entry;
 }
 
-Result<std::vector<ListEntry>> Directory::list() const {
+Result<std::vector<std::string>> Directory::names() const {
   // Reopen instead of dup(2): duplicated descriptors share their read position.
   auto fd = open_beneath(descriptor_.get(), ".", O_RDONLY | O_DIRECTORY);
   if (fd.get() < 0) return system_failure("list", display_path());
   const std::unique_ptr<DIR, CloseDirectory> directory(::fdopendir(fd.get()));
   if (!directory) return system_failure("list", display_path());
   (void)fd.release();  // closedir closes it
-  std::vector<ListEntry> found;
+  std::vector<std::string> found;
   errno = 0;
-  while (const dirent* entry = ::readdir(directory.get())) found.push_back({entry->d_name, entry->d_ino});
+  while (const dirent* entry = ::readdir(directory.get())) found.emplace_back(entry->d_name);
   if (errno != 0) return system_failure("list", display_path());
-  std::erase_if(found, [](const ListEntry& one) { return one.name == "." || one.name == ".."; });
-  std::sort(found.begin(), found.end(),
-            [](const ListEntry& a, const ListEntry& b) { return a.name < b.name; });
+  std::erase_if(found, [](const std::string& name) { return name == "." || name == ".."; });
+  std::ranges::sort(found);
   return found;
-}
-
-Result<std::vector<std::string>> Directory::names() const {
-  auto found = list();
-  if (!found) return found.failure();
-  std::vector<std::string> names;
-  for (auto& one : *found) names.push_back(std::move(one.name));
-  return names;
 }
 
 Result<bool> Directory::empty() const {
@@ -199,12 +190,6 @@ Status Directory::create_directory(const std::string& name, unsigned mode) const
   const auto created = open_below(name);
   if (!created) return created.failure();
   if (::fchmod(created->fd(), mode) != 0) return system_failure("set the mode of", display_path(name));
-  return success();
-}
-
-Status Directory::link_from(const Directory& from, const std::string& name) const {
-  if (uninterrupted([&] { return ::linkat(from.fd(), name.c_str(), fd(), name.c_str(), 0); }) != 0)
-    return system_failure("link", from.display_path(name));
   return success();
 }
 

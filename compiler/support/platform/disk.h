@@ -40,16 +40,7 @@ struct Entry {
   std::int64_t changed = 0;  ///< ctime, in nanoseconds
 
   bool exists() const { return kind != FileKind::missing; }
-  bool same_file(const Entry& other) const {
-    return exists() && other.exists() && inode == other.inode && device == other.device;
-  }
   bool operator==(const Entry&) const = default;
-};
-
-/// A name and an inode number, as returned by readdir(3).
-struct ListEntry {
-  std::string name;
-  std::uint64_t inode = 0;
 };
 
 /// An open directory. Renaming its ancestors does not affect it.
@@ -71,7 +62,6 @@ class Directory {
   Entry self() const;
   /// Returns the metadata of `name`. A missing entry is not a failure; see `Entry::exists`.
   Result<Entry> entry(const std::string& name) const;
-  Result<std::vector<ListEntry>> list() const;     ///< sorted bytewise by name
   Result<std::vector<std::string>> names() const;  ///< sorted bytewise
   Result<bool> empty() const;
   /// Opens a regular file for reading, by relative path. Never blocks on a FIFO. Stores the metadata in
@@ -84,8 +74,6 @@ class Directory {
   /// Creates a file with exactly `mode`, regardless of the umask. Fails if `name` exists.
   Status create_file(const std::string& name, std::string_view bytes, unsigned mode) const;
   Status create_directory(const std::string& name, unsigned mode) const;
-  /// Creates a hard link to the entry `name` of `from`, which must not be a directory.
-  Status link_from(const Directory& from, const std::string& name) const;
   /// Renames `name`, replacing a file or an empty directory at the destination.
   Status rename_to(const std::string& name, const Directory& to, const std::string& new_name) const;
   Status remove_file(const std::string& name) const;

@@ -189,24 +189,6 @@ bool flush_tree(const Directory& directory) {
   return parent.get() >= 0 && fsync_tree(directory) && flush_file(parent.get()) == 0;
 }
 
-bool exchange_entries(const Directory& from, const Directory& to, const std::string& name, bool exists) {
-#if defined(__linux__)
-  if (uses_linux_calls())
-    return uninterrupted([&] {
-             return ::renameat2(from.fd(), name.c_str(), to.fd(), name.c_str(),
-                                exists ? RENAME_EXCHANGE : RENAME_NOREPLACE);
-           }) == 0;
-#elif defined(__APPLE__)
-  if (::renameatx_np(from.fd(), name.c_str(), to.fd(), name.c_str(), exists ? RENAME_SWAP : RENAME_EXCL) == 0)
-    return true;
-  if (errno != ENOTSUP) return false;
-#endif
-  // A directory can replace only an empty directory, which loses nothing.
-  if (!exists) return ::renameat(from.fd(), name.c_str(), to.fd(), name.c_str()) == 0;
-  errno = ENOSYS;
-  return false;
-}
-
 std::optional<std::array<Descriptor, 2>> open_pipe() {
   int ends[2];
   const std::lock_guard lock(inheritance);

@@ -32,11 +32,6 @@ int flush_file(int fd);
 /// Writes at least everything below `directory` to permanent storage. Returns false on failure.
 bool flush_tree(const Directory& directory);
 
-/// Atomically exchanges the entries `name` of two directories. Unless `exists`, moves it to `to`, which must
-/// not have one. Returns false on failure, with ENOSYS or EINVAL if the system or the file system cannot do
-/// it.
-bool exchange_entries(const Directory& from, const Directory& to, const std::string& name, bool exists);
-
 /// Returns the ends of a pipe, for reading and for writing, which no subprocess inherits.
 std::optional<std::array<Descriptor, 2>> open_pipe();
 /// Opens an empty file that has no name.

@@ -6,7 +6,6 @@
 #include <ranges>
 
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_audit.h"
 
 namespace herdc::tools {
 namespace {

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/marathons.h"
+#include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
@@ -86,8 +86,8 @@ void add_apps(PictureBuilder& builder) {
     auto& node = builder.node(id);
     node.instances = *app.instances();
     node.requested = node.instances * requested_by(app);
-    node.outside_pools =
-        model::schedulers_of(*app).size() == 1 && model::runs_on(builder.model, *app, "kubernetes");
+    node.outside_pools = model::schedulers_of(*app).size() == 1 &&
+                         model::engine_with(builder.model, *app, &schema::EngineTraits::has_own_nodes);
     if (!node.outside_pools) builder.picture.apps = builder.picture.apps + node.requested;
   }
 }

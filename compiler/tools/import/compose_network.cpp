@@ -137,6 +137,8 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
     for (const auto* key : {"mode", "name", "app_protocol"}) entry[key].accept();
     if (port.published == 0)
       draft_.approximate(entry.path(), "it is published under its own number instead of a random one");
+    if (entry["published"].text().find('-') != std::string::npos)
+      draft_.approximate(entry.path(), "it is published on the first port of the range");
     port.published = !has_outside_network_ ? 0 : port.published == 0 ? listen : port.published;
     auto* previous = ports.empty() ? nullptr : &ports.back();
     // Compose has expanded the ranges. In a short list, adjacent ports are probably separate ones.

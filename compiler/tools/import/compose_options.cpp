@@ -58,7 +58,9 @@ void ServiceConverter::add_limits() {
       copy("memory", value, size_literal(bytes));
     }
   // Docker's limit includes the memory, whereas `swap` does not.
-  if (const auto total = service_["memswap_limit"]; total && integer_of(total.text()) != memory)
+  if (const auto total = service_["memswap_limit"]; total.text() == "-1")
+    draft_.lose(total.path(), "`swap` cannot be unlimited");
+  else if (total && integer_of(total.text()) != memory)
     copy("swap", total, size_literal(integer_of(total.text()) - memory));
   for (const auto& value : {service_["cpus"], limits["cpus"]})
     if (value.text() != "0") copy("cpus", value, value.text());
@@ -118,8 +120,8 @@ void ServiceConverter::add_host_options() {
   for (const auto& entry : service_["extra_hosts"].items()) {
     const auto text = entry.text();
     const auto separator = std::min(text.find_first_of("=:"), text.size());
-    block_.put("extra_hosts", text.substr(0, separator), quote(trim(text.substr(separator), "=:")),
-               entry.path());
+    block_.put("extra_hosts", text.substr(0, separator),
+               quote(text.substr(std::min(separator + 1, text.size()))), entry.path());
   }
   for (const auto& sysctl : service_["sysctls"].items())
     block_.put("sysctls", sysctl.key(), quote(sysctl.text()), sysctl.path());
@@ -135,8 +137,8 @@ void ServiceConverter::add_logging() {
     if (option.key() == "max-file")
       block_.put("log", "files", std::to_string(integer_of(text)), option.path());
     else if (option.key() == "max-size" && unit != std::string::npos)
-      block_.put("log", "max_size", fmt::format("{}{}iB", integer_of(text), to_upper(text.substr(unit, 1))),
-                 option.path());
+      block_.put("log", "max_size",
+                 fmt::format("{}{}iB", text.substr(0, unit), to_upper(text.substr(unit, 1))), option.path());
     else
       block_.put("log.options", option.key(), quote(option.text()), option.path());
   }

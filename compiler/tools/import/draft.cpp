@@ -46,6 +46,12 @@ bool has_secret_at(const std::string& text, std::size_t at, const std::string& s
   return at > 0 && ((text[at - 1] == ':' && text[end] == '@') || (text[at - 1] == '=' && end == text.size()));
 }
 
+/// Returns whether `text`, the value of the variable or the option `name`, has something like a password.
+bool looks_secret(std::string_view name, const std::string& text) {
+  static const Regex redis_password(R"((?s).*-cli\b.* -a +["']?[^$"' ].*)");
+  return dockerfile::find_secret(name, text, "a value") || redis_password.matches(text);
+}
+
 class Renderer {
  public:
   explicit Renderer(const Draft& draft) : draft_(draft) {}
@@ -278,11 +284,9 @@ std::string Draft::add_secret(const std::string& name, const std::string& value)
 }
 
 bool Draft::has_secret(std::string_view name, const std::string& text) const {
-  static const Regex redis_password(R"((?s).*-cli\b.* -a +["']?[^$"' ].*)");
   // A secret that is not distinctive counts only in the `-pPASSWORD` of the MySQL client.
   const auto has = [&](const std::string& part) { return text.find(part) != std::string::npos; };
-  return dockerfile::find_secret(name, text, "a value") || redis_password.matches(text) ||
-         std::ranges::any_of(secrets, [&](const auto& entry) {
+  return looks_secret(name, text) || std::ranges::any_of(secrets, [&](const auto& entry) {
            return has(is_distinctive(entry.first) ? entry.first : " -p" + entry.first);
          });
 }
@@ -322,8 +326,7 @@ Expression Draft::hide_secrets(const std::string& owner, const std::string& name
     }
     at += size;
   }
-  if (rest != "${SECRET}" && !dockerfile::find_secret(name, rest, "a value"))
-    return {result.text + "\"", result.uses};
+  if (rest != "${SECRET}" && !looks_secret(name, rest)) return {result.text + "\"", result.uses};
   const auto whole = add_secret(owner + "-" + (name.empty() ? "argument" : name), text);
   return {whole, {whole}};
 }

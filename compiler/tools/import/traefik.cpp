@@ -47,8 +47,13 @@ std::vector<TraefikRoute> traefik_routes(const Input& labels) {
     if (!rule_label.matches(label.key())) continue;
     const auto router = label.key().substr(0, label.key().rfind('.') + 1);
     auto& route = routes.emplace_back(TraefikRoute{patterns_of(label.text()), "", label.path()});
-    if (labels[router + "middlewares"]) route.patterns.clear();
-    const auto service = labels[router + "service"].text(ports.size() == 1 ? ports.begin()->first : "");
+    const auto setting = [&](const std::string& name) {  // Traefik ignores the case of labels
+      for (const auto& other : labels.items())
+        if (to_lower(other.key()) == to_lower(router + name)) return other;
+      return labels[router + name];
+    };
+    if (setting("middlewares")) route.patterns.clear();
+    const auto service = setting("service").text(ports.size() == 1 ? ports.begin()->first : "");
     if (ports.contains(service)) route.port = ports[service];
     if (!service.empty() && route.port.empty()) route.patterns.clear();
   }

@@ -9,7 +9,6 @@
 
 #include "compiler/checks/shared_hosts.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/diagnostics/catalog_rules.h"
 
 namespace herdc::tools {
 namespace {

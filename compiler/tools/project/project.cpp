@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "compiler/support/base/overlay_file_system.h"
-#include "compiler/support/diagnostics/catalog_pxe.h"
 
 namespace herdc::tools {
 

@@ -27,8 +27,9 @@ compile() {
   "$WORK/herdc" build --env "$1" /tmp/project/cluster.herd >/tmp/log 2>&1 || fail "$(</tmp/log)"
   cp -r /tmp/project/generated/*/ "$sent/tree"
   cp "$sent/tree/machines/deploy.sh" "$sent/"
-  printf '%s\n' keep service 'hunter2' >"$sent/secrets/password"
-  (cd "$sent/tree" && sha256sum core/*.sh >SHA256SUMS)
+  mapfile -t owner < <(jq --raw-output '.name, .identity' "$sent/tree/ansible/cluster.json")
+  printf '%s\n' keep service hunt 'hunter2' >"$sent/secrets/password"
+  (cd "$sent/tree" && sha256sum core/*.sh core/project.conf >SHA256SUMS)
   release=$(sha256sum <"$sent/tree/SHA256SUMS" | cut -c -16)
   "$docker" tag tiny "$(sed -n 's/^image=\([a-z]\)/\1/p' "$sent"/tree/core/*.sh | sort -u)"
 }
@@ -40,7 +41,7 @@ expect() {
   [[ $code == "$1" ]] || fail "${*:2}: exit status $code, expected $1: $(cat /tmp/reports /tmp/log)"
 }
 
-call() { expect "$1" bash "$sent/deploy.sh" "$host" "$token" "${@:2}"; } # STATUS OPERATION [ARG…]
+call() { expect "$1" bash "$sent/deploy.sh" "${owner[@]}" "$host" "$token" "${@:2}"; } # STATUS OPERATION [ARG…]
 
 logged() { grep -qF -- "$1" /tmp/log /tmp/reports || fail "the output lacks \`$1\`: $(cat /tmp/reports /tmp/log)"; }
 

@@ -30,7 +30,7 @@ reported '.kind == "lock" and .token == "first" and .user == "ada"'
 printf 'one\ntwo\n' >"$sent/record"
 token=second call 0 unlock
 expect 1 test -e "$state"
-expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/deploy.sh" box1 first unlock
+expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/deploy.sh" "${owner[@]}" box1 first unlock
 call 0 record
 cmp /tmp/reports "$sent/record"
 expect 0 test "$(stat -c %a "$state/owners/shop-production/record")" = 600

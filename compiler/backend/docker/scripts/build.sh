@@ -68,6 +68,7 @@ report_done() { # IMAGE [RESOURCE]
 read_images() {
   source_entries "$images_directory/.." images/bases.d
   source_entries "$images_directory/.." images/build.d
+  ((${#images[@]} + ${#bases[@]} > 0)) || die "$could_not_run" "$images_directory/build.d is missing; copy the whole generated directory"
   sort_entries images
 }
 

@@ -2,16 +2,21 @@
 # --- Capturing the output of scripts ---
 
 captured_reports='' captured_log=''
-secret_lines=() # a failing container may have logged them
+secret_lines=() # a failing container may have logged them; the longest come first, because one may contain another
 
 # Lines of fewer than four bytes, such as the braces of JSON, would match too much.
 read_secrets() {
   local file line
+  local -a by_length=() lines
   for file in "$work"/secrets/*; do
     [[ -f $file ]] || continue
     while IFS= read -r line || [[ -n $line ]]; do
-      ((${#line} < 4)) || secret_lines+=("$line")
+      ((${#line} < 4)) || by_length[${#line}]+=$line$'\n'
     done <"$file"
+  done
+  for line in "${by_length[@]}"; do
+    mapfile -t lines <<<"${line%$'\n'}"
+    secret_lines=("${lines[@]}" "${secret_lines[@]}")
   done
 }
 

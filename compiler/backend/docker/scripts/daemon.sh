@@ -1,40 +1,19 @@
 # shellcheck shell=bash
 # --- /etc/docker/daemon.json ---
 #
-# Existing content is preserved byte for byte. Missing settings are inserted after the opening brace, so only the
-# top-level keys have to be parsed.
+# Existing content is preserved byte for byte. Missing settings are inserted after the opening brace.
 
 readonly daemon_file=/etc/docker/daemon.json
 
-# read_settings JSON: fills `settings` with the top-level members, by key. Fails if JSON is not an object. Nested values
-# are checked only for balanced brackets.
+# read_settings JSON: fills `settings` with the top-level members, as compact JSON. Fails if JSON is not one object.
 declare -A settings=()
 read_settings() {
-  local rest=$1 token depth=0 name='' value=''
-  local next=$'^[ \t\r\n]*("([^"\\\\]|\\\\.)*"|[][{}:,]|[^][{}:," \t\r\n]+)(.*)$'
+  local members name value
   settings=()
-  while [[ $rest =~ $next ]]; do
-    token=${BASH_REMATCH[1]} rest=${BASH_REMATCH[3]}
-    case $token in
-      '}' | ']') depth=$((depth - 1)) ;;
-    esac
-    if ((depth == 1)) && [[ $token == : ]]; then
-      name=${value//\"/} value=''
-    elif ((depth == 0)) || { ((depth == 1)) && [[ $token == , ]]; }; then
-      if [[ -n $name ]]; then
-        settings[$name]=$value
-      fi
-      name='' value=''
-      [[ '{,}' == *"$token"* ]] || return 1
-    else
-      value+=$token
-    fi
-    case $token in
-      '{' | '[') depth=$((depth + 1)) ;;
-    esac
-    ((depth > 0)) || break
-  done
-  ((depth == 0)) && [[ $token == '}' && $rest =~ ^[[:space:]]*$ ]]
+  [[ $1 != '{}' ]] || return 0 # a dry run on a new host has no jq
+  members=$(jq --slurp --raw-output 'if map(type) == ["object"] then .[0] | to_entries[] | "\(.key | @uri) \(.value | tojson)" else error end' \
+    <<<"$1" 2>/dev/null) || return 1
+  while read -r name value; do [[ -z $value ]] || settings[$name]=$value; done <<<"$members"
 }
 
 pid_of_dockerd() { if [[ -r /run/docker.pid ]]; then cat /run/docker.pid; fi; }
@@ -92,6 +71,14 @@ prepare_daemon() {
   local text='' desired
   if [[ -e $daemon_file ]]; then text=$(<"$daemon_file"); fi
   [[ $text == *[![:space:]]* ]] || text='{}'
+  if ! command -v jq >/dev/null; then
+    if ! begin_change "add: the package jq"; then
+      [[ $text == '{}' ]] || return 0
+    elif ! install_package jq; then
+      manual_step "install jq and run this script again; without it, $daemon_file is not checked"
+      return
+    fi
+  fi
   if ! read_settings "$text"; then
     manual_step "fix $daemon_file, which is not a valid JSON object; the file was not changed"
     return

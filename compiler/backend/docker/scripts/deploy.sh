@@ -13,9 +13,9 @@ readonly locked=4 foreign=5 # exit statuses
 
 deploy_usage() {
   cat <<END
-Usage: bash DIRECTORY/${0##*/} HOST TOKEN OPERATION [ARG...]
+Usage: bash DIRECTORY/${0##*/} DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
 
-Run one step of a deployment of $deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the
+Run one step of a deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the
 playbook copy this script to a private directory and run it as root. See "Host reports" in herdc's reference.
 
 Exit status: that of the script that ran, 4 another deployment holds the lock, 5 the host belongs to another deployment.
@@ -133,7 +133,10 @@ require_lock() {
 # Does not wait for a running operation, so that Ctrl-C takes effect at once. The next `lock` waits for it.
 unlock() {
   local status=0
-  holds_lock || return 0
+  if ! holds_lock; then
+    [[ ! -f $work/record ]] || die "$could_not_run" "this deployment lost its lock: the host rebooted, or another deployment took over"
+    return 0
+  fi
   [[ ! -f $work/record ]] || store_record || status=$failed
   log_command || status=$failed
   rm -f "$lock_file"
@@ -306,13 +309,14 @@ launch() { # SCHEDULER [SCRIPT ARG...]
 }
 
 deploy_main() {
-  local operation=${3-}
+  local operation=${5-}
   case ${1-} in --help | -h) deploy_usage && return ;; esac
-  [[ -n $operation && -n $2 ]] || die "$could_not_run" "expected a host, a token and an operation; see --help"
-  host=${1,,} token=$2 work=$0
+  [[ -n $operation && -n $4 && $identity == *:*:* && $deployment =~ ^[^./][^/]*$ ]] ||
+    die "$could_not_run" "expected a deployment, its identity, a host, a token and an operation; see --help"
+  host=${3,,} token=$4 work=$0
   [[ $work == /* ]] || work=$PWD/$work
   work=${work%/*}
-  shift 3
+  shift 5
   umask 022
   trap '' PIPE HUP
   export HERD_HOST=$host PATH=$PATH:/usr/sbin:/sbin

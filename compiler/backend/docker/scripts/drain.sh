@@ -197,7 +197,12 @@ recheck() {
   done
 }
 
-lacks_status() { [[ ! $(state_of "$1") =~ $2 ]]; } # SERVER PATTERN
+# lacks_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then unknown.
+lacks_status() {
+  local state
+  state=$(state_of "$1") || ! is_running "${1%%/*}" || return 1
+  [[ ! $state =~ $2 ]]
+}
 
 # Waits until the status of SERVER no longer matches PATTERN, or until it passes the check of its next route.
 await_check() { # SECONDS SERVER PATTERN

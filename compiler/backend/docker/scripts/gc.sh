@@ -4,7 +4,6 @@
 declare -A kept=() # reason for keeping an image, by ID
 declare -A has_run=() # the images that a service on this host has run, by ID
 neighbors=() # the record directories of the other deployments on this host
-deployment='' identity='' # see core/lib.sh
 
 gc_usage() {
   cat <<END

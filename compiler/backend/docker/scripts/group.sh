@@ -6,6 +6,7 @@ pruning=''  # set by --prune
 removing='' # set by --remove
 directory='' # directory of the service scripts
 services=() # "service host host ...", from GROUP-up.d
+has_services='' # whether GROUP-up.d must exist
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
 group_usage() {
@@ -41,6 +42,8 @@ host_services=()
 find_services() {
   local row
   source_entries "$directory/.." "core/$group-up.d"
+  # An incomplete copy would otherwise make every container an orphan.
+  [[ -z $has_services || ${#services[@]} -gt 0 ]] || die "$could_not_run" "$directory/$group-up.d is missing; copy the whole generated directory"
   sort_entries services
   for row in "${services[@]}"; do
     [[ " ${row#* } " != *" $host "* ]] || host_services+=("${row%% *}")

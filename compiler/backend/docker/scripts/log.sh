@@ -1,11 +1,5 @@
 # shellcheck shell=bash
-# --- Logging and exit statuses ---
-
-# In the C locale, strings are bytes, and `printf %q` escapes every byte that is not printable ASCII.
-export LC_ALL=C
-
-# Exit statuses, shared by all scripts.
-readonly converged=0 failed=1 could_not_run=2 waiting=3
+# --- Errors and calls of Docker ---
 
 # The CPU architecture of this machine, by Docker's name for it.
 case $HOSTTYPE in
@@ -13,14 +7,6 @@ case $HOSTTYPE in
   aarch64*) architecture=arm64 ;;
   *) architecture=$HOSTTYPE ;;
 esac
-
-# Prints one line, with non-printable characters replaced by `?`.
-print_line() {
-  local text=$*
-  printf '%s\n' "${text//[![:print:]]/?}" || true # the reader may have closed the pipe
-}
-
-log_error() { print_line "${0##*/}: $*" >&2; }
 
 # die STATUS MESSAGE...: prints an error and exits.
 die() {

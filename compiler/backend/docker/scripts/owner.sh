@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # --- Ownership ---
 #
-# The header sets `deployment`, the name of the generated directory, and `identity`, which is
+# The caller sets `deployment`, the name of the generated directory, and `identity`, which is
 # CLUSTER:ENVIRONMENT:PROJECT_ID. Each deployment on a host has these files in /var/lib/herd/owners/DEPLOYMENT:
 #
 #   history         "DEPLOYMENT HOST IDENTITY" of the owner. A take-over appends a line.

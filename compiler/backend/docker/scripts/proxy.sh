@@ -68,6 +68,7 @@ hand_over() {
 # dead_routes PROXY [settled]: prints each backend whose servers are all drained, or are empty slots for tasks, or failed
 # their last check, which is field 37.
 # While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
+# Fails if the proxy does not respond.
 dead_routes() {
   haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ || $18 ~ /^MAINT/ { checked[$1] }
     $18 == "no check" { alive[$1] }
@@ -75,10 +76,12 @@ dead_routes() {
       checked[$1]
       if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
     }
-    END { for (backend in checked) if (!(backend in alive)) print backend }' | sort
+    END { for (backend in checked) if (!(backend in alive)) print backend; exit NR == 0 }' | sort
 }
 
-routes_work() { ! grep -qxFf <(printf '%s\n' "${@:2}") <<<"$(dead_routes "$1" settled)"; } # PROXY BACKEND...
+read_dead_routes() { dead_list=$(dead_routes "$@"); } # PROXY [settled]
+
+routes_work() { read_dead_routes "$1" settled && ! grep -qxFf <(printf '%s\n' "${@:2}") <<<"$dead_list"; } # PROXY BACKEND...
 
 # Prints the longest interval between two health checks of a proxy, in whole seconds. Source: HAProxy's manual, 2.5.
 check_interval() {
@@ -91,16 +94,18 @@ check_interval() {
 
 # routes PROXY [SECONDS BACKEND...]: reports the routes of a running proxy that have no healthy server, after waiting up
 # to SECONDS for the BACKENDs to pass a new check. A reload carries over the previous results.
+# Reports nothing for a proxy that is stopped or does not respond.
 routes() {
-  local interval
-  local -a dead
+  local interval dead_list
+  local -a dead=()
   is_running "$1" || return 0
   if (($# > 2)); then
     interval=$(check_interval "$1")
     sleep "$((interval < $2 ? interval : $2))"
     wait_until "$2" routes_work "$1" "${@:3}" || true
   fi
-  mapfile -t dead < <(dead_routes "$1")
+  wait_until 5 read_dead_routes "$1" || return 0
+  [[ -z $dead_list ]] || mapfile -t dead <<<"$dead_list"
   report_list notes "${dead[@]}"
   mapfile -t dead < <(list_excluded "$1")
   report_list drained "${dead[@]}"

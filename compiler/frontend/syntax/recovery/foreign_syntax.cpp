@@ -15,27 +15,19 @@ namespace {
 
 using K = TokenKind;
 
-/// An operator from another language that the scanner recognizes.
+/// An operator of HCL that the scanner recognizes.
 struct ForeignOperator {
   std::string_view spelling;
-  TokenKind intended;            ///< `bad` when it has no counterpart
-  std::string_view replacement;  ///< the replacement, or "" if there is none
+  TokenKind intended;
+  std::string_view replacement;
   std::string_view hint;
   bool equivalent = false;  ///< the replacement always has the same meaning and precedence
 };
 
-/// Longer spellings come first.
 constexpr ForeignOperator foreign_operators[] = {
-    {"===", K::equal, "==", "write `==`", true},
-    {"!==", K::not_equal, "!=", "write `!=`", true},
     {"&&", K::and_, "and", "write `and`", true},
     {"||", K::or_, "or", "write `or`", true},
-    {"<>", K::not_equal, "!=", "write `!=`", true},
     {"=>", K::equals, "=", "use `=` to set a field or a map entry"},
-    {"->", K::equals, "=", "use `=` to set a field or a map entry"},
-    {":=", K::equals, "=", "use `=` to set a field or a map entry"},
-    {"?=", K::equals, "=", "use `=` to set a field, or `param NAME : TYPE = VALUE` for a default value"},
-    {"**", K::bad, "", "exponentiation and glob patterns are not supported"},
     {"!", K::not_, "not", "write `not`"},
 };
 
@@ -241,14 +233,13 @@ void Scanner::scan_foreign_comment() {
 bool Scanner::scan_foreign_operator() {
   for (const auto& foreign : foreign_operators) {
     if (foreign.spelling.front() != peek()) continue;
-    if (!starts_with(foreign.spelling) || starts_with("!=") != foreign.spelling.starts_with("!=")) continue;
+    if (!starts_with(foreign.spelling) || starts_with("!=")) continue;
     auto& diagnostic = reporter_
                            .report(catalog::foreign_operator, offset(at_),
                                    offset(at_ + foreign.spelling.size()), foreign.spelling)
                            .with_hint(std::string(foreign.hint));
-    if (!foreign.replacement.empty())
-      diagnostic.with_safe_fix(fmt::format("write `{}`", foreign.replacement), diagnostic.span,
-                               spaced_replacement(foreign, text_, at_), foreign.equivalent);
+    diagnostic.with_safe_fix(fmt::format("write `{}`", foreign.replacement), diagnostic.span,
+                             spaced_replacement(foreign, text_, at_), foreign.equivalent);
     push_next(foreign.intended, foreign.spelling.size());
     return true;
   }
@@ -327,45 +318,21 @@ std::size_t next_line(std::string_view text, std::size_t at) {
   return end == std::string_view::npos ? text.size() : end + 1;
 }
 
-/// Returns whether `line` is an HAProxy section header such as `backend web`, with or without a `{`.
-bool is_section_header(std::string_view line) {
-  constexpr std::array<std::string_view, 8> sections = {"backend", "defaults",  "frontend", "global",
-                                                        "listen",  "resolvers", "peers",    "userlist"};
-  const auto name = line.substr(0, line.find(' '));
-  return std::find(sections.begin(), sections.end(), name) != sections.end() &&
-         line.find_first_of("=,\"") == std::string_view::npos;
-}
-
-/// Returns whether `line` is an indented HAProxy directive such as `server a 10.0.0.1:80 check`.
-bool is_directive(std::string_view line) {
-  const auto words = without_indentation(line);
-  return words.size() < line.size() && !words.empty() && is_letter(words.front()) &&
-         words.find(' ') != std::string_view::npos && words.find(" = ") == std::string_view::npos &&
-         !words.ends_with('{');
-}
-
-/// Returns whether `header` is a YAML key such as `services:`, and `next` is nested under it.
-bool is_yaml(std::string_view header, std::string_view next) {
+/// Returns whether the line at `begin` is a YAML key such as `services:`, and the next is nested under it.
+bool starts_yaml(std::string_view text, std::size_t begin) {
+  const auto header = line_at(text, begin), next = line_at(text, next_line(text, begin));
   const auto words = without_indentation(next);
   return header.ends_with(':') && is_yaml_field(header) && words.size() < next.size() &&
          (words.starts_with("- ") || is_yaml_field(words));
 }
 
-/// Returns the language of the foreign section that starts at `begin`, or "".
-std::string_view language_of_section(std::string_view text, std::size_t begin) {
-  const auto header = line_at(text, begin), next = line_at(text, next_line(text, begin));
-  if (is_section_header(header) && is_directive(next)) return "HAProxy configuration";
-  return is_yaml(header, next) ? "YAML" : "";
-}
-
-/// Returns the end of the consecutive foreign sections that start at `begin`.
+/// Returns the end of the consecutive YAML sections that start at `begin`.
 std::size_t end_of_sections(std::string_view text, std::size_t begin) {
   auto end = next_line(text, begin);
   for (auto at = end; at < text.size(); at = next_line(text, at)) {
     const auto line = line_at(text, at);
     if (line.empty() || line.front() == '#') continue;
-    if (line.front() != ' ' && line.front() != '\t' && line != "}" && language_of_section(text, at).empty())
-      break;
+    if (line.front() != ' ' && line.front() != '\t' && !starts_yaml(text, at)) break;
     end = next_line(text, at);
   }
   return end;
@@ -430,16 +397,12 @@ bool Scanner::scan_conflict() {
   return true;
 }
 
-/// Reports and skips sections of a haproxy.cfg or docker-compose.yml that were pasted into the file.
+/// Reports and skips the sections of a Compose file that were pasted into the file.
 bool Scanner::scan_foreign_sections() {
   const bool at_margin = at_ == 0 || text_[at_ - 1] == '\n';
-  const auto language = at_margin ? language_of_section(text_, at_) : "";
-  if (language.empty()) return false;
-  const auto header = line_at(text_, at_);
-  reporter_.report(catalog::other_language, offset(at_), offset(at_ + header.size()), language)
-      .with_hint(language == "YAML"
-                     ? "run `herdc explain HERD1064` to see the same service in both formats"
-                     : "declare routes in a `proxy`: `route \"shop.example.com\" { to = shop.ports.http }`");
+  if (!at_margin || !starts_yaml(text_, at_)) return false;
+  reporter_.report(catalog::other_language, offset(at_), offset(at_ + line_at(text_, at_).size()), "YAML")
+      .with_hint("run `herdc explain HERD1064` to see the same service in both formats");
   list_.incomplete = true;
   at_ = end_of_sections(text_, at_);
   return true;

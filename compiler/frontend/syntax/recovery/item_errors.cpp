@@ -233,16 +233,13 @@ bool explain_start(const ErrorSite& site) {
   return true;
 }
 
-/// A declaration from another language: `def f(x)`, `resource "kind" "name" {`.
+/// A block of HCL: `resource "kind" "name" {`.
 bool explain_foreign_start(const ErrorSite& site) {
-  if (site.read() != 2 || site.first() != K::identifier) return false;
-  const bool function = site.here() == K::paren_open && site.before() == K::identifier;
-  const bool labels = site.here() == K::string && site.before() == K::string;
-  if (!function && !labels) return false;
+  if (site.read() != 2 || site.first() != K::identifier || site.here() != K::string ||
+      site.before() != K::string)
+    return false;
   site.reporter.report(catalog::foreign_declaration, site.tokens[site.item], site.text(site.item))
-      .with_hint(function ? "user-defined functions are not supported: use `let` for a value, or `component` "
-                            "for a reusable block"
-                          : "a block has a kind and one unquoted name: `service web { … }`");
+      .with_hint("a block has a kind and one unquoted name: `service web { … }`");
   return true;
 }
 
@@ -413,12 +410,10 @@ bool explain_foreign_declaration(const ErrorSite& site) {
                        site.reporter.span(site.token().begin, site.tokens[site.at + 1].begin), "");
     return true;
   }
-  const bool names_value = one_of(kind, {"var", "const", "set", "val", "def", "local", "define"});
   site.reporter.report(catalog::foreign_declaration, site.tokens[site.item], kind)
       .with_fix(diagnostics::Fix{"write `let`", false, {{site.reporter.span(site.tokens[site.item]), "let"}}})
       .with_hint(
-          names_value ? fmt::format("name a value with `let {} = …`", name)
-          : name.starts_with('"')
+          name.starts_with('"')
               ? fmt::format("enclose the fields in braces: `{} {} {{ … }}`", kind, name)
               : fmt::format("set a field with `name = value`, or name a value with `let {} = …`", name));
   return true;

@@ -27,10 +27,6 @@ std::uint32_t begin_of_value(const ErrorSite& site, std::uint32_t at, Stops stop
   return at;
 }
 
-bool never(K) {
-  return false;
-}
-
 /// Returns the next token of `kind` at this bracket depth, or the token that ends the value.
 std::uint32_t find_end(const ErrorSite& site, std::uint32_t at, K kind) {
   for (int depth = 0; site.kind(at) != K::end && site.kind(at) != K::newline; ++at) {
@@ -45,53 +41,9 @@ std::string text(const ErrorSite& site, std::uint32_t first, std::uint32_t past)
   return std::string(site.reporter.text().substr(begin, site.tokens[past - 1].end - begin));
 }
 
-Span before(const ErrorSite& site, std::uint32_t at) {
-  return site.reporter.span(site.tokens[at].begin, site.tokens[at].begin);
-}
-
 /// Returns the span of the tokens [first, end), including the whitespace before them.
 Span span_with_leading_space(const ErrorSite& site, std::uint32_t first, std::uint32_t past) {
   return site.reporter.span(site.tokens[first - 1].end, site.tokens[past - 1].end);
-}
-
-/// Rewrites `list.join(",")` as `join(list, ",")`.
-Fix method_call_fix(const ErrorSite& site) {
-  const auto name = site.at - 1, dot = site.at - 2;
-  const auto value = begin_of_value(site, dot, [](K kind) { return is_infix(kind); });
-  const bool alone = closes(site.after());
-  return {"pass the value as an argument",
-          false,
-          {{before(site, value), fmt::format("{}(", site.text(name))},
-           {site.reporter.span(site.tokens[dot].begin, site.token().end), alone ? "" : ", "}}};
-}
-
-/// Rewrites `a if b else c` as `if b then a else c`.
-Fix postfix_if_fix(const ErrorSite& site) {
-  const auto end = find_end(site, site.at + 1, K::else_);
-  if (site.kind(end) != K::else_ || end == site.at + 1) return {};
-  return {"move the condition to the front",
-          false,
-          {{before(site, begin_of_value(site, site.at, never)),
-            fmt::format("if {} then ", text(site, site.at + 1, end))},
-           {span_with_leading_space(site, site.at, end), ""}}};
-}
-
-/// Rewrites `[a for x in b]` as `[for x in b: a]`.
-Fix postfix_for_fix(const ErrorSite& site) {
-  const auto end = find_end(site, site.at + 1, K::end);
-  if (!closes(site.kind(end)) || end == site.at + 1) return {};
-  return {"move `for` to the front",
-          false,
-          {{before(site, begin_of_value(site, site.at, never)), text(site, site.at, end) + ": "},
-           {span_with_leading_space(site, site.at, end), ""}}};
-}
-
-/// Rewrites `a not in b` as `not a in b`.
-Fix postfix_not_fix(const ErrorSite& site) {
-  return {"move `not` to the front",
-          false,
-          {{before(site, begin_of_value(site, site.at, never)), "not "},
-           {span_with_leading_space(site, site.at, site.at + 1), ""}}};
 }
 
 /// Rewrites `a < b < c` as `a < b and b < c`.
@@ -245,28 +197,11 @@ bool explain_for(const ErrorSite& site) {
   return true;
 }
 
-bool explain_misplaced_keyword(const ErrorSite& site) {
-  const bool past = ends_operand(site.before());
-  if (site.here() == K::for_ && past &&
-      site.in({Rule::list, Rule::elements, Rule::map, Rule::group, Rule::call})) {
-    site.reporter.report(catalog::for_after_value, site.token())
-        .with_hint("write `[for x in list: value]`")
-        .with_fix(postfix_for_fix(site));
-  } else if (site.here() == K::not_ && past) {
-    site.reporter.report(catalog::not_after_value, site.token())
-        .with_hint("write `not a in b`")
-        .with_fix(postfix_not_fix(site));
-  } else if (site.here() == K::if_ && past) {
-    site.reporter.report(catalog::if_after_value, site.token())
-        .with_hint("write `if condition then value else other`")
-        .with_fix(postfix_if_fix(site));
-  } else if ((site.here() == K::then || site.here() == K::else_) && past) {
-    site.reporter.report(catalog::word_without_if, site.token(), site.text(site.at))
-        .with_hint("write `if a then b else c`")
-        .with_fix(stray_branch_fix(site));
-  } else {
-    return false;
-  }
+bool explain_stray_branch(const ErrorSite& site) {
+  if ((site.here() != K::then && site.here() != K::else_) || !ends_operand(site.before())) return false;
+  site.reporter.report(catalog::word_without_if, site.token(), site.text(site.at))
+      .with_hint("write `if a then b else c`")
+      .with_fix(stray_branch_fix(site));
   return true;
 }
 
@@ -279,16 +214,6 @@ bool explain_assignment(const ErrorSite& site) {
       .with_fix(site.rule == Rule::if_expr || in_condition(site)
                     ? diagnostics::replacement_fix(site.reporter.span(site.token()), "==")
                     : diagnostics::Fix{});
-  return true;
-}
-
-bool explain_call(const ErrorSite& site) {
-  if (site.here() != K::paren_open || !ends_operand(site.before()) || site.kind(site.at - 2) != K::dot)
-    return false;
-  const auto name = site.text(site.at - 1);
-  site.reporter.report(catalog::method_call, site.tokens[site.at - 1])
-      .with_hint(fmt::format("if `{0}` is a function, pass the value as an argument: `{0}(value)`", name))
-      .with_fix(method_call_fix(site));
   return true;
 }
 
@@ -318,7 +243,9 @@ bool explain_number(const ErrorSite& site) {
 
 /// Two values without a separator.
 bool explain_comma(const ErrorSite& site) {
-  if (!ends_operand(site.before()) || !(starts_operand(site.here()) || site.here() == K::for_)) return false;
+  if (!ends_operand(site.before()) || !starts_operand(site.here()) || site.here() == K::if_ ||
+      site.here() == K::not_ || site.here() == K::paren_open)
+    return false;
   site.reporter.report(catalog::missing_comma, site.token(), site.text(site.at))
       .with_hint(site.text(site.item) == "require" && site.here() == K::string
                      ? "put a colon before the message: `require CONDITION : \"why\"`"
@@ -371,7 +298,7 @@ bool explain_missing_value(const ErrorSite& site) {
 
 bool explain_value(const ErrorSite& site) {
   return explain_comparison(site) || explain_number(site) || explain_for(site) || explain_assignment(site) ||
-         explain_if(site) || explain_misplaced_keyword(site) || explain_call(site) || explain_comma(site) ||
+         explain_if(site) || explain_stray_branch(site) || explain_comma(site) ||
          explain_adjacent_lists(site) || explain_empty_element(site);
 }
 
@@ -404,7 +331,10 @@ void report_generic(const ErrorSite& site) {
     diagnostic.with_hint(site.rule == antlr_adapter::Rule::block
                              ? "use `from` to name the component"
                              : "image tags, addresses and times are strings and need quotes");
-  if (site.here() == K::if_)
+  if (ends_operand(site.before()) &&
+      (site.here() == K::if_ || site.here() == K::for_ || site.here() == K::not_))
+    diagnostic.with_hint(fmt::format("`{}` comes before its operands", site.text(site.at)));
+  else if (site.here() == K::if_)
     diagnostic.with_hint("parenthesize an `if` expression that is an operand: `1 + (if a then b else c)`");
   else if (is_keyword(site.here()))
     diagnostic.with_hint(

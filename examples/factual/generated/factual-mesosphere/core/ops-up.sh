@@ -10,6 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 group=ops
+has_services=yes
 
 at_host() {
   case $1 in

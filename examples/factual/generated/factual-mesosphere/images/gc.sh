@@ -9,8 +9,6 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=factual-mesosphere
-deployment=factual-mesosphere
-identity=factual-mesosphere::
 
 read_images
 gc_main "$@"

@@ -6,23 +6,14 @@
 # shellcheck disable=SC2016 # a `$` in single quotes is literal on purpose
 set -euo pipefail
 
-deployment=small
-identity=small::
+deployment=${1-} identity=${2-}
 
-# --- Logging and exit statuses ---
+# --- Messages and exit statuses ---
 
 # In the C locale, strings are bytes, and `printf %q` escapes every byte that is not printable ASCII.
 export LC_ALL=C
 
-# Exit statuses, shared by all scripts.
 readonly converged=0 failed=1 could_not_run=2 waiting=3
-
-# The CPU architecture of this machine, by Docker's name for it.
-case $HOSTTYPE in
-  x86_64*) architecture=amd64 ;;
-  aarch64*) architecture=arm64 ;;
-  *) architecture=$HOSTTYPE ;;
-esac
 
 # Prints one line, with non-printable characters replaced by `?`.
 print_line() {
@@ -31,37 +22,6 @@ print_line() {
 }
 
 log_error() { print_line "${0##*/}: $*" >&2; }
-
-# die STATUS MESSAGE...: prints an error and exits.
-die() {
-  log_error "${@:2}"
-  exit "$1"
-}
-
-# Runs docker, discards its standard output, and escapes non-printable characters in its errors.
-docker_quiet() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
-
-# cached KEY COMMAND...: sets `answer` to the output of a command. The scripts of one probe change nothing, so they share
-# the answers of successful commands, in files whose paths start with $HERD_CACHE.
-answer=''
-cached() {
-  [[ -z ${HERD_CACHE-} ]] || ! IFS= read -r -d '' answer 2>/dev/null <"$HERD_CACHE.${1//\//%}" || return 0
-  answer=$("${@:2}") || return 1
-  remember "$1" "$answer"
-}
-
-remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_CACHE.${1//\//%}" || true; } # KEY ANSWER
-
-# Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
-docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
-
-require_docker() {
-  if ! command -v docker >/dev/null; then
-    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
-    die "$could_not_run" "Docker is not installed on this host"
-  fi
-  cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
-}
 
 # --- Reports ---
 #
@@ -122,9 +82,49 @@ print_report() {
   report_members=''
 }
 
+# --- Errors and calls of Docker ---
+
+# The CPU architecture of this machine, by Docker's name for it.
+case $HOSTTYPE in
+  x86_64*) architecture=amd64 ;;
+  aarch64*) architecture=arm64 ;;
+  *) architecture=$HOSTTYPE ;;
+esac
+
+# die STATUS MESSAGE...: prints an error and exits.
+die() {
+  log_error "${@:2}"
+  exit "$1"
+}
+
+# Runs docker, discards its standard output, and escapes non-printable characters in its errors.
+docker_quiet() { docker "$@" 2>&1 >/dev/null | { cat -v >&2 || true; }; }
+
+# cached KEY COMMAND...: sets `answer` to the output of a command. The scripts of one probe change nothing, so they share
+# the answers of successful commands, in files whose paths start with $HERD_CACHE.
+answer=''
+cached() {
+  [[ -z ${HERD_CACHE-} ]] || ! IFS= read -r -d '' answer 2>/dev/null <"$HERD_CACHE.${1//\//%}" || return 0
+  answer=$("${@:2}") || return 1
+  remember "$1" "$answer"
+}
+
+remember() { [[ -z ${HERD_CACHE-} ]] || printf '%s\0' "$2" 2>/dev/null >"$HERD_CACHE.${1//\//%}" || true; } # KEY ANSWER
+
+# Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
+docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
+
+require_docker() {
+  if ! command -v docker >/dev/null; then
+    ! command -v dockerd >/dev/null || die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+    die "$could_not_run" "Docker is not installed on this host"
+  fi
+  cached version docker_version || die "$could_not_run" "Docker is not responding: ${answer:-the request timed out; see the log of dockerd}"
+}
+
 # --- Ownership ---
 #
-# The header sets `deployment`, the name of the generated directory, and `identity`, which is
+# The caller sets `deployment`, the name of the generated directory, and `identity`, which is
 # CLUSTER:ENVIRONMENT:PROJECT_ID. Each deployment on a host has these files in /var/lib/herd/owners/DEPLOYMENT:
 #
 #   history         "DEPLOYMENT HOST IDENTITY" of the owner. A take-over appends a line.
@@ -157,6 +157,7 @@ read_history() { history=() && [[ -s $owners/$1/history ]] && mapfile -t history
 
 has_claim() { [[ -e $owners/$1/services/${2/#agent:*/agent:} ]]; } # DEPLOYMENT SERVICE
 
+# Tests whether this deployment is the host's recorded owner, and has claimed the services. Sets `history`.
 owns() { # SERVICE...
   local name
   read_history "$deployment" && [[ ${history[-1]} == "${successor:-$deployment $host $identity}" ]] || return 1
@@ -189,6 +190,7 @@ find_conflict() {
   can_take_over || claimable=''
 }
 
+# Adds DEPLOYMENT to `rivals` if it has claimed one of the services, or has this deployment's name but another identity.
 compare_owner() { # DEPLOYMENT SERVICE...
   local name known_as owner subject=''
   read_history "$1" || return 0
@@ -201,6 +203,7 @@ compare_owner() { # DEPLOYMENT SERVICE...
   if [[ -n $subject ]]; then
     rivals[$1]="$subject belongs to $(describe_identity "$owner")"
     [[ $known_as == "$host" ]] || rivals[$1]+=", where the host is named $known_as, not $host"
+    # It is claimable if only the cluster or the host was renamed, or if the owner's project ID is unknown or missing.
     [[ ${owner#*:} != "${identity#*:}" && $owner != *:unknown && $owner != "${identity%:*}:" ]] || claimable=yes
   elif [[ $known_as != "$host" && ! -s $owners/$deployment/history ]]; then
     conflict="this host is named $known_as in $(describe_identity "$owner"), not $host"
@@ -312,6 +315,7 @@ read_containers() {
     # A linked container also has its aliases in the list: `other/alias,web`.
     for name in ${names//,/ }; do [[ $name == */* ]] || break; done
     container_rows+=("$id $name $state $reference")
+    # A container is owned if its ID is recorded, or else if its name is and its label names that service.
     entry=${recorded[$name]-}
     [[ $label == "\"${entry##*/}\"" ]] || entry=''
     entry=${recorded[$id]-$entry}
@@ -506,16 +510,21 @@ move_hosts_block() { # OLD_NAME
 # --- Capturing the output of scripts ---
 
 captured_reports='' captured_log=''
-secret_lines=() # a failing container may have logged them
+secret_lines=() # a failing container may have logged them; the longest come first, because one may contain another
 
 # Lines of fewer than four bytes, such as the braces of JSON, would match too much.
 read_secrets() {
   local file line
+  local -a by_length=() lines
   for file in "$work"/secrets/*; do
     [[ -f $file ]] || continue
     while IFS= read -r line || [[ -n $line ]]; do
-      ((${#line} < 4)) || secret_lines+=("$line")
+      ((${#line} < 4)) || by_length[${#line}]+=$line$'\n'
     done <"$file"
+  done
+  for line in "${by_length[@]}"; do
+    mapfile -t lines <<<"${line%$'\n'}"
+    secret_lines=("${lines[@]}" "${secret_lines[@]}")
   done
 }
 
@@ -610,9 +619,9 @@ readonly locked=4 foreign=5 # exit statuses
 
 deploy_usage() {
   cat <<END
-Usage: bash DIRECTORY/${0##*/} HOST TOKEN OPERATION [ARG...]
+Usage: bash DIRECTORY/${0##*/} DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
 
-Run one step of a deployment of $deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the
+Run one step of a deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the
 playbook copy this script to a private directory and run it as root. See "Host reports" in herdc's reference.
 
 Exit status: that of the script that ran, 4 another deployment holds the lock, 5 the host belongs to another deployment.
@@ -665,6 +674,7 @@ record() { # SERVICE...
   [[ ! -f $owners/$present_name/record ]] || cat -- "$owners/$present_name/record" >&"$report_fd"
 }
 
+# Installs the file `record`. If that is empty, as it is from the playbook, marks the present record as stale instead.
 store_record() {
   local file=$owners/$deployment/record
   find_conflict
@@ -684,7 +694,8 @@ take_over() { # SERVICE...
 
 # --- Deployment lock ---
 
-# Waits for the running operation, which may belong to a deployment that has lost its connection.
+# Waits for the running operation, which may belong to a deployment that has lost its connection. Descriptor 9 holds that
+# lock until this script exits, so commands that may start a daemon run with `9>&-`.
 enter() {
   [[ -d /run/herd ]] || mkdir -p /run/herd
   exec 9>"$lock_file.busy"
@@ -728,7 +739,10 @@ require_lock() {
 # Does not wait for a running operation, so that Ctrl-C takes effect at once. The next `lock` waits for it.
 unlock() {
   local status=0
-  holds_lock || return 0
+  if ! holds_lock; then
+    [[ ! -f $work/record ]] || die "$could_not_run" "this deployment lost its lock: the host rebooted, or another deployment took over"
+    return 0
+  fi
   [[ ! -f $work/record ]] || store_record || status=$failed
   log_command || status=$failed
   rm -f "$lock_file"
@@ -901,13 +915,14 @@ launch() { # SCHEDULER [SCRIPT ARG...]
 }
 
 deploy_main() {
-  local operation=${3-}
+  local operation=${5-}
   case ${1-} in --help | -h) deploy_usage && return ;; esac
-  [[ -n $operation && -n $2 ]] || die "$could_not_run" "expected a host, a token and an operation; see --help"
-  host=${1,,} token=$2 work=$0
+  [[ -n $operation && -n $4 && $identity == *:*:* && $deployment =~ ^[^./][^/]*$ ]] ||
+    die "$could_not_run" "expected a deployment, its identity, a host, a token and an operation; see --help"
+  host=${3,,} token=$4 work=$0
   [[ $work == /* ]] || work=$PWD/$work
   work=${work%/*}
-  shift 3
+  shift 5
   umask 022
   trap '' PIPE HUP
   export HERD_HOST=$host PATH=$PATH:/usr/sbin:/sbin
@@ -915,6 +930,7 @@ deploy_main() {
   [[ ! -e $drained_marker ]] || export HERD_DRAINED=yes
   start_reports
   read_secrets
+  # Each operation is the function of that name. This checks its preconditions, and consumes the common arguments.
   case $operation in
     identify | probe | lock | record) [[ ${1-} != --take-over ]] || { taking_over=yes && shift; } ;;
     unlock) ;;
@@ -993,6 +1009,7 @@ examine() {
 # A launcher would wait a minute for a scheduler that this deployment has yet to start.
 has_launched() { has_launch_tools && [[ -e $state_root/releases/$present_name/launched-${1#launcher:} ]]; }
 
+# Performs the take-over on a copy of the records, so that the scripts report as if it had happened.
 preview_take_over() {
   local copy=$work/owners.$$
   [[ ! -d $owners ]] || cp -aT -- "$owners" "$copy"
@@ -1146,6 +1163,7 @@ hand_over() {
 # dead_routes PROXY [settled]: prints each backend whose servers are all drained, or are empty slots for tasks, or failed
 # their last check, which is field 37.
 # While a check runs, that field has the previous result after `* `, which does not count if `settled` is given.
+# Fails if the proxy does not respond.
 dead_routes() {
   haproxy_command "$1" 'show stat -1 4 -1' | awk -F , -v settled="${2-}" '$2 ~ /\.task[0-9]+$/ || $18 ~ /^MAINT/ { checked[$1] }
     $18 == "no check" { alive[$1] }
@@ -1153,10 +1171,12 @@ dead_routes() {
       checked[$1]
       if ($18 !~ /^DOWN/ && ($37 ~ /^L.OK/ || settled == "" && $37 ~ /^\* L.OK/)) alive[$1]
     }
-    END { for (backend in checked) if (!(backend in alive)) print backend }' | sort
+    END { for (backend in checked) if (!(backend in alive)) print backend; exit NR == 0 }' | sort
 }
 
-routes_work() { ! grep -qxFf <(printf '%s\n' "${@:2}") <<<"$(dead_routes "$1" settled)"; } # PROXY BACKEND...
+read_dead_routes() { dead_list=$(dead_routes "$@"); } # PROXY [settled]
+
+routes_work() { read_dead_routes "$1" settled && ! grep -qxFf <(printf '%s\n' "${@:2}") <<<"$dead_list"; } # PROXY BACKEND...
 
 # Prints the longest interval between two health checks of a proxy, in whole seconds. Source: HAProxy's manual, 2.5.
 check_interval() {
@@ -1169,16 +1189,18 @@ check_interval() {
 
 # routes PROXY [SECONDS BACKEND...]: reports the routes of a running proxy that have no healthy server, after waiting up
 # to SECONDS for the BACKENDs to pass a new check. A reload carries over the previous results.
+# Reports nothing for a proxy that is stopped or does not respond.
 routes() {
-  local interval
-  local -a dead
+  local interval dead_list
+  local -a dead=()
   is_running "$1" || return 0
   if (($# > 2)); then
     interval=$(check_interval "$1")
     sleep "$((interval < $2 ? interval : $2))"
     wait_until "$2" routes_work "$1" "${@:3}" || true
   fi
-  mapfile -t dead < <(dead_routes "$1")
+  wait_until 5 read_dead_routes "$1" || return 0
+  [[ -z $dead_list ]] || mapfile -t dead <<<"$dead_list"
   report_list notes "${dead[@]}"
   mapfile -t dead < <(list_excluded "$1")
   report_list drained "${dead[@]}"
@@ -1256,6 +1278,7 @@ route_is_current() { [[ $(route_of "$1") == "$(next_route_of "$1")" ]]; }
 
 address_in() { awk '$1 == "server" { print $3 }' <<<"$1"; } # ROUTE
 
+# check_address_in ROUTE: prints the ADDRESS:PORT of the health check, whose `port` option overrides the server's port.
 check_address_in() { awk '$1 == "server" { for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3); print $3 }' <<<"$1"; }
 
 is_sticky() { # SERVER
@@ -1364,13 +1387,14 @@ drain() {
     table=$(list_servers "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
     grep -qE "^$server [0-9]* (UP|DOWN)" <<<"$table" || continue # unknown to this proxy, or disabled
     prefix=${server%"${server##*[/:]}"}
+    # A peer that is down postpones the update, unless it is only waiting for the proxy's next port or check.
     for peer in ${1//,/ }; do
       if ! grep -q "^$server [0-9]* UP" <<<"$table" || ! grep -q "^$prefix$peer [0-9]* DOWN" <<<"$table"; then continue; fi
       [[ $entry == *=* ]] || ! route_is_current "$prefix$peer" || postpone "${server%%/*}" "$peer fails the health check of route ${server%/*}"
     done
     [[ $entry != *=* ]] || divert "$seconds" "$server" "${entry#*=}"
     table=$(list_servers "$server")
-    if [[ $(grep ' UP' <<<"$table" | cut -d ' ' -f 1) == "$server" ]]; then
+    if [[ $(grep ' UP' <<<"$table" | cut -d ' ' -f 1) == "$server" ]]; then # it is the only healthy server
       echo "$server" >>"$watched_file"
       continue
     fi
@@ -1393,8 +1417,14 @@ recheck() {
   done
 }
 
-lacks_status() { [[ ! $(state_of "$1") =~ $2 ]]; } # SERVER PATTERN
+# lacks_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then unknown.
+lacks_status() {
+  local state
+  state=$(state_of "$1") || ! is_running "${1%%/*}" || return 1
+  [[ ! $state =~ $2 ]]
+}
 
+# Waits until the status of SERVER no longer matches PATTERN, or until it passes the check of its next route.
 await_check() { # SECONDS SERVER PATTERN
   if ! route_is_current "$2"; then
     use_next_route "$1" "$2"
@@ -1584,6 +1614,7 @@ readonly system_paths=(
 )
 declare -A checked_paths=()
 
+# is_erased PATH: tests whether PATH is on one of the file systems that the installer replaces.
 is_erased() { stat --dereference --format %d -- "${system_mounts[@]}" | grep -qxF -- "$(stat --dereference --format %d -- "$1" 2>/dev/null)"; }
 
 check_path() { # PATH SUBJECT
@@ -1717,7 +1748,7 @@ load_installer() (
   cd "$staging"
   cp -- "$work"/herd/* herd/ && cp -- /etc/resolv.conf herd/ && archive_kept_files || exit
   cp initrd.img installer.img && truncate --size %4 installer.img && find herd | cpio --quiet --create --format newc >>installer.img || exit
-  # The kernel holds the initramfs twice while it unpacks it.
+  # In MiB: twice the initramfs, which the kernel holds twice while it unpacks it, and 400 for the installer.
   needed=$(($(stat --format %s installer.img) / 524288 + 400))
   (($(awk '$1 == "MemTotal:" { print int($2 / 1024) }' /proc/meminfo) >= needed)) || die "$failed" "the installer needs $needed MiB of memory"
   kexec --kexec-syscall-auto --load vmlinuz --initrd=installer.img \

@@ -23,7 +23,7 @@ die() { echo "first boot failed: $*" >&2 && exit 1; }
 
 finish() { echo "$*" && touch "$state/done" && exit 0; }
 
-call() { bash "$work/deploy.sh" "$host" "$token" "$@" </dev/null; }
+call() { bash "$work/deploy.sh" "$deployment" "$identity" "$host" "$token" "$@" </dev/null; }
 
 # query FILTER: evaluates a jq filter on cluster.json. `own` yields the resources of this host.
 query() {
@@ -55,7 +55,7 @@ download() {
     while read -r path; do fetch "$path" part.json >/dev/null && cat part.json || exit; done |
     jq --slurp 'def ordered: map(.resources[0].name) as $waiting | map(select(.after - $waiting == .after)) as $ready
         | if $ready == [] then . else ($ready | sort_by(.resources[0].name)) + (. - $ready | ordered) end;
-      (map(select(.after)) | ordered) + map(select(.name)) | {name: last.name, resources: map(.resources[])}' >cluster.json || return
+      (map(select(.after)) | ordered) + map(select(.name)) | {name: last.name, identity: last.identity, resources: map(.resources[])}' >cluster.json || return
   [[ $(query 'any(own; .kind == "setup")') == true ]] || { echo "the cluster has no group $group" >&2 && return 1; }
   query '[own.files[] + "/"] as $wanted | $manifest[0].files | add | keys[] | select([. + "/" | startswith($wanted[])] | any)' |
     while read -r path; do fetch "$path" "tree/$path" || exit; done >tree/SHA256SUMS
@@ -97,7 +97,7 @@ if [[ $1 == fetch ]]; then
   die "no source has a valid generated directory"
 fi
 
-release=$(sha256sum tree/SHA256SUMS | cut -c 1-16)
+deployment=$(query .name) identity=$(query .identity) release=$(sha256sum tree/SHA256SUMS | cut -c 1-16)
 
 mapfile -t claims < <(query 'own.claim // empty')
 call identify "${claims[@]}" >report || die "$(jq --raw-output '.error // empty' report)"
@@ -107,7 +107,7 @@ call lock "$owner" '' || die "another deployment holds the lock"
 trap 'call unlock || true' EXIT
 
 # The files of a deployment may be newer than those of the source.
-current=/var/lib/herd/tree/$(query .name)
+current=/var/lib/herd/tree/$deployment
 [[ ! -e $current || -e $state/releases/$(basename "$(readlink "$current")") ]] || finish '`herdc deploy` has already deployed this host'
 
 touch "$state/releases/$release"

@@ -95,7 +95,7 @@
   block:
     - name: Verify that the host belongs to this deployment, or is in herd_take_over
       ansible.builtin.script:
-        cmd: "{{ ([herd_tree ~ '/machines/deploy.sh', item, herd_token, 'identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
+        cmd: "{{ ([herd_tree ~ '/machines/deploy.sh'] + herd_call[2:] + ['identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
         executable: bash
       loop: "{{ herd_targets }}"
       delegate_to: "{{ item }}"

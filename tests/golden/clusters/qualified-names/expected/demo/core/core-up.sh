@@ -10,6 +10,7 @@ set -euo pipefail
 
 cluster=demo
 group=core
+has_services=yes
 
 qualified_hosts=(zk1.example.com zk2.example.com zk3.example.com)
 at_host() {

@@ -10,6 +10,7 @@ set -euo pipefail
 
 cluster=demo
 group=web
+has_services=yes
 
 qualified_hosts=(web1.eu2.example.org web1.us3.example.org)
 at_host() {

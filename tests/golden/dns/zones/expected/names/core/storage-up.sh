@@ -10,6 +10,7 @@ set -euo pipefail
 
 cluster=names
 group=storage
+has_services=yes
 
 qualified_hosts=(nas.example.net)
 at_host() {

@@ -9,8 +9,6 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=edge-test
-deployment=edge-test
-identity=edge-test::
 
 read_images
 gc_main "$@"

@@ -10,6 +10,7 @@ set -euo pipefail
 
 cluster=schedulers
 group=ops
+has_services=yes
 
 at_host() {
   case $1 in

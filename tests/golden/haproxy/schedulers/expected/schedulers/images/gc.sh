@@ -9,8 +9,6 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=schedulers
-deployment=schedulers
-identity=schedulers::
 
 read_images
 gc_main "$@"

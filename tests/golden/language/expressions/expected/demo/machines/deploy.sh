@@ -6,12 +6,13 @@
 # shellcheck disable=SC2016 # a `$` in single quotes is literal on purpose
 set -euo pipefail
 
-deployment=demo
-identity=demo::
+deployment=${1-} identity=${2-}
+
+<<< embedded: compiler/backend/runtime/scripts/messages.sh >>>
+
+<<< embedded: compiler/backend/runtime/scripts/report.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/report.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/owner.sh >>>
 

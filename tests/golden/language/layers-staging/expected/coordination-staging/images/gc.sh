@@ -9,8 +9,6 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=coordination
-deployment=coordination-staging
-identity=coordination:staging:
 
 read_images
 gc_main "$@"

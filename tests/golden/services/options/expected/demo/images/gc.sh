@@ -9,8 +9,6 @@ set -euo pipefail
 . "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 cluster=demo
-deployment=demo
-identity=demo::
 
 read_images
 gc_main "$@"

@@ -10,6 +10,7 @@
     herd_updated: false
   run_once: true
 
+# Sorts the services topologically by `after`, and then by name. Those in a cycle are left out, which is reported below.
 - name: Put the resources in order # noqa: run-once[task]
   ansible.builtin.set_fact:
     herd_cluster: >-
@@ -95,7 +96,7 @@
   block:
     - name: Verify that the host belongs to this deployment, or is in herd_take_over
       ansible.builtin.script:
-        cmd: "{{ ([herd_tree ~ '/machines/deploy.sh', item, herd_token, 'identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
+        cmd: "{{ ([herd_tree ~ '/machines/deploy.sh'] + herd_call[2:] + ['identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
         executable: bash
       loop: "{{ herd_targets }}"
       delegate_to: "{{ item }}"
@@ -103,6 +104,7 @@
       check_mode: false
       changed_when: false
 
+    # Status 10 means that Python was missing.
     - name: Install Python
       ansible.builtin.raw: >-
         test -x /usr/bin/python3 && exit 0;

@@ -35,26 +35,7 @@ at_host() {
   esac
 }
 
-<<< embedded: compiler/backend/docker/scripts/log.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/report.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/host.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/owner.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/inventory.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/takeover.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/daemon.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/clock.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/boot.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/firewall.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/prepare.sh >>>
+# shellcheck source=/dev/null # lib.sh is checked separately
+. "$(dirname -- "${BASH_SOURCE[0]}")/lib.sh"
 
 prepare_main "$@"

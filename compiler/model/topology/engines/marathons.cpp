@@ -1,0 +1,59 @@
+#include "compiler/model/topology/engines/marathons.h"
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/environment.h"
+
+namespace herdc::topology {
+
+bool is_marathon(const model::Declaration& service) {
+  return model::as<model::ServiceView>(service).provides() == "marathon";
+}
+
+std::vector<model::DeclId> marathons_of(const model::Model& model) {
+  auto services = model.of_kind(schema::BlockType::service);
+  std::erase_if(services, [&](model::DeclId id) { return !is_marathon(model[id]); });
+  return services;
+}
+
+model::DeclId marathon_of(const model::Model& model, const std::vector<model::DeclId>& all,
+                          model::DeclId app) {
+  if (model::as<model::AppView>(model[app]).on()) return model::scheduler_on(model, model[app], "marathon");
+  return all.size() == 1 ? all.front() : model::DeclId{};
+}
+
+model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler) {
+  for (const auto* name :
+       {"MARATHON_HTTP_CREDENTIALS", "SETTING_http_credentials", "MESOSPHERE_HTTP_CREDENTIALS"})
+    if (const model::AnyView value(env_value(model[scheduler], name)); value)
+      return value.as<model::DeclId>();
+  return {};
+}
+
+model::SecretView api_password(const model::Model& model, model::DeclId scheduler,
+                               std::vector<Span>& origins) {
+  const auto value = api_password_of(model, scheduler);
+  const auto secret = model::as<model::SecretView>(model, value);
+  if (secret) origins.insert(origins.end(), {value.span(), secret->span, secret.file().span()});
+  return secret;
+}
+
+std::vector<Span> provides_origins(const model::Model& model) {
+  std::vector<Span> origins;
+  for (const auto service : model::all<model::ServiceView>(model))
+    if (service.provides()) origins.push_back(service.provides().span());
+  return origins;
+}
+
+Span first_own_check(const model::Model& model, const model::Declaration& service) {
+  if (!is_marathon(service)) return {};
+  for (const auto app : model::all_on<model::AppView>(model, "marathon"))
+    if (const auto checks = marathon_checks_of(app); !checks.empty()) return checks.front();
+  return {};
+}
+
+std::vector<model::DeclId> mesos_pools(const model::Model& model) {
+  return model::of_kind_on(model, schema::BlockType::slaves, "marathon");
+}
+
+}  // namespace herdc::topology

@@ -1,0 +1,101 @@
+#include "compiler/tools/pin/git_packages.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ostream>
+
+#include "compiler/frontend/load/packages.h"
+#include "compiler/frontend/load/paths.h"
+#include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/git.h"
+#include "compiler/support/platform/subprocess.h"
+
+namespace herdc::pin {
+namespace {
+
+/// Replaces the directory `root` of the project with the regular files of `package`.
+Status install_package(const FileSystem& package, const tools::Project& project, const std::string& root) {
+  std::vector<std::string> paths;
+  if (const auto problem = sema::collect_files(package, "", paths)) return Failure{*problem};
+  const auto top = platform::Directory::open(project.root + "/.");
+  const auto parent = top ? top->make_below(parent_path(root)) : top.failure();
+  if (!parent) return parent.failure();
+  const auto name = base_name(root), staging = "." + name + ".herd-new";
+  const auto remove = [&](const std::string& entry) {
+    const auto found = parent->entry(entry);
+    return found && found->exists() ? parent->remove_all(entry) : success();
+  };
+  if (auto removed = remove(staging); !removed) return removed;
+  for (const auto& path : paths) {
+    const auto bytes = package.read(path, sema::max_input_bytes);
+    const auto directory =
+        bytes ? parent->make_below(join_path(staging, parent_path(path))) : bytes.failure();
+    if (!directory) return directory.failure();
+    const unsigned mode = package.status(path).executable ? 0755 : 0644;
+    if (auto made = directory->create_file(base_name(path), *bytes, mode); !made) return made;
+  }
+  if (auto removed = remove(name); !removed) return removed;
+  return parent->rename_to(staging, *parent, name);
+}
+
+/// Returns the commit that was installed, which must be `expected` unless that is empty.
+Result<std::string> fetch_package(const sema::GitPackage& wanted, const std::string& expected,
+                                  const tools::Project& project, const std::string& root,
+                                  Environment& environment) {
+  const platform::TemporaryDirectory clone;
+  const auto commit = platform::fetch_tag(wanted.url, wanted.tag, clone.path(), environment);
+  if (!commit) return commit;
+  if (!expected.empty() && *commit != expected)
+    return Failure{fmt::format("the tag has moved from {:.12} to {:.12}; to accept that, pass `--refresh {}`",
+                               expected, *commit, root)};
+  std::vector<std::string> notes;
+  const auto files = platform::open_revision(clone.path(), *commit, notes, environment);
+  if (!files) return files.failure();
+  if ((*files)->status(std::string(sema::package_file)).kind != FileKind::regular)
+    return Failure{fmt::format("the repository has no `{}` file", sema::package_file)};
+  const auto installed = install_package(**files, project, root);
+  return installed ? commit : installed.failure();
+}
+
+/// Returns whether the directory `root` has exactly the files that herd.lock records for a git package.
+bool is_unmodified(const pipeline::Compilation& compilation, const std::string& root) {
+  const auto& lock = compilation.lock;
+  const auto package = compilation.program.packages.find(root);
+  return lock.git_packages.contains(root) && package != compilation.program.packages.end() &&
+         (!lock.packages.contains(root) || lock.packages.at(root) == package->second.digest);
+}
+
+}  // namespace
+
+Status vendor_git_packages(const tools::Project& project, const pipeline::Compilation& compilation,
+                           const Settings& settings, Environment& environment) {
+  auto lock = compilation.lock;
+  if (!lock.usable) return success();  // reported by the next step
+  for (const auto& [root, wanted] : compilation.program.git_packages) {
+    const bool refreshes = std::ranges::any_of(
+        settings.refresh, [&](const auto& name) { return name == root || name == "all"; });
+    const bool exists = project.files->status(root).kind != FileKind::missing;
+    auto& pin = lock.git_packages[root];
+    const bool is_pinned = pin.url == wanted.url && pin.tag == wanted.tag && !refreshes;
+    if (is_pinned && exists) continue;
+    if (exists && !refreshes && !is_unmodified(compilation, root))
+      return Failure{fmt::format(
+          "`{0}` has files that herdc did not fetch; to replace them, pass `--refresh {0}`", root)};
+    const auto commit = fetch_package(wanted, is_pinned ? pin.commit : "", project, root, environment);
+    if (!commit)
+      return Failure{
+          fmt::format("cannot fetch {} of {}: {}", wanted.tag, wanted.url, commit.failure().message)};
+    pin = {wanted.url, wanted.tag, *commit};
+    if (!is_pinned) lock.packages.erase(root);
+    if (auto saved = platform::replace_file(path_in(project, pipeline::lock_file), sema::write_lock(lock));
+        !saved)
+      return saved;
+    if (!settings.quiet)
+      environment.out << fmt::format("fetched {} ({:.12}) into {}; review and commit it\n", wanted.tag,
+                                     *commit, root);
+  }
+  return success();
+}
+
+}  // namespace herdc::pin

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "compiler/support/platform/environment.h"
+
+/// Pinning: resolves what a project names, such as tags, packages and DNS names, to entries of herd.lock.
+namespace herdc::pin {
+
+using platform::Environment;
+
+/// The options of `herdc lock`. By default, only missing pins are added.
+struct Settings {
+  std::vector<std::string> refresh;            ///< the names to resolve again, or "all"
+  std::vector<std::string> unsigned_packages;  ///< those whose index needs no signature
+  bool update = false;                         ///< resolves all images and packages again
+  bool quiet = false;                          ///< prints no changes
+};
+
+}  // namespace herdc::pin

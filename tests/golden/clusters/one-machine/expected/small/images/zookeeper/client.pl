@@ -1,1 +1,0 @@
-<<< embedded: stdlib/zookeeper/client.pl >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/marathon/image/health.sh >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/mesos/health.sh >>>

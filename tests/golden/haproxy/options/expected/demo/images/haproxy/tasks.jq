@@ -1,1 +1,0 @@
-<<< embedded: stdlib/haproxy/tasks.jq >>>

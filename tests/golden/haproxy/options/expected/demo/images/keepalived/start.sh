@@ -1,1 +1,0 @@
-<<< embedded: stdlib/keepalived/start.sh >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/bind/hook.sh >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/nomad/cli.sh >>>

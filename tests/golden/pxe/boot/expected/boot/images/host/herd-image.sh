@@ -1,1 +1,0 @@
-<<< embedded: stdlib/host/image/herd-image.sh >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/host/image/initramfs-hook.sh >>>

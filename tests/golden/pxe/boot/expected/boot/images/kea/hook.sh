@@ -1,1 +1,0 @@
-<<< embedded: stdlib/kea/hook.sh >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/pull/pull.sh >>>

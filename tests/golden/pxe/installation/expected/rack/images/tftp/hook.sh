@@ -1,1 +1,0 @@
-<<< embedded: stdlib/tftp/hook.sh >>>

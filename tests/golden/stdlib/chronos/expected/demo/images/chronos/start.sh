@@ -1,1 +1,0 @@
-<<< embedded: stdlib/chronos/image/start.sh >>>

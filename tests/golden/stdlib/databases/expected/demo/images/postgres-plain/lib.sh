@@ -1,1 +1,0 @@
-<<< embedded: stdlib/postgres/image/lib.sh >>>

@@ -1,1 +1,0 @@
-<<< embedded: stdlib/ruby/start.sh >>>

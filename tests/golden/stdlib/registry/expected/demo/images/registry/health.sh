@@ -1,1 +1,0 @@
-<<< embedded: stdlib/registry/health.sh >>>

@@ -1,0 +1,25 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # variables are shared with run.sh
+# Regenerates docs/deploy.svg, the README's picture of a real deployment:
+#
+#   HERDC=build/release/herdc tests/scenarios/run.sh tests/scenarios/deploy-recording.sh
+machines=(ops100 ops110)
+start_machines
+rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
+expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100),admin@ops110=$(address_of ops110)"
+cp "$base/herd.lock" "$source/"
+start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+deploy --build-network host
+commit "Add the shop"
+
+record() { # COMMAND
+  expect 0 workstation sh -c "$1 2>&1"
+  printf '$ %s\n%s\n' "${1% --color=always}" "$output"
+}
+
+change cluster.herd 'memory = 256MiB' 'memory = 512MiB'
+{
+  record 'git diff --unified=0 --color=always cluster.herd | tail -n 2' | sed '1s/ --unified.*/ cluster.herd/'
+  record 'herdc deploy --yes --color=always'
+} >"$WORK/transcript"
+"$scenarios/terminal_svg.py" <"$WORK/transcript" >"$root/docs/deploy.svg"
