@@ -28,7 +28,7 @@ call 0 lock "$holder" ''
 token=second call 4 lock "$holder" ''
 reported '.kind == "lock" and .token == "first" and .user == "ada"'
 printf 'one\ntwo\n' >"$sent/record"
-token=second call 0 unlock
+token=second call 2 unlock && logged "lost its lock"
 expect 1 test -e "$state"
 expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/deploy.sh" "${owner[@]}" box1 first unlock
 call 0 record

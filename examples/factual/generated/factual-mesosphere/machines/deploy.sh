@@ -740,7 +740,7 @@ require_lock() {
 unlock() {
   local status=0
   if ! holds_lock; then
-    [[ ! -f $work/record ]] || die "$could_not_run" "this deployment lost its lock: the host rebooted, or another deployment took over"
+    [[ ! -s $work/record ]] || die "$could_not_run" "this deployment lost its lock: the host rebooted, or another deployment took over"
     return 0
   fi
   [[ ! -f $work/record ]] || store_record || status=$failed
