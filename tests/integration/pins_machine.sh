@@ -66,11 +66,15 @@ printf 'FROM scratch\nCOPY root /\n' >"$WORK/honest/Dockerfile"
 "$docker" run --interactive --name pet --network none honest /bin/sh <<<'echo tuned >/tuned'
 "$docker" commit pet committed >/dev/null
 "$docker" export pet | "$docker" import - imported >/dev/null
+# This image declares arm64, but its programs run on this host.
+"$docker" build --quiet --no-cache --platform linux/arm64 --tag foreign "$WORK/honest" >/dev/null
+"$docker" run --interactive --name foreign-pet --platform linux/arm64 --network none foreign /bin/sh <<<'echo tuned >/tuned'
+"$docker" commit foreign-pet committed-arm64 >/dev/null
 push honest library/honest:1
 push committed library/committed:1
 push imported acme/imported:1
 push honest library/mixed:amd64
-push committed library/mixed:arm64
+push committed-arm64 library/mixed:arm64
 push_index library/mixed 1 amd64 arm64
 
 log "a committed or imported image is refused by lock and check, also by digest"
@@ -96,8 +100,8 @@ project 'image web { dockerfile = "web/Dockerfile", platform = "linux/arm64" }'
 expect 1 "$HERDC" lock
 [[ $(verdict_of "library/mixed@$index" linux/arm64) == handcrafted ]] || fail "$(cat herd.lock)"
 project 'image web { dockerfile = "web/Dockerfile", platform = "linux/s390x" }'
-expect 0 "$HERDC" lock # the pin of a trusted image needs no verdict
-assert_output "warning: cannot read the history"
+expect 1 "$HERDC" lock
+assert_output HERD6074
 assert_output s390x
 
 log "with a missing pin, everything else is built and runs"
