@@ -16,5 +16,6 @@ endforeach()
 set_tests_properties(scenarios/chaos PROPERTIES TIMEOUT 10800)
 set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm scenarios/deploy-conformance-marathon scenarios/deploy-rack
                      PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
-set_tests_properties(scenarios/deploy-operations scenarios/deploy-database scenarios/deploy-backups PROPERTIES TIMEOUT 3600)
+set_tests_properties(scenarios/deploy-operations scenarios/deploy-database scenarios/deploy-backups scenarios/deploy-ensemble
+                     scenarios/deploy-updates scenarios/deploy-nomad scenarios/updates PROPERTIES TIMEOUT 3600)
 set_property(TEST scenarios/deploy-lifecycle APPEND PROPERTY LABELS smoke)

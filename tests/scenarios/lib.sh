@@ -2,6 +2,19 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
 # Helpers for scenarios.
 
+# sections NAME…: runs cases/SCENARIO/NAME.sh for each NAME on the same hosts, unless run.sh was given other sections.
+sections() {
+  local section
+  for section in "$@"; do
+    [[ " ${selected_sections[*]:-$section} " == *" $section "* ]] || continue
+    log "=== $section"
+    echo "$section" >"$WORK/section" # run.sh prints it after a failure
+    # shellcheck source=/dev/null
+    source "${case_file%.sh}/$section.sh"
+    rm "$WORK/section"
+  done
+}
+
 compile() { "$HERDC" build "$source/cluster.herd" >"$WORK/build.log" 2>&1 || fail "$(cat "$WORK/build.log")"; }
 
 # deliver HOST…: copies the generated directory to /srv/herd on the hosts.
@@ -24,6 +37,8 @@ edit() {
   [[ $text == *"$1"* ]] || fail "cannot edit the source: '$1' not found"
   write_source "${text/"$1"/"$2"}"
 }
+
+remove_ensemble() { sed -i '/^service zookeeper/,/^}/d; /^volume zookeeper/d' "$source/cluster.herd"; }
 
 write_source() { # TEXT
   printf '%s\n' "$1" >"$source/cluster.herd"
@@ -88,8 +103,10 @@ converge() {
 
 addresses() { for host in "${machines[@]}"; do address_of "$host" && echo; done; }
 
+# Starts the writer, and discards the records of the previous one.
 start_writer() {
   mkdir -p "$WORK/monitor"
+  rm -f "$WORK/monitor"/{acknowledged,members}
   addresses >"$WORK/monitor/addresses"
   start monitor nsenter --net="$switch" "$scenarios/monitor.py" watch "$WORK/monitor"
   monitor_pid=$started
@@ -113,11 +130,10 @@ report() { printf 'MEASURED: %s\n' "$*"; }
 
 # --- Inspecting the cluster ---
 
-# Brings up the ensemble on empty hosts with the generated scripts, and starts the writer.
+# Starts all services on empty hosts with the generated scripts.
 start_cluster() {
   everywhere machines/ops/prepare.sh
   converge core/ops-up.sh --wait 300 # the CPUs may be busy with other tests
-  start_writer
 }
 
 # container HOST NAME: prints a fingerprint that changes when the container is replaced, restarted or renamed.

@@ -42,7 +42,8 @@ def addresses(directory):
 
 
 def write_forever(directory, file):
-    counter, session, turn = 0, None, 0
+    counter = int(time.time() * 10)  # a node of an earlier writer must not hide a lost write
+    session, turn = None, 0
     while True:
         try:
             if not session:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Usage: run.sh NAME|PATH
-# Runs the scenario cases/NAME.sh, or the one in PATH, on three new virtual hosts.
+# Usage: run.sh NAME|PATH [SECTION…]
+# Runs the scenario cases/NAME.sh, or the one in PATH, on three new virtual hosts. By default, all of its sections run.
 # See tests/README.md for how to write one.
 set -euo pipefail
 scenarios=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -28,6 +28,10 @@ keep_logs() {
 scenario=$(basename "$1" .sh)
 case_file=$scenarios/cases/$1.sh
 if [[ $1 == */* ]]; then case_file=$1; fi
+selected_sections=("${@:2}")
+for section in "${selected_sections[@]}"; do
+  [[ -e ${case_file%.sh}/$section.sh ]] || fail "$scenario has no section $section"
+done
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables
 isolate "$@"
@@ -46,7 +50,7 @@ copy_example() {
 
 set_up() {
   mkdir "$source"
-  local own=$scenarios/cases/${scenario%%-*}.herd # scenarios with a common prefix can share a cluster
+  local own=$scenarios/cases/$scenario.herd
   if [[ ! -e $own ]]; then own=$scenarios/cluster.herd; fi
   cp "$own" "$source/cluster.herd"
   if [[ -d $root/examples/$scenario ]]; then copy_example; fi
@@ -74,6 +78,7 @@ etc_before=$(own_etc)
 run_scenario 2> >(tee "$WORK/scenario.log" >&2) &
 status=0
 wait $! || status=$?
+[[ ! -e $WORK/section ]] || printf 'FAIL: in section %s of %s\n' "$(<"$WORK/section")" "$scenario" >&2
 assert_equal "the real host's /etc" "$etc_before" "$(own_etc)"
 ((status == 0)) || exit "$status"
 log passed

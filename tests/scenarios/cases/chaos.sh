@@ -13,6 +13,7 @@ pick() {
 
 five_machines
 start_cluster
+start_writer
 original=$(<"$source/cluster.herd")
 running=()
 steps=0

@@ -30,6 +30,8 @@ own_files() {
   done
 }
 
+# ZooKeeper's large image would only add time.
+remove_ensemble
 own_files ops100
 start_registry
 registry_process=$started registry=$network.1:5000 pushed=registry.test.example.com:5000
@@ -48,17 +50,15 @@ image tool { base = tiny, steps = [{ run = "date >/built" }] }
 HERD
 lock
 build_and_push
-expect 0 ops110 core/zookeeper.sh --plan
-assert_output "image: pull $pushed/zookeeper@sha256:"
-since=$SECONDS
+expect 0 ops110 core/beacon.sh --plan
+assert_output "image: pull $pushed/tool@sha256:"
 start_cluster
-took=$((SECONDS - since))
 first=$(beacon_image ops100)
 assert_image_everywhere "$first"
 
 log "the tag is overwritten on ops120 and in the registry, from which ops110 has to pull again"
 tag=$(image_of ops120 beacon)
-on ops120 docker tag "$(image_of ops120 zookeeper)" "$tag"
+on ops120 docker commit beacon "$tag" >/dev/null
 on ops120 docker push --quiet "$tag" >/dev/null
 for host in ops110 ops120; do on "$host" docker rm --force beacon >/dev/null; done
 without_images ops110
@@ -93,5 +93,3 @@ on ops100 tar -C images -c bundle | on ops110 tar -C images -x
 expect 0 ops110 core/ops-up.sh
 assert_output "image: load"
 assert_image_everywhere "$first"
-assert_no_data_loss 2
-report "three hosts, two of them without images, reached the first write in $took s"

@@ -19,6 +19,7 @@ crash_leader() { # the old script may exit with status 3: it lacks the new membe
 numbers() { for host in "${machines[@]}"; do on "$host" cat /disk/ssd/data/zookeeper/myid; done | paste -s -d ' '; }
 
 start_cluster
+start_writer
 keep_checkouts
 five_machines
 addresses | tail -n 2 >>"$WORK/monitor/addresses" # for the writer

@@ -111,6 +111,7 @@ load=()
 # start_load ADDRESS NAME: requests the virtual host NAME until `stop_load`.
 start_load() {
   mkdir -p "${requests%/*}"
+  ((${#load[@]})) || rm -f "$requests"
   start "client-$1" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$1" "$2"
   load+=("$started")
   wait_for 30 "a slow response" grep -qs ' slow [^-]' "$requests"
@@ -120,6 +121,7 @@ assert_no_failed_request() { assert_equal "the failed requests" "" "$(awk '$4 ~ 
 
 stop_load() {
   kill "${load[@]}"
+  load=()
   assert_no_failed_request
   report "none of $(grep -c . "$requests") requests failed"
 }
