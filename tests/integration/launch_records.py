@@ -46,9 +46,10 @@ def case_cancelled_scaling(fixture):
 def case_json(fixture):
     declare(fixture, 'group = "/shop"')
     common = {"kind": "app", "resource": "shop_one", "id": "/shop/one", "scheduler": "marathon"}
+    running = {"health": "healthy", "summary": "1 of 1 running"}
     for words, expected in ((["--status"], {"action": "add", "health": "absent"}),
-                            ([], {"action": "add", "health": "healthy", "summary": "1 of 1 running"}),
-                            (["--plan"], {"action": "keep", "health": "healthy", "summary": "1 of 1 running"})):
+                            ([], running | {"action": "add"}),
+                            (["--plan"], running | {"action": "keep", "hosts": ["cow0"]})):
         lines = fixture.report(*words)
         check(lines == {"shop_one": common | expected, "marathon": {"kind": "launcher", "resource": "marathon"}}, lines)
     declare(fixture)

@@ -174,7 +174,7 @@ esac
 STUB
 chmod +x /usr/local/bin/systemctl
 run "0 3"
-cmp "$unit" "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"
+cat "$unit" "${unit%/*}"/boot.d/*.conf | cmp - "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"
 grep -qx "enable --quiet ${unit##*/}" /tmp/systemctl || fail "the unit was not enabled: $(cat /tmp/systemctl)"
 rm /tmp/systemctl && echo enabled >/tmp/systemctl && sed -i s/enabled/enable/ /tmp/systemctl
 run "0 3"
