@@ -12,6 +12,7 @@ service zookeeper from std.zookeeper.server {
   allow HERD4101 because "a test"
 }
 END
+cp "$images/built.json" "$tree/images/" # the previous section has dropped the entry of ZooKeeper's image
 deploy --prune
 
 connects() { "${@:3}" timeout 3 bash -c ": </dev/tcp/$(address_of "$1")/$2" 2>/dev/null; } # HOST PORT CLIENT...
