@@ -20,7 +20,7 @@ docker run -d -v /disk/ssd/log/zookeeper:/data-log --name zookeeper-data-log $ba
 MACHINE_NUMBER=`hostname | perl -nle '$_ =~ /(\d+)$/; print (($1+10-100)/10)'`
 docker run -d -e ZK_SERVER_ID=$MACHINE_NUMBER --restart=on-failure:10 --name zookeeper \
   -p 2181:2181 -p 2888:2888 -p 3888:3888 -e HOSTNAME=`hostname` -e HOSTS=ops100,ops110,ops120 -m 512m \
-  --volumes-from zookeeper-data --volumes-from zookeeper-data-log -v /disk/ssd/start.sh:/start.sh --user root \
+  --volumes-from zookeeper-data --volumes-from zookeeper-data-log -v /disk/ssd/start.sh:/start.sh:ro --user root \
   --add-host ops100:10.77.0.100 --add-host ops110:10.77.0.110 --add-host ops120:10.77.0.120 \
   --entrypoint sh $image /start.sh
 TYPED
