@@ -61,7 +61,7 @@ assert_equal "the exit status" 130 "$code"
 assert_output "web: done on ops100; not done on ops110, ops120"
 assert_equal "the versions" "v3 v2 v2" "$(versions)"
 for host in "${machines[@]}"; do expect 1 "$host" test -e /run/herd/e2e.deployment; done
-change cluster.herd 'memory  = 128MiB' 'memory  = 128MiB, batch_size = "70%"'
+change cluster.herd 'memory  = 128MiB' 'memory  = 128MiB, upgrade { batch_size = "70%" }'
 deploy
 assert_output "Deploy web (ops110, ops120)"
 assert_equal "the versions" "v3 v3 v3" "$(versions)"
