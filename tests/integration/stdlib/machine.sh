@@ -88,7 +88,16 @@ settings=$(query_shop shop 'show max_connections; show jit; show shop.greeting; 
 [[ $(query_shop shop "select count(*) from pg_available_extensions where name = 'postgis'") == 0 ]] || fail "the image has PostGIS"
 # shellcheck disable=SC2016 # the container's shell expands these
 "$docker" exec shop bash -exc '[[ $HOSTNAME == shop.box7 && -c /dev/zeros && $(</proc/1/oom_score_adj) == 123 ]]
-  grep -q 10.77.0.53 /etc/resolv.conf; getent hosts gateway' >"$WORK/options" 2>&1 || fail "$(cat "$WORK/options")"
+  getent hosts gateway' >"$WORK/options" 2>&1 || fail "$(cat "$WORK/options")"
+# On the cluster's network, resolv.conf names Docker's own DNS server, which forwards to the declared one.
+ip address add 10.77.0.53/32 dev lo
+start dns python3 -u -c 'import socket
+server = socket.socket(type=socket.SOCK_DGRAM)
+server.bind(("10.77.0.53", 53))
+while True: print(server.recv(512))'
+is_forwarded() { "$docker" exec shop timeout 2 getent hosts forwarded.example.com || grep -q forwarded "$WORK/dns.log"; }
+wait_for 30 "a query at the declared DNS server" is_forwarded
+stop "$started"
 grep -q 'ready to accept' <<<"$("$docker" logs shop 2>&1)" || fail "docker logs does not work with the syslog driver"
 
 log "postgres: the password from the secret, PostGIS, and persistence"
