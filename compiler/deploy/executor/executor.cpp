@@ -234,6 +234,10 @@ class Executor {
   }
 
   void verify_all_routes() {
+    for (const auto& routes : proxies_)
+      if (routes.was_down && !scope_.includes(routes.proxy))
+        progress_.note(routes.host,
+                       "proxy " + routes.proxy + " is not running, so its routes were not checked");
     platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel,
                                     [&](std::size_t i) { verify_routes(proxies_[i], proxies_[i].expected); });
   }

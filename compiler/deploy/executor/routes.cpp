@@ -41,7 +41,8 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
     auto& routes = proxies[i];
     const auto answer = hosts.call(routes.host, {{"routes", routes.proxy}});
     const auto* line = answer.report.find(Report::Kind::routes);
-    if (line == nullptr) return routes.working.clear();
+    routes.was_down = line == nullptr;
+    if (routes.was_down) return routes.working.clear();
     for (const auto& backend : line->notes) routes.working.erase(backend);
     routes.expected.insert(routes.working.begin(), routes.working.end());
   });

@@ -8,8 +8,9 @@ namespace herdc::deploy {
 /// The backends of one proxy on one host that lead to services and apps.
 struct ProxyRoutes {
   std::string host, proxy;
-  Names working = {};   ///< before the deployment
-  Names expected = {};  ///< after it: the working ones, and those whose target is deployed
+  Names working = {};     ///< before the deployment
+  Names expected = {};    ///< after it: the working ones, and those whose target is deployed
+  bool was_down = false;  ///< the proxy did not respond before the deployment
 };
 
 /// Returns the routes of the proxies in the scope. Returns none if `plan` cannot affect them, or with

@@ -188,7 +188,7 @@ EvalResult Conversion::convert_list(const Value& value, const Type& type) {
   const auto* list = value.get<model::List>();
   if (list == nullptr) {
     const auto* text = value.get<std::string>();
-    if (text != nullptr && type.shell_form) {
+    if (type.shell_form) {
       const auto line = convert_scalar(value, Scalar::shell);
       if (!line) return std::nullopt;
       return model::make_shared_value(

@@ -298,7 +298,10 @@ bool is_modified(const std::string& directory, Environment& environment) {
 Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,
                                                   std::vector<std::string>& notes, Environment& environment) {
   const auto commit = find_commit(directory, revision, environment);
-  if (commit.exit_code == 127) return Failure{"cannot compare with a revision: git is not installed"};
+  if (commit.exit_code == 127)
+    return Failure{
+        "cannot compare with a revision: git is not installed; `herdc deploy --dry-run` compares with the "
+        "hosts"};
   if (commit.exit_code == embedded_repository) return Failure{commit.errors};
   if (commit.exit_code != 0) {
     const bool inside = run_git(directory, {"rev-parse", "--git-dir"}, environment).exit_code == 0;

@@ -1518,6 +1518,17 @@ load_definition() {
   [[ -z $has_names_file ]] || flags=("${others[@]}" "--mount=type=bind,source=$names_root/$service,target=/etc/hosts,readonly")
 }
 
+# Prints the host's address on the default bridge. Docker 20.10 records it as the gateway only after its second start.
+bridge_address() {
+  local device gateway
+  gateway=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
+  if [[ -z $gateway ]]; then
+    device=$(docker network inspect --format '{{index .Options "com.docker.network.bridge.name"}}' bridge)
+    read -r _ _ _ gateway _ < <(ip -4 -o address show dev "$device")
+  fi
+  [[ -n $gateway ]] && echo "${gateway%/*}"
+}
+
 # Prints the desired file, without the part that a container with host networking gets from its host.
 print_names() {
   local entry at
@@ -1525,7 +1536,7 @@ print_names() {
   [[ -z ${joined[*]} ]] || printf '%s\n' '127.0.0.1 localhost' '::1 localhost ip6-localhost ip6-loopback'
   for entry in "${host_entries[@]#*=}"; do
     at=${entry#*:}
-    [[ $at != host-gateway ]] || at=$(docker network inspect --format '{{(index .IPAM.Config 0).Gateway}}' bridge)
+    [[ $at != host-gateway ]] || at=$(bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
     echo "$at ${entry%%:*}"
   done
 }

@@ -696,7 +696,6 @@ report_done() { # IMAGE [RESOURCE]
 read_images() {
   source_entries "$images_directory/.." images/bases.d
   source_entries "$images_directory/.." images/build.d
-  ((${#images[@]} + ${#bases[@]} > 0)) || die "$could_not_run" "$images_directory/build.d is missing; copy the whole generated directory"
   sort_entries images
 }
 
@@ -958,6 +957,7 @@ select_bundle() { # IMAGE
 }
 
 build_main() {
+  ((${#images[@]} + ${#bases[@]} > 0)) || die "$could_not_run" "$images_directory/build.d is missing; copy the whole generated directory"
   while (($# > 0)); do
     case $1 in
       --dry-run | --plan) plan=yes ;;

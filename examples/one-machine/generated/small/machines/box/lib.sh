@@ -644,7 +644,7 @@ prepare_daemon() {
   [[ $text == *[![:space:]]* ]] || text='{}'
   if ! command -v jq >/dev/null; then
     if ! begin_change "add: the package jq"; then
-      [[ $text == '{}' ]] || return 0
+      [[ $text == '{}' ]] || begin_change "update in place: live-restore and log-opts in $daemon_file, unless it has them" || return 0
     elif ! install_package jq; then
       manual_step "install jq and run this script again; without it, $daemon_file is not checked"
       return

@@ -57,7 +57,7 @@
   always:
     - name: Repeat the proxies' health checks of {{ herd_step.host }}
       ansible.builtin.command:
-        argv: "{{ herd_call + ['recheck'] + (['failed'] if herd_applied is failed else []) }}"
+        argv: "{{ herd_call + ['recheck'] + (['failed'] if herd_applied | default({}) is failed else []) }}"
       loop: "{{ [] if herd_postponed | bool else herd_servers | list }}"
       delegate_to: "{{ item }}"
       changed_when: false
