@@ -154,7 +154,7 @@ for quote in "'" '"'; do
     update-grub() { :; }
     edit_grub
     . /etc/default/grub
-    echo "$GRUB_CMDLINE_LINUX"' - "$script")
+    echo "$GRUB_CMDLINE_LINUX"' - "${script%/*}/lib.sh")
   [[ $found == 'console=ttyS0 cgroup_enable=memory swapaccount=1' ]] || fail "the kernel would start with $found"
 done
 rm /etc/default/grub

@@ -12,14 +12,13 @@ start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$net
 deploy --build-network host
 commit "Add the shop"
 
-record() { # COMMAND
-  expect 0 workstation sh -c "$1 2>&1"
-  printf '$ %s\n%s\n' "${1% --color=always}" "$output"
+# record SHOWN COMMAND: a terminal would erase the lines about work in progress, which end in dots.
+record() {
+  expect 0 workstation sh -c "$2"
+  printf '$ %s\n%s\n' "$1" "$output" | grep -v '\.\.\.' >>"$WORK/transcript"
 }
 
 change cluster.herd 'memory = 256MiB' 'memory = 512MiB'
-{
-  record 'git diff --unified=0 --color=always cluster.herd | tail -n 2' | sed '1s/ --unified.*/ cluster.herd/'
-  record 'herdc deploy --yes --color=always'
-} >"$WORK/transcript"
+record 'git diff cluster.herd' 'git diff --unified=0 --color=always cluster.herd | tail -n 2'
+record 'herdc deploy --yes' 'herdc deploy --yes --color=always'
 "$scenarios/terminal_svg.py" <"$WORK/transcript" >"$root/docs/deploy.svg"
