@@ -57,7 +57,7 @@ std::string volume_type(const Declaration& volume);
 /// the service writes no data there.
 void mount_sockets_read_only(Model& model);
 
-/// Returns the number of instances that a valid `batch_size` stands for, which is at least 1.
+/// Returns the number of instances that a valid `batch_size` specifies, which is at least 1.
 std::int64_t batch_size_of(AnyView size, std::int64_t instances);
 
 /// Converts the `batch_size` of each app to `minimum_health_capacity`, which all later phases read.

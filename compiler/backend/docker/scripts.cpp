@@ -289,10 +289,10 @@ using Parts = std::vector<std::string_view>;
 
 /// Returns the shared parts of the runtime, followed by those of this backend.
 Parts parts(const Parts& shared, const Parts& own) {
-  Parts texts;
-  for (const auto name : shared) texts.push_back(runtime::part(name));
-  for (const auto name : own) texts.push_back(runtime::part(name, embedded::docker_scripts));
-  return texts;
+  Parts bodies;
+  for (const auto name : shared) bodies.push_back(runtime::part(name));
+  for (const auto name : own) bodies.push_back(runtime::part(name, embedded::docker_scripts));
+  return bodies;
 }
 
 void add_owner(artifact::Lines& lines, const Identity& identity) {

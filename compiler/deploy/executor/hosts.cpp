@@ -43,8 +43,8 @@ void redact(Answer& answer, const Secrets& secrets) {
   hide(answer.log);
   for (auto& report : answer.report.lines) {
     for (auto* text : {&report.error, &report.waiting, &report.summary}) hide(*text);
-    for (auto* texts : {&report.changes, &report.notes, &report.drift, &report.removals})
-      std::ranges::for_each(*texts, hide);
+    for (auto* list : {&report.changes, &report.notes, &report.drift, &report.removals})
+      std::ranges::for_each(*list, hide);
   }
 }
 

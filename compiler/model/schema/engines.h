@@ -12,7 +12,7 @@ namespace herdc::schema {
 struct EngineTraits {
   std::string_view name;  ///< of the program, of its backend, and of its `provides`
   std::string_view title;
-  BlockType scheduler;  ///< the kind of the declaration that stands for one
+  BlockType scheduler;  ///< the kind of block that declares one
   bool runs_apps = false, runs_jobs = false;
   /// It runs the apps that have no `on`, and the pools without a scheduler as `masters`, even if the cluster
   /// does not declare it.

@@ -39,7 +39,7 @@ enum Rules : std::uint8_t {
   compiled = 4,     ///< Used only by the compiler's checks and ordering, so no backend has to honor it.
   keyed = 8,        ///< A map of records that are written as labeled blocks: `route "NAME" { … }`.
   any_case = 16,    ///< A choice that is case-insensitive, like Marathon's enums.
-  shell_form = 32,  ///< A command, which may also be a string. That stands for ["/bin/sh", "-c", STRING].
+  shell_form = 32,  ///< A command, which may also be a string. That is short for ["/bin/sh", "-c", STRING].
 };
 constexpr Rules operator|(Rules a, Rules b) {
   return static_cast<Rules>(int{a} | int{b});
