@@ -125,7 +125,7 @@ def kill(checks, scenario):
 
 def error(checks, scenario):
     for call, count in sorted(scenario.counts().items()):
-        if call == "umask":
+        if call in ("umask", "getrandom"):  # they cannot fail
             continue
         for k in sample(count):
             for name in errors_for(k):
@@ -174,7 +174,7 @@ def large_tree(checks, program, output, fault):
         return result, state(os.path.join(output, "factual"))
 
     new = build("two")[1]
-    for call, k in ("mkdirat", 1), ("mkdirat", 50), ("fchmod", 400), ("syncfs", 1), ("renameat", 3):
+    for call, k in ("mkdirat", 1), ("mkdirat", 50), ("write", 400), ("syncfs", 1), ("renameat", 3):
         what = f"large tree: {fault} at {call} {k}"
         run(program, output, "one", check=True)
         old = state(os.path.join(output, "factual"))

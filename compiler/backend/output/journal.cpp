@@ -378,8 +378,7 @@ Status recover_journal(const Directory& tree, const std::string& stage_name, Dia
 
 Status write_by_journal(const WriteJob& work) {
   if (work.tree != nullptr) return write_into(work, *work.tree);
-  if (const auto status = work.output.create_directory(work.name, 0755); !status) return status;
-  const auto tree = work.output.open_below(work.name);
+  const auto tree = work.output.make_below(work.name);
   const auto status = tree ? write_into(work, *tree) : Status(tree.failure());
   if (!status) (void)work.output.remove_directory(work.name);  // fails harmlessly if it holds a journal
   return status;
