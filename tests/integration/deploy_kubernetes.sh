@@ -7,6 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/kubernetes/lib.sh"
 
 require_herdc
+require ansible-playbook
 isolate_with_kubernetes "$@"
 start_kubernetes node 10.81.0.5/24
 mount -t tmpfs tmpfs /dev/shm # to see whether secrets are left there
@@ -90,4 +91,18 @@ herdc 0 deploy --yes
 shows 'green/report on green is no longer declared'
 herdc 0 deploy --yes --prune
 runs green/web
+
+log "the playbook launches from the control node, and hides a secret that a failed health check has printed"
+play() { # SECRET
+  herdc 0 build
+  on_node ansible-playbook -v -i generated/shop/ansible/inventory.yml generated/shop/ansible/site.yml \
+    -e "{herd_secrets: {token: $1}, herd_launch_options: {kubernetes: [--wait=30]}}" >"$WORK/out" 2>&1 </dev/null
+}
+play third || fail "$(<"$WORK/out")"
+wait_for 120 "the playbook's secret" logs_token third
+# shellcheck disable=SC2016 # the pod's shell expands it
+sed -i 's|^  secrets  *= .*|&\n  health { command = "echo leaked $(cat /run/secrets/token); exit 1", interval = 2s, timeout = 1s }|' cluster.herd
+! play fourth || fail "a pod that fails was accepted"
+shows 'leaked \*{8}'
+! grep -qF fourth "$WORK/out" || fail "the secret was printed: $(<"$WORK/out")"
 log passed

@@ -247,6 +247,11 @@ assert_output "keep (needed for a rollback)"
 expect 0 here "$tree/images/gc.sh"
 here "$docker" image inspect "$first" >/dev/null || fail "the rollback image was removed: $(cat "$WORK/out")"
 
+log "images/gc.sh also runs in a project that builds nothing"
+cp -r "$tree" "$WORK/pulled"
+rm -r "$WORK"/pulled/images/{build,bases}.d
+expect 0 here "$WORK/pulled/images/gc.sh" --plan
+
 log "the same source is rebuilt to get newer packages"
 herdc lock --refresh tool "$project/cluster.herd"
 compile

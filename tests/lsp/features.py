@@ -113,9 +113,7 @@ class Diagnostics(Project):
     def apply_action(self, text, title):
         found, = self.client.check(self.main, text)
         action, = (one for one in self.client.ask("codeAction", self.main, range=found["range"], context={"diagnostics": []}) if title in one["title"])
-        text = self.client.edited(action["edit"])[self.main]
-        self.assertEqual(self.client.check(self.main, text), [])
-        return text
+        return self.client.edited(action["edit"])[self.main]
 
     def test_fix(self):
         self.assertEqual(self.apply_action(PROJECT.replace("memory", "memroy"), "memory"), PROJECT)
@@ -123,6 +121,8 @@ class Diagnostics(Project):
     def test_suppression(self):
         text = self.apply_action(PROJECT.replace('  allow HERD4211 because "this is a test"\n', ""), "suppress")
         self.assertIn("std.postgres.server {\n  allow HERD4211 because", text)
+        self.assertIn("HERD1073", [found["code"] for found in self.client.check(self.main, text)])
+        self.assertEqual(self.client.check(self.main, text.replace('because ""', 'because "a reason"')), [])
 
 
 class Completion(Project):

@@ -3,6 +3,7 @@
 #include <herdc/embedded_ansible_scripts.h>
 
 #include "compiler/backend/ansible/documents.h"
+#include "compiler/backend/runtime/runtime.h"
 #include "compiler/model/topology/launchers.h"
 
 namespace herdc::ansible {
@@ -17,8 +18,13 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
 
   add_resources(input, tree);
   add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input))));
-  for (const auto& file : embedded::ansible_scripts)
-    add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
+  for (const auto& file : embedded::ansible_scripts) {
+    if (file.path.ends_with("/local.sh"))  // hides secrets with the same code as machines/deploy.sh
+      add(file.path, runtime::library(cluster.span, {runtime::part("report"), runtime::part("capture"),
+                                                     runtime::body(file)}));
+    else
+      add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
+  }
 }
 
 }  // namespace herdc::ansible

@@ -335,8 +335,8 @@ artifact::Lines deploy_script(Span cluster) {
   auto lines = runtime::script_head("Runs one step of a deployment on a host.", {cluster});
   lines.add("").add("deployment=${1-} identity=${2-}");
   for (const auto text :
-       parts({"messages", "report"}, {"log", "owner", "inventory", "takeover", "capture", "deploy", "probe",
-                                      "proxy", "drain", "maintenance", "reinstall", "adoption"}))
+       parts({"messages", "report", "capture"}, {"log", "owner", "inventory", "takeover", "deploy", "probe",
+                                                 "proxy", "drain", "maintenance", "reinstall", "adoption"}))
     lines.add("").add(text);
   lines.add("").add("deploy_main \"$@\"");
   return lines;

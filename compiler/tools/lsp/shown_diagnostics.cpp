@@ -16,7 +16,8 @@ std::optional<diagnostics::Fix> suppression_of(const diagnostics::Diagnostic& di
   const auto file = std::ranges::find(program.files, place.file, &ast::File::id);
   if (file == program.files.end()) return std::nullopt;
   const auto code = code_text(diagnostic.code);
-  const auto statement = fmt::format("allow {} because \"TODO: give the reason\"", code);
+  // An empty reason is an error, so the user cannot forget to write one.
+  const auto statement = fmt::format("allow {} because \"\"", code);
   auto fix = diagnostics::replacement_fix({place.file, 0, 0}, statement + "\n\n");
   for (const auto* items = &file->items; items != nullptr;) {
     const auto item =

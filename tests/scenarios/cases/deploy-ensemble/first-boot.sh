@@ -45,6 +45,10 @@ new_server ops130
 change cluster.herd "120 step 10" "130 step 10"
 compile
 publish
+for host in ops100 ops110 ops120; do # otherwise the firewall would keep the new host out anyway
+  tar -C "$tree" -c . | on "$host" sh -c 'mkdir /root/new && tar -x -C /root/new'
+  expect 0 "$host" /root/new/machines/ops/prepare.sh
+done
 first_boot 0 ops130
 assert_equal "the number of voting members" 3 \
   "$(on ops100 bash -c "exec 3<>/dev/tcp/$(address_of ops100)/2181 && echo mntr >&3 && sed -n 's/^zk_quorum_size.//p' <&3")"

@@ -18,3 +18,11 @@ stop_load
 assert_equal "the hosts of web" "ops100 ops110" "$(instances web | cut -d ' ' -f 1 | xargs)"
 change cluster.herd $'on      = ["ops100", "ops110"]\n  memory  = 128MiB' $'on      = ops\n  memory  = 128MiB'
 deploy
+
+log "a proxy that is not running is reported"
+on ops120 docker stop edge >/dev/null
+change cluster.herd 'memory  = 128MiB' 'memory  = 130MiB'
+deploy --only web
+assert_matches 'ops120 .*proxy edge is not running, so its routes were not checked'
+change cluster.herd 'memory  = 130MiB' 'memory  = 128MiB'
+deploy

@@ -4,10 +4,8 @@
 #   bash DIRECTORY/deploy.sh DEPLOYMENT IDENTITY HOST TOKEN probe OWNER BREAK RELEASE launcher:NAME=COMMAND
 #   bash DIRECTORY/deploy.sh DEPLOYMENT IDENTITY HOST TOKEN launch RELEASE SCHEDULER SCRIPT [ARG...]
 set -euo pipefail
-export LC_ALL=C HERD_SECRETS=${0%/*}/secrets
-
-# Drops the lines that contain a line of a secret, which a failing container may have logged.
-without_secrets() { grep -avFf <(grep -rah .... "$HERD_SECRETS") || true; }
+work=${0%/*}
+export LC_ALL=C HERD_SECRETS=$work/secrets
 
 shift 2
 case $3 in
@@ -17,4 +15,6 @@ case $3 in
     ;;
   launch) shift 5 ;;
 esac
-{ bash "${0%/*}/tree/$1" --json "${@:2}" 2>&1 >&3 | without_secrets >&2; } 3>&1
+start_reports
+read_secrets
+capture bash "$work/tree/$1" --json "${@:2}"

@@ -12,6 +12,8 @@ deployment=${1-} identity=${2-}
 
 <<< embedded: compiler/backend/runtime/scripts/report.sh >>>
 
+<<< embedded: compiler/backend/runtime/scripts/capture.sh >>>
+
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/owner.sh >>>
@@ -19,8 +21,6 @@ deployment=${1-} identity=${2-}
 <<< embedded: compiler/backend/docker/scripts/inventory.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/takeover.sh >>>
-
-<<< embedded: compiler/backend/docker/scripts/capture.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/deploy.sh >>>
 
