@@ -23,6 +23,8 @@ Lines entry_script(model::PxeView pxe) {
             {pxe.port().span(), pxe->span});
   lines.add("chain --autofree ${server}/mac/01-${netX/mac:hexhyp}.ipxe ||");
   lines.add("echo Not installing ${netX/mac}: continuing with the next boot device");
+  // A BIOS can hang when undionly.kpxe returns to it, so iPXE starts the first disk itself.
+  lines.add("iseq ${platform} pcbios && sanboot --no-describe --drive 0x80 ||");
   lines.add("exit 1");
   return lines;
 }

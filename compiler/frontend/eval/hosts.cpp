@@ -205,13 +205,13 @@ class HostDefiner {
       for (const auto id : schema::info(kind).fields)
         if (is_per_host(schema::info(id))) known.emplace_back(schema::info(id).name);
       if (auto similar = did_you_mean(key, known); !similar.empty())
-        return report_unknown_attribute(key, item, std::move(similar));
+        return report_unknown_attribute(key, item, similar);
     }
     return item;
   }
 
-  std::nullopt_t report_unknown_attribute(const std::string& key, const Value& item, Suggestion hint) {
-    ev_.report(frame_, catalog::unknown_field, item.span, "a host", key).with_hint(std::move(hint));
+  std::nullopt_t report_unknown_attribute(const std::string& key, const Value& item, const Suggestion& hint) {
+    ev_.report(frame_, catalog::unknown_field, item.span, "a host", key).with_hint(hint);
     return std::nullopt;
   }
 

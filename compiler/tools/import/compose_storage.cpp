@@ -67,7 +67,7 @@ void ServiceConverter::add_mount(const Input& mount) {
   if (type != "bind" && type != "volume") return draft_.lose(mount.path(), "herd has no equivalent");
   const bool is_read_only = mount["read_only"].is_true();
   for (const auto& no_effect : {mount["consistency"], mount["bind"]["create_host_path"]}) no_effect.accept();
-  if (mount["bind"]["selinux"].text() != "")
+  if (!mount["bind"]["selinux"].text().empty())
     draft_.approximate(mount.path(), "the files are not relabeled, which matters only with SELinux");
   std::string volume;
   if (type == "bind") {

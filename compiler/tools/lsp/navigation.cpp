@@ -15,7 +15,7 @@ namespace {
 /// The name at a position.
 struct Target {
   std::string name = {};
-  Symbol::Kind kind = {};
+  Symbol::Kind kind = Symbol::Kind::value;
   Range range = {};
   std::set<Location> declarations = {};
 };

@@ -1,9 +1,10 @@
 # examples/factual without internet access: ZooKeeper, the proxy, DNS, DHCP and the git mirror are deployed, and everything that
 # needs a missing pin is skipped. The edits adapt names and addresses to the test's machines, which include no agents, and avoid
-# building the images of the sample apps.
+# building the images of the sample apps and of the hosts. deploy-rack covers PXE.
 start_machines
 sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry  *= /d; s/"10\.0\./"10.77./g' \
   -e 's/std\.\(ruby\|postgres\|debian\)\.image/std.debian.base/' \
+  -e '/^pxe boot /d; /^  \(os\|ssh_keys\)  *=/d; /^  disk "/d' \
   -e 's/^machines ops {/&\n  ssh { user = "admin" }/' "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
 echo 'allow HERD6224 because "the test has no agents that would pull images"' >>"$source/cluster.herd"
 cp "$base/herd.lock" "$source/"

@@ -63,7 +63,8 @@ greet layers
 deploy
 sent=($(($(sent_to ops100) - before[0])) $(($(sent_to ops110) - before[1])))
 assert_greeting layers
-((sent[0] < 1000000 && sent[1] < 1000000)) || fail "the hosts received ${sent[*]} bytes"
+# That includes the generated files and the health checks of the proxies. The base layer alone is far larger.
+((sent[0] < 3000000 && sent[1] < 3000000)) || fail "the hosts received ${sent[*]} bytes"
 
 log "another Debian release under the database, and another architecture"
 edit cluster.herd 's/trixie-20261123/bookworm-20260824/'

@@ -3,7 +3,7 @@
 - name: Update the host while it receives no requests
   become: "{{ herd_is_machine }}"
   vars:
-    herd_host: "{{ item }}"
+    herd_host: "{{ item | default(herd_step.host) }}"
     herd_stops: "{{ herd_step.report.get('running', false) and (herd_step.report.get('unfinished') or herd_step.report.action in ['replace', 'restart']) }}"
     herd_members: >-
       {{ herd_cluster.resources | selectattr('gate', 'defined') | selectattr('name', '==', herd_step.name) | map(attribute='hosts') | flatten
