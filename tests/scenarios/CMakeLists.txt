@@ -8,7 +8,7 @@ foreach(file ${cases})
   set_tests_properties(
     scenarios/${name}
     PROPERTIES SKIP_RETURN_CODE 77
-               TIMEOUT 1800
+               TIMEOUT 3600
                LABELS e2e
                ENVIRONMENT "HERDC=$<TARGET_FILE:herdc>")
 endforeach()
@@ -16,6 +16,4 @@ endforeach()
 set_tests_properties(scenarios/chaos PROPERTIES TIMEOUT 10800)
 set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm scenarios/deploy-conformance-marathon scenarios/deploy-rack
                      PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
-set_tests_properties(scenarios/deploy-operations scenarios/deploy-database scenarios/deploy-backups scenarios/deploy-ensemble
-                     scenarios/deploy-updates scenarios/deploy-nomad scenarios/updates PROPERTIES TIMEOUT 3600)
 set_property(TEST scenarios/deploy-lifecycle APPEND PROPERTY LABELS smoke)

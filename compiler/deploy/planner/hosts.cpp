@@ -21,6 +21,7 @@ class HostPlanner {
 
     if (const auto* owner = report_.find(Report::Kind::host); owner != nullptr && owner->action == take_over)
       add(Step::Kind::take_over, "", "take over", owner->changes);
+    if (files->is_drained) note(fmt::format("it is drained; `herdc undrain {}` puts it back", host_.name));
     add_script(Step::Kind::setup, "", *setup);
     for (const auto* service : scope_.services_on(host_.name)) plan_service(*service, setup->needs_docker);
     plan_removals();

@@ -170,6 +170,8 @@ test_maintenance() {
   assert_equal "the containers of a retired agent" "" "$(on "$agent" docker ps --quiet)"
   cp "$WORK/healthy.herd" "$source/cluster.herd"
   update
+  assert_output "herdc undrain $agent"
+  expect 0 workstation herdc undrain "$agent"
   assert_settled
   assert_no_failed_request
 }

@@ -36,6 +36,7 @@ remove_units() {
 remove_agent() {
   local name
   has_claim "$deployment" agent: || return 0
+  write_record "$deployment/drained" # its scheduler remembers that, should the host return
   for name in mesos-slave mesos-agent nomad; do
     ! systemctl is-enabled --quiet "$name.service" 2>/dev/null || systemctl disable --quiet --now "$name.service"
     rm -f -- "/etc/systemd/system/$name.service.d/herd-firewall.conf"
@@ -59,7 +60,7 @@ retire() {
   remove_units
   [[ ! -e $firewall_dir/load ]] || with_network_lock drop_rules "${rules[@]}" || die "$failed" "failed to unload the firewall rules"
   remove_certificates
-  rm -rf -- "$owners/$deployment"/{record,commands,drained} "$state_root"/{tree,releases}/"${deployment:?}"
+  rm -rf -- "$owners/$deployment"/{record,commands} "$state_root"/{tree,releases}/"${deployment:?}"
   sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" /etc/hosts
   print_line "$host: retired; the data is kept"
 }
