@@ -70,7 +70,6 @@ end_event "a power failure"
 refused herdc restart db --wait 5 --limit "!$host"
 assert_output "the member on $host"
 boot_server "$host"
-on workstation ip neighbor flush all
 wait_for 300 "the former primary to follow" is_in_sync
 
 log "the primary's host is cut off"

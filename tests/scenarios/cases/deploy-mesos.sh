@@ -112,7 +112,6 @@ done
 log "all hosts restart"
 for host in "${machines[@]}" "${agents[@]}"; do power_off "$host"; done
 for host in "${machines[@]}" "${agents[@]}"; do boot_server "$host" && go_online "$host"; done
-on workstation ip neighbor flush all
 since=$SECONDS
 wait_for 900 "the cluster to recover" is_settled
 report "the cluster recovered $((SECONDS - since)) s after a restart of all hosts"

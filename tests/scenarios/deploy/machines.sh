@@ -41,7 +41,6 @@ await_reboot() { # HOST
   wait "${machine_process[$1]}" || true
   at_switch ip link delete "$1" 2>/dev/null || true
   boot_server "$1"
-  [[ -z ${machine_pid[workstation]-} ]] || on workstation ip neighbor flush all # the server has a new MAC address
 }
 
 # Starts the workstation: an overlay of the real host with its own home directory, SSH key and dockerd, and the project

@@ -20,7 +20,6 @@ rm -rf "${disks:?}/ops120"
 cp "$home/.ssh/known_hosts" "$WORK/known_hosts"
 new_server ops120
 cp "$WORK/known_hosts" "$home/.ssh/"
-on workstation ip neighbor flush all
 
 echo 'touch /tampered' >>"$served/machines/ops/prepare.sh"
 first_boot 1 ops120
