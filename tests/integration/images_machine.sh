@@ -248,9 +248,15 @@ expect 0 here "$tree/images/gc.sh"
 here "$docker" image inspect "$first" >/dev/null || fail "the rollback image was removed: $(cat "$WORK/out")"
 
 log "images/gc.sh also runs in a project that builds nothing"
-cp -r "$tree" "$WORK/pulled"
-rm -r "$WORK"/pulled/images/{build,bases}.d
-expect 0 here "$WORK/pulled/images/gc.sh" --plan
+mkdir "$WORK/pulled"
+cat >"$WORK/pulled/cluster.herd" <<HERD
+cluster demo { domain = "test.example.com" }
+machines core { hosts = "box7", address = "10.77.0.7" }
+service work { image = "docker.io/library/tiny:1", on = core, memory = 16MiB, cpus = 0.1 }
+HERD
+herdc lock "$WORK/pulled/cluster.herd"
+herdc build "$WORK/pulled/cluster.herd"
+expect 0 here "$WORK/pulled/generated/demo/images/gc.sh" --plan
 
 log "the same source is rebuilt to get newer packages"
 herdc lock --refresh tool "$project/cluster.herd"

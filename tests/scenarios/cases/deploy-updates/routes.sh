@@ -23,6 +23,6 @@ log "a proxy that is not running is reported"
 on ops120 docker stop edge >/dev/null
 change cluster.herd 'memory  = 128MiB' 'memory  = 130MiB'
 deploy --only web
-assert_matches 'ops120 .*proxy edge is not running, so its routes were not checked'
+assert_output 'ops120: proxy edge is not running, so its routes were not checked'
 change cluster.herd 'memory  = 130MiB' 'memory  = 128MiB'
 deploy
