@@ -355,6 +355,8 @@ class Handler(BaseHTTPRequestHandler):
         if method == "GET" and action == "logs":
             line = b"recorded: no output\n"
             return 200, struct.pack(">BxxxL", 1, len(line)) + line, "application/vnd.docker.raw-stream"
+        if method == "GET" and action == "changes":  # no process runs, so no file changes
+            return 200, [], json_kind
         if method == "POST" and action == "exec":
             return 201, {"Id": container["Id"]}, json_kind
         if method == "POST" and action == "start":

@@ -210,15 +210,13 @@ test_data_moved_away() {
 test_member_that_has_to_stay() {
   description="another member has moved and the gate refuses: the running container receives the new addresses"
   run old keeper --wait 1
-  printf '127.0.0.1\tlocalhost\n10.81.0.1 ops1.test.example.com ops1\n10.81.0.9\tops2\n' >/tmp/out.hosts
-  inject "$gate_refuses"'
-    [[ $* != "exec keeper cat /etc/hosts" ]] || exec cat /tmp/out.hosts
-    [[ $* != exec*" keeper /bin/sh -c cat >/etc/hosts" ]] || exec cat >/tmp/out.hosts'
+  local names=/var/lib/herd/hosts/keeper # mounted as its /etc/hosts
+  sed -i 's/^10.81.0.2 /10.81.0.9 /; / ops3/d' "$names"
+  inject "$gate_refuses"
   run new keeper
   assert_status 3
   assert_containers "keeper running always old"
-  [[ $(</tmp/out.hosts) == $'127.0.0.1\tlocalhost\n10.81.0.1 ops1.test.example.com ops1\n10.81.0.2\tops2\n10.81.0.3\tops3' ]] ||
-    fail "$description: its /etc/hosts is $(cat /tmp/out.hosts)"
+  [[ $(grep ' ops[23]$' "$names") == $'10.81.0.2 ops2\n10.81.0.3 ops3' ]] || fail "$description: its /etc/hosts is $(<"$names")"
 }
 
 test_gate_unavailable() {
