@@ -89,7 +89,7 @@ class Comparison {
   plan::Revision side(const pipeline::Cluster* cluster, const Traced& traced,
                       const std::map<std::string, Span>& names) const {
     const auto& [model, graph, third_party, images, tree] = cluster != nullptr ? *cluster : empty_;
-    plan::Revision side{model, graph, images, tree, traced.run->compilation.sources, traced.origins, names};
+    plan::Revision side{{model, graph, images, tree, traced.run->compilation.sources}, traced.origins, names};
     for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
     side.removed = traced.run->compilation.lowered.removed;
     return side;
