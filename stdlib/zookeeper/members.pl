@@ -179,7 +179,7 @@ sub check_remaining_members {
 sub apply {
     create_node('/herd', '');
     create_node('/herd/lock', $lock) or (get_node('/herd/lock') // '') eq $lock
-        or exit_with(3, 'a member is being replaced (' . get_node('/herd/lock') . ' holds the rolling-update lock); try again later');
+        or exit_with(3, 'a member is being replaced (' . (get_node('/herd/lock') // 'another host') . ' holds the rolling-update lock); try again later');
     $locked = 1;
     while (1) {
         my ($problem, $leader);

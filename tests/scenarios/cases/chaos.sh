@@ -52,6 +52,25 @@ inject_fault() {
 
 kill_member() { on "$1" docker kill zookeeper >/dev/null 2>&1 || true; }
 
+serves() { [[ $(member_serves "$1") == *Mode:* ]]; }
+revive() { on "$1" docker start zookeeper >/dev/null && wait_for 90 "the member on $1" serves "$1"; }
+
+log "two members miss some writes, and the first to return synchronizes the other (ZOOKEEPER-4925)"
+sleep 3
+kill_member ops130
+kill_member ops140
+sleep 10
+revive ops140
+sleep 3
+kill -STOP "$monitor_pid" # among members with the same writes, the last one wins the election
+sleep 1
+former=$(leader)
+kill_member "$former"
+assert_equal "the new leader" ops140 "$(leader)"
+revive ops130
+revive "$former"
+kill -CONT "$monitor_pid"
+
 end=$((SECONDS + ${HERDC_MINUTES:-5} * 60))
 while ((SECONDS < end)); do
   pick "${machines[@]}"

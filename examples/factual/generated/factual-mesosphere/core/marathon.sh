@@ -20,7 +20,7 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
+gate_image=registry.example.com:5000/zookeeper:91d1a953bb099ef9b3f65de08197cbb1
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops100:2181,ops110:2181,ops120:2181'

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=zookeeper
-image=registry.example.com:5000/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
+image=registry.example.com:5000/zookeeper:91d1a953bb099ef9b3f65de08197cbb1
 hosts=(ops100 ops110 ops120)
 ready_port=2181
 cluster_network=herd-factual-mesosphere

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:5cc5ad430f574c7c2c18f0f49ffdf88e
+image=small/zookeeper:91d1a953bb099ef9b3f65de08197cbb1
 hosts=(box1)
 ready_port=2181
 cluster_network=herd-small

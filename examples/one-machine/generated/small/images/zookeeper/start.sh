@@ -100,6 +100,8 @@ find_members() {
 
 # The defaults that a setting can override. The admin server is unused and would occupy port 8080.
 declare -A settings=([tickTime]=2000 [initLimit]=10 [syncLimit]=5 [autopurge.snapRetainCount]=3 [admin.enableServer]=false)
+# Works around ZOOKEEPER-4925. In 3.9.3, a member that has caught up from a diff omits those writes from its own diffs.
+settings[forceSnapshotSync]=true
 
 # Reads the SETTING_ variables into `settings`. Bash has no variables for names that contain a dot.
 read_settings() {

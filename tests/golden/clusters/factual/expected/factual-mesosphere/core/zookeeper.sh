@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=factual-mesosphere
 service=zookeeper
-image=registry.prod.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+image=registry.prod.example.com:5000/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 hosts=(ops100 ops110 ops120)
 ready_port=2181
 cluster_network=herd-factual-mesosphere

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=small
 service=zookeeper
-image=small/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+image=small/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 hosts=(box1)
 ready_port=2181
 cluster_network=herd-small

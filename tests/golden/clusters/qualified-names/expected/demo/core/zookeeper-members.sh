@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=demo
 service=zookeeper
-image=demo/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+image=demo/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 hosts=(zk1.example.com zk2.example.com zk3.example.com)
 ready_port=2181
 cluster_network=herd-demo

@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=east
 service=zookeeper
-image=registry.east.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+image=registry.east.example.com:5000/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 hosts=(east-ops1 east-ops2 east-ops3)
 ready_port=2181
 cluster_network=herd-east

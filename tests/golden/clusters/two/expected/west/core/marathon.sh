@@ -16,7 +16,7 @@ ready_port=8080
 cluster_network=herd-west
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+gate_image=registry.west.example.com:5000/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 gate=(
   /usr/local/bin/zookeeper-roll
   'west-ops1:2181,west-ops2:2181,west-ops3:2181'

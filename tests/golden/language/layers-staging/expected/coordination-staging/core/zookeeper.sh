@@ -10,7 +10,7 @@ set -euo pipefail
 
 cluster=coordination
 service=zookeeper
-image=registry.example.com:5000/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+image=registry.example.com:5000/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 hosts=(stage-zk1 stage-zk2 stage-zk3)
 ready_port=12181
 cluster_network=herd-coordination-staging

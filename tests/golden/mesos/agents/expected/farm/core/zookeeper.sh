@@ -10,13 +10,13 @@ set -euo pipefail
 
 cluster=farm
 service=zookeeper
-image=farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+image=farm/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 hosts=(ops1 ops2 ops3)
 ready_port=2181
 cluster_network=herd-farm
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm/zookeeper:51f64cfd50c83787e4a76bd16f9a9f4b
+gate_image=farm/zookeeper:11940302a5a0f6fcb4485c9dbe8fc853
 gate=(
   /usr/local/bin/zookeeper-roll
   --member
