@@ -53,6 +53,8 @@ vim.cmd("g/allow HERD4211/d")
 vim.fn.cursor(await_diagnostics(1).lnum + 1, 1)
 choose("suppress")
 vim.lsp.buf.code_action()
+await("the suppression", function() return has(text(), 'because ""') end)
+vim.cmd([[%s/because ""/because "this is a test"/]])
 await_diagnostics(0)
 
 go([[\(memory   = \)\@<=size]])
