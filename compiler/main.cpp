@@ -23,25 +23,25 @@ int exit_quickly(int code) {
 
 int run(const std::vector<std::string>& words) {
   auto environment = herdc::platform::real_environment();
-  try {
-    const int code = herdc::cli::run(words, environment);
-    environment.out.flush();
-    if (environment.out) return exit_quickly(code);
-    std::cerr << "herdc: cannot write to standard output\n";
-  } catch (const std::bad_alloc&) {
-    std::cerr << "herdc: out of memory\n";
-  } catch (const std::exception& error) {
-    std::cerr << "herdc: " << error.what() << "\n";
-  }
+  const int code = herdc::cli::run(words, environment);
+  environment.out.flush();
+  if (environment.out) return exit_quickly(code);
+  std::cerr << "herdc: cannot write to standard output\n";
   return herdc::cli::exit_fatal;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::vector<std::string> words(argv + (argc > 0 ? 1 : 0), argv + argc);
   int code = herdc::cli::exit_fatal;
-  if (!herdc::run_on_new_thread(stack_bytes, [&] { code = run(words); }))
-    std::cerr << "herdc: cannot reserve a stack of 512 MiB\n";
+  try {
+    const std::vector<std::string> words(argv + (argc > 0 ? 1 : 0), argv + argc);
+    if (!herdc::run_on_new_thread(stack_bytes, [&] { code = run(words); }))
+      std::cerr << "herdc: cannot reserve a stack of 512 MiB\n";
+  } catch (const std::bad_alloc&) {
+    std::cerr << "herdc: out of memory\n";
+  } catch (const std::exception& error) {
+    std::cerr << "herdc: " << error.what() << "\n";
+  }
   return code;
 }

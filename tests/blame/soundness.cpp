@@ -144,8 +144,12 @@ class Soundness {
                         text.substr(0, text.find('\n')), other.empty() ? "(deleted)" : other);
     const auto& old_trees = before_.c.clusters;
     const auto& new_trees = after.c.clusters;
-    for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree)
-      compare(tree, old_trees[tree].tree, new_trees[tree].tree, edit.removes ? nullptr : &after, places);
+    for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree) {
+      // A list cannot blame a declaration that it no longer contains, whether it was deleted or filtered out.
+      const bool removes = edit.removes || new_trees[tree].model.declarations.size() <
+                                               old_trees[tree].model.declarations.size();
+      compare(tree, old_trees[tree].tree, new_trees[tree].tree, removes ? nullptr : &after, places);
+    }
     return true;
   }
 

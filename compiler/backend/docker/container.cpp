@@ -264,6 +264,7 @@ void add_health_check(ContainerBuilder& builder) {
   const auto health = builder.service().health();
   if (!health) return;
   if (!health.command()) return add_network_check(builder, health);
+  for (const auto word : health.command()) builder.check_argument(*word, "this argument", word.span(), 0);
   // The Docker client has no flag for the exec form; see scripts/health.sh.
   auto words = health.command().to_vector();
   words.insert(words.begin(), "CMD");

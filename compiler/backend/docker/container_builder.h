@@ -37,11 +37,12 @@ class ContainerBuilder {
   ShellWord word(model::View value, const std::string& column, std::string_view subject, std::size_t overhead,
                  const ValueFormatter& format = {});
 
+  /// Reports `value` if it cannot be passed to a program. The other parameters are as for `word`.
+  void check_argument(std::string_view value, std::string_view subject, Span span, std::size_t overhead);
+
   Container container;
 
  private:
-  void check_argument(std::string_view value, std::string_view subject, Span span, std::size_t overhead);
-
   const model::Model& model_;
   const model::DeclId id_;
   const std::vector<model::HostId> hosts_;
