@@ -144,12 +144,8 @@ class Soundness {
                         text.substr(0, text.find('\n')), other.empty() ? "(deleted)" : other);
     const auto& old_trees = before_.c.clusters;
     const auto& new_trees = after.c.clusters;
-    for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree) {
-      // A list cannot blame a declaration that it no longer contains, whether it was deleted or filtered out.
-      const bool removes = edit.removes || new_trees[tree].model.declarations.size() <
-                                               old_trees[tree].model.declarations.size();
-      compare(tree, old_trees[tree].tree, new_trees[tree].tree, removes ? nullptr : &after, places);
-    }
+    for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree)
+      compare(tree, old_trees[tree].tree, new_trees[tree].tree, edit.removes ? nullptr : &after, places);
     return true;
   }
 
@@ -169,13 +165,27 @@ class Soundness {
         demand(before_, tree, line, equivalent_lines(line, old_lines, new_lines), places, '-');
       }
       if (after == nullptr) continue;
+      // A list cannot blame a declaration that was filtered out of it. Its old line has been checked above.
+      const bool has_fewer = after->c.clusters[tree].model.declarations.size() <
+                             before_.c.clusters[tree].model.declarations.size();
       for (const auto& line : changes.added)
-        demand(*after, tree, line, equivalent_lines(line, new_lines, old_lines), places, '+');
+        if (!has_fewer || !is_shortened(line, changes.removed))
+          demand(*after, tree, line, equivalent_lines(line, new_lines, old_lines), places, '+');
     }
     if (after == nullptr) return;
     for (const auto& [path, file] : new_tree.artifacts)
       if (!old_tree.artifacts.contains(path) && !is_shared(file))
         for (const auto& line : tools::lines_of(file)) demand(*after, tree, line, {line}, places, '+');
+  }
+
+  /// Returns whether deleting characters from one of `removed` results in `line`.
+  static bool is_shortened(const tools::Line& line, const std::vector<tools::Line>& removed) {
+    return std::ranges::any_of(removed, [&](const tools::Line& old) {
+      std::size_t matched = 0;
+      for (const char c : old.text)
+        if (matched < line.text.size() && c == line.text[matched]) ++matched;
+      return matched == line.text.size();
+    });
   }
 
   /// Returns true for cluster-wide files, which exist as long as any declaration needs them.
