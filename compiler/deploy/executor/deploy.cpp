@@ -67,13 +67,17 @@ class DeploymentRun {
   // --- Locks ---
 
   /// Runs an operation that takes the lock, given OWNER and BREAK. Takes over the lock of a dead process on
-  /// this machine.
+  /// this machine, repeatedly, because several that lost their connection may have been waiting for it.
   Answer with_lock(const std::function<Answer(const Words&)>& operation) const {
-    const auto answer = operation({owner_, hosts_.settings.break_lock ? "any" : ""});
-    const auto* holder = answer.status == status_locked ? answer.report.find(Report::Kind::lock) : nullptr;
-    const bool is_stale = holder != nullptr && holder->machine == platform::this_process().machine &&
-                          !platform::is_running(parse_integer(holder->pid).value_or(0));
-    return is_stale ? operation({owner_, holder->token}) : answer;
+    auto answer = operation({owner_, hosts_.settings.break_lock ? "any" : ""});
+    Names tried;
+    while (true) {
+      const auto* holder = answer.status == status_locked ? answer.report.find(Report::Kind::lock) : nullptr;
+      const bool is_stale = holder != nullptr && holder->machine == platform::this_process().machine &&
+                            !platform::is_running(parse_integer(holder->pid).value_or(0));
+      if (!is_stale || !tried.insert(holder->token).second) return answer;
+      answer = operation({owner_, holder->token});
+    }
   }
 
   /// Identifies hosts outside the scope, each only once. They may be down, or may not belong to this

@@ -68,7 +68,8 @@ Words concat(std::initializer_list<Words> lists) {
 std::string Answer::reason() const {
   for (auto line = report.lines.rbegin(); line != report.lines.rend(); ++line)
     if (const auto& text = status == status_waiting ? line->waiting : line->error; !text.empty()) return text;
-  return log.empty() ? fmt::format("the script exited with status {}", status) : std::string(trim(log, "\n"));
+  const auto text = trim(log, "\n");
+  return text.empty() ? fmt::format("the script exited with status {}", status) : std::string(text);
 }
 
 Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,

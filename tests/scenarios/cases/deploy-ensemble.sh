@@ -5,4 +5,4 @@ sed -i '/^proxy edge/,$d' "$source/cluster.herd"
 change cluster.herd 'on      = ops' 'on      = ["ops100", "ops110", "ops120"]'
 deploy
 
-sections interrupted first-boot membership concurrent
+sections lock interrupted first-boot membership concurrent

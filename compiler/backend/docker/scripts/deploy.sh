@@ -120,6 +120,8 @@ require_free() { # BREAK
 lock() { # OWNER BREAK
   require_free "$2" # without waiting for the holder's current step
   enter
+  # Ctrl-C does not end that wait. The write fails if the caller has gone, in which case nobody would release the lock.
+  echo >&2 || exit "$could_not_run"
   require_free "$2"
   printf '%s %s\n%s\n' "$token" "${1//$'\n'/}" "$identity" >"$lock_file"
 }
