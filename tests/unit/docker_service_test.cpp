@@ -12,7 +12,7 @@ struct Services : Farm {
   }
   std::vector<std::string> flags(DeclId service) {
     std::vector<std::string> words;
-    for (const auto& word : container(service).flags) words.push_back(word.text.text());
+    for (const auto& flag : container(service).flags) words.push_back(flag.word().text());
     return words;
   }
   artifact::Tree tree() {
@@ -100,7 +100,7 @@ TEST_CASE("entrypoint replaces the image's entrypoint, and args follow it") {
   const auto id = farm.service(
       "db", {{field::service::entrypoint, texts({"/bin/db", "-f"})}, {field::service::args, texts({"x"})}});
   const auto container = farm.container(id);
-  CHECK(container.flags.back().text.text() == "--entrypoint=/bin/db");
+  CHECK(container.flags.back().word().text() == "--entrypoint=/bin/db");
   REQUIRE(container.args.size() == 2);
   CHECK(container.args[0].text.text() == "-f");
   CHECK(container.args[1].text.text() == "x");

@@ -29,7 +29,7 @@ ContainerBuilder::ContainerBuilder(const model::Model& model, model::DeclId serv
 }
 
 void ContainerBuilder::flag(std::string_view name, const ShellWord& value, std::vector<Span> origins) {
-  container.flags.push_back({ShellWord::literal(fmt::format("--{}=", name)) + value, std::move(origins)});
+  container.flags.push_back({std::string(name), value, std::move(origins)});
 }
 
 void ContainerBuilder::flag(std::string_view name, std::string_view value, std::vector<Span> origins) {
@@ -323,9 +323,10 @@ bool uses_column(const Row& row, const ShellWord& word) {
 void attribute_columns_to_hosts(Container& container) {
   if (container.rows.empty()) return;
   const auto& row = container.rows.front();
-  for (auto* words : {&container.flags, &container.args})
-    for (auto& word : *words)
-      if (uses_column(row, word.text)) word.origins.push_back(container.hosts_span);
+  for (auto& flag : container.flags)
+    if (uses_column(row, flag.value)) flag.origins.push_back(container.hosts_span);
+  for (auto& word : container.args)
+    if (uses_column(row, word.text)) word.origins.push_back(container.hosts_span);
   for (auto& directory : container.directories)
     if (uses_column(row, directory.path)) directory.origins.push_back(container.hosts_span);
 }

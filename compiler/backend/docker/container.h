@@ -23,6 +23,16 @@ struct Word {
   std::vector<Span> origins;
 };
 
+/// A flag of `docker create`. Its value may refer to variables of the host table.
+struct Flag {
+  std::string name;  ///< Without the leading dashes.
+  ShellWord value;
+  std::vector<Span> origins;
+
+  /// Returns `--name=value`.
+  ShellWord word() const { return ShellWord::literal("--" + name + "=") + value; }
+};
+
 /// A row of the script's host table, which holds the values that differ between hosts.
 struct Row {
   std::string host;
@@ -97,7 +107,7 @@ struct Gate {
 
 /// An `--add-host` flag that makes the name of a service lead to one of its hosts, or a `link_label`.
 struct RemoteName {
-  Word flag;
+  Flag flag;
   std::vector<std::string> except;  ///< The addresses of the hosts where the name leads to a container.
 };
 
@@ -151,7 +161,7 @@ struct Container {
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
-  std::vector<Word> flags;
+  std::vector<Flag> flags;
   std::vector<Word> args;
   bool is_on_cluster_network = false;
   std::vector<Word> networks;  ///< The others, each as `own:NAME`, `internal:NAME` or `external:NAME`.

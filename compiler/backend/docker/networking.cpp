@@ -52,8 +52,8 @@ void add_host_entries(ContainerBuilder& builder) {
         add_host_entries_of(builder, edge.to, edge.span, added);
   add_agent_entries(builder, added);
   // A different order would count as a different container definition.
-  std::sort(flags.begin() + first, flags.end(), [](const Word& left, const Word& right) {
-    return natural_less(left.text.text(), right.text.text());
+  std::sort(flags.begin() + first, flags.end(), [](const Flag& left, const Flag& right) {
+    return natural_less(left.value.text(), right.value.text());
   });
 }
 
@@ -73,12 +73,10 @@ void add_remote_names(ContainerBuilder& builder) {
       const std::vector origins{span,         host.span,          id.span(),
                                 target->span, target.on().span(), builder.container.hosts_span};
       auto& names = builder.container.remote_names;
-      names.push_back(
-          {{ShellWord::literal(fmt::format("--add-host={}:{}", target->name, host.address)), origins},
-           except});
+      names.push_back({{"add-host", ShellWord::literal(target->name + ":" + host.address), origins}, except});
       if (*id == hosts.front())
         names.push_back(
-            {{ShellWord::literal("--label=" + link_label(target->name) + host.address), origins}, except});
+            {{"label", ShellWord::literal(link_label(target->name) + host.address), origins}, except});
     }
   }
 }

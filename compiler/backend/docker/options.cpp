@@ -97,9 +97,10 @@ bool is_host_entry_address(const std::string& text) {
 }
 
 bool resolves_in_cluster(const ContainerBuilder& builder, const std::string& name) {
-  const auto prefix = fmt::format("--add-host={}:", name);
-  return std::ranges::any_of(builder.container.flags,
-                             [&](const Word& flag) { return flag.text.text().starts_with(prefix); }) ||
+  const auto is_entry = [&](const Flag& flag) {
+    return flag.name == "add-host" && flag.value.text().starts_with(name + ":");
+  };
+  return std::ranges::any_of(builder.container.flags, is_entry) ||
          std::ranges::any_of(topology::links_of(builder.model(), builder.service()),
                              [&](const auto& link) { return link.required && link.target->name == name; });
 }

@@ -198,12 +198,15 @@ void add_words(artifact::Lines& lines, std::string_view name, const std::vector<
   lines.add("  )", words.front().origins);
 }
 
-void add_remote_names(artifact::Lines& lines, const Container& container) {
+void add_flags(artifact::Lines& lines, const Container& container) {
+  std::vector<Word> words;
+  for (const auto& flag : container.flags) words.push_back({flag.word(), flag.origins});
+  add_words(lines, "flags", words);
   for (const auto& [flag, except] : container.remote_names) {
     std::vector<std::string> tests;
     for (const auto& address : except) tests.push_back("$address == " + literal(address));
     const auto condition = tests.empty() ? "" : "[[ " + join(tests, " || ") + " ]] || ";
-    lines.add(fmt::format("  {}flags+=({})", condition, flag.text.text()), flag.origins);
+    lines.add(fmt::format("  {}flags+=({})", condition, flag.word().text()), flag.origins);
   }
 }
 
@@ -235,8 +238,7 @@ void add_container(artifact::Lines& lines, const Container& container) {
   lines.add("").add("# Arguments for `docker create`.").add("definition() {");
   if (!container.secret_variables.empty() || !container.secret_parts.empty())
     add_secret_variables(lines, container);
-  add_words(lines, "flags", container.flags);
-  add_remote_names(lines, container);
+  add_flags(lines, container);
   if (!container.args.empty()) add_words(lines, "args", container.args);
   lines.add("}");
 }

@@ -22,23 +22,22 @@ constexpr auto repeatable_flags =
                                      "cap-add", "cap-drop", "tmpfs", "sysctl", "device", "dns", "expose"});
 
 /// Returns `word` with the variables of the host table replaced by their values in `row`.
-std::string text_at(const Word& word, const Row& row) {
-  auto text = replace_all(word.text.text(), ShellWord::variable("address").text(), row.address);
+std::string text_at(const ShellWord& word, const Row& row) {
+  auto text = replace_all(word.text(), ShellWord::variable("address").text(), row.address);
   for (const auto& [column, value] : row.columns)
     text = replace_all(text, ShellWord::variable(column).text(), ShellWord::literal(value).text());
   return text;
 }
 
-/// Converts `--name=value` to a property. `--env=NAME=value` becomes the property `env NAME`.
-Property property_of_flag(std::string text, const std::vector<Span>& origins) {
-  text.erase(0, 2);
-  auto equals = text.find('=');
-  const auto name = text.substr(0, equals);
+/// Converts a flag to a property. Each variable and each label is a separate one, such as `env NAME`.
+Property property_of(const Flag& flag, const Row& row = {}) {
+  auto name = flag.name, value = text_at(flag.value, row);
   if (name == "env" || name == "label") {
-    text[equals] = ' ';
-    equals = text.find('=');
+    const auto equals = value.find('=');
+    name += " " + value.substr(0, equals);
+    value.erase(0, equals + 1);
   }
-  return backend::property(text.substr(0, equals), text.substr(equals + 1), Effect::replace, origins);
+  return backend::property(std::move(name), std::move(value), Effect::replace, flag.origins);
 }
 
 Span origin_of(std::span<const Span> origins) {
@@ -52,32 +51,30 @@ class Flags {
   explicit Flags(const Container& container) : container_(container) {
     for (const auto* name : {"add-host", "publish"}) lists_[name];  // Present even if they are empty.
     std::map<std::string, int> counts;  // `docker_flags` can repeat any other flag
-    for (const auto& word : container.flags) ++counts[property_of_flag(word.text.text(), {}).name];
-    for (const auto& word : container.flags) {
-      const auto name = property_of_flag(word.text.text(), {}).name;
+    for (const auto& flag : container.flags) ++counts[property_of(flag).name];
+    for (const auto& flag : container.flags) {
+      const auto name = property_of(flag).name;
       has_network_ |= name == "network";
       const bool is_list = counts[name] > 1 || std::ranges::count(repeatable_flags, name) > 0;
-      (is_list ? lists_[name] : single_).push_back(&word);
+      (is_list ? lists_[name] : single_).push_back(&flag);
     }
-    for (const auto& [name, words] : lists_)
-      if (std::ranges::none_of(words, may_vary)) common_.emplace(name, list_at(name, {}));
+    for (const auto& [name, flags] : lists_)
+      if (std::ranges::none_of(flags, may_vary)) common_.emplace(name, list_at(name, {}));
   }
 
   void add_at(const Row& row, std::vector<Property>& properties) const {
     if (!has_network_) properties.push_back({"network", "bridge", Effect::replace, container_.span});
-    for (const auto* word : single_)
-      properties.push_back(property_of_flag(text_at(*word, row), word->origins));
-    for (const auto& [name, words] : lists_)
+    for (const auto* flag : single_) properties.push_back(property_of(*flag, row));
+    for (const auto& [name, flags] : lists_)
       properties.push_back(common_.contains(name) ? common_.at(name) : list_at(name, row));
   }
 
  private:
-  static bool may_vary(const Word* word) { return word->text.text().find('$') != std::string::npos; }
+  static bool may_vary(const Flag* flag) { return flag->value.text().find('$') != std::string::npos; }
 
   Property list_at(const std::string& name, const Row& row) const {
     backend::LineList list;
-    for (const auto* word : lists_.at(name))
-      list.add(property_of_flag(text_at(*word, row), {}).value, word->origins);
+    for (const auto* flag : lists_.at(name)) list.add(property_of(*flag, row).value, flag->origins);
     const auto first = list.text.empty() ? container_.network_span : origin_of(list.origins[0]);
     return backend::property(name, std::move(list),
                              name == "add-host" ? Effect::update_in_place : Effect::replace, first);
@@ -85,8 +82,8 @@ class Flags {
 
   const Container& container_;
   bool has_network_ = false;
-  std::vector<const Word*> single_;
-  std::map<std::string, std::vector<const Word*>> lists_;
+  std::vector<const Flag*> single_;
+  std::map<std::string, std::vector<const Flag*>> lists_;
   std::map<std::string, Property> common_;
 };
 
@@ -168,11 +165,10 @@ void add_network(const Container& container, const Row& row, std::vector<Propert
   backend::LineList names;
   for (const auto& [flag, except] : container.remote_names)
     if (std::ranges::count(except, row.address) == 0) {
-      auto property = property_of_flag(flag.text.text(), flag.origins);
-      if (property.name == "add-host")
-        names.add(property.value, flag.origins);
+      if (flag.name == "add-host")
+        names.add(flag.value.text(), flag.origins);
       else
-        properties.push_back(std::move(property));
+        properties.push_back(property_of(flag));
     }
   const auto first = names.text.empty() ? container.span : origin_of(names.origins[0]);
   properties.push_back(backend::property("service names", std::move(names), Effect::update_in_place, first));
@@ -224,8 +220,8 @@ std::vector<Property> properties_at(const Container& container, const image::Con
   add_network(container, row, properties);
   for (std::size_t i = 0; i < container.args.size(); ++i) {
     const auto name = "argument " + std::to_string(i + 1);
-    properties.push_back(
-        backend::property(name, text_at(container.args[i], row), Effect::replace, container.args[i].origins));
+    properties.push_back(backend::property(name, text_at(container.args[i].text, row), Effect::replace,
+                                           container.args[i].origins));
     properties.back().element = name;
   }
   add_configuration(container, row, compared, properties);

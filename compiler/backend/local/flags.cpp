@@ -64,10 +64,10 @@ Document number(std::string digits) {
   return {artifact::Number{std::move(digits)}, {}};
 }
 
-/// Returns the value of a word for one row of the host table.
-Flag evaluate(const docker::Word& word, const docker::Row& row) {
-  Flag result;
-  result.value = word.text.expand([&](const std::string& name) {
+/// Returns the flag `flag` with the value that `word` has in one row of the host table.
+Flag evaluate(const std::string& flag, const docker::ShellWord& word, const docker::Row& row) {
+  Flag result{flag, ""};
+  result.value = word.expand([&](const std::string& name) {
     result.varies = true;
     const auto column = std::ranges::find(row.columns, name, [](const auto& pair) { return pair.first; });
     return column == row.columns.end() ? row.address : column->second;
@@ -134,16 +134,14 @@ void append(Document& object, const std::string& key, Document item) {
 
 std::vector<Flag> service_flags(const docker::Container& container, std::size_t index) {
   std::vector<Flag> flags;
-  for (const auto& word : container.flags) {
-    const auto flag = evaluate(word, container.rows[index]);
-    const auto equals = flag.value.find('=');
-    const auto name = flag.value.substr(2, equals - 2), value = flag.value.substr(equals + 1);
+  for (const auto& [name, value, origins] : container.flags) {
+    const auto flag = evaluate(name, value, container.rows[index]);
     if (name != "health-cmd")
-      flags.push_back({name, value, flag.varies});
-    else if (const auto check = json::parse(R"({"test": )" + value + "}"))
+      flags.push_back(flag);
+    else if (const auto check = json::parse(R"({"test": )" + flag.value + "}"))
       for (const auto& item : check->texts_at("test")) flags.push_back({name, item});
   }
-  for (const auto& word : container.args) flags.push_back(evaluate(word, container.rows[index]));
+  for (const auto& word : container.args) flags.push_back(evaluate("", word.text, container.rows[index]));
   return flags;
 }
 
