@@ -44,13 +44,13 @@ herdc_layer(deploy/transport INCLUDES backend platform FENCE libarchive)
 herdc_layer(deploy/executor INCLUDES planner secrets transport)
 
 herdc_layer(tools/diagram INCLUDES topology)
-herdc_layer(tools/import INCLUDES pipeline)
 herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
-herdc_layer(tools/project INCLUDES tools plan)
+herdc_layer(tools/project INCLUDES tools plan format)
 herdc_layer(tools/pin INCLUDES project secrets)
-herdc_layer(tools/lsp INCLUDES project format FENCE nlohmann_json::nlohmann_json)
+herdc_layer(tools/import INCLUDES pin)
+herdc_layer(tools/lsp INCLUDES project FENCE nlohmann_json::nlohmann_json)
 
-herdc_layer(cli FOLDERS commands INCLUDES lsp pin diagram import executor local FENCE CLI11::CLI11)
+herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import executor local FENCE CLI11::CLI11)
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 

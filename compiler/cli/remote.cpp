@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "compiler/backend/image/source_context.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -44,31 +43,6 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
         fmt::format("the project has several clusters; select {} with `--cluster`", enumerate(names, "or"))};
   return Failure{
       fmt::format("unknown cluster `{}`; {}", wanted, suggest(wanted, names, "the clusters are").text)};
-}
-
-Result<std::vector<OutdatedBuild>> outdated_builds(const Project& project, pipeline::Cluster& cluster) {
-  if (const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
-      !hashed)
-    return hashed.failure();
-  return unrecorded_builds(cluster);
-}
-
-std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster) {
-  std::vector<OutdatedBuild> builds;
-  for (const auto id : cluster.graph.build_order) {
-    const auto found = cluster.images.contexts.find(id);
-    if (found == cluster.images.contexts.end() || cluster.images.missing_pins.contains(id)) continue;
-    for (const auto& architecture : found->second.architectures)
-      if (!found->second.is_recorded(architecture))
-        builds.push_back({id, architecture, image::build_key(cluster.model[id].name, architecture)});
-  }
-  return builds;
-}
-
-std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds) {
-  std::vector<std::string> keys;
-  for (const auto& build : builds) keys.push_back(build.key);
-  return keys;
 }
 
 deploy::HistoryEntry history_entry(const Project& project, const Options& options, Environment& environment) {

@@ -14,21 +14,6 @@ namespace herdc::cli {
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
 
-struct OutdatedBuild {
-  model::DeclId image;
-  std::string architecture, key;
-};
-
-/// Returns the builds that herd.lock lacks or has for another source, in build order, except those that
-/// lack a pin. Reads their contexts.
-Result<std::vector<OutdatedBuild>> outdated_builds(const Project& project, pipeline::Cluster& cluster);
-
-/// Works like `outdated_builds`, for a cluster whose contexts already have their digests.
-std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster);
-
-/// Returns the `image::build_key` of each build.
-std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds);
-
 /// Returns the entry of the history for the command that is starting. It omits all but the first word after
 /// `--`, which may be confidential.
 deploy::HistoryEntry history_entry(const Project& project, const Options& options, Environment& environment);

@@ -14,9 +14,6 @@ struct Restoration {
   deploy::Names grants;  ///< those of the current version
 };
 
-/// Describes whom a deployment of `cluster` trusts with what: "sends the secret `key` to ops1".
-deploy::Names grants_of(const deploy::Deployment& cluster);
-
 /// Deploys `project` with the images that its herd.lock records, and writes no file. Returns the exit status.
 int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
                     Environment& environment);

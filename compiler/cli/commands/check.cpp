@@ -4,10 +4,10 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/file_discovery.h"
-#include "compiler/cli/fix.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
+#include "compiler/tools/project/file_discovery.h"
+#include "compiler/tools/project/fix.h"
 #include "compiler/tools/report/report.h"
 
 namespace herdc::cli {
@@ -39,9 +39,11 @@ class Check {
       return raise_status(report_fatal(path_in(*project, "") + settings.failure().message, environment_));
     auto options = options_;
     const auto& selection = options.selection = tools::merge_selections(options_.selection, *settings);
-    if (options.fix)
-      if (const auto status = apply_fixes(*project, selection, options, environment_); !status)
-        return raise_status(report_fatal(status.failure().message, environment_));
+    if (options.fix) {
+      const auto fixed = tools::apply_fixes(*project, settings_of(options, environment_));
+      if (!fixed) return raise_status(report_fatal(fixed.failure().message, environment_));
+      if (!fixed->empty()) environment_.err << join(*fixed, "") << "\n";
+    }
     const auto examination = check_project(*project, options, environment_);
     for (const auto& run : examination.runs) raise_status(exit_code_of(*run));
     report_.projects.push_back(file);
@@ -133,7 +135,7 @@ int run_check(const Options& options, Environment& environment) {
   if (options.print || !options.layers.empty()) return print_phase(options, environment);
   std::vector<std::string> files;
   for (const auto& path : options.files) {
-    auto found = find_projects(path, environment);
+    auto found = tools::find_projects(path, environment);
     if (!found) return report_fatal(found.failure().message, environment);
     files.insert(files.end(), found->begin(), found->end());
   }

@@ -18,6 +18,8 @@
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/tools/pin/builds.h"
+#include "compiler/tools/pin/update_lock.h"
 
 namespace herdc::cli {
 namespace {
@@ -157,13 +159,13 @@ class DeployCommand {
       deploy::trust_recorded_builds(*cluster_);
     else if (!find_outdated_images())
       return false;
-    if (const auto builds = unrecorded_builds(*cluster_); !builds.empty())
+    if (const auto builds = pin::unrecorded_builds(*cluster_); !builds.empty())
       return fail(
           fmt::format("herd.lock of that version has no up-to-date build of {}; choose an entry of `herdc "
                       "history`, or check the version out and deploy it",
                       enumerate(keys_of(builds))));
     std::vector<std::string> further;
-    std::ranges::set_difference(grants_of(remote_.scope().cluster), restoration_->grants,
+    std::ranges::set_difference(deploy::grants_of(remote_.scope().cluster), restoration_->grants,
                                 std::back_inserter(further));
     if (!further.empty() && !options_.remote.trust) {
       further.emplace_back("If that is intended, pass --trust.");
@@ -260,7 +262,7 @@ class DeployCommand {
       return fail(
           "`--locked`: herd.lock has no project ID; run `herdc lock` and `herdc build`, and commit the "
           "changes");
-    return write_lock(with_project_id(lock), lock) == exit_success && compile();
+    return write_lock(pin::with_project_id(lock), lock) == exit_success && compile();
   }
 
   bool reach_hosts() {
@@ -280,7 +282,7 @@ class DeployCommand {
   }
 
   bool find_outdated_images() {
-    const auto images = outdated_builds(project_, *cluster_);
+    const auto images = pin::outdated_builds(project_, *cluster_);
     if (!images) return fail(images.failure().message);
     outdated_ = *images;
     return true;
@@ -386,8 +388,8 @@ class DeployCommand {
     if (!find_outdated_images()) return false;  // hashes the contexts of the latest compilation
     run_->sink.take_since(0);                   // the warnings have been printed
     auto lock = run_->compilation.lowered.lock;
-    if (!check(record_builds(*cluster_, output_directory(project_, options_), *run_, lock, logins_,
-                             quiet_options(), environment_)))
+    if (!check(pin::record_builds(*cluster_, output_directory(project_, options_), *run_, lock, logins_,
+                                  read_settings(quiet_options()), environment_)))
       return false;
     return accept_compilation() && write_lock(lock, run_->compilation.lock) == exit_success;
   }
@@ -402,7 +404,7 @@ class DeployCommand {
   deploy::SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
   std::unique_ptr<CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
-  std::vector<OutdatedBuild> outdated_;
+  std::vector<pin::OutdatedBuild> outdated_;
   deploy::Secrets secrets_;
   deploy::HostReports identities_;
   deploy::HistoryEntry entry_;
@@ -411,28 +413,6 @@ class DeployCommand {
 };
 
 }  // namespace
-
-deploy::Names grants_of(const deploy::Deployment& cluster) {
-  deploy::Scope everything{cluster, {}};
-  for (const auto& host : cluster.hosts) everything.hosts.insert(host.name);
-  deploy::Names grants;
-  const auto add = [&](const std::string& place, const std::string& way, const deploy::Names& secrets) {
-    grants.insert(fmt::format("deploys to {} {}", place, way));
-    for (const auto& name : secrets) grants.insert(fmt::format("sends the secret `{}` to {}", name, place));
-  };
-  for (const auto& host : cluster.hosts)
-    if (const auto& ssh = host.ssh; !host.is_retired)
-      add(host.name,
-          ssh.is_local
-              ? "on this machine"
-              : fmt::format("at {}{}{}", ssh.host, ssh.port ? fmt::format(", port {}", *ssh.port) : "",
-                            ssh.jump_host.empty() ? "" : ", through " + ssh.jump_host),
-          deploy::host_secrets(everything, host));
-  for (const auto& launcher : cluster.launchers)
-    if (launcher.is_local)
-      add(launcher.name, "from this machine", deploy::launcher_secrets(everything, launcher));
-  return grants;
-}
 
 int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
                     Environment& environment) {

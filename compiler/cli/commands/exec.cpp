@@ -5,6 +5,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/executor/deployed.h"
 #include "compiler/deploy/executor/images.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/support/base/spelling.h"
@@ -65,17 +66,13 @@ class ExecCommand {
     return deploy::concat({has_terminal_ ? Words{"--tty"} : Words{}, {"--"}, options_.remote.arguments});
   }
 
-  /// The script is the one that has deployed the container, whatever the source says now.
   Result<int> in_service(const deploy::Deployment::Service& service) {
     const auto host = choose_host(service.hosts);
     if (!host) return host.failure();
     if (service.hosts.size() > 1 && options_.remote.host.empty() && !options_.dry_run)
       environment_.err << fmt::format("herdc: using {}; `--host` selects another host\n", *host);
-    constexpr const char* if_deployed =
-        R"([ -e "$0" ] || { echo "it has not been deployed to this host" >&2; exit 2; }; exec env "$1" "$0" "${@:2}")";
-    const auto script =
-        fmt::format("/var/lib/herd/releases/{0}/services/{1}/core/{1}.sh", cluster_.name, name_);
-    const auto words = deploy::concat({{"bash", "-c", if_deployed, script, "HERD_HOST=" + *host, "--exec"},
+    const auto words = deploy::concat({deploy::deployed_script(cluster_, name_, *host),
+                                       {"--exec"},
                                        options_.remote.is_temporary ? Words{"--rm"} : Words{},
                                        command_words()});
     return attach(*host, [&] { return remote_.transport().attach(hosts_[*host], words, has_terminal_); });
@@ -97,7 +94,7 @@ class ExecCommand {
     }
     const auto host = choose_host(launcher.hosts);
     if (!host) return host.failure();
-    words.front() = fmt::format("/var/lib/herd/tree/{}/{}", cluster_.name, words.front());
+    words.front() = deploy::deployed_tree(cluster_) + words.front();
     return attach(*host, [&] { return remote_.transport().attach(hosts_[*host], words, has_terminal_); });
   }
 

@@ -4,13 +4,13 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/file_discovery.h"
 #include "compiler/cli/project.h"
 #include "compiler/frontend/format/format.h"
 #include "compiler/frontend/syntax/parse.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/diagnostics/render_text.h"
 #include "compiler/support/platform/disk.h"
+#include "compiler/tools/project/file_discovery.h"
 
 namespace herdc::cli {
 namespace {
@@ -43,7 +43,7 @@ class Formatter {
 
   void format_all(const std::string& path) {
     if (path == standard_input) return format_one(path);
-    const auto files = find_herd_files(path, environment_);
+    const auto files = tools::find_herd_files(path, environment_);
     if (!files) return fail(files.failure());
     for (const auto& file : *files) format_one(file);
   }

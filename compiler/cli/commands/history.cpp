@@ -102,7 +102,8 @@ class RollbackCommand {
     auto status = remote_.select(current_->compilation, **cluster);
     options_.remote.hosts = limit;
     if (!status) return status;
-    restoration_ = {history_entry(project_, options_, environment_), {}, grants_of(remote_.scope().cluster)};
+    restoration_ = {
+        history_entry(project_, options_, environment_), {}, deploy::grants_of(remote_.scope().cluster)};
     for (const auto& declaration : (*cluster)->model.declarations)  // also the unused ones
       if (const auto secret = model::as<model::SecretView>(declaration))
         if (auto source = backend::source_of(secret)) restoration_.secrets[secret->name] = std::move(*source);

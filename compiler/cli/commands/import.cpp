@@ -1,335 +1,67 @@
-#include "compiler/tools/import/import.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <ostream>
-#include <sstream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/lock_steps.h"
-#include "compiler/cli/new_project.h"
-#include "compiler/formats/artifact/shell_words.h"
-#include "compiler/support/base/overlay_file_system.h"
-#include "compiler/support/base/regex.h"
+#include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/disk.h"
-#include "compiler/support/platform/process.h"
-#include "compiler/support/platform/repository.h"
-#include "compiler/tools/pin/pin_images.h"
+#include "compiler/tools/import/import_project.h"
 
 namespace herdc::cli {
 namespace {
 
-using importer::Input;
 using importer::Remark;
 
-/// Runs a program, and returns its output or its last error.
-Result<std::string> output_of(const std::vector<std::string>& words, Environment& environment) {
-  auto result = environment.run(words);
-  if (result.exit_code == 0) return std::move(result.output);
-  const auto message = split(trim(result.errors, " \n"), "\n").back();
-  if (result.exit_code == 127 && words.front() != "ssh")
-    return Failure{fmt::format("`{}` is required", words.front())};
-  return Failure{message};
+void show_remarks(const importer::Draft& draft, bool has_services, std::ostream& out) {
+  constexpr std::array titles = {"Pets", "Approximated", "Suppressed, because the input takes the same risk",
+                                 "Lost"};
+  constexpr std::size_t most_listed = 6;
+  std::optional<Remark::Kind> section;
+  for (const auto& [remark, paths] : draft.remarks) {
+    if (std::exchange(section, remark.kind) != remark.kind)
+      out << fmt::format("\n{}:\n", titles[static_cast<std::size_t>(remark.kind)]);
+    const auto listed = fmt::format("{}", fmt::join(paths, paths.size() > most_listed ? ",\n  " : ", "));
+    for (const auto& line : split(fmt::format("{}: {}", listed, remark.text), "\n"))
+      out << "  " << printable(trim(line)) << "\n";
+  }
+  std::vector<std::string> publishers;
+  for (const auto& field : draft.blocks.front().fields)
+    if (field.group == "trusted_publishers") publishers.push_back(field.value.text);
+  if (!publishers.empty()) out << fmt::format("\nTrusted publishers: {}\n", join(publishers, ", "));
+  if (has_services)
+    out << "\nUnless a service sets them, herdc adds log rotation, a limit of 4096 processes, a stop "
+           "timeout of 30s,\n"
+           "and no swap beyond a memory limit. No process can gain privileges, as with sudo.\n";
 }
-
-Result<Input> parse_input(const std::string& name, const Result<std::string>& text,
-                          const std::string& prefix) {
-  const auto input = text ? Input::parse(*text, prefix) : Result<Input>(text.failure());
-  if (!input) return Failure{fmt::format("cannot read `{}`: {}", name, input.failure().message)};
-  return input;
-}
-
-class ImportCommand {
- public:
-  ImportCommand(const Options& options, Environment& environment)
-      : options_(options), inputs_(options.import.inputs), environment_(environment) {}
-
-  int run() {
-    const std::filesystem::path output = options_.output.empty() ? default_entry : options_.output;
-    project_.root = output.has_parent_path() ? output.parent_path().string() : ".";
-    project_.entry = output.filename();
-    if (const auto read = start(); !read) return report_fatal(read.failure().message, environment_);
-    const auto compile = [&](const importer::Rendering& source, DiagnosticSink& sink) {
-      set_files(source, source.text);
-      return pipeline::compile(inputs_for(project_, *overlay_, options_), pipeline::Phase::artifacts, sink);
-    };
-    importer::repair(draft_, compile, tried_);
-    // An image without a pin may fall back to a Dockerfile, whose base images need pins in turn.
-    for (int round = 0; round < 2 && has_images(); ++round) {
-      DiagnosticSink ignored;
-      pin(compile(importer::render(draft_), ignored));
-      importer::repair(draft_, compile, tried_);
-    }
-    return finish();
-  }
-
- private:
-  bool has_images() const { return options_.import.kind != "inventory"; }
-  bool exists(const std::string& path) const {
-    return project_.files->status(path).kind != FileKind::missing;
-  }
-
-  Status start() {
-    if (auto made = platform::make_directories(project_.root); !made) return made;
-    auto files = platform::open_working_tree(project_.root, environment_);
-    if (!files) return files.failure();
-    project_.files = std::move(*files);
-    for (const auto& path : {project_.entry, std::string(pipeline::lock_file)})
-      if (exists(path))
-        return Failure{fmt::format("`{}` already exists; use `-o` to import into another directory",
-                                   path_in(project_, path))};
-    if (has_images() && !platform::is_installed("skopeo", environment_.variable("PATH").value_or("")))
-      return Failure{"`skopeo` is required to pin images; install it with `apt-get install skopeo`"};
-    if (exists(draft_.secrets_directory)) draft_.secrets_directory = "imported-secrets";
-    draft_.add("cluster", "-");  // it must be the first block, and gets its name below
-    const auto& kind = options_.import.kind;
-    const auto read = kind == "compose" ? read_compose() : kind == "host" ? read_hosts() : read_documents();
-    // The cluster is named last, so that it takes no name from another block. The temporary block only finds
-    // a free name.
-    const auto name = draft_.add("cluster", directory_name(project_.root)).name;
-    draft_.blocks.pop_back();
-    draft_.blocks.front().name = name;
-    keep_secrets_out_of_images();
-    lock_ = with_project_id({.bases = draft_.pins});
-    return read;
-  }
-
-  /// Gives each image whose build context contains the project an ignore file that also excludes the secrets.
-  void keep_secrets_out_of_images() {
-    namespace fs = std::filesystem;
-    if (draft_.secrets.empty()) return;
-    const auto root = fs::weakly_canonical(fs::absolute(project_.root));
-    for (auto& block : draft_.blocks) {
-      if (block.dockerfile.empty()) continue;
-      const auto context = normalize_path(block.context);
-      const auto secrets =
-          (root / draft_.secrets_directory).lexically_relative((root / context).lexically_normal()).string();
-      if (levels_up(secrets) > 0) continue;
-      const auto common = project_.files->read(join_path(context, ".dockerignore"), 1 << 20);
-      block.files[block.dockerfile + ".dockerignore"] =
-          fmt::format("{}\n/{}\n", common ? *common : "", secrets);
-    }
-  }
-
-  std::string add_machines(const std::vector<NewHost>& hosts, bool is_local) {
-    auto& block = draft_.add("machines", "servers");
-    block.lines = machine_fields(hosts, is_local);
-    return block.name;
-  }
-
-  importer::ComposeSettings compose_settings() const {
-    namespace fs = std::filesystem;
-    const auto type_of = [](const std::string& path) {
-      std::error_code ignored;
-      return fs::is_regular_file(path, ignored) ? "file"
-             : fs::is_socket(path, ignored)     ? "socket"
-                                                : "directory";
-    };
-    const auto directory = (fs::absolute(project_.root) / "").lexically_normal();
-    const auto read_public = [this, directory](const std::string& path) -> std::optional<std::string> {
-      std::error_code ignored;
-      const auto text = project_.files->read(fs::path(path).lexically_relative(directory), 1 << 20);
-      if (!text || (fs::status(path, ignored).permissions() & fs::perms::others_read) == fs::perms::none)
-        return {};
-      return *text;
-    };
-    return {directory, type_of, read_public, options_.import.routes};
-  }
-
-  /// Compose merges the files of a project in order. A file starts another project if it has a default name
-  /// in another directory, or is outside the directory of the previous one.
-  Status read_compose() {
-    std::vector<std::string> compose{"docker", "compose"};
-    if (!output_of({"docker", "compose", "version"}, environment_)) compose = {"docker-compose"};
-    auto version = compose;
-    version.insert(version.end(), {"version", "--short"});
-    if (const auto text = output_of(version, environment_); !text || text->starts_with("1."))
-      return Failure{"Docker Compose 2 or later is required; see https://docs.docker.com/compose/install/"};
-    auto hosts = parse_new_hosts(options_.new_hosts, environment_);
-    if (!hosts) return hosts.failure();
-    if (hosts->empty()) {
-      const auto host = this_machine(environment_);
-      if (!host) return host.failure();
-      hosts->push_back(*host);
-    }
-    const auto machines = add_machines(*hosts, options_.new_hosts.empty());
-    std::map<std::string, std::vector<std::string>> commands;
-    std::string current;
-    for (const auto& file : inputs_) {
-      static const Regex main_file("(docker-)?compose\\.ya?ml");
-      const auto path = std::filesystem::absolute(file).lexically_normal();
-      if (current.empty() || main_file.matches(path.filename().string()) ||
-          !path.string().starts_with(current + "/"))
-        current = path.parent_path();
-      commands.try_emplace(current, compose).first->second.push_back("--file=" + file);
-    }
-    std::vector<importer::ComposeProject> projects;
-    for (auto& [directory, words] : commands) {
-      const auto file = words.back().substr(words.back().find('=') + 1);
-      words.insert(words.end(), {"config", "--format", "json"});
-      auto text = output_of(words, environment_);
-      if (text) text = replace_all(*text, "$$", "$");  // `config` escapes each `$` again
-      const auto model = parse_input(file, text, commands.size() > 1 ? directory_name(directory) : "");
-      if (!model) return model.failure();
-      if ((*model)["services"].items().empty())
-        return Failure{fmt::format("`{}` has no active service", file)};
-      projects.push_back({*model, machines});
-    }
-    importer::add_compose_projects(draft_, projects, compose_settings());
-    return success();
-  }
-
-  /// `localhost` is this machine, which needs no SSH server.
-  Status read_hosts() {
-    const bool is_local = inputs_ == std::vector<std::string>{"localhost"};
-    auto hosts = parse_new_hosts(is_local ? std::vector<std::string>{} : inputs_, environment_);
-    if (!hosts) return Failure{replace_all(hosts.failure().message, "`--hosts`: ", "")};
-    if (is_local) {
-      const auto host = this_machine(environment_);
-      if (!host) return host.failure();
-      hosts->push_back(*host);
-    }
-    std::map<std::string, std::string> outputs;
-    const std::string script(importer::census_script());
-    for (const auto& host : *hosts) {
-      const auto target =
-          (host.user.empty() ? "" : host.user + "@") + (host.is_resolved ? host.name : host.address);
-      const auto output =
-          is_local ? output_of({"sh", "-c", script}, environment_)
-                   : output_of({"ssh", "--", target, "sh -c " + artifact::ShellWord::literal(script).text()},
-                               environment_);
-      if (!output)
-        return Failure{
-            fmt::format("cannot list the containers of {}: {}", host.name, output.failure().message)};
-      outputs[host.name] = *output;
-    }
-    const auto projects = importer::read_census(draft_, outputs, add_machines(*hosts, is_local));
-    if (!projects) return projects.failure();
-    importer::add_compose_projects(draft_, *projects, compose_settings());
-    return success();
-  }
-
-  Status read_documents() {
-    const bool is_inventory = options_.import.kind == "inventory";
-    std::vector<Input> documents;
-    for (const auto& name : inputs_) {
-      // Without this setting, Ansible takes an invalid inventory for an empty one.
-      const auto text =
-          is_inventory ? output_of({"env", "ANSIBLE_INVENTORY_UNPARSED_FAILED=true", "ansible-inventory",
-                                    "--inventory=" + name, "--list"},
-                                   environment_)
-          : name.find("://") == std::string::npos
-              ? output_of({"cat", "--", name}, environment_)
-              : output_of({"curl", "--fail", "--silent", "--show-error", "--location", "--url", name},
-                          environment_);
-      const auto document =
-          parse_input(name, text, is_inventory || name.find("://") != std::string::npos ? "" : name);
-      if (!document) return document.failure();
-      documents.push_back(*document);
-      if (const auto added = is_inventory ? importer::add_inventory(draft_, *document) : success(); !added)
-        return Failure{fmt::format("cannot read `{}`: {}", name, added.failure().message)};
-    }
-    return is_inventory ? success() : importer::add_marathon_apps(draft_, documents);
-  }
-
-  void set_files(const importer::Rendering& source, const std::string& text) {
-    overlay_ = std::make_unique<OverlayFileSystem>(*project_.files);
-    for (const auto* block : source.blocks)
-      overlay_->contents.insert(block->files.begin(), block->files.end());
-    overlay_->contents[project_.entry] = text;
-    overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock_);
-  }
-
-  void pin(const pipeline::Compilation& compilation) {
-    std::ostringstream discarded;
-    Environment quiet{discarded,         environment_.err, environment_.terminal, environment_.variable,
-                      environment_.open, environment_.run, environment_.seconds};
-    RegistryLogins logins(secret_settings(project_, options_), quiet);
-    for (const auto& cluster : compilation.clusters) {
-      auto images = image::third_party_images(cluster.model);
-      std::erase_if(images, [&](const auto& use) { return !tried_.insert(use.name.text()).second; });
-      pin::pin_images(images, logins, pin_settings(options_), lock_, quiet);
-    }
-  }
-
-  void show_remarks() const {
-    constexpr std::array titles = {"Pets", "Approximated",
-                                   "Suppressed, because the input takes the same risk", "Lost"};
-    constexpr std::size_t most_listed = 6;
-    std::optional<Remark::Kind> section;
-    for (const auto& [remark, paths] : draft_.remarks) {
-      if (std::exchange(section, remark.kind) != remark.kind)
-        environment_.out << fmt::format("\n{}:\n", titles[static_cast<std::size_t>(remark.kind)]);
-      const auto listed = fmt::format("{}", fmt::join(paths, paths.size() > most_listed ? ",\n  " : ", "));
-      for (const auto& line : split(fmt::format("{}: {}", listed, remark.text), "\n"))
-        environment_.out << "  " << printable(trim(line)) << "\n";
-    }
-    std::vector<std::string> publishers;
-    for (const auto& field : draft_.blocks.front().fields)
-      if (field.group == "trusted_publishers") publishers.push_back(field.value.text);
-    if (!publishers.empty())
-      environment_.out << fmt::format("\nTrusted publishers: {}\n", join(publishers, ", "));
-    if (options_.import.kind == "compose" || options_.import.kind == "host")
-      environment_.out
-          << "\nUnless a service sets them, herdc adds log rotation, a limit of 4096 processes, a stop "
-             "timeout of 30s,\n"
-             "and no swap beyond a memory limit. No process can gain privileges, as with sudo.\n";
-  }
-
-  int finish() {
-    const auto source = importer::render(draft_);
-    set_files(source, format_source(source.text));
-    CompiledProject result;
-    result.compilation =
-        pipeline::compile(inputs_for(project_, *overlay_, options_), pipeline::Phase::artifacts, result.sink);
-    for (const auto& cluster : result.compilation.clusters)
-      for (const auto& [service, ordinals] : cluster.model.ordinals)
-        lock_.ordinals[cluster.tree.name][service] = ordinals;
-    overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock_);
-    if (const auto written =
-            write_new_files(overlay_->contents, project_.root, draft_.secrets_directory, environment_);
-        !written)
-      return report_fatal(written.failure().message, environment_);
-    show_remarks();
-    const bool has_losses = std::ranges::any_of(
-        draft_.remarks, [](const auto& entry) { return entry.first.kind == Remark::Kind::lost; });
-    bool needs_lock = false, has_errors = false;
-    for (const auto& diagnostic : result.sink.sorted())
-      (importer::is_resolved_by_lock(diagnostic) ? needs_lock : has_errors) |=
-          is_error(diagnostic.code.severity);
-    environment_.out << "\n";
-    if (project_.root != ".") environment_.out << fmt::format("next: cd {}\n", printable(project_.root));
-    const auto entry = project_.entry == default_entry ? "" : " " + printable(project_.entry);
-    const bool can_adopt =
-        !has_errors && (options_.import.kind == "compose" || options_.import.kind == "host");
-    environment_.out << fmt::format("next: herdc {}{}\n",
-                                    needs_lock  ? "lock"
-                                    : can_adopt ? "deploy --adopt --dry-run"
-                                                : "check",
-                                    entry);
-    if (has_errors) environment_.err << "herdc: the result has errors, which `herdc check` shows\n";
-    if (has_losses && !options_.import.accepts_losses)
-      environment_.err << "herdc: some settings were lost; add them manually, or use --accept-losses\n";
-    return has_errors || (has_losses && !options_.import.accepts_losses) ? exit_findings : exit_success;
-  }
-
-  const Options& options_;
-  const std::vector<std::string>& inputs_;
-  Environment& environment_;
-  Project project_;
-  importer::Draft draft_;
-  sema::Lock lock_;
-  std::set<std::string> tried_;  ///< the images whose registries have been asked
-  std::unique_ptr<OverlayFileSystem> overlay_;
-};
 
 }  // namespace
 
 int run_import(const Options& options, Environment& environment) {
-  return ImportCommand(options, environment).run();
+  const auto& given = options.import;
+  const std::filesystem::path output = options.output.empty() ? default_entry : options.output;
+  const auto root = output.has_parent_path() ? output.parent_path().string() : ".";
+  const auto entry = output.filename().string();
+  const auto outcome = importer::import_project(
+      {given.kind, given.inputs, root, entry, options.new_hosts, given.routes, options.limits}, environment);
+  if (!outcome) return report_fatal(outcome.failure().message, environment);
+
+  const bool has_services = given.kind == "compose" || given.kind == "host";
+  show_remarks(outcome->draft, has_services, environment.out);
+  environment.out << "\n";
+  if (root != ".") environment.out << fmt::format("next: cd {}\n", printable(root));
+  const bool can_adopt = has_services && !outcome->has_errors;
+  const auto* next = outcome->needs_lock ? "lock" : can_adopt ? "deploy --adopt --dry-run" : "check";
+  environment.out << fmt::format("next: herdc {}{}\n", next,
+                                 entry == default_entry ? "" : " " + printable(entry));
+
+  const auto is_loss = [](const auto& remark) { return remark.first.kind == Remark::Kind::lost; };
+  const bool has_losses = !given.accepts_losses && std::ranges::any_of(outcome->draft.remarks, is_loss);
+  if (outcome->has_errors) environment.err << "herdc: the result has errors, which `herdc check` shows\n";
+  if (has_losses)
+    environment.err << "herdc: some settings were lost; add them manually, or use --accept-losses\n";
+  return outcome->has_errors || has_losses ? exit_findings : exit_success;
 }
 
 }  // namespace herdc::cli

@@ -6,13 +6,13 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/lock_steps.h"
-#include "compiler/cli/new_project.h"
 #include "compiler/cli/project.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/random.h"
+#include "compiler/tools/pin/update_lock.h"
+#include "compiler/tools/project/new_project.h"
 #include "herdc/embedded_starter_app.h"
 #include "herdc/embedded_starter_source.h"
 
@@ -27,31 +27,27 @@ constexpr std::string_view password_file = "secrets/db-password", backup_key_fil
 
 /// Derives the cluster's name from the name of its directory.
 std::string starter_cluster_name(const std::string& directory) {
-  auto name = directory_name(directory);
+  auto name = tools::directory_name(directory);
   if (!sema::validate_declared_name(name).empty()) name = sema::suggest_declared_name(name);
   const bool is_usable = !name.empty() && !name.starts_with('_') && !sema::is_root(name) &&
                          !schema::find_kind(name) && std::ranges::count(starter_names, name) == 0;
   return is_usable ? name : "demo";
 }
 
-std::string starter_source(const Options& options, const std::vector<NewHost>& hosts) {
+std::string starter_source(const Options& options, const std::vector<tools::NewHost>& hosts) {
   const auto access = hosts.size() == 1 ? "publish = false" : R"(allow_from = "cluster")";
   std::string text(embedded::starter_source.front().bytes);
-  text = replace_all(text, "@INVENTORY@", join(machine_fields(hosts, options.new_hosts.empty()), "\n  "));
+  text =
+      replace_all(text, "@INVENTORY@", join(tools::machine_fields(hosts, options.new_hosts.empty()), "\n  "));
   text = replace_all(text, "@NAME@", starter_cluster_name(options.directory));
   text = replace_all(text, "@DB_HOST@", hosts.front().name);
   text = replace_all(text, "@ACCESS@", access);
-  return format_source(text);
+  return tools::format_source(text);
 }
 
-Result<std::vector<NewHost>> starter_hosts(const Options& options, Environment& environment) {
-  auto hosts = parse_new_hosts(options.new_hosts, environment);
+Result<std::vector<tools::NewHost>> starter_hosts(const Options& options, Environment& environment) {
+  auto hosts = tools::parse_new_hosts(options.new_hosts, environment);
   if (!hosts) return hosts;
-  if (hosts->empty()) {
-    const auto host = this_machine(environment);
-    if (!host) return host.failure();
-    hosts->push_back(*host);
-  }
   // In a container, the name of a host would hide the service of the same name.
   for (auto& host : *hosts)
     if (std::ranges::count(starter_names, host.name) > 0)
@@ -59,7 +55,8 @@ Result<std::vector<NewHost>> starter_hosts(const Options& options, Environment& 
   return hosts;
 }
 
-void show_first_steps(const Options& options, const std::vector<NewHost>& hosts, Environment& environment) {
+void show_first_steps(const Options& options, const std::vector<tools::NewHost>& hosts,
+                      Environment& environment) {
   const bool is_local = options.new_hosts.empty();
   std::vector<std::string> names, missing;
   for (const auto& host : hosts) names.push_back(fmt::format("{} ({})", host.name, host.address));
@@ -90,12 +87,12 @@ int run_init(const Options& options, Environment& environment) {
   if (!hosts) return report_fatal(hosts.failure().message, environment);
   std::map<std::string, std::string> files{
       {default_entry, starter_source(options, *hosts)},
-      {std::string(pipeline::lock_file), sema::write_lock(with_project_id({}))},
+      {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id({}))},
       {std::string(password_file), platform::random_hex(48) + "\n"},
       {std::string(backup_key_file), platform::random_hex(48) + "\n"},
       {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
-  if (const auto written = write_new_files(files, options.directory, "secrets", environment); !written)
+  if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment); !written)
     return report_fatal(written.failure().message, environment);
   show_first_steps(options, *hosts, environment);
   return exit_success;

@@ -1,222 +1,15 @@
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <ostream>
 
 #include "compiler/backend/image/source_context.h"
 #include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
-#include "compiler/cli/lock_steps.h"
-#include "compiler/model/topology/architectures.h"
-#include "compiler/support/base/text.h"
-#include "compiler/tools/audit/image_sources.h"
+#include "compiler/cli/project.h"
+#include "compiler/tools/pin/builds.h"
+#include "compiler/tools/pin/update_lock.h"
 
 namespace herdc::cli {
-namespace {
-
-constexpr std::uint64_t max_builds_bytes = 16u << 20;
-
-using Builds = std::map<std::string, model::Build>;
-
-/// Validates the entries of one cluster's images/built.json and merges them with herd.lock.
-class BuildImporter {
- public:
-  BuildImporter(const pipeline::Compilation& c, std::string path, const Builds& built, DiagnosticSink& sink)
-      : place_(c.sources.find(std::string(pipeline::lock_file))
-                   ? Span{*c.sources.find(std::string(pipeline::lock_file)), 0, 0}
-                   : Span{}),
-        path_(std::move(path)),
-        built_(built),
-        sink_(sink) {}
-
-  Builds take(const pipeline::Cluster& cluster) {
-    Builds taken;
-    for (const auto& [id, context] : cluster.images.contexts) {
-      if (cluster.images.missing_pins.contains(id)) continue;  // build.sh skips it
-      const auto& image = cluster.model[id];
-      for (const auto& architecture : context.architectures) {
-        const auto key = image::build_key(image.name, architecture);
-        const auto found = built_.find(key);
-        if (found != built_.end() && found->second.reference == context.reference &&
-            found->second.context == context.checkout_digest)
-          taken[key] = merged(image.name, context.build_for(architecture), found->second);
-        else if (context.is_recorded(architecture))  // build.sh --outdated skips it
-          taken[key] = context.builds.at(architecture);
-        else
-          report_not_built(image, key);
-      }
-    }
-    return taken;
-  }
-
- private:
-  void report_not_built(const model::Declaration& image, const std::string& key) {
-    sink_.report(catalog::not_built, image.span, key)
-        .with_hint(fmt::format("run `herdc build` and then images/build.sh, which writes `{}`", path_));
-  }
-
-  /// Replaces a recorded image ID only after a change of its context, because machines may be running that
-  /// image.
-  model::Build merged(const std::string& image, const model::Build* known, model::Build built) {
-    if (!known || known->context != built.context) return built;
-    if (known->id != built.id)
-      sink_.report(catalog::built_twice, place_, image, shortened(known->id), shortened(built.id), path_)
-          .with_hint(
-              "to keep the image in herd.lock, run `herdc build` and then images/build.sh, which pulls it")
-          .with_hint(fmt::format("to roll out a new image, run `herdc lock --refresh {}` first", image));
-    if (built.digest.empty()) built.digest = known->digest;
-    return built;
-  }
-
-  static std::string shortened(const std::string& id) { return id.substr(0, 19); }
-
-  Span place_;
-  std::string path_;
-  const Builds& built_;
-  DiagnosticSink& sink_;
-};
-
-/// Checks new builds against their Dockerfiles.
-class BuildAuditor {
- public:
-  BuildAuditor(CompiledProject& run, const std::string& directory, RegistryLogins& logins,
-               const Options& options, Environment& environment)
-      : expectations_(tools::expectations_of(run.compilation)),
-        sink_(run.sink),
-        directory_(directory),
-        logins_(logins),
-        options_(options),
-        environment_(environment) {}
-
-  /// Audits the builds of `cluster` that are not among the `known` ones, which have already passed.
-  void audit_new(const pipeline::Cluster& cluster, const Builds& builds, const Builds& known) {
-    for (const auto& expected : expectations_.builds) {
-      const auto key = image::build_key(expected.name, expected.architecture);
-      if (expected.cluster != cluster.tree.name || !builds.contains(key)) continue;
-      const auto& build = builds.at(key);
-      const auto before = known.find(key);
-      if (before == known.end() || before->second.id != build.id ||
-          before->second.reference != build.reference)
-        audit(expected, build, key);
-    }
-  }
-
- private:
-  tools::Images from_registry(const model::Build& build, const std::string& architecture) {
-    if (build.digest.empty()) return Failure{"the image was not pushed"};
-    const auto repository = build.reference.substr(0, build.reference.rfind(':'));
-    std::vector<std::string> command{"skopeo",
-                                     "copy",
-                                     "--quiet",
-                                     fmt::format("docker://{}@{}", repository, build.digest),
-                                     "docker-archive:/dev/stdout",
-                                     "--override-arch=" + architecture};
-    std::ranges::move(logins_.skopeo_options(repository), std::back_inserter(command));
-    auto images = tools::read_images_from(command, read_settings(options_), environment_);
-    if (images) images->front().digests.insert(build.digest);  // skopeo has verified it
-    return images;
-  }
-
-  /// The containerd image store does not know the ID.
-  tools::Images from_engine(const model::Build& build) {
-    auto images =
-        tools::read_images_from({"docker", "save", build.id}, read_settings(options_), environment_);
-    if (images || images.failure().error_number == 0) return images;
-    auto tagged =
-        tools::read_images_from({"docker", "save", build.reference}, read_settings(options_), environment_);
-    return tagged ? tagged : images;
-  }
-
-  /// Reads a build from the first source that has it: the bundle, the Docker engine or the registry. The
-  /// failure has one line for each source.
-  Result<oci::Image> fetch(const model::Build& build, const std::string& bundle,
-                           const std::string& architecture) {
-    const std::pair<std::string_view, std::function<tools::Images()>> sources[] = {
-        {"bundle", [&] { return tools::read_images_at(bundle, read_settings(options_), environment_); }},
-        {"Docker engine", [&] { return from_engine(build); }},
-        {"registry", [&] { return from_registry(build, architecture); }}};
-    std::vector<std::string> reasons;
-    for (const auto& [name, read] : sources) {
-      auto images = read();
-      if (images)
-        for (auto& image : *images)
-          if (tools::has_digest(image, build.id)) return std::move(image);
-      reasons.push_back(
-          fmt::format("{}: {}", name, images ? "it has another image" : images.failure().message));
-    }
-    return Failure{join(reasons, "\n")};
-  }
-
-  void audit(const tools::ExpectedBuild& expected, const model::Build& build, const std::string& key) {
-    if (environment_.terminal && !options_.quiet) environment_.err << fmt::format("auditing {}\n", key);
-    const auto architecture = topology::platform_architecture(expected.options.platform);
-    auto image = fetch(build, fmt::format("{}/{}/images/bundle/{}.tar", directory_, expected.cluster, key),
-                       architecture);
-    if (!image) {
-      auto& diagnostic =
-          sink_.report(catalog::built_image_unavailable, expected.span, key, tools::short_digest(build.id));
-      for (auto& reason : split(image.failure().message, "\n")) diagnostic.with_note({}, std::move(reason));
-      diagnostic.with_hint("run `herdc lock --built` on the build host, or set DOCKER_HOST to its engine")
-          .with_hint(
-              "or run images/build.sh with --push or --bundle, and copy built.json and the bundles again");
-      return;
-    }
-    if (const auto& actual = image->config.architecture; !actual.empty() && actual != architecture) {
-      sink_
-          .report(catalog::wrong_architecture, expected.span, expected.name, architecture,
-                  fmt::format("its build is for {:.20}", printable(actual)))
-          .with_hint("build it with a Docker engine of that architecture, on a base that exists for it");
-      return;
-    }
-    image->names = {build.reference};
-    for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations_).diagnostics)
-      sink_.add(std::move(diagnostic));
-  }
-
-  const tools::Expectations expectations_;
-  DiagnosticSink& sink_;
-  const std::string& directory_;
-  RegistryLogins& logins_;
-  const Options& options_;
-  Environment& environment_;
-};
-
-void show(const Builds& builds, const Builds& before, Environment& environment) {
-  for (const auto& [image, build] : builds) {
-    const auto known = before.find(image);
-    const bool same = known != before.end() && known->second == build;
-    environment.out << fmt::format("{} {}{}\n", image, build.id,
-                                   same                   ? " (unchanged)"
-                                   : build.digest.empty() ? " (not pushed)"
-                                                          : "");
-  }
-}
-
-}  // namespace
-
-Status record_builds(const pipeline::Cluster& cluster, const std::string& directory, CompiledProject& run,
-                     sema::Lock& lock, RegistryLogins& logins, const Options& options,
-                     Environment& environment) {
-  const auto trees = environment.open(directory);
-  if (!trees) return trees.failure();
-  const auto name = join_path(cluster.tree.name, output::builds_name);
-  const auto path = fmt::format("{}/{}", directory, name);
-  const auto text = (*trees)->read(name, max_builds_bytes);
-  if (!text) return text.failure();
-  const auto built = sema::parse_builds(*text);
-  if (!built) {
-    run.sink.report(catalog::bad_builds, Span{}, path, built.failure().message)
-        .with_hint("run images/build.sh to regenerate it");
-    return success();
-  }
-  auto& builds = lock.builds[cluster.tree.name];
-  auto taken = BuildImporter(run.compilation, path, *built, run.sink).take(cluster);
-  if (!run.sink.has_errors())
-    BuildAuditor(run, directory, logins, options, environment).audit_new(cluster, taken, builds);
-  if (!options.quiet && !run.sink.has_errors()) show(taken, builds, environment);
-  builds = std::move(taken);
-  return success();
-}
 
 int run_lock_built(const Options& options, Environment& environment) {
   const auto project = open_project(options.file, environment);
@@ -229,7 +22,7 @@ int run_lock_built(const Options& options, Environment& environment) {
         !hashed)
       return report_fatal(hashed.failure().message, environment);
   const auto& c = run->compilation;
-  auto lock = with_project_id(c.lowered.lock);
+  auto lock = pin::with_project_id(c.lowered.lock);
   const auto directory = output_directory(*project, options);
   const auto trees = environment.open(directory);
   if (!trees) return report_fatal(trees.failure().message, environment);
@@ -240,7 +33,8 @@ int run_lock_built(const Options& options, Environment& environment) {
     any = true;
     RegistryLogins logins(secret_settings(*project, options), environment);
     logins.add(cluster.model);
-    if (const auto recorded = record_builds(cluster, directory, *run, lock, logins, options, environment);
+    if (const auto recorded =
+            pin::record_builds(cluster, directory, *run, lock, logins, read_settings(options), environment);
         !recorded)
       return report_fatal(recorded.failure().message, environment);
   }

@@ -5,6 +5,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/executor/deployed.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
@@ -85,30 +86,19 @@ class LogFinder {
     const auto hosts = narrow(service.hosts, name_);
     if (!hosts) return hosts.failure();
     std::vector<LogSource> sources;
-    // The host script needs root, which a member of the group `docker` need not be. See scripts/owner.sh.
-    constexpr const char* unless_foreign = R"(for claim in /var/lib/herd/owners/*/services/"$1"; do
-      [ -e "$claim" ] && owner=$(tail -n 1 "${claim%/services/*}/history") && [ "$owner" != "$2" ] || continue
-      echo "$1 on this host belongs to another deployment: $owner" >&2; exit 2; done; shift 2; exec "$@")";
     for (const auto& replica : remote_.scope().cluster.services)
       for (const auto& host : *hosts) {
         if (replica.name != name_ && replica.replica_of != name_) break;
-        const auto owner = fmt::format("{} {} {}:{}:{}", remote_.scope().cluster.name, to_lower(host),
-                                       model_[model_.cluster].name, model_.environment, model_.project_id);
-        sources.push_back({host,
-                           {.words = deploy::concat(
-                                {{"sh", "-c", unless_foreign, "herd", replica.name, owner, "docker", "logs"},
-                                 log_options(),
-                                 {replica.name}}),
-                            .user = deploy::Command::User::docker},
-                           replica.name == name_ ? "" : replica.name});
+        sources.push_back(
+            {host, deploy::logs_command(remote_.scope().cluster, model_, replica.name, host, log_options()),
+             replica.name == name_ ? "" : replica.name});
       }
     return sources;
   }
 
   /// A launcher on a host is the deployed one. Only one on this machine needs the generated files.
   Result<LogSource> of_launcher(const topology::Launcher& launcher, const std::string& name) const {
-    const auto directory =
-        launcher.is_local ? "" : fmt::format("/var/lib/herd/tree/{}/", remote_.scope().cluster.name);
+    const auto directory = launcher.is_local ? "" : deploy::deployed_tree(remote_.scope().cluster);
     deploy::Command command{deploy::concat({{fmt::format("{}{}/launch.sh", directory, launcher.engine)},
                                             launcher.arguments,
                                             {"--logs", name},

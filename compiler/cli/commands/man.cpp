@@ -12,11 +12,11 @@ namespace herdc::cli {
 namespace {
 
 constexpr std::string_view introduction = R"(.SH DESCRIPTION
-\fBherdc\fR compiles a declarative definition of a cluster (machines, services, volumes, Mesos agents, apps and their
-images) into Dockerfiles, \fBdocker run\fR scripts, Mesos agent configuration, Marathon app definitions and HAProxy
-configuration. The generated files are meant to be reviewed, committed and then deployed from the repository.
+\fBherdc\fR runs containers on your own servers. It checks a declarative definition of the hosts, images and services, and
+compiles it into Dockerfiles, \fBdocker run\fR scripts, and configuration for proxies and schedulers. The generated files
+are meant to be reviewed and committed. \fBherdc deploy\fR applies them over SSH, and rolls back what fails.
 .PP
-Only \fBherdc lock\fR, \fBherdc deploy\fR, \fBherdc status\fR, \fBherdc run\fR and \fBherdc logs\fR use the network.
+\fBherdc check\fR, \fBherdc build\fR and \fBherdc plan\fR do not use the network.
 )";
 
 constexpr std::string_view closing_sections = R"(.SH EXIT STATUS
@@ -101,7 +101,7 @@ std::string section(const CommandUsage& command) {
 
 std::string manual_page(const std::vector<CommandUsage>& commands) {
   auto text = fmt::format(".TH HERDC 1 \"\" \"herdc {}\" \"User Commands\"\n", pipeline::version());
-  text += ".SH NAME\nherdc \\- infrastructure-as-code compiler for Docker, Mesos, Marathon and HAProxy\n";
+  text += ".SH NAME\nherdc \\- infrastructure-as-code compiler for containers on your own servers\n";
   text += ".SH SYNOPSIS\n.B herdc\n.I COMMAND\n.RI [ OPTION ...]\n.RI [ FILE ]\n";
   text += introduction;
   text += ".SH COMMANDS\n";

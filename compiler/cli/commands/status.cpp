@@ -5,13 +5,14 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
 #include "compiler/support/base/text.h"
+#include "compiler/tools/pin/builds.h"
 
 namespace herdc::cli {
 
 int run_status(const Options& options, Environment& environment) {
   return with_remote(options, environment,
                      [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
-                       const auto outdated = outdated_builds(project, cluster);
+                       const auto outdated = pin::outdated_builds(project, cluster);
                        if (!outdated) return report_fatal(outdated.failure().message, environment);
                        if (!outdated->empty())
                          environment.err << fmt::format("note: `herdc deploy` would first build {}: {}\n",

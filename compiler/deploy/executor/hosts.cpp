@@ -337,6 +337,27 @@ std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope) {
   return sources;
 }
 
+Names grants_of(const Deployment& cluster) {
+  Scope everything{cluster, {}};
+  for (const auto& host : cluster.hosts) everything.hosts.insert(host.name);
+  Names grants;
+  const auto add = [&](const std::string& place, const std::string& way, const Names& secrets) {
+    grants.insert(fmt::format("deploys to {} {}", place, way));
+    for (const auto& name : secrets) grants.insert(fmt::format("sends the secret `{}` to {}", name, place));
+  };
+  for (const auto& host : cluster.hosts)
+    if (const auto& ssh = host.ssh; !host.is_retired)
+      add(host.name,
+          ssh.is_local
+              ? "on this machine"
+              : fmt::format("at {}{}{}", ssh.host, ssh.port ? fmt::format(", port {}", *ssh.port) : "",
+                            ssh.jump_host.empty() ? "" : ", through " + ssh.jump_host),
+          host_secrets(everything, host));
+  for (const auto& launcher : cluster.launchers)
+    if (launcher.is_local) add(launcher.name, "from this machine", launcher_secrets(everything, launcher));
+  return grants;
+}
+
 Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
   Files files;
   for (const auto& [path, file] : tree.artifacts)

@@ -137,6 +137,9 @@ Names host_secrets(const Scope& scope, const Deployment::Host& host);
 /// Returns the sources of all secrets that a deployment sends.
 std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope);
 
+/// Describes whom a deployment of `cluster` trusts with what: "sends the secret `key` to ops1".
+Names grants_of(const Deployment& cluster);
+
 /// Returns the files of a launcher that runs on this machine.
 Files launcher_files(const artifact::Tree& tree, std::string_view engine);
 

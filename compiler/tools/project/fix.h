@@ -1,14 +1,13 @@
 #pragma once
 
-#include "compiler/cli/project.h"
+#include "compiler/tools/project/check.h"
 
-namespace herdc::cli {
+namespace herdc::tools {
 
 /// Runs `herdc check --fix`: applies safe fixes in passes until none is left, then writes each changed file
 /// once. Changes only the project's own sources, not packages, data files or generated files. Afterwards
-/// `project` reads the fixed contents.
-Status apply_fixes(Project& project, const tools::Selection& selection, const Options& options,
-                   Environment& environment);
+/// `project` reads the fixed contents. Returns a line, with its newline, that describes each fix.
+Result<std::vector<std::string>> apply_fixes(Project& project, const CompileSettings& settings);
 
 /// Returns true if `apply_fixes` would fix the diagnostic.
 bool is_fixable(const CheckedDiagnostic& found);
@@ -16,4 +15,4 @@ bool is_fixable(const CheckedDiagnostic& found);
 /// Renders the unapplied fixes of a diagnostic as patches.
 std::string suggested_patches(const CheckedDiagnostic& found);
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

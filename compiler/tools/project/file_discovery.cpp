@@ -1,14 +1,14 @@
-#include "compiler/cli/file_discovery.h"
+#include "compiler/tools/project/file_discovery.h"
 
 #include <fmt/format.h>
 
 #include <cerrno>
 
 #include "compiler/backend/output/paths.h"
-#include "compiler/cli/options.h"
 #include "compiler/frontend/load/packages.h"
+#include "compiler/tools/project/project.h"
 
-namespace herdc::cli {
+namespace herdc::tools {
 namespace {
 
 bool is_package(const FileSystem& files, const std::string& directory) {
@@ -33,7 +33,8 @@ Status collect(const FileSystem& files, const std::string& directory, std::vecto
 
 }  // namespace
 
-Result<std::vector<std::string>> find_herd_files(const std::string& path, const Environment& environment) {
+Result<std::vector<std::string>> find_herd_files(const std::string& path,
+                                                 const platform::Environment& environment) {
   const auto directory = environment.open(path);
   if (!directory && directory.failure().error_number == ENOTDIR) return std::vector{path};
   if (!directory) return directory.failure();
@@ -62,7 +63,7 @@ Status collect_projects(const FileSystem& files, const std::string& directory,
 }
 
 /// Returns true if `path` names a directory.
-Result<bool> is_directory(const std::string& path, const Environment& environment) {
+Result<bool> is_directory(const std::string& path, const platform::Environment& environment) {
   const auto name = base_name(path);
   if (name.empty() || name == "." || name == "..") return true;
   const auto parent = parent_path(path);
@@ -73,7 +74,8 @@ Result<bool> is_directory(const std::string& path, const Environment& environmen
 
 }  // namespace
 
-Result<std::vector<std::string>> find_projects(const std::string& path, const Environment& environment) {
+Result<std::vector<std::string>> find_projects(const std::string& path,
+                                               const platform::Environment& environment) {
   const auto directory = is_directory(path, environment);
   if (!directory) return directory.failure();
   if (!*directory) return std::vector{path};
@@ -88,4 +90,4 @@ Result<std::vector<std::string>> find_projects(const std::string& path, const En
   return found;
 }
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

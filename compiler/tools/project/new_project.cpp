@@ -1,4 +1,4 @@
-#include "compiler/cli/new_project.h"
+#include "compiler/tools/project/new_project.h"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 
-namespace herdc::cli {
+namespace herdc::tools {
 namespace {
 
 bool is_ipv4(const std::string& text) {
@@ -64,17 +64,18 @@ Result<NewHost> parse_new_host(const std::string& word, std::size_t number,
   return host;
 }
 
-}  // namespace
-
-Result<NewHost> this_machine(platform::Environment& environment) {
+Result<std::vector<NewHost>> this_machine(platform::Environment& environment) {
   NewHost host{to_lower(trim(environment.run({"hostname", "-s"}).output, " \n")), local_address(environment)};
   if (host.name == "localhost" || !sema::validate_host_name(host.name).empty()) host.name = "server1";
-  if (!host.address.empty()) return host;
+  if (!host.address.empty()) return std::vector{host};
   return Failure{"cannot find an IPv4 address of this machine with `ip`; install iproute2, or use `--hosts`"};
 }
 
+}  // namespace
+
 Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& words,
                                              platform::Environment& environment) {
+  if (words.empty()) return this_machine(environment);
   std::vector<NewHost> hosts;
   for (const auto& word : words) {
     const auto refuse = [&](std::string_view reason) {
@@ -146,4 +147,4 @@ Status write_new_files(const std::map<std::string, std::string>& files, const st
   return success();
 }
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

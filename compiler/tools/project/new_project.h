@@ -8,7 +8,7 @@
 #include "compiler/support/platform/environment.h"
 
 /// What `herdc init` and `herdc import` share.
-namespace herdc::cli {
+namespace herdc::tools {
 
 /// A host of a new project. All members are valid for their field, so they need no escaping in a string.
 struct NewHost {
@@ -18,13 +18,12 @@ struct NewHost {
   bool is_resolved = false;  ///< whether the address was looked up from the name
 };
 
-/// Returns the short host name of this machine and the IPv4 address of its default route, or else its first
-/// address outside Docker's bridges. Fails if there is none.
-Result<NewHost> this_machine(platform::Environment& environment);
-
 /// Parses the values of `--hosts`: `[USER@]NAME`, `[USER@]NAME=ADDRESS` or `[USER@]ADDRESS`. Looks up missing
 /// addresses, and numbers the hosts without a name. Fails on an invalid or repeated value, an unknown name or
 /// different users.
+///
+/// Without `words`, returns this machine: its short host name and the IPv4 address of its default route, or
+/// else its first address outside Docker's bridges. Fails if there is none.
 Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& words,
                                              platform::Environment& environment);
 
@@ -42,4 +41,4 @@ std::string format_source(const std::string& text);
 Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
                        const std::string& secrets, platform::Environment& environment);
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

@@ -1,4 +1,4 @@
-#include "compiler/cli/fix.h"
+#include "compiler/tools/project/fix.h"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,10 @@
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/render_text.h"
 #include "compiler/support/platform/disk.h"
 
-namespace herdc::cli {
+namespace herdc::tools {
 namespace {
 
 using diagnostics::Edit;
@@ -78,11 +79,10 @@ class FixPass {
   std::map<std::string, File> files_;
 };
 
-FixPass next_pass(const Project& project, const tools::Selection& selection, const Options& options,
-                  Environment& environment) {
+FixPass next_pass(const Project& project, const CompileSettings& settings) {
   FixPass pass;
-  for (const auto& found : check_project(project, options, environment).found)
-    if (tools::is_selected(found.diagnostic.code, selection)) pass.add(found);
+  for (const auto& found : check_project(project, settings).found)
+    if (is_selected(found.diagnostic.code, settings.selection)) pass.add(found);
   return pass;
 }
 
@@ -96,15 +96,14 @@ std::string patch(const std::string& path, const std::vector<Edit>& edits, const
 
 }  // namespace
 
-Status apply_fixes(Project& project, const tools::Selection& selection, const Options& options,
-                   Environment& environment) {
+Result<std::vector<std::string>> apply_fixes(Project& project, const CompileSettings& settings) {
   auto owned = std::make_unique<OverlayFileSystem>(std::move(project.files));
   auto& overlay = *owned;
   project.files = std::move(owned);
   std::set<FileContents> known{{}};
   std::vector<std::string> done;
   for (int i = 0; i < max_passes; ++i) {
-    auto pass = next_pass(project, selection, options, environment);
+    auto pass = next_pass(project, settings);
     auto contents = overlay.contents;
     for (auto& [path, text] : pass.contents()) contents[path] = std::move(text);
     if (pass.done.empty() || !known.insert(contents).second) break;  // two fixes may undo each other
@@ -114,8 +113,7 @@ Status apply_fixes(Project& project, const tools::Selection& selection, const Op
   for (const auto& [path, text] : overlay.contents)
     if (const auto status = platform::replace_file(path_in(project, path), text); !status)
       return status.failure();
-  environment.err << join(done, "") << (done.empty() ? "" : "\n");
-  return success();
+  return done;
 }
 
 bool is_fixable(const CheckedDiagnostic& found) {
@@ -141,4 +139,4 @@ std::string suggested_patches(const CheckedDiagnostic& found) {
   return text;
 }
 
-}  // namespace herdc::cli
+}  // namespace herdc::tools

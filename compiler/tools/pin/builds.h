@@ -1,0 +1,31 @@
+#pragma once
+
+#include "compiler/tools/audit/image_sources.h"
+#include "compiler/tools/pin/registry_logins.h"
+#include "compiler/tools/project/project.h"
+
+/// The entries of herd.lock that pin the project's own images.
+namespace herdc::pin {
+
+struct OutdatedBuild {
+  model::DeclId image;
+  std::string architecture, key;
+};
+
+/// Returns the builds that herd.lock lacks or has for another source, in build order, except those that
+/// lack a pin. Reads their contexts.
+Result<std::vector<OutdatedBuild>> outdated_builds(const tools::Project& project, pipeline::Cluster& cluster);
+
+/// Works like `outdated_builds`, for a cluster whose contexts already have their digests.
+std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster);
+
+/// Returns the `image::build_key` of each build.
+std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds);
+
+/// Audits the images in the images/built.json of `cluster`, and records them in `lock`. Reports invalid
+/// images to the sink of `run`, and fails if the file cannot be read. Requires `image::hash_checkout`.
+Status record_builds(const pipeline::Cluster& cluster, const std::string& directory,
+                     tools::CompiledProject& run, sema::Lock& lock, RegistryLogins& logins,
+                     const tools::ReadSettings& settings, Environment& environment);
+
+}  // namespace herdc::pin
