@@ -12,10 +12,10 @@ namespace {
 /// Enough for evaluation at the highest `--max depth`, regardless of `ulimit -s`.
 constexpr std::size_t stack_bytes = 512u << 20;
 
-/// Exits without running destructors, which is slow for large projects. Sanitizer builds return normally so
-/// that leaks can be detected.
+/// Exits without running destructors, which is slow for large projects. Instrumented builds return normally,
+/// because leaks are detected and coverage is written at exit.
 int exit_quickly(int code) {
-#ifndef __SANITIZE_ADDRESS__
+#if !defined(__SANITIZE_ADDRESS__) && !defined(HERDC_COVERAGE)
   std::_Exit(code);
 #endif
   return code;

@@ -7,6 +7,7 @@
 #   tests/packages.sh cross         Install the compiler and the emulator for arm64
 #   tests/packages.sh docs          Install the tools that build the documentation site
 #   tests/packages.sh tidy          Install clang-tidy
+#   tests/packages.sh coverage      Install gcovr
 #   tests/packages.sh fuzz          Install Clang and libFuzzer
 #   tests/packages.sh --list SET…   Print the package names
 #
@@ -89,11 +90,12 @@ wanted() {
       build) printf '%s\n' "${build_set[@]}" ;;
       boot) printf '%s\n' "${boot_set[@]}" ;;
       cross) printf '%s\n' g++-aarch64-linux-gnu qemu-user-static ;;
+      coverage) printf '%s\n' gcovr ;;
       docs) printf '%s\n' mkdocs mkdocs-material ;;
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
       tidy) printf '%s\n' clang-tidy-22 ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "unknown package set '$set'; expected build, test, boot, cross, docs, tidy or fuzz" ;;
+      *) fail "unknown package set '$set'; expected build, test, boot, cross, docs, tidy, coverage or fuzz" ;;
     esac
   done
 }
@@ -138,7 +140,7 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "a package set is required: build, test, boot, cross, docs, tidy or fuzz"
+  (($# > 0)) || fail "a package set is required: build, test, boot, cross, docs, tidy, coverage or fuzz"
   local list name
   local -a missing=()
   list=$(wanted "$@")

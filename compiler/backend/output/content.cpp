@@ -88,7 +88,7 @@ void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& fac
 std::set<std::string> own_directories(const Manifest& manifest, const Content& content) {
   auto directories = directories_of(manifest.files);
   directories.merge(directories_of(content.files));
-  // Treat the bundle directory as managed, so that it does not prevent an atomic exchange.
+  // Treat the bundle directory as managed, so that its files are examined individually.
   if (directories.contains(parent_path(bundle_directory))) directories.emplace(bundle_directory);
   return directories;
 }
