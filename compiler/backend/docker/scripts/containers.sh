@@ -131,7 +131,12 @@ compute_desired() {
 }
 
 # Prints the desired definition, one shell word per line. It is stored in a label, so later runs can list changes.
-describe_desired() { printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${secret_env[@]/#/--secret-env=}" "${args[@]}"; }
+# The program's arguments are numbered, so that their order counts and none can be mistaken for a flag of Docker.
+describe_desired() {
+  local i
+  printf '%q\n' "--image=$image" "--image-id=$image_id" "${flags[@]}" "${secret_env[@]/#/--secret-env=}"
+  for i in "${!args[@]}"; do printf '%q\n' "--argument=$((i + 1))=${args[i]}"; done
+}
 
 # flag_value NAME: prints the value of the last --NAME=value flag.
 flag_value() {
@@ -305,7 +310,7 @@ split_flag() {
     set -- "${1:2:-1}"
   fi
   case $1 in
-    --env=* | --label=*) key=${1%%=*} value=${1#*=} key="${key#--} ${value%%=*}" value=${value#*=} ;;
+    --env=* | --label=* | --argument=*) key=${1%%=*} value=${1#*=} key="${key#--} ${value%%=*}" value=${value#*=} ;;
     --secret-env==*) key="secret ${1#*==}" value='in a string' ;;
     --secret-env=*) value=${1#*=} key="env ${value%%=*}" value="secret ${value#*=}" ;;
     --add-host=* | --publish=* | --mount=* | --log-opt=* | --security-opt=* | --ulimit=* | --cap-*=* | --tmpfs=* | --sysctl=* | \
@@ -320,7 +325,9 @@ split_flag() {
 # Adds to `changes` each setting that differs between the live container's label and the desired definition.
 find_differences() { # DESCRIBE_FUNCTION
   local -A old=() new=()
-  local flag key value
+  local flag key value desired count=${#changes[@]}
+  desired=$("$1")
+  [[ $live_description != "$desired" ]] || return 0
   if [[ -z $live_description ]]; then # the definition was too long for a label
     changes+=("definition changed")
     return
@@ -332,11 +339,12 @@ find_differences() { # DESCRIBE_FUNCTION
   while IFS= read -r flag; do
     split_flag "$flag"
     new[$key]=$value
-    [[ ${old[$key]-none} == "$value" ]] || changes+=("$key: ${old[$key]-none} -> $value")
-  done < <("$1")
+    [[ -n ${old[$key]+known} && ${old[$key]} == "$value" ]] || changes+=("$key: ${old[$key]-none} -> $value")
+  done <<<"$desired"
   for key in "${!old[@]}"; do
     [[ -n ${new[$key]+known} ]] || changes+=("$key: ${old[$key]} -> none")
   done
+  ((${#changes[@]} > count)) || changes+=("the order or the number of the options changed")
 }
 
 report() {

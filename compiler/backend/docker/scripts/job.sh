@@ -213,7 +213,7 @@ decide_job() {
     action=add
   else
     live_description=$(<"$(job_file definition)")
-    [[ $live_description == "$(describe_job)" ]] || find_differences describe_job
+    find_differences describe_job
     inputs_changed || true
     find_timer_changes
     [[ $run_state != service ]] || changes+=("the container of a service is replaced")
