@@ -114,6 +114,13 @@ class Compose(Import):
         self.assertTrue((self.directory / "images/two-image/Dockerfile").exists())
         self.assert_code(self.herdc("build"), 0)
 
+    def test_a_service_without_an_image_gets_a_skeleton(self):
+        result = self.compose({"model": {"provider": {"type": "model"}}, "web": {"image": "nginx:1", "pull_policy": "build"}})
+        self.assert_code(result, 1)
+        self.assertIn("services.model.image: the service has neither an `image` nor a `build`", result.out)
+        self.assertIn('image = "nginx:1"', self.source())
+        self.assert_code(self.herdc("build"), 0)
+
     def test_projects_keep_their_own_networks(self):
         for name in "blog", "shop":
             networks = {"default": {"name": name + "_default"}, "web": {"name": "web", "external": True}}

@@ -17,15 +17,16 @@ void ServiceConverter::add_image() {
   if (service_["platform"].text().starts_with("linux/"))
     draft_.approximate(service_["platform"].path(), "the `architecture` of the hosts selects the image");
   auto reference = service_["image"].text();
-  if (policy.text() == "build" || reference.empty())
+  if (!built.empty() && (policy.text() == "build" || reference.empty()))
     return block_.set("image", {built, {built}}, service_["build"].path());
+  const auto set_skeleton = [&](const std::string& why) {
+    const auto skeleton = draft_.add_skeleton(block_.name, service_["image"].path(), why);
+    block_.set("image", {skeleton, {skeleton}});
+  };
+  if (reference.empty()) return set_skeleton("the service has neither an `image` nor a `build`");
   if (const auto digest = service_["x-herd-digest"]; digest) {
     const auto name = dockerfile::parse_image_name(reference);
-    if (!name || digest.text().empty()) {
-      const auto skeleton =
-          draft_.add_skeleton(block_.name, service_["image"].path(), reference + " is in no registry");
-      return block_.set("image", {skeleton, {skeleton}});
-    }
+    if (!name || digest.text().empty()) return set_skeleton(reference + " is in no registry");
     if (name->digest.empty()) {
       // A tag has only one pin, so a container that runs another digest names that explicitly.
       const auto& pinned = draft_.pins.emplace(name->text(), digest.text()).first->second;

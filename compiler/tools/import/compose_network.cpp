@@ -21,6 +21,11 @@ constexpr auto port_names = std::to_array<StringPair>({{"22", "ssh"},
                                                        {"5432", "sql"},
                                                        {"6379", "redis"}});
 
+/// Limits the number, so that differences cannot overflow. One that is too large remains invalid.
+std::int64_t port_number(const Input& value) {
+  return std::clamp<std::int64_t>(integer_of(value.text()), 0, 1 << 30);
+}
+
 }  // namespace
 
 /// Declares a network of the project. Returns its name in the source.
@@ -127,10 +132,10 @@ const Block* ServiceConverter::add_links(const std::string& variable, const std:
 std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
   std::vector<Port> ports;
   for (const auto& entry : service_["ports"].items()) {
-    const auto listen = integer_of(entry["target"].text());
+    const auto listen = port_number(entry["target"]);
     Port port{listen,
               listen,
-              integer_of(entry["published"].text()),
+              port_number(entry["published"]),
               entry["protocol"].text("tcp"),
               entry["host_ip"].text("0.0.0.0"),
               entry.path()};

@@ -58,7 +58,7 @@ void ServiceConverter::add_limits() {
       copy("memory", value, size_literal(bytes));
     }
   // Docker's limit includes the memory, whereas `swap` does not.
-  if (const auto total = service_["memswap_limit"]; total.text() == "-1")
+  if (const auto total = service_["memswap_limit"]; integer_of(total.text()) < 0)
     draft_.lose(total.path(), "`swap` cannot be unlimited");
   else if (total && integer_of(total.text()) != memory)
     copy("swap", total, size_literal(integer_of(total.text()) - memory));

@@ -30,7 +30,7 @@ std::int64_t milliseconds_of(std::string_view text) {
     total += number * (unit == "h" ? 3600e3 : unit == "m" ? 60e3 : unit == "s" ? 1e3 : unit == "ms" ? 1 : 0);
     text.remove_prefix(unit.size());
   }
-  return static_cast<std::int64_t>(std::min(total, 1e15));
+  return total > 0 ? static_cast<std::int64_t>(std::min(total, 1e15)) : 0;  // also for "nan"
 }
 
 }  // namespace
