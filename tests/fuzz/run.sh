@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the fuzzers with Clang, AddressSanitizer and UndefinedBehaviorSanitizer, and runs them one at a time.
+# Builds the fuzzers with Clang, AddressSanitizer and UndefinedBehaviorSanitizer, and runs one on each CPU.
 #
 #   tests/fuzz/run.sh [SECONDS [TARGET…]]    Run each target for SECONDS [default: 300, all targets]
 #
@@ -18,10 +18,12 @@ work=build/fuzz
 python3 -B tests/fuzz/seeds.py "$work/seeds"
 mkdir -p "$work/failures"
 
-status=0
-for target in "${targets[@]}"; do
+# fuzz TARGET: exits with status 1 if the target fails.
+fuzz() {
+  local target=$1
+  # Leaks are still reported at the end. To find them earlier, libFuzzer would run many inputs twice.
+  local -a options=(-max_total_time="$seconds" -max_len=16384 -timeout=10 -detect_leaks=0 -print_final_stats=1)
   mkdir -p "$work/corpus/$target"
-  options=(-max_total_time="$seconds" -max_len=16384 -timeout=10 -print_final_stats=1)
   if [[ -f $work/seeds/$target.dict ]]; then options+=(-dict="$work/seeds/$target.dict"); fi
   printf '%s: running for %d s; the log is %s\n' "$target" "$seconds" "$work/$target.log"
   if "$work/tests/fuzz/fuzz_$target" "${options[@]}" -artifact_prefix="$work/failures/$target-" \
@@ -30,7 +32,11 @@ for target in "${targets[@]}"; do
   else
     grep -E 'internal error|runtime error|^SUMMARY|Test unit written' "$work/$target.log" || true
     printf '%s: failed; after the fix, add the input to tests/fuzz/corpus/%s/\n' "$target" "$target"
-    status=1
+    return 1
   fi
-done
-exit "$status"
+}
+
+export -f fuzz
+export work seconds
+# shellcheck disable=SC2016 # the inner shell expands it
+printf '%s\n' "${targets[@]}" | xargs -n 1 -P "$(nproc)" bash -c 'fuzz "$1"' - || exit 1

@@ -68,15 +68,16 @@ def dictionary(patterns):
 
 def main(directory):
     sources, programs = files("*.herd"), list(language_programs())
+    # With the sanitizers, the compiler handles only a few inputs per second. All seeds would leave no time for mutations.
     seeds = {
         "formatter": [path.read_bytes() for path in sources] + programs,
-        "compilation": [project(path) for path in sources] + programs,
+        "compilation": ([project(path) for path in sources] + programs)[::6],
         "dockerfile": [path.read_bytes() for path in files("*Dockerfile")] + literals("tests/unit/*dockerfile*.cpp", " "),
         "ignore_file": literals("tests/unit/*ignore_file_test.cpp"),
         "archive": list(image_archives()),
         "import": [path.read_bytes() for path in files("*.json") if "/marathon/" in str(path)],
         "host_report": [],
-        "language_server": [text.replace(b"= ", b"= @", 1) for text in programs] + [path.read_bytes() for path in sources],
+        "language_server": [text.replace(b"= ", b"= @", 1) for text in programs[::16]] + [path.read_bytes() for path in sources[::32]],
     }
     words = {"formatter": ["frontend/syntax/tokens.def"], "dockerfile": ["formats/dockerfile/*.cpp"],
              "archive": ["formats/oci/*.cpp"], "host_report": ["deploy/planner/*.cpp"], "import": ["tools/import/*.cpp"],
