@@ -43,11 +43,25 @@ log "repeated flags change their order"
 change_job 'args = ["/busybox", "true"], dns = ["10.82.0.2", "10.82.0.3"]'
 change_job 'args = ["/busybox", "true"], dns = ["10.82.0.3", "10.82.0.2"]'
 
-log "a rollback restores the restart policy, although the program has an option --restart"
-compile production 's|"sleep", "9999"|"sh", "-c", "exec /busybox sleep 9999", "--restart=never"|'
-expect 0 "$core/db.sh"
-compile production 's|"sleep", "9999"|"false"|'
-expect 1 "$core/db.sh" --wait 3
-[[ $("$docker" container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' db) == 'running always' ]] ||
-  fail "the previous container would not restart after a crash"
-logged 'argument 1: sh -> false'
+log "an allowed change of a job's volume stays allowed, although the program has an option --mount"
+compile_job 'args = ["/busybox", "touch", "/out/report"], mounts { "/out" = dumps }'
+deploy report
+expect 0 "$core/report.sh" --run
+compile_job 'args = ["/busybox", "echo", "--mount=/out"]'
+expect 2 "$core/report.sh"
+expect 0 "$core/report.sh" --allow-data-change=dumps
+compile_job 'args = ["/busybox", "echo", "-v", "--mount=/out"]'
+expect 0 "$core/report.sh"
+
+for label in current unnumbered; do
+  log "a rollback restores the restart policy from a $label label, although the program has an option --restart"
+  compile production 's|"sleep", "9999"|"sh", "-c", "exec /busybox sleep 9999", "--restart=never", "'$label'"|'
+  # shellcheck disable=SC2016 # it is the text of the script
+  [[ $label == current ]] || sed -i 's/"--argument=$((i + 1))=/"/' "$core/lib.sh" # as before version 1.0
+  expect 0 "$core/db.sh"
+  compile production 's|"sleep", "9999"|"false"|'
+  expect 1 "$core/db.sh" --wait 3
+  [[ $("$docker" container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' db) == 'running always' ]] ||
+    fail "the previous container would not restart after a crash"
+  logged "argument 1: $([[ $label == current ]] && echo sh || echo none) -> false"
+done

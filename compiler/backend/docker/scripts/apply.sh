@@ -157,7 +157,7 @@ start_previous() { # REASON
     inputs_installed=yes
     roll_back_inputs
   fi
-  policy=$(recorded_flag restart)
+  policy=$(recorded_restart_policy)
   docker_quiet update --restart="${policy:-always}" "$service" || true
   if start_again "$1"; then
     log "the previous container is running again"
@@ -166,10 +166,9 @@ start_previous() { # REASON
   fi
 }
 
-# Prints the value of a flag from the live container's definition label.
-recorded_flag() {
-  sed -n "s/^--$1=//p" <<<"$live_description" | tail -n 1
-}
+# Prints the restart policy from the live container's definition label. Only the first match counts, because labels from before
+# version 1.0 end with the program's arguments as they are.
+recorded_restart_policy() { sed -n '/^--restart=/{s///p;q}' <<<"$live_description"; }
 
 # Recovers from an interrupted run by removing or restoring the containers that it left behind.
 repair() {
@@ -194,7 +193,7 @@ repair() {
 repair_stopped() {
   exists "$service" && ! exists "$service.prev" || return 0
   inspect "$service"
-  if is_managed && [[ $live_restart == no && $(recorded_flag restart) != no ]]; then start_previous recovery; fi
+  if is_managed && [[ $live_restart == no && $(recorded_restart_policy) != no ]]; then start_previous recovery; fi
 }
 
 repair_previous() {

@@ -51,10 +51,13 @@ describe_job() {
   ((timeout_seconds == 0)) || echo "--timeout=${timeout_seconds}s"
 }
 
+# Prints the mounts of the definition on standard input. `printf %q` starts some words with $'.
+mount_flags() { grep -E "^([$]')?--mount="; }
+
 # Tests whether the job was deployed with the desired mounts. Its container has the earlier ones until the next run.
 has_deployed_mounts() {
   [[ -n $job && -r $(job_file definition) ]] && own_label "$live_id" job >/dev/null &&
-    [[ $(grep -e --mount= "$(job_file definition)") == "$(describe_job | grep -e --mount=)" ]]
+    [[ $(mount_flags <"$(job_file definition)") == "$(describe_job | mount_flags)" ]]
 }
 
 # --- Results ---

@@ -2092,7 +2092,7 @@ start_previous() { # REASON
     inputs_installed=yes
     roll_back_inputs
   fi
-  policy=$(recorded_flag restart)
+  policy=$(recorded_restart_policy)
   docker_quiet update --restart="${policy:-always}" "$service" || true
   if start_again "$1"; then
     log "the previous container is running again"
@@ -2101,10 +2101,9 @@ start_previous() { # REASON
   fi
 }
 
-# Prints the value of a flag from the live container's definition label.
-recorded_flag() {
-  sed -n "s/^--$1=//p" <<<"$live_description" | tail -n 1
-}
+# Prints the restart policy from the live container's definition label. Only the first match counts, because labels from before
+# version 1.0 end with the program's arguments as they are.
+recorded_restart_policy() { sed -n '/^--restart=/{s///p;q}' <<<"$live_description"; }
 
 # Recovers from an interrupted run by removing or restoring the containers that it left behind.
 repair() {
@@ -2129,7 +2128,7 @@ repair() {
 repair_stopped() {
   exists "$service" && ! exists "$service.prev" || return 0
   inspect "$service"
-  if is_managed && [[ $live_restart == no && $(recorded_flag restart) != no ]]; then start_previous recovery; fi
+  if is_managed && [[ $live_restart == no && $(recorded_restart_policy) != no ]]; then start_previous recovery; fi
 }
 
 repair_previous() {
@@ -3932,10 +3931,13 @@ describe_job() {
   ((timeout_seconds == 0)) || echo "--timeout=${timeout_seconds}s"
 }
 
+# Prints the mounts of the definition on standard input. `printf %q` starts some words with $'.
+mount_flags() { grep -E "^([$]')?--mount="; }
+
 # Tests whether the job was deployed with the desired mounts. Its container has the earlier ones until the next run.
 has_deployed_mounts() {
   [[ -n $job && -r $(job_file definition) ]] && own_label "$live_id" job >/dev/null &&
-    [[ $(grep -e --mount= "$(job_file definition)") == "$(describe_job | grep -e --mount=)" ]]
+    [[ $(mount_flags <"$(job_file definition)") == "$(describe_job | mount_flags)" ]]
 }
 
 # --- Results ---
