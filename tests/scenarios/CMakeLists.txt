@@ -1,5 +1,5 @@
 # Multi-machine scenarios with real Docker engines, one test for each file in cases/. Run them with tests/run.sh --e2e.
-# Each has its own namespaces and mostly waits, so they run in parallel.
+# Each has its own namespaces, so they can run in parallel. Three of them saturate two CPUs.
 
 file(GLOB cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.sh)
 foreach(file ${cases})
