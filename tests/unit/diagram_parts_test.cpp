@@ -32,5 +32,16 @@ TEST_CASE("small usage is shown as less than one percent") {
   CHECK(in_percent({"", 1, 0}).empty());
 }
 
+TEST_CASE("a host can have a container without a node of its own") {
+  const Machine host{{"h1"}, "", {{"boot", {}}, {"boot-host", {}}}, 0, {}};
+  Picture picture;
+  picture.nodes = {{schema::BlockType::service, {"elsewhere"}, 1, {}},
+                   {schema::BlockType::pxe, {"boot"}, 2, {}}};
+  picture.groups = {{"ops", schema::BlockType::machines, 1, {}, {}, {host}, {}}};
+  REQUIRE(keep_around(picture, "h1"));
+  CHECK(names(picture) == std::vector<std::string>{"boot", "ops", "h1"});
+  CHECK(picture.groups.front().machines.front().containers.size() == 2);
+}
+
 }  // namespace
 }  // namespace herdc::diagram

@@ -132,7 +132,9 @@ bool keep_around(Picture& picture, const std::string& path) {
   auto groups = find_machines(picture, name);
   if (groups.empty()) return false;
   for (const auto& machine : groups.front().machines)
-    for (const auto& container : machine.containers) kept.insert(*find_node(picture, container.service));
+    for (const auto& container : machine.containers)
+      // A block that runs several containers, such as `pxe`, has one node, which is named like the first.
+      if (const auto node = find_node(picture, container.service)) kept.insert(*node);
   picture.groups = std::move(groups);
   keep_nodes(picture, kept);
   return true;
