@@ -70,6 +70,7 @@ set(local ${CMAKE_CURRENT_SOURCE_DIR}/backend/local/scripts)
 herdc_embed(herdc_local compose_scripts ${local} ${local}/run.sh)
 set(web ${CMAKE_SOURCE_DIR}/examples/web)
 herdc_embed(herdc_cli starter_app ${web} ${web}/app/Dockerfile ${web}/app/app.py ${web}/db/schema.sql)
+herdc_embed(herdc_cli starter_lock ${web} ${web}/herd.lock)
 herdc_embed(herdc_cli starter_source ${CMAKE_CURRENT_SOURCE_DIR}/cli ${CMAKE_CURRENT_SOURCE_DIR}/cli/starter.herd.in)
 
 add_executable(herdc main.cpp)

@@ -24,7 +24,6 @@ class Init(Case):
 
     def inventory(self, cluster):
         """Builds the project, which must be formatted and have no warnings, and returns its hosts' Ansible group."""
-        self.lock()
         result = self.herdc("build", "--quiet")
         self.assertEqual((result.code, result.err), (0, ""))
         self.assert_code(self.herdc("fmt", "--check", "cluster.herd"), 0)
@@ -38,6 +37,15 @@ class Init(Case):
         self.assertRegex(result.out, r"next: apt-get install docker.io skopeo\nnext: cd My_Shop\nnext: .*herdc deploy\n$")
         self.directory /= "My_Shop"
         self.assertEqual(self.inventory("my-shop")["hosts"], {"box": {"ansible_connection": "local"}})
+
+    def test_the_project_compiles_and_has_a_plan_at_once(self):
+        """PATH has neither skopeo nor git."""
+        self.init("shop")
+        self.directory /= "shop"
+        for command in "check", "build", "plan":
+            result = self.herdc(command, PATH="/nonexistent")
+            self.assert_code(result, 0)
+        self.assertRegex(result.out, r"create +service web on box")
 
     def test_without_a_default_route(self):
         self.assertIn("box (192.168.1.7)", self.init(route="").out)

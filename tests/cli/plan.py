@@ -1,5 +1,6 @@
 """Tests that `herdc plan` shows the effect of a source change on hosts, and nothing if there is no change."""
 import json
+import shutil
 import subprocess
 
 from herdc import Case, main
@@ -491,7 +492,25 @@ class CannotRun(Plan):
         self.write("broken/cluster.herd", "cluster {")
         self.assert_says("the sources of --from broken do not compile", "--from", "broken")
         (self.directory / ".git").rename(self.directory / "away")
-        self.assert_says("is not in a git repository; use `--from DIR` to compare with a directory")
+        self.assert_says("is not in a git repository; use `--from DIR` to compare with a directory", "--from", "main")
+
+    def test_an_unreadable_repository_is_not_a_new_project(self):
+        self.write(".git/config", "[broken")
+        self.assert_code(self.herdc("plan"), 2)
+
+
+class NoCommit(Plan):
+    def assert_everything_is_new(self):
+        result = self.herdc("plan")
+        self.assert_code(result, 0)
+        self.assertIn("the project has no git commit", result.err)
+        self.assertRegex(result.out, r"create +service web")
+
+    def test_without_a_repository_and_with_an_empty_one(self):
+        shutil.rmtree(self.directory / ".git")
+        self.assert_everything_is_new()
+        self.git("init", "-q")
+        self.assert_everything_is_new()
 
 
 if __name__ == "__main__":

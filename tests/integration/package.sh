@@ -24,7 +24,6 @@ for library in libc6 libfmt libyaml-cpp libnettle libmimalloc libre2 libtomlplus
 done
 mkdir "$work/shop"
 "$work/root/usr/bin/herdc" init "$work/shop" --hosts 10.0.0.1 >/dev/null
-cp "$root/examples/web/herd.lock" "$work/shop/"
 (cd "$work/shop" && "$work/root/usr/bin/herdc" build --quiet)
 [[ -s $(find "$work/shop/generated" -name herd.manifest.json) ]] || fail "the installed herdc wrote nothing"
 page=$(gzip -dc "$work/root/usr/share/man/man1/herdc.1.gz" | mandoc -T utf8)

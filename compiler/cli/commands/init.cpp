@@ -14,6 +14,7 @@
 #include "compiler/tools/pin/update_lock.h"
 #include "compiler/tools/project/new_project.h"
 #include "herdc/embedded_starter_app.h"
+#include "herdc/embedded_starter_lock.h"
 #include "herdc/embedded_starter_source.h"
 
 namespace herdc::cli {
@@ -43,6 +44,12 @@ std::string starter_source(const Options& options, const std::vector<tools::NewH
   text = replace_all(text, "@DB_HOST@", hosts.front().name);
   text = replace_all(text, "@ACCESS@", access);
   return tools::format_source(text);
+}
+
+/// Returns the pins of examples/web, which has the same base image, so that a new project compiles offline.
+sema::Lock starter_lock() {
+  DiagnosticSink sink;
+  return {.bases = sema::parse_lock(embedded::starter_lock.front().bytes, FileId{}, sink).bases};
 }
 
 Result<std::vector<tools::NewHost>> starter_hosts(const Options& options, Environment& environment) {
@@ -87,7 +94,7 @@ int run_init(const Options& options, Environment& environment) {
   if (!hosts) return report_fatal(hosts.failure().message, environment);
   std::map<std::string, std::string> files{
       {default_entry, starter_source(options, *hosts)},
-      {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id({}))},
+      {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id(starter_lock()))},
       {std::string(password_file), platform::random_hex(48) + "\n"},
       {std::string(backup_key_file), platform::random_hex(48) + "\n"},
       {"secrets/.gitignore", "*\n"}};

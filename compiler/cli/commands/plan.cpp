@@ -8,6 +8,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/deploy/plan/groups.h"
+#include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/repository.h"
@@ -19,7 +20,8 @@ namespace {
 using tools::Notes;
 using tools::Traced;
 
-/// Opens the baseline given by `--from`: a source directory or a git revision.
+/// Opens the baseline given by `--from`: a source directory or a git revision. The baseline of a project
+/// without commits is empty.
 std::optional<Project> open_baseline(const Project& project, const Options& options, Notes& notes,
                                      Environment& environment) {
   Project baseline{options.from, project.entry, nullptr};
@@ -37,6 +39,12 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
       return baseline;
     }
   baseline.root = project.root;
+  if (options.from == "HEAD" && platform::has_no_history(project.root, environment)) {
+    notes.push_back(
+        "the project has no git commit; `herdc deploy --dry-run` compares with the hosts instead");
+    baseline.files = std::make_unique<MemoryFileSystem>();
+    return baseline;
+  }
   auto files = platform::open_revision(project.root, options.from, notes, environment);
   if (!files) {
     report_fatal(files.failure().message, environment);

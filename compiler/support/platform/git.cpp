@@ -290,6 +290,12 @@ Result<std::map<std::string, std::string>> list_tags(const std::string& url, Env
   return commits;
 }
 
+bool has_no_history(const std::string& directory, Environment& environment) {
+  const auto commits = run_git(directory, {"rev-list", "--all", "--max-count=1"}, environment);
+  if (commits.exit_code == 0) return commits.output.empty();
+  return commits.exit_code != embedded_repository && !is_in_repository(directory);
+}
+
 bool is_modified(const std::string& directory, Environment& environment) {
   return !run_git(directory, {"--no-optional-locks", "status", "--porcelain", "--", "."}, environment)
               .output.empty();

@@ -22,6 +22,10 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
 /// Returns the ID of the commit that `revision` names in the repository that contains `directory`, or "".
 std::string commit_id(const std::string& directory, const std::string& revision, Environment& environment);
 
+/// Returns true if `directory` is in no git repository, or in one without commits. Returns false if git
+/// cannot read the repository, so that a failure of git is not mistaken for a new project.
+bool has_no_history(const std::string& directory, Environment& environment);
+
 /// Fetches a tag of the repository at `url` into a new repository in `directory`, without checking it out.
 /// Returns its commit.
 Result<std::string> fetch_tag(const std::string& url, const std::string& tag, const std::string& directory,

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <mutex>
+#include <optional>
 
 #include "compiler/support/base/memory_file_system.h"
 
@@ -57,15 +58,24 @@ class NestedFileSystem : public FileSystem {
   mutable std::unique_ptr<FileSystem> repository_;
 };
 
-}  // namespace
-
-std::string find_location(const std::string& directory) {
+/// Returns the path of `directory` in its git repository, or std::nullopt if it is in none.
+std::optional<std::string> path_in_repository(const std::string& directory) {
   std::error_code ignored;
   const auto start = fs::canonical(directory.empty() ? "." : directory, ignored);
   for (auto top = start; top.has_relative_path(); top = top.parent_path())
     if (fs::exists(top / ".git" / "HEAD", ignored) || fs::is_regular_file(top / ".git", ignored))
       return normalize_path(start.lexically_relative(top).string());
-  return "";
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string find_location(const std::string& directory) {
+  return path_in_repository(directory).value_or("");
+}
+
+bool is_in_repository(const std::string& directory) {
+  return path_in_repository(directory).has_value();
 }
 
 std::unique_ptr<FileSystem> within_repository(std::unique_ptr<FileSystem> project, std::string location,
