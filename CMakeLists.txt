@@ -16,6 +16,7 @@ include(cmake/ccache.cmake)
 include(cmake/layer.cmake)
 include(cmake/embed.cmake)
 include(cmake/views.cmake)
+include(cmake/test.cmake)
 include(CTest)
 
 find_package(fmt REQUIRED)

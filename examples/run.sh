@@ -20,13 +20,10 @@ if [[ ! -f examples/$example/cluster.herd ]]; then
 fi
 
 tests/packages.sh build
-# The first build takes half as long with less optimization.
-preset=quick
-[[ ! -e build/release/herdc ]] || preset=release
-tests/build.sh $preset herdc
+# This preset builds in half the time of `release`, and tests/run.sh uses it too.
+tests/build.sh quick herdc
 
-herdc=build/$preset/herdc
-examples/build.sh "$herdc" "examples/$example" --quiet
+examples/build.sh build/quick/herdc "examples/$example" --quiet
 
 # shellcheck disable=SC2016 # the backquotes are printed
 declare -A contents=(
@@ -48,7 +45,7 @@ cat <<END
 
 Try next:
 
-  export PATH=$root/build/$preset:\$PATH
+  export PATH=$root/build/quick:\$PATH
   herdc graph ${flags:+$flags }examples/$example   # what runs where
   herdc init shop && cd shop && herdc deploy   # your own web app, database and proxy
 

@@ -1,4 +1,5 @@
 find_package(Catch2 REQUIRED)
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # The main function of Catch2 2 takes 16 s to compile, so all tests share it. Version 3 has it in a library.
 add_library(catch_main STATIC unit/catch_main.cpp)
@@ -24,8 +25,6 @@ foreach(layer base diagnostics syntax format schema dockerfile oci model validat
   endif()
 endforeach()
 
-foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${topic}/CMakeLists.txt)
-    add_subdirectory(${topic})
-  endif()
+foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz runner)
+  add_subdirectory(${topic})
 endforeach()

@@ -8,7 +8,7 @@
 #   tests/fresh.sh --run COMMAND     Run another command in the clone
 #   tests/fresh.sh --package FILE    Install this .deb instead of cloning, then create and build a project
 #   tests/fresh.sh --keep            Keep the root file system and print its path
-#   tests/fresh.sh … -- ARGUMENT…    Pass arguments to the last command, as in `-- --all`
+#   tests/fresh.sh … -- ARGUMENT…    Pass arguments to the last command, as in `-- --extended`
 #
 # The clone contains the last commit of this checkout. Requires root. Everything runs in separate mount, PID and UTS
 # namespaces, so no process outlives this script.
@@ -122,7 +122,7 @@ if [[ $package ]]; then
   install -m 0644 "$package" "$root/tmp/herdc.deb"
   inside sh -c 'apt-get -q install -y --no-install-recommends /tmp/herdc.deb' >"$work/apt.log" 2>&1 ||
     { tail -n 20 "$work/apt.log" >&2 && exit 2; }
-  inside sh -c 'set -x && herdc --version && herdc init /root/shop --hosts 10.0.0.1 && herdc fmt --check /root/shop'
+  inside sh -c 'set -x && herdc --version && herdc init /root/shop --hosts 10.0.0.1 && herdc build /root/shop'
   exit
 fi
 
@@ -147,10 +147,10 @@ for ((i = 0; i < count; ++i)); do
   if ((i == count - 1 && ${#extra[@]})); then line+=" $(printf '%q ' "${extra[@]}")"; fi
   if [[ -n ${CI-} ]]; then line="export CI=$(printf '%q' "$CI"); $line"; fi
   log "\$ ${commands[i]}"
-  start=$SECONDS
   result=0
-  inside su "$user" -c "$line" || result=$?
-  log "${commands[i]}: exit status $result after $((SECONDS - start)) s"
+  TIMEFORMAT="== ${commands[i]//%/%%}: %0R s elapsed, %0U s of user time and %0S s of system time"
+  time inside su "$user" -c "$line" || result=$?
+  log "${commands[i]}: exit status $result"
   if ((result != 0)); then status=1; fi
 done
 if [[ -n $(inside su "$user" -c "git -C $home/herdc status --porcelain") ]]; then

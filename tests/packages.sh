@@ -2,7 +2,8 @@
 # Installs the missing Debian packages that herdc needs. Prints nothing if none is missing.
 #
 #   tests/packages.sh build         Install the packages for building herdc
-#   tests/packages.sh build test    Also install the packages for the full test suite
+#   tests/packages.sh test          Install the packages for the default tier of tests
+#   tests/packages.sh integration   Install the real consumers of herdc's output, for all other tests
 #   tests/packages.sh boot          Install QEMU and its firmware, for the network boot tests
 #   tests/packages.sh cross         Install the compiler and the emulator for arm64
 #   tests/packages.sh docs          Install the tools that build the documentation site
@@ -33,7 +34,12 @@ build_set=(
 )
 
 test_set=(
-  git clang-format shellcheck ccache
+  git                                   # `herdc plan` and `herdc build --check` on real repositories
+  python3-yaml                          # reads generated inventories and Compose files
+)
+
+integration_set=(
+  clang-format shellcheck ccache
   docker.io apparmor                    # client and dockerd; apparmor_parser where the kernel has AppArmor
   skopeo docker-registry                # `herdc lock` is tested against a real registry
   buildah                               # the second builder of images/build.sh, and a source of handcrafted images
@@ -50,7 +56,7 @@ test_set=(
   fish zsh mandoc                       # consumers of `herdc completion` and `herdc man`
   dpkg-dev file                         # CPack needs them for the dependencies of the package
   python3-jsonschema                    # validates Marathon apps and SARIF
-  python3-yaml python3-ruamel.yaml      # YAML 1.1 and 1.2 parsers for the test of the YAML printer
+  python3-ruamel.yaml                   # a YAML 1.2 parser for the test of the YAML printer
   pre-commit                            # the hooks of .pre-commit-hooks.yaml
   ansible-core ansible-lint             # the generated playbook, and vault files
   openssh-client                        # the test machines install openssh-server and systemd themselves
@@ -69,7 +75,7 @@ if [[ $(system) == 'debian 12' ]]; then
   build_set+=(catch2)
 else
   build_set+=(libcatch2-dev)
-  test_set+=(docker-cli docker-buildx)
+  integration_set+=(docker-cli docker-buildx)
 fi
 
 # Units that installing these packages would enable.
@@ -94,8 +100,9 @@ wanted() {
       docs) printf '%s\n' mkdocs mkdocs-material ;;
       fuzz) printf '%s\n' clang-22 libclang-rt-22-dev llvm-22 ;; # llvm-22 has the symbolizer for stack traces
       tidy) printf '%s\n' clang-tidy-22 ;;
+      integration) printf '%s\n' "${integration_set[@]}" ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "unknown package set '$set'; expected build, test, boot, cross, docs, tidy, coverage or fuzz" ;;
+      *) fail "unknown package set '$set'; expected build, test, integration, boot, cross, docs, tidy, coverage or fuzz" ;;
     esac
   done
 }
@@ -140,7 +147,7 @@ main() {
     wanted "$@"
     return
   fi
-  (($# > 0)) || fail "a package set is required: build, test, boot, cross, docs, tidy, coverage or fuzz"
+  (($# > 0)) || fail "a package set is required: build, test, integration, boot, cross, docs, tidy, coverage or fuzz"
   local list name
   local -a missing=()
   list=$(wanted "$@")

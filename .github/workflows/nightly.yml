@@ -1,4 +1,4 @@
-# Runs what takes too long for every change: all three tiers of tests, clang-tidy and the fuzzers.
+# Runs what takes too long for every change: the slow tests, clang-tidy and the fuzzers.
 name: Nightly
 
 on:
@@ -23,7 +23,9 @@ jobs:
       matrix:
         include:
           - name: Default tier and sanitizers
-            command: .ci/run packages release posix asan format docs goldens examples
+            command: .ci/run packages build default extended posix asan format docs
+          - name: Sweeps and packages
+            command: tests/run.sh --sweep --release
           - name: Integration tests
             command: tests/run.sh --integration
           - name: Scenarios, first half

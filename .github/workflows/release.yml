@@ -32,7 +32,7 @@ jobs:
         with:
           persist-credentials: false
       - name: Build and test
-        run: tests/run.sh
+        run: tests/run.sh --preset release --default --extended
       - name: Build the packages
         run: |
           cmake --build build/release --target deb tarball

@@ -7,22 +7,18 @@ file(GLOB examples CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/examples ${CMA
 list(REMOVE_ITEM examples database/cluster.herd)
 foreach(input IN LISTS examples)
   get_filename_component(example ${input} DIRECTORY)
-  add_test(NAME blame/${example} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/examples/${example})
-  set_tests_properties(blame/${example} PROPERTIES LABELS blame)
+  herdc_test(blame/${example} SET sweep COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/examples/${example})
 endforeach()
 # Golden cases that cover features which no example uses.
 foreach(case chronos/jobs dhcp/networks dns/zones
              haproxy/forms haproxy/options haproxy/routing haproxy/schedulers haproxy/shared-address haproxy/versions images/steps marathon/further marathon/old
              marathon/several marathon/typed mesos/agents mesos/clusterd nomad/clients nomad/jobs pxe/boot pxe/installation services/network services/options services/start-order
              kubernetes/objects services/config services/jobs stdlib/databases)
-  add_test(NAME blame/${case} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})
-  set_tests_properties(blame/${case} PROPERTIES LABELS blame)
+  herdc_test(blame/${case} SET sweep COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})
 endforeach()
 # Cases written for this test, one in each subdirectory.
 file(GLOB inputs CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */cluster.herd)
 foreach(input IN LISTS inputs)
   get_filename_component(case ${input} DIRECTORY)
-  add_test(NAME blame/${case} COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${case})
-  set_tests_properties(blame/${case} PROPERTIES LABELS blame)
+  herdc_test(blame/${case} SET sweep COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${case})
 endforeach()
-set_tests_properties(blame/apps PROPERTIES LABELS "blame;integration")

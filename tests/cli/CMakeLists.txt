@@ -1,97 +1,108 @@
 # The real binary, in a directory of its own for each test.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-set(subjects
-    allowed_instances
-    app_support
-    as_posted
-    audit
-    audit_hostile
-    blame
-    builds
-    check
-    chronos
-    clusters
-    commands
-    completion
-    config
-    container_options
-    contexts
-    corpus
-    dangerous_values
-    debs
-    deploy
-    dockerfiles
-    docs
-    editors
-    ensembles
-    evil
-    files
-    fixes
-    fmt
-    git_workflow
-    graph
-    host_names
-    hostile
-    image_settings
-    importing
-    init
-    installation
-    inventory
-    jobs
-    large_tree
-    layers
-    limits
-    kubernetes
-    lineage
-    lock
-    logs
-    many_apps
-    marathon_apps
-    mutate
-    networking
-    nomad_clients
-    nomad_jobs
-    old_spellings
-    operations
-    packages
-    pins
-    plan
-    plan_app_ports
-    plan_routes
-    plan_apps
-    plan_by_hand
-    plan_checkout
-    plan_dhcp
-    plan_examples
-    plan_layers
-    plan_literals
-    plan_moves
-    plan_names
-    plan_reasons
-    plan_several
-    platforms
-    portability
-    pre_commit
-    pxe
-    reads
-    recordings
-    reference
-    replication
-    safe_fixes
-    secrets
-    settings
-    shared_hosts
-    sizes
-    survive
-    tests
-    unchanged
-    untrusted_branch
-    up
-    verify)
-foreach(subject ${subjects})
-  add_test(NAME cli/${subject} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py)
-  set_tests_properties(cli/${subject} PROPERTIES ENVIRONMENT "HERDC=$<TARGET_FILE:herdc>;PYTHONDONTWRITEBYTECODE=1;XDG_CACHE_HOME=${CMAKE_BINARY_DIR}/cache"
-                                                 LABELS cli TIMEOUT 900)
-endforeach()
-set_tests_properties(cli/corpus cli/fixes cli/secrets PROPERTIES LABELS "cli;thorough")
-set_tests_properties(cli/evil cli/hostile cli/plan_literals PROPERTIES LABELS "cli;integration")
+function(herdc_cli_tests set)
+  foreach(subject IN LISTS ARGN)
+    herdc_test(
+      cli/${subject}
+      SET ${set}
+      NEEDS herdc
+      ENVIRONMENT XDG_CACHE_HOME=${CMAKE_BINARY_DIR}/cache
+      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py)
+  endforeach()
+endfunction()
+
+# These run without root, and use only the package set `test` of tests/packages.sh.
+herdc_cli_tests(
+  default
+  blame
+  clusters
+  commands
+  fmt
+  init
+  lineage
+  lock
+  logs
+  operations
+  reference
+  tests
+  verify)
+
+herdc_cli_tests(
+  extended
+  allowed_instances
+  app_support
+  as_posted
+  audit
+  audit_hostile
+  builds
+  check
+  completion
+  config
+  container_options
+  contexts
+  dangerous_values
+  debs
+  deploy
+  dockerfiles
+  docs
+  editors
+  ensembles
+  files
+  git_workflow
+  graph
+  host_names
+  image_settings
+  importing
+  installation
+  inventory
+  jobs
+  kubernetes
+  large_tree
+  layers
+  limits
+  many_apps
+  marathon_apps
+  mutate
+  networking
+  nomad_clients
+  nomad_jobs
+  old_spellings
+  packages
+  pins
+  plan
+  plan_app_ports
+  plan_apps
+  plan_by_hand
+  plan_checkout
+  plan_dhcp
+  plan_examples
+  plan_layers
+  plan_moves
+  plan_names
+  plan_reasons
+  plan_routes
+  plan_several
+  platforms
+  portability
+  pre_commit
+  pxe
+  reads
+  replication
+  safe_fixes
+  secrets
+  settings
+  shared_hosts
+  sizes
+  survive
+  unchanged
+  untrusted_branch
+  up)
+
+herdc_cli_tests(
+  sweep
+  chronos
+  corpus
+  evil
+  fixes
+  hostile
+  plan_literals
+  recordings)

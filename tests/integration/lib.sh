@@ -28,7 +28,7 @@ log() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 require() {
   local program
   for program in "$@"; do
-    command -v "$program" >/dev/null || skip "$program is not installed (tests/packages.sh test)"
+    command -v "$program" >/dev/null || skip "$program is not installed (tests/packages.sh integration)"
   done
 }
 

@@ -1,18 +1,16 @@
 # `herdc lsp`, through a minimal client and through Neovim.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-
-function(herdc_lsp_test name labels script)
-  add_test(NAME lsp/${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
-  set_tests_properties(
+function(herdc_lsp_test name script)
+  herdc_test(
     lsp/${name}
-    PROPERTIES ENVIRONMENT "HERDC=$<TARGET_FILE:herdc>;PYTHONDONTWRITEBYTECODE=1;PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/cli;${ARGN}"
-               SKIP_RETURN_CODE 77
-               LABELS "${labels}"
-               TIMEOUT 2400)
+    ENVIRONMENT PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/cli
+    NEEDS herdc
+    TIMEOUT 2400
+    ${ARGN}
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
 endfunction()
 
-herdc_lsp_test(features lsp features)
-herdc_lsp_test(neovim lsp neovim)
-herdc_lsp_test(robustness lsp robustness)
-herdc_lsp_test(examples_sample lsp examples STRIDE=61)
-herdc_lsp_test(examples "lsp;integration" examples)
+herdc_lsp_test(features features)
+herdc_lsp_test(neovim neovim SET extended)
+herdc_lsp_test(robustness robustness SET extended)
+herdc_lsp_test(examples_sample examples ENVIRONMENT STRIDE=61 SET extended)
+herdc_lsp_test(examples examples SET sweep)

@@ -1,19 +1,21 @@
-# Multi-machine scenarios with real Docker engines, one test for each file in cases/. Run them with tests/run.sh --e2e.
-# Each has its own namespaces, so they can run in parallel. Three of them saturate two CPUs.
+# Multi-machine scenarios with real Docker engines, one test for each file in cases/. Each has its own namespaces, so they
+# can run in parallel. Three of them saturate two CPUs.
+set(heavy deploy-conformance-marathon deploy-mesos deploy-mesos-vm deploy-rack)
+set(soak chaos resize-ensemble stale-port)
+set(smoke deploy-lifecycle)
 
 file(GLOB cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.sh)
-foreach(file ${cases})
+foreach(file IN LISTS cases)
   get_filename_component(name ${file} NAME_WE)
-  add_test(NAME scenarios/${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${name})
-  set_tests_properties(
-    scenarios/${name}
-    PROPERTIES SKIP_RETURN_CODE 77
-               TIMEOUT 3600
-               LABELS e2e
-               ENVIRONMENT "HERDC=$<TARGET_FILE:herdc>")
+  if(name IN_LIST heavy)
+    set(options SET heavy TIMEOUT 10800 SERIAL)
+  elseif(name IN_LIST soak)
+    set(options SET soak TIMEOUT ${HERDC_LONGEST_TEST})
+  else()
+    set(options SET e2e TIMEOUT ${HERDC_LONGEST_TEST})
+  endif()
+  if(name IN_LIST smoke)
+    list(APPEND options SMOKE)
+  endif()
+  herdc_test(scenarios/${name} NEEDS herdc ${options} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${name})
 endforeach()
-# HERDC_MINUTES sets the duration of this scenario.
-set_tests_properties(scenarios/chaos PROPERTIES TIMEOUT 10800)
-set_tests_properties(scenarios/deploy-mesos scenarios/deploy-mesos-vm scenarios/deploy-conformance-marathon scenarios/deploy-rack
-                     PROPERTIES TIMEOUT 5400 RUN_SERIAL ON)
-set_property(TEST scenarios/deploy-lifecycle APPEND PROPERTY LABELS smoke)

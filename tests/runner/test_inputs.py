@@ -1,0 +1,91 @@
+"""Checks the declarations in tests/inputs.toml against the tests of the build directory in the first argument."""
+import fnmatch
+import re
+import sys
+import unittest
+from pathlib import Path
+
+import ctest
+from inputs import Inputs
+from main import ROOT, SETS, STALE_SETS, recorded
+
+TESTS = recorded(ctest.list_tests(sys.argv.pop(1)))
+INPUTS = Inputs(ROOT)
+
+# The directories that the harness has variables for.
+DIRECTORIES = {"root": "", "here": "tests/integration/", "fakes": "tests/fakes/", "scenarios": "tests/scenarios/"}
+SHELL_PATH = re.compile(r"\$(root|here|fakes|scenarios)\"?/([\w./-]+)")
+PYTHON_PATH = re.compile(r'ROOT / "([\w./-]+)"')
+MODULE = re.compile(r"\bstd\.([a-z]+)")
+
+
+def named_files(path):
+    """Returns the files of the repository that a test's file names literally."""
+    text = (ROOT / path).read_text(errors="replace")
+    paths = {DIRECTORIES[variable] + rest for variable, rest in SHELL_PATH.findall(text)}
+    paths.update(PYTHON_PATH.findall(text))
+    return {path for path in paths if path in INPUTS.files and not path.endswith(".md")}
+
+
+def stale_after(*patterns):
+    """Returns the tests of `--stale` that have one of these files among their inputs."""
+    edited = set().union(*map(INPUTS.matches, patterns))
+    return {test.name for test in TESTS if test.set in STALE_SETS and INPUTS.of(test.name) & edited}
+
+
+class Declarations(unittest.TestCase):
+    def test_each_entry_belongs_to_a_test(self):
+        for pattern in INPUTS.declarations["tests"]:
+            self.assertTrue(fnmatch.filter([test.name for test in TESTS], pattern), pattern)
+
+    def test_each_pattern_matches_a_file(self):
+        for table in "groups", "tests":
+            for name, patterns in INPUTS.declarations[table].items():
+                self.assertEqual([pattern for pattern in patterns if not INPUTS.matches(pattern)], [], name)
+
+    def test_each_set_is_known_to_the_runner(self):
+        in_cmake = re.search(r"set\(HERDC_TEST_SETS (.*)\)", (ROOT / "cmake/test.cmake").read_text())[1]
+        self.assertEqual(in_cmake.split(), list(SETS))
+
+    def test_the_files_that_a_test_names_are_declared(self):
+        for test in TESTS:
+            declared = INPUTS.of(test.name)
+            scripts = INPUTS.own_files(test.name) | (declared & INPUTS.matches("@deployment"))
+            named = set().union(*(named_files(path) for path in scripts if path.startswith("tests/")))
+            with self.subTest(test.name):
+                self.assertEqual(named - declared - self.loaded_on_demand(test), set())
+
+    def loaded_on_demand(self, test):
+        return set() if test.name.startswith("scenarios/deploy-") else {"tests/scenarios/deploy/lib.sh"}
+
+    def test_the_library_modules_that_a_test_runs_are_declared(self):
+        for test in TESTS:
+            if test.set == "sweep":  # these only compile them
+                continue
+            own = "".join((ROOT / path).read_text(errors="replace") for path in INPUTS.own_files(test.name))
+            declared = {Path(path).parts[1] for path in INPUTS.of(test.name) if path.startswith("stdlib/")}
+            with self.subTest(test.name):
+                self.assertEqual(set(MODULE.findall(own)) - declared - {"debian"}, set())
+
+
+class Reach(unittest.TestCase):
+    def test_prose_is_no_input(self):
+        for test in TESTS:
+            pages = [source for source in INPUTS.of(test.name) if source.startswith("docs/") or source.endswith(".md")]
+            self.assertEqual([source for source in pages if "#" not in source], [], test.name)
+
+    def test_an_edit_of_a_backend_reaches_only_its_tests(self):
+        self.assertEqual(stale_after("compiler/backend/kubernetes/scripts"), {
+            "integration/deploy_kubernetes", "integration/kubernetes", "integration/kubernetes_launch",
+            "integration/scripts", "scenarios/deploy-conformance-kubernetes", "scenarios/deploy-move"})
+        self.assertEqual(stale_after("tests/golden/dns/*/expected/*/dns"), {
+            "blame/dns/zones", "integration/dns", "integration/dns_engine", "integration/pull_engine",
+            "integration/scripts", "scenarios/deploy-factual"})
+
+    def test_an_edit_of_the_executor_reaches_every_deployment(self):
+        deployments = {test.name for test in TESTS if test.set == "e2e" and "/deploy-" in test.name}
+        self.assertLessEqual(deployments, stale_after("compiler/deploy/executor"))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,177 @@
+"""Runs tests/run.sh in a small CMake project whose tests are shell scripts, and checks what it runs and records."""
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+import ctest
+import record
+import schedule
+
+ROOT = Path(__file__).resolve().parents[2]
+FILES = {
+    ".gitignore": "/build/\n",
+    "CMakePresets.json": """{ "version": 6, "configurePresets": [
+        { "name": "quick", "generator": "Ninja", "binaryDir": "${sourceDir}/build/quick" }] }""",
+    "CMakeLists.txt": """
+        cmake_minimum_required(VERSION 3.25)
+        project(small NONE)
+        enable_testing()
+        include(cmake/test.cmake)
+        foreach(name one two)
+          add_custom_target(${name} COMMAND touch built-${name})
+          herdc_test(slow/${name} SET e2e NEEDS ${name} COMMAND sh ${CMAKE_SOURCE_DIR}/${name}.sh)
+        endforeach()
+        herdc_test(slow/random SET soak COMMAND true)
+        herdc_test(fast/missing SET extended COMMAND no-such-program)""",
+    "tests/inputs.toml": """
+        ignored = []
+        own = { slow = ["NAME.sh"] }
+        groups = { shared = ["library"] }
+        tests = { "slow/one" = ["@shared", "guide.md#sh host"], "slow/two" = ["library"], "slow/random" = [] }""",
+    "one.sh": "exit 0\n",
+    "two.sh": "exit 0\n",
+    "library/script.sh": "echo\n",
+    "library/README.md": "Teh library\n",
+    "guide.md": "Teh guide\n\n```sh host\nherdc deploy\n```\n",
+}
+
+
+class Runner(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        for name, text in FILES.items():
+            self.write(name, text)
+        for path in [ROOT / "cmake/test.cmake", *ROOT.glob("tests/*.sh"), *ROOT.glob("tests/runner/*.py")]:
+            shutil.copy(path, self.write(path.relative_to(ROOT), ""))
+        subprocess.run(["git", "init", "--quiet", self.root], check=True)
+
+    def write(self, name, text):
+        path = self.root / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        return path
+
+    def start(self, *options, **variables):
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("CI", "HERDC"))}
+        return subprocess.Popen([self.root / "tests/run.sh", "--no-packages", "-j", "1", *options],
+                                env={**environment, **variables}, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                text=True)
+
+    def run_tests(self, *options, status=0, **variables):
+        process = self.start(*options, **variables)
+        output, errors = process.communicate()
+        self.assertEqual(process.returncode, status, output + errors)
+        return output
+
+    def run_stale(self, minutes=5, status=0):
+        """Returns the names of the tests that were started, in order."""
+        output = self.run_tests("--stale", "--minutes", str(minutes), status=status)
+        return [line.split()[1] for line in output.splitlines() if line.startswith("starting")]
+
+    def stale(self, *options):
+        return [line.split()[0] for line in self.run_tests("--stale", *options).splitlines()]
+
+    def results(self):
+        return {name: entry.result for name, entry in record.read(self.root / "tests/passed.tsv").items()}
+
+    def write_record(self, *entries):
+        self.write("tests/passed.tsv", "".join("\t".join(entry) + "\n" for entry in entries))
+
+    def wait_for(self, name):
+        limit = time.monotonic() + 120
+        while not (self.root / name).exists():
+            self.assertLess(time.monotonic(), limit, f"{name} did not appear")
+            time.sleep(0.05)
+
+    def test_only_declared_inputs_make_a_test_stale(self):
+        self.assertEqual(self.run_stale(), ["slow/one", "slow/two"])
+        self.write("guide.md", FILES["guide.md"].replace("Teh", "The"))
+        self.write("library/README.md", "The library\n")
+        self.write("unrelated.sh", "")
+        self.assertEqual(self.stale(), [])
+        self.assertEqual(self.stale("--soak"), ["slow/random"])
+
+        self.write("guide.md", FILES["guide.md"].replace("deploy", "status"))
+        self.assertEqual(self.stale(), ["slow/one"])
+        self.write("guide.md", FILES["guide.md"])
+        (self.root / "two.sh").chmod(0o755)
+        self.assertEqual(self.stale(), ["slow/two"])
+        self.write("library/new.sh", "")
+        self.assertEqual(self.stale(), ["slow/one", "slow/two"])
+
+    def test_a_failure_is_recorded_and_repeated_alone(self):
+        self.write("one.sh", "exit 1\n")
+        self.assertEqual(self.run_stale(status=1), ["slow/one", "slow/two"])
+        self.assertEqual(self.results(), {"slow/one": "failed", "slow/two": "passed"})
+        self.write("one.sh", "exit 0\n")
+        self.assertEqual(self.run_stale(), ["slow/one"])
+        self.assertEqual(self.stale(), [])
+
+    def test_failures_go_first_and_then_the_oldest(self):
+        self.write_record(("slow/one", "old", "passed", "2026-01-01", "1"), ("slow/two", "old", "failed", "2026-02-01", "1"))
+        self.assertEqual(self.run_stale(), ["slow/two", "slow/one"])
+        self.write_record(("slow/one", "old", "passed", "2026-02-01", "9"), ("slow/two", "old", "passed", "2026-01-01", "1"))
+        self.assertEqual(self.stale(), ["slow/two", "slow/one"])
+
+    def test_a_test_that_does_not_fit_is_left_out(self):
+        self.write_record(("slow/one", "old", "failed", "2026-01-01", "600"))
+        self.assertEqual(self.run_stale(minutes=5), ["slow/two"])
+
+    def test_edits_during_a_run_do_not_reach_it(self):
+        self.write("one.sh", f"touch {self.root}/started; until [ -e {self.root}/edited ]; do sleep 0.05; done\n")
+        process = self.start("--stale", "--minutes", "5")
+        self.wait_for("started")
+        self.write("two.sh", "exit 1\n")
+        self.write("edited", "")
+        process.communicate()
+        self.assertEqual(self.results(), {"slow/one": "passed", "slow/two": "passed"})
+        self.assertEqual(self.stale(), ["slow/two"])
+
+    def test_a_result_without_a_frozen_copy_counts_only_if_the_inputs_stayed(self):
+        self.write("one.sh", f"echo edited >{self.root}/library/script.sh\n")
+        self.run_tests("-R", "one")
+        self.run_tests("-R", "two", HERDC_GUARANTEES="some")
+        self.run_tests("-R", "two", CI="true")
+        self.assertEqual(self.results(), {})
+
+    def test_a_selected_test_builds_only_its_own_targets(self):
+        self.run_tests("-R", "two")
+        self.assertEqual([path.name for path in self.root.glob("build/quick/built-*")], ["built-two"])
+        self.assertEqual(self.results(), {"slow/two": "passed"})
+
+    def test_a_skip_is_no_pass_and_a_missing_program_is_no_skip(self):
+        self.write("one.sh", "echo SKIP: no daemon; exit 77\n")
+        self.assertIn("slow/one: no daemon", self.run_tests("-R", "one"))
+        self.assertIn("slow/one", self.stale())
+        self.run_tests("-R", "one", status=1, CI="true")
+        self.assertIn("0 passed, 1 failed, 0 skipped", self.run_tests("--extended", status=1))
+
+    def test_an_interrupted_test_cleans_up(self):
+        self.write("one.sh", f"trap 'sleep 0.3; touch {self.root}/cleaned' TERM; touch {self.root}/started; sleep 99 & wait\n")
+        process = self.start("-R", "one")
+        self.wait_for("started")
+        process.send_signal(signal.SIGTERM)
+        process.communicate()
+        self.assertTrue((self.root / "cleaned").exists())
+        self.assertEqual(self.results(), {})
+
+    def test_the_deadline_stops_a_test(self):
+        self.write("one.sh", "sleep 999\n")
+        self.run_tests("-R", "two")
+        build = self.root / "build/quick"
+        [test] = [test for test in ctest.list_tests(build) if test.name == "slow/one"]
+        outcomes = []
+        schedule.run(build, [test], {}, jobs=1, deadline=time.monotonic() + 1, on_outcome=outcomes.append)
+        self.assertEqual([outcome.result for outcome in outcomes], ["unfinished"])
+
+        failed = record.Entry("slow/one", "old", "failed", "2026-01-01", 0)
+        self.assertEqual(record.updated(failed, outcomes[0], "new").result, "failed")
+
+
+if __name__ == "__main__":
+    unittest.main()
