@@ -28,12 +28,6 @@ printf '[storage]\ndriver = "vfs"\ngraphroot = "%s/buildah"\nrunroot = "/run/bui
 printf '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\n[engine]\ncgroup_manager = "cgroupfs"\n' \
   >"$CONTAINERS_CONF"
 
-expect() { # STATUS COMMAND…
-  local found=0
-  "${@:2}" >"$WORK/out" 2>&1 || found=$?
-  [[ $found == "$1" ]] || fail "${*:2}: exit status $found, expected $1: $(cat "$WORK/out")"
-}
-assert_output() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
 refute_output() { ! grep -qF -- "$1" "$WORK/out" || fail "unexpected \"$1\" in: $(cat "$WORK/out")"; }
 herdc() { expect 0 "$HERDC" "$@"; }
 build() { expect 0 "$tree/images/build.sh" --network host "$@"; }
@@ -144,10 +138,10 @@ git checkout --quiet --force -
 
 log "a copy of the generated directory uses the recorded builds, or the checkout that --project names"
 cp -r "$tree" "$WORK/copy"
-(cd / && expect 0 "$WORK/copy/images/build.sh")
+expect 0 env --chdir=/ "$WORK/copy/images/build.sh"
 assert_output "shop: no checkout found"
 echo three >'src/[id].js'
-(cd / && expect 0 "$WORK/copy/images/build.sh" --plan --project "$WORK/project")
+expect 0 env --chdir=/ "$WORK/copy/images/build.sh" --plan --project "$WORK/project"
 assert_output "shop: out of date"
 
 log "$(buildah --version) builds the same contents"

@@ -38,9 +38,8 @@ is_healthy() { (on "$@" health); }
 
 ask() { dig -r "@$server" +time=2 +tries=2 "$@"; }
 status() { ask "$@" | sed -n 's/.* status: \([A-Z]*\),.*/\1/p'; }
-expect() { [[ $1 == "$2" ]] || fail "$3: got '$1', expected '$2'"; }
 # answers QUERY DATA: the sorted answer must be DATA, separated by commas.
-answers() { expect "$(ask +short -f - <<<"$1" | sort | paste -sd ,)" "$2" "$1"; }
+answers() { assert_equal "$1" "$2" "$(ask +short -f - <<<"$1" | sort | paste -sd ,)"; }
 serial() { ask +short "$1" SOA | cut -d ' ' -f 3; }
 
 build() { "$HERDC" build "$1/cluster.herd" >build.out 2>&1 || fail "$1: $(cat build.out)"; }
@@ -90,23 +89,28 @@ for name in "$d" "wiki.$d" "any.pages.$d"; do answers "$name A" 10.54.0.9; done
 answers "_http._tcp.wiki.$d SRV" "0 0 8080 gate1.$d.,0 0 8080 gate2.$d."
 answers "_sql._tcp.db.$d SRV" "0 0 15432 db.$d.,0 0 15432 nas.example.net."
 answers "_stats._udp.db.$d SRV" "0 0 8125 db.$d.,0 0 8125 nas.example.net."
-for name in _admin._tcp.db _console._tcp.db edge-address; do expect "$(status "$name.$d" ANY)" NXDOMAIN "$name"; done
+for name in _admin._tcp.db _console._tcp.db edge-address; do
+  assert_equal "$name" NXDOMAIN "$(status "$name.$d" ANY)"
+done
 answers "$d MX" "10 mx.example.net.,5 mail.$d."
 answers "$d CAA" '0 issue "letsencrypt.org"'
 answers "mail.$d AAAA" 2001:db8::25
 answers "docs.$d A" "10.54.0.9,wiki.$d."
 answers "_ldap._tcp.$d SRV" "1 2 389 ops1.$d."
-expect "$(ask +noall +answer "mail.$d" "db.$d" | awk '{ print $2 }' | paste -sd ,)" 30,120 "TTLs"
+assert_equal "TTLs" 30,120 "$(ask +noall +answer "mail.$d" "db.$d" | awk '{ print $2 }' | paste -sd ,)"
 
 log "recursion for the cluster and local containers only, and no transfers"
 wait_for 20 "the forwarder" dig -r @192.0.2.53 . SOA
 answers "-b 10.53.1.200 example.org A" 192.0.2.80 # although a route has this name
 answers "-b 10.53.1.200 -x 10.54.0.99" neighbor.example.net.
 answers "-b 172.17.0.2 example.org A" 192.0.2.80
-for client in 198.51.100.7 172.20.0.2; do expect "$(status -b "$client" example.org)" REFUSED "recursion for $client"; done
+for client in 198.51.100.7 172.20.0.2; do
+  assert_equal "recursion for $client" REFUSED "$(status -b "$client" example.org)"
+done
 [[ $(ask -b 10.53.1.200 "$d" AXFR) == *'Transfer failed'* ]] || fail "the zone was transferred"
-expect "$(nsenter --net=/run/netns/ops1 ss -Hlntu | awk '{ print $5 }' | sort -u)" "$server:53" "listening sockets"
-expect "$(ps -o user= -p "$(<ops1/named.pid)")" bind "the user of named"
+assert_equal "listening sockets" "$server:53" \
+  "$(nsenter --net=/run/netns/ops1 ss -Hlntu | awk '{ print $5 }' | sort -u)"
+assert_equal "the user of named" bind "$(ps -o user= -p "$(<ops1/named.pid)")"
 
 log "only a changed zone gets a new serial, and an invalid one changes nothing"
 deliver() { rm ops1/pull/handled && kill -HUP "$pull" && (on "${ops1[@]}" verify); }
@@ -116,13 +120,13 @@ echo 'new A 192.0.2.1' >>"delivered/zones/db.$d"
 deliver
 answers "new.$d A" 192.0.2.1
 (($(serial "$d") > forward)) || fail "the serial did not grow"
-expect "$(serial 0.53.10.in-addr.arpa)" "$reverse" "the serial of an unchanged zone"
+assert_equal "the serial of an unchanged zone" "$reverse" "$(serial 0.53.10.in-addr.arpa)"
 sed -i -E '/ SOA /s/\. [0-9]+ 3600/. 3026122002 3600/' "delivered/zones/db.$d" # as `minimum_serial` does
 deliver
-expect "$(serial "$d")" 3026122002 "the minimum serial"
+assert_equal "the minimum serial" 3026122002 "$(serial "$d")"
 echo 'newer A 192.0.2.3' >>"delivered/zones/db.$d"
 deliver
-expect "$(serial "$d")" 3026122003 "the serial after the minimum"
+assert_equal "the serial after the minimum" 3026122003 "$(serial "$d")"
 echo 'bad_name A 192.0.2.2' >>"delivered/zones/db.$d"
 ! deliver 2>verify.out || fail "an invalid zone was accepted"
 grep -q 'bad owner name' ops1.log || fail "the log lacks the reason: $(cat verify.out)"
@@ -136,7 +140,7 @@ tree=$WORK/factual/generated/factual-mesosphere d=prod.example.com
 ops=(10.0.0.100 10.0.0.110 10.0.0.120)
 # The expected hosts and routes come from the output of other backends.
 sed -n "/^names=(/,/^)/s/^  '\(.*\)'$/\1/p" "$tree/machines/ops/prepare.sh" >hosts
-expect "$(wc -l <hosts)" 203 "the number of hosts"
+assert_equal "the number of hosts" 203 "$(wc -l <hosts)"
 mapfile -t names < <(grep -o "^[a-z]*\.$d" "$tree/haproxy/edge.map")
 for script in "$tree"/core/*.sh; do
   name=$(basename "$script" .sh)
@@ -145,8 +149,9 @@ done
 for server in "${ops[@]}"; do server "host${server##*.}" "$server" "$tree/dns"; done
 for server in "${ops[@]}"; do
   wait_for 20 "named on $server" is_healthy "host${server##*.}" "$server" "$tree/dns"
-  expect "$(awk '{ print $2 }' hosts | ask +short -f -)" "$(awk '{ print $1 }' hosts)" "the hosts"
-  expect "$(awk '{ print "-x", $1 }' hosts | ask +short -f -)" "$(awk '{ print $2 "." }' hosts)" "their addresses"
+  assert_equal "the hosts" "$(awk '{ print $1 }' hosts)" "$(awk '{ print $2 }' hosts | ask +short -f -)"
+  assert_equal "their addresses" "$(awk '{ print $2 "." }' hosts)" \
+    "$(awk '{ print "-x", $1 }' hosts | ask +short -f -)"
   for name in "${names[@]}" "postgis.$d"; do answers "$name A" 10.0.0.100,10.0.0.110,10.0.0.120; done
   answers "_client._tcp.zookeeper.$d SRV" "0 0 2181 ops100.$d.,0 0 2181 ops110.$d.,0 0 2181 ops120.$d."
   answers "_sql._tcp.postgis.$d SRV" "0 0 5432 edge.$d."

@@ -17,16 +17,14 @@ client() { "$here/zookeeper_client.py" "$address" 2181 "$@"; }
 # Prints a fingerprint that changes when the container is replaced or restarted.
 container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}} {{.RestartCount}}' zookeeper; }
 
-# run LABEL OPTION…: runs the generated script, which must succeed.
-run() {
-  local what=$1
-  shift
-  "$script" "$@" >"$WORK/script.log" 2>&1 || {
-    cat "$WORK/script.log"
+# run_service LABEL OPTION…: runs the generated script, which must succeed.
+run_service() {
+  run "$script" "${@:2}"
+  show_output
+  if ((code != 0)); then
     "$docker" inspect --format '{{json .State}}' zookeeper || true
-    fail "$what: the script failed"
-  }
-  sed 's/^/          | /' "$WORK/script.log"
+    fail "$1: the script failed"
+  fi
 }
 
 start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
@@ -35,7 +33,7 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "first run: ZooKeeper stores and returns data"
-run "first run"
+run_service "first run"
 client srvr >"$WORK/srvr.out" || fail "ZooKeeper does not respond: $(cat "$WORK/srvr.out")"
 grep -q '^Mode: leader' "$WORK/srvr.out" || fail "a single server must lead an ensemble of one: $(cat "$WORK/srvr.out")"
 client create /kept "written before the container went away"
@@ -140,7 +138,7 @@ log "second run: nothing changes"
 before=$(container)
 since=$(date +%s)
 sleep 1
-run "second run"
+run_service "second run"
 [[ $(container) == "$before" ]] || fail "the second run changed the container: $before, now $(container)"
 # Health checks run continuously. Any other event must come from the script.
 events=$("$docker" events --since "$since" --until "$(date +%s)" --filter type=container --format '{{.Action}}' |
@@ -149,14 +147,14 @@ events=$("$docker" events --since "$since" --until "$(date +%s)" --filter type=c
 
 log "after an upgrade from older scripts, the host reports its definition again and keeps its container"
 echo "definition of earlier scripts" >/var/lib/herd/roll/zookeeper
-run "run after earlier scripts"
+run_service "run after earlier scripts"
 [[ $(client get /herd/zookeeper@zk7) == "$(</var/lib/herd/roll/zookeeper) quorum 1" ]] || fail "the definition was not recorded in ZooKeeper"
 [[ $(container) == "$before" ]] || fail "the run after older scripts changed the container: $before, now $(container)"
 
 log "the container is removed and recreated on its data volume"
 "$docker" rm --force zookeeper >/dev/null
 [[ -n $(find "$data" -name 'snapshot.*' -o -name myid) ]] || fail "the data was lost with the container"
-run "run after the removal"
+run_service "run after the removal"
 [[ $(client get /kept) == "written before the container went away" ]] || fail "the data is not served again"
 
 log "dockerd restarts, as after a reboot, and ZooKeeper restarts automatically"
@@ -165,6 +163,6 @@ start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${W
 dockerd=$started
 wait_for 60 "dockerd after its restart" "$docker" version
 wait_for 60 "ZooKeeper after the restart of dockerd" "$here/zookeeper_client.py" "$address" 2181 get /kept
-run "run after the restart"
+run_service "run after the restart"
 
 "$docker" stop --time 10 zookeeper >/dev/null

@@ -49,18 +49,10 @@ base() {
   here "$docker" push --quiet "$registry/library/tiny:1" >/dev/null
 }
 
-# expect STATUS COMMAND…: runs a command, and writes its output to $WORK/out.
-expect() {
-  local code=$1 found=0
-  shift
-  "$@" >"$WORK/out" 2>&1 || found=$?
-  [[ $found == "$code" ]] || fail "$*: exit status $found, expected $code: $(cat "$WORK/out")"
-}
-assert_output() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
-
 # build_with_steps ACTIONS OPTION…: runs `images/build.sh --json`, and asserts the steps that it reports for `tool`.
 build_with_steps() {
   "$tree/images/build.sh" --json "${@:2}" >"$WORK/report" 2>"$WORK/out" || fail "build.sh failed: $(cat "$WORK/out")"
+  output=$(<"$WORK/out")
   jq --exit-status --slurp --arg actions "$1" 'map(select(.kind == "build" and .resource == "tool"))
     | (map(.action) | join(" ")) == $actions and (last.bytes | test("^[1-9][0-9]+$"))' "$WORK/report" >/dev/null ||
     fail "expected the steps $1 in: $(cat "$WORK/report")"

@@ -47,11 +47,6 @@ launch() {
   ((code == $1)) || fail "launch.sh ${*:2} exited with status $code instead of $1: $output"
 }
 
-assert_output() {
-  local line
-  for line; do [[ $output == *"$line"* ]] || fail "\`$line\` is missing from: $output"; done
-}
-
 same() { [[ $1 == "$2" ]] || fail "$3: expected \`$2\`, found \`$1\`"; }
 
 # inside APP COMMAND…: runs a command in the newest pod of an app.

@@ -6,6 +6,9 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 fakes=$root/tests/fakes
 
+# shellcheck source=tests/integration/assertions.sh
+source "$here/assertions.sh"
+
 # Use the standard PATH. $docker names Debian's client explicitly, because /usr/local may have another one.
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export LC_ALL=C.UTF-8
@@ -16,13 +19,6 @@ skip() {
   printf 'SKIP: %s\n' "$*"
   exit 77
 }
-
-fail() {
-  printf 'FAIL: %s\n' "$*" >&2
-  exit 1
-}
-
-log() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 
 # require PROGRAM…: skips the test if a program is missing.
 require() {

@@ -13,15 +13,6 @@ mkdir -p "$WORK/project/web" "$DOCKER_CONFIG" "$HOME"
 cd "$WORK/project"
 tree=generated/demo
 
-# expect STATUS COMMAND…: runs a command, and writes its output to $WORK/out.
-expect() {
-  local code=$1 found=0
-  shift
-  "$@" >"$WORK/out" 2>&1 || found=$?
-  [[ $found == "$code" ]] || fail "$*: exit status $found, expected $code: $(cat "$WORK/out")"
-}
-assert_output() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
-
 # push IMAGE NAME:TAG: publishes a local image as docker.io/NAME:TAG.
 push() { "$docker" tag "$1" "$registry/$2" && "$docker" push --quiet "$registry/$2" >/dev/null; }
 manifest_of() { skopeo inspect --raw "docker://docker.io/$1"; }

@@ -21,9 +21,9 @@ sed -i '/^  address  /d' "$WORK/slaves/cluster.herd"
 "$HERDC" build "$WORK/slaves/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
 # shellcheck disable=SC2016 # expanded by the inner shell
 "$here/machine.sh" --name cow1 --address 10.9.9.9/24 --work "$WORK" -- bash -euc '
-  run() { "$1" "${@:2}" || [[ $? == 3 ]]; }
-  [[ $(run "$1" --plan) == *"add: the directory /disk/two words"* && ! -e /disk/one ]]
-  run "$1"
+  prepare() { "$1" "${@:2}" || [[ $? == 3 ]]; }
+  [[ $(prepare "$1" --plan) == *"add: the directory /disk/two words"* && ! -e /disk/one ]]
+  prepare "$1"
   [[ -d /disk/one && -d "/disk/two words" ]]
-  [[ $(run "$1") != *directory* ]]
+  [[ $(prepare "$1") != *directory* ]]
 ' slave "$WORK/slaves/generated/farm/machines/cattle/prepare.sh" || fail "prepare.sh on an agent"

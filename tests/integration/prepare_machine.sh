@@ -4,17 +4,10 @@ set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 script=$1
+WORK=/tmp # `expect` writes the output to /tmp/out
 
 # Prints checksums of everything that the script could change, except apt's and dpkg's logs and backups.
 state() { find /etc /var/lib/dpkg/status -type f -print0 | sort -z | xargs -0 sha256sum; }
-
-# run STATUSES OPTION…
-run() {
-  local codes=$1 code=0
-  shift
-  "$script" "$@" >/tmp/out 2>&1 || code=$?
-  [[ " $codes " == *" $code "* ]] || fail "prepare.sh $*: exit status $code, expected $codes: $(cat /tmp/out)"
-}
 
 # As left by Debian's installer and cloud-init, with unrelated names, and this host's name on the localhost line.
 cat >/etc/hosts <<'HOSTS'
@@ -27,14 +20,14 @@ cat >/etc/hosts <<'HOSTS'
 HOSTS
 
 before=$(state)
-run "0" --plan
+expect 0 "$script" --plan
 [[ $(state) == "$before" ]] || fail "--plan changed something"
 said='update in place: remove the names of hosts from the loopback entries of /etc/hosts'
 grep -q 'the hosts of factual-mesosphere in /etc/hosts' /tmp/out || fail "--plan does not mention /etc/hosts: $(cat /tmp/out)"
 grep -qF "$said" /tmp/out || fail "--plan does not list the removed names: $(cat /tmp/out)"
 
 # Status 3 means that the kernel needs a reboot for swap accounting.
-run "0 3"
+expect "0 3" "$script"
 for number in 100 110 120; do
   found=$(getent hosts "ops$number" | awk 'NR == 1 { print $1 }')
   [[ $found == "10.0.0.$number" ]] || fail "ops$number is '$found' after prepare.sh: $(cat /etc/hosts)"
@@ -57,27 +50,27 @@ for name in localhost printer; do
 done
 
 after=$(state)
-run "0 3"
+expect "0 3" "$script"
 [[ $(state) == "$after" ]] || fail "a second run changed something: $(diff <(echo "$after") <(state))"
 
 # Some tools add the line again at every boot. It is removed again, even though the managed block is up to date.
 printf '127.0.1.1 ops110\n' >>/etc/hosts
-run "0 3"
+expect "0 3" "$script"
 [[ $(tail -n 1 /etc/hosts) == "# herd: was 127.0.1.1 ops110" ]] || fail "a second 127.0.1.1 stayed: $(cat /etc/hosts)"
 grep -q 'the hosts of' /tmp/out && fail "an unchanged block is reported: $(cat /tmp/out)"
 
 printf '127.0.1.1 ops110' >/etc/hosts # without a line feed
-run "0 3"
+expect "0 3" "$script"
 [[ $(getent ahosts ops110 | awk 'NR == 1 { print $1 }') == 10.0.0.110 ]] || fail "$(cat /etc/hosts)"
 
 rm /etc/hosts
-run "0" --plan
+expect 0 "$script" --plan
 [[ ! -e /etc/hosts ]] || fail "--plan created /etc/hosts"
-run "0 3"
+expect "0 3" "$script"
 
 sed -i '/^# herd end/d' /etc/hosts
 damaged=$(cat /etc/hosts)
-run "2"
+expect 2 "$script"
 [[ $(cat /etc/hosts) == "$damaged" ]] || fail "a damaged /etc/hosts was rewritten"
 
 rm /etc/hosts
@@ -99,49 +92,49 @@ live_restore() { "$docker" info --format '{{.LiveRestoreEnabled}}'; }
 rm -f "$daemon"
 start_dockerd
 [[ $(live_restore) == false ]] || fail "live-restore was already on"
-run "0 3"
+expect "0 3" "$script"
 [[ $(live_restore) == true ]] || fail "dockerd did not read the new file: $(cat /tmp/out)"
 python3 -c 'import json; assert json.load(open("/etc/docker/daemon.json"))["log-opts"]["max-size"] == "10m"'
 # dockerd applies log limits only at startup, so the script reports a manual step until then.
-run "3"
+expect 3 "$script"
 grep -q 'manual step: run systemctl restart docker' /tmp/out || fail "the pending restart is not reported: $(cat /tmp/out)"
 stop_dockerd
 start_dockerd
-run "0 3"
+expect "0 3" "$script"
 ! grep -q 'restart docker' /tmp/out || fail "a restart is still reported after dockerd was restarted: $(cat /tmp/out)"
 stop_dockerd
 theirs=$'{\n\t"labels" : [ "rack=}{" ],\n  "debug":true }'
 printf '%s\n' "$theirs" >"$daemon"
 chmod 0600 "$daemon"
 start_dockerd # dockerd refuses to start if a flag duplicates a setting
-run "0 3"
+expect "0 3" "$script"
 [[ $(live_restore) == true && $(<"$daemon") == *"${theirs#?}" ]] || fail "the existing content was changed: $(cat "$daemon" /tmp/out)"
 [[ $(stat -c %a "$daemon") == 600 ]] || fail "the mode of $daemon changed"
 before=$(sha256sum "$daemon")
-run "0 3"
+expect "0 3" "$script"
 [[ $(sha256sum "$daemon") == "$before" ]] || fail "a second run changed $daemon"
 printf '%s' "$theirs" >"$daemon"
 mv "$daemon" /tmp/kept
 stop_dockerd
 start_dockerd --live-restore --log-opt max-size=1m
 mv /tmp/kept "$daemon"
-run "0 3"
+expect "0 3" "$script"
 [[ $(<"$daemon") == "$theirs" ]] || fail "$daemon duplicates flags of dockerd, which would prevent it from starting"
 stop_dockerd
 # On a swarm node, live-restore would prevent dockerd from starting. This is detected even while dockerd is stopped.
 rm "$daemon"
 start_dockerd
 "$docker" swarm init --advertise-addr 10.0.0.110 >/dev/null
-run "0 3"
+expect "0 3" "$script"
 [[ $(<"$daemon") == *log-opts* && $(<"$daemon") != *live-restore* ]] || fail "in a swarm: $(cat "$daemon")"
 stop_dockerd
 rm "$daemon"
 printf '{ "data-root": "/tmp/docker" }' >"$daemon"
-run "0 3"
+expect "0 3" "$script"
 [[ $(<"$daemon") == *log-opts* && $(<"$daemon") != *live-restore* ]] || fail "in a swarm, without dockerd: $(cat "$daemon")"
 for text in '{ "live-restore": false, "log-opts": {} }' '{ "live-restore": ' '[]'; do
   printf '%s' "$text" >"$daemon"
-  run "3"
+  expect 3 "$script"
   grep -q "manual step: .*$daemon" /tmp/out || fail "no manual step is reported for $text: $(cat /tmp/out)"
   [[ $(<"$daemon") == "$text" ]] || fail "it changed $text"
 done
@@ -173,12 +166,12 @@ case $1 in
 esac
 STUB
 chmod +x /usr/local/bin/systemctl
-run "0 3"
+expect "0 3" "$script"
 cat "$unit" "${unit%/*}"/boot.d/*.conf | cmp - "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"
 grep -qx "enable --quiet ${unit##*/}" /tmp/systemctl || fail "the unit was not enabled: $(cat /tmp/systemctl)"
 rm /tmp/systemctl && echo enabled >/tmp/systemctl && sed -i s/enabled/enable/ /tmp/systemctl
-run "0 3"
+expect "0 3" "$script"
 ! grep -q daemon-reload /tmp/systemctl || fail "a second run installed the unit again"
 rm -r /run/systemd/system
 
-HERD_HOST=elsewhere run "2"
+HERD_HOST=elsewhere expect 2 "$script"

@@ -29,9 +29,10 @@ engine() {
 on() { DOCKER_HOST=unix:///run/$1.sock "${@:2}"; }
 without_bridge=(--bridge=none --iptables=false --ip-forward=false --ip-masq=false --insecure-registry "$address")
 
-run() { # ENGINE SCRIPT OPTION…
-  on "$@" >"$WORK/script.log" 2>&1 || fail "$2 on $1: $(cat "$WORK/script.log")"
-  sed 's/^/          | /' "$WORK/script.log"
+# run_on ENGINE SCRIPT OPTION…: runs a script, which must succeed.
+run_on() {
+  expect 0 on "$@"
+  show_output
 }
 
 engine builder --data-root /var/lib/docker-builder "${without_bridge[@]}"
@@ -39,8 +40,8 @@ engine other --data-root /var/lib/docker-other "${without_bridge[@]}"
 engine box7 # last, because an engine without a bridge removes docker0 when it starts
 
 log "without a registry, the service starts from its bundle"
-run box7 "$tree/core/registry.sh"
-grep -q 'image: load' "$WORK/script.log" || fail "the image did not come from the bundle"
+run_on box7 "$tree/core/registry.sh"
+grep -q 'image: load' "$WORK/out" || fail "the image did not come from the bundle"
 [[ $(curl --silent --show-error "http://$address/v2/") == '{}' ]] || fail "no registry responds at $address"
 
 log "the settings are in effect"
@@ -48,17 +49,17 @@ grep -qi '^served: box7' <<<"$(curl --silent --include "http://$address/v2/")" |
 grep -q '^{.*"msg":"listening on' <<<"$(on box7 "$docker" logs registry 2>&1)" || fail "the log is not JSON"
 
 log "the registry accepts a push, and herd.lock records the digests"
-run builder "$tree/images/build.sh" --push
+run_on builder "$tree/images/build.sh" --push
 on builder "$HERDC" lock --built "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
 container=$(on box7 "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' registry)
-run box7 "$tree/core/registry.sh"
+run_on box7 "$tree/core/registry.sh"
 [[ $(on box7 "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' registry) == "$container" ]] ||
   fail "recording the id restarted the registry"
 
 log "another host pulls its image by digest"
-run other "$tree/core/tool.sh"
-grep -q "image: pull $address/debian@sha256:" "$WORK/script.log" || fail "the image did not come from the registry"
+run_on other "$tree/core/tool.sh"
+grep -q "image: pull $address/debian@sha256:" "$WORK/out" || fail "the image did not come from the registry"
 
 log "deleted images are garbage-collected at startup, and untagged ones are kept"
 delete() { curl --silent --output /dev/null --write-out '%{http_code}' --request DELETE "http://$address/v2/registry/manifests/$1"; }
@@ -67,7 +68,7 @@ digest=$(sed -n 's/^recorded_digest=//p' "$tree/core/registry.sh")
 before=$(du -s /disk/registry | cut -f 1)
 sed -i 's|  mounts { "/data" = registry-data }|&\n  env { ALLOW_DELETE = "yes", COLLECT_GARBAGE = "yes" }|' "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
-run box7 "$tree/core/registry.sh"
+run_on box7 "$tree/core/registry.sh"
 [[ $(delete "$digest") == 202 ]] || fail "ALLOW_DELETE does not allow it"
 on box7 "$docker" restart registry >/dev/null
 wait_for 30 "the registry after its restart" curl --fail --silent "http://$address/v2/"
@@ -75,7 +76,7 @@ after=$(du -s /disk/registry | cut -f 1)
 ((after < before)) || fail "the disk has $after KiB, and before the deletion it had $before"
 on other "$docker" rm --force tool >/dev/null
 on other "$docker" image prune --all --force >/dev/null
-run other "$tree/core/tool.sh"
+run_on other "$tree/core/tool.sh"
 
 log "TLS, with the certificate and key as secrets"
 mkdir -p /disk/tls
@@ -84,5 +85,5 @@ openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=box7 -addext 'subjec
 sed -i 's|^service registry .*|secret registry-key { file = "/disk/tls/key" }\nsecret registry-certificate { file = "/disk/tls/certificate" }\n&\n  secrets = [registry-key, registry-certificate]|' \
   "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
-run box7 "$tree/core/registry.sh"
+run_on box7 "$tree/core/registry.sh"
 [[ $(curl --silent --show-error --cacert /disk/tls/certificate "https://$address/v2/") == '{}' ]] || fail "no TLS at $address"

@@ -46,21 +46,15 @@ write_source() { # TEXT
   deliver "${machines[@]}"
 }
 
-# run HOST SCRIPT OPTION…: sets $code to the exit status and $output to the output.
-run() {
-  local host=$1
-  shift
-  log "$host# $*"
-  code=0
-  on "$host" "$@" >"$WORK/$host/output" 2>&1 || code=$?
+# Makes the first word of a command its host, as in `run HOST SCRIPT…` and `expect STATUS HOST SCRIPT…`, and logs the
+# command and its output.
+capture() {
+  local host=$1 status=0
+  log "$host# ${*:2}"
+  on "$@" >"$WORK/$host/output" 2>&1 || status=$?
   output=$(<"$WORK/$host/output")
-  sed "s/^/          | /" "$WORK/$host/output"
-}
-
-# expect STATUS HOST SCRIPT OPTION…
-expect() {
-  run "${@:2}"
-  [[ $code == "$1" ]] || fail "${*:2} exited with status $code, expected $1"
+  show_output
+  return "$status"
 }
 
 # run_killed N HOST SCRIPT…: kills the script's process group after its Nth mutating docker call.
@@ -163,9 +157,3 @@ one_leads() { # sets `leads`
 
 # Prints a host that is not the leader, and so can be updated first.
 follower() { printf '%s\n' "${machines[@]}" | grep -vxF "$(leader)" | head -n 1; }
-
-# assert_equal LABEL EXPECTED ACTUAL
-assert_equal() { [[ $2 == "$3" ]] || fail "$1 changed: $(diff <(printf '%s\n' "$2") <(printf '%s\n' "$3"))"; }
-
-# assert_output TEXT: asserts that the output of the last script contains TEXT.
-assert_output() { [[ $output == *"$1"* ]] || fail "the output does not contain '$1'"; }

@@ -19,30 +19,29 @@ herdc() {
 }
 url() { awk -v label="$1" '$1 " " $2 == label { print $3 }' output; }
 get() { curl --silent --show-error --fail --max-time 10 "$1"; }
-expect() { [[ $1 == "$2" ]] || fail "expected $2, got $1"; }
 containers() { "$docker" ps --all --quiet | xargs "$docker" inspect --format '{{.Name}} {{.Id}} {{.State.StartedAt}}' | sort; }
 # receives URL FILE: the response must have the bytes of the file.
 receives() { get "$1" | cmp - "$2" || fail "$1 returned $(get "$1")"; }
 
 log "the project of \`herdc init\` keeps its data until \`down --volumes\`"
 herdc up shop
-expect "$(url 'edge *')" http://localhost:8080/
-expect "$(get http://localhost:8080/)" 'Hello from herdc! This is visit number 1.'
+assert_equal "the URL" http://localhost:8080/ "$(url 'edge *')"
+assert_equal "the page" 'Hello from herdc! This is visit number 1.' "$(get http://localhost:8080/)"
 before=$(containers)
 herdc up shop
-expect "$(containers)" "$before"
+assert_equal "the containers" "$before" "$(containers)"
 herdc down shop
-expect "$("$docker" ps --all --quiet)" ''
+assert_equal "the containers after herdc down" '' "$("$docker" ps --all --quiet)"
 herdc up shop
-expect "$(get http://localhost:8080/)" 'Hello from herdc! This is visit number 2.'
+assert_equal "the page" 'Hello from herdc! This is visit number 2.' "$(get http://localhost:8080/)"
 herdc down shop
 herdc down shop --volumes
-expect "$("$docker" volume ls --quiet)" ''
+assert_equal "the volumes" '' "$("$docker" volume ls --quiet)"
 
 log "examples/web"
 herdc up web --port 0
 for visit in 1 2 3; do
-  expect "$(get "$(url 'edge www.example.com')")" "Hello from herdc! This is visit number $visit."
+  assert_equal "the page" "Hello from herdc! This is visit number $visit." "$(get "$(url 'edge www.example.com')")"
 done
 "$docker" ps --format '{{.Ports}}' | tr , '\n' | grep -F -- '->' >published
 ! grep -v '^ *127\.0\.0\.1:' published || fail "a port is not on loopback"
@@ -75,25 +74,27 @@ grep -q 'greet.job: succeeded' output || fail "the job did not run"
   fail "the job lacks its secret or its file"
 
 log "the proxy reaches every task, and the hosts in variables lead to containers"
-expect "$(for _ in 1 2 3 4; do get "${shop}env/HOST" && echo; done | sort -u | xargs)" 'shop.task1 shop.task2'
+assert_equal "the tasks" 'shop.task1 shop.task2' \
+  "$(for _ in 1 2 3 4; do get "${shop}env/HOST" && echo; done | sort -u | xargs)"
 task=$("$docker" ps --quiet --filter name=shop.task1)
 # shellcheck disable=SC2016 # the container's shell expands these
 "$docker" exec "$task" bash -ec 'for peer in ${QUORUM//,/ }; do : <"/dev/tcp/${peer/://}"; done'
-expect "$(get "${quorum}env/PEERS")" quorum.ops1,quorum.ops2,quorum.ops3
+assert_equal "the peers" quorum.ops1,quorum.ops2,quorum.ops3 "$(get "${quorum}env/PEERS")"
 
 log "a new secret replaces only the containers that use it, and the job does not run again"
 before=$(containers)
 echo other >local/placed
 herdc up lab
-expect "$(comm -13 <(echo "$before") <(containers) | grep -o 'quorum\.ops.\|shop\|edge\|prepare' | xargs)" \
-  'quorum.ops1 quorum.ops2 quorum.ops3'
+assert_equal "the replaced containers" 'quorum.ops1 quorum.ops2 quorum.ops3' \
+  "$(comm -13 <(echo "$before") <(containers) | grep -o 'quorum\.ops.\|shop\|edge\|prepare' | xargs)"
 wait_for 20 "the service" get "$(url 'quorum http')"
 receives "$(url 'quorum http')/file/run/secrets/placed" local/placed
-expect "$(get "$(url 'quorum http')/file/data/runs")" run
+assert_equal "the runs of the job" run "$(get "$(url 'quorum http')/file/data/runs")"
 
 log "a failed job stops the start"
 sed -i 's|echo run >>/data/runs|exit 7|' lab/cluster.herd
 ! herdc up lab || fail "the job did not fail"
 grep -q 'job prepare failed' output || fail "the job is not named"
 herdc down lab --volumes
-expect "$("$docker" ps --all --quiet)$("$docker" volume ls --quiet)$(find home/.local -path '*/secrets/*')" ''
+assert_equal "the leftovers" '' \
+  "$("$docker" ps --all --quiet)$("$docker" volume ls --quiet)$(find home/.local -path '*/secrets/*')"

@@ -9,12 +9,10 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/dhcp/lib.sh"
 trap 'exit 143' TERM
 
-# run STATUS VARIANT: runs the server's script, which must exit with STATUS.
-run() {
-  local code=0
-  "$WORK/$2/core/kea.sh" >"$WORK/script.log" 2>&1 || code=$?
-  sed 's/^/          | /' "$WORK/script.log"
-  [[ $code == "$1" ]] || fail "exit status $code, expected $1"
+# expect_script STATUS VARIANT: runs the server's script, which must exit with STATUS.
+expect_script() {
+  expect "$1" "$WORK/$2/core/kea.sh"
+  show_output
 }
 
 # Prints a fingerprint that changes when the container is replaced or restarted.
@@ -30,7 +28,7 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "Kea starts as an unprivileged user, and listens only in the declared network"
-run 0 first
+expect_script 0 first
 before=$(container)
 [[ $(ps -o uid= -C kea-dhcp4) -eq 6767 ]] || fail "Kea does not run as its own user"
 [[ $(ss -Hlun 'sport = 67' | awk '{ print $4 }') == 10.79.0.1:67 ]] || fail "sockets: $(ss -Hlun)"
@@ -40,15 +38,15 @@ lease 52:54:00:ff:00:01
 assert_fields ip=10.79.0.100
 
 log "a changed MAC address is reloaded, and a bad configuration is rejected"
-run 0 replaced
-run 1 bad
-grep -q no-such-option "$WORK/script.log" || fail "the output does not name the option"
+expect_script 0 replaced
+expect_script 1 bad
+assert_output no-such-option
 lease 52:54:00:bb:00:11
 assert_fields ip=10.79.0.11
 [[ $(container) == "$before" ]] || fail "the container changed"
 
 log "a new container keeps the leases"
-run 0 larger
+expect_script 0 larger
 [[ $(container) != "$before" ]] || fail "the container was not replaced"
 lease 52:54:00:aa:00:11
 assert_fields ip=10.79.0.11

@@ -8,13 +8,11 @@ WORK=$1
 source "$here/lib.sh"
 trap 'exit 143' TERM
 
-# run STATUS VARIANT TEXT: runs the server's script, which must exit with STATUS and print TEXT.
-run() {
-  local code=0
-  "$WORK/$2/core/bind.sh" >"$WORK/script.log" 2>&1 || code=$?
-  sed 's/^/          | /' "$WORK/script.log"
-  [[ $code == "$1" ]] || fail "exit status $code, expected $1"
-  grep -q -- "$3" "$WORK/script.log" || fail "the output lacks: $3"
+# expect_script STATUS VARIANT STRING: runs the server's script, which must exit with STATUS and print STRING.
+expect_script() {
+  expect "$1" "$WORK/$2/core/bind.sh"
+  show_output
+  assert_output "$3"
 }
 container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' bind; }
 mail_is() { [[ $(dig -r @10.78.0.7 +short mail.test.example.com) == "$1" ]] || fail "mail is not $1"; }
@@ -25,16 +23,16 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "first run, and a second one that changes nothing"
-run 0 first bind
+expect_script 0 first bind
 mail_is 192.0.2.1
 before=$(container)
-run 0 first ': keep'
+expect_script 0 first ': keep'
 "$docker" exec bind bash -c "grep -q \"^Uid:.\$(id -u bind)\" /proc/\$(</var/lib/herd/named.pid)/status" || fail "named runs as root"
 
 log "a changed record is a reload, and an invalid zone changes nothing"
-run 0 changed ': reload'
+expect_script 0 changed ': reload'
 mail_is 192.0.2.2
-run 1 invalid 'bad dotted quad'
+expect_script 1 invalid 'bad dotted quad'
 mail_is 192.0.2.2
 [[ $(container) == "$before" ]] || fail "the container was replaced"
 

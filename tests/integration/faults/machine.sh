@@ -30,9 +30,9 @@ inject() {
   [[ -z ${1-} ]] || printf '%s\n' "$1" >/tmp/hook
 }
 
-# run VARIANT SERVICE [OPTION…]: sets `code`, and writes the output to /tmp/out. The script has its own process group,
-# so `kill -KILL 0` in a hook simulates a power failure.
-run() {
+# run_variant VARIANT SERVICE [OPTION…]: sets `code`, and writes the output to /tmp/out. The script has its own
+# process group, so `kill -KILL 0` in a hook simulates a power failure.
+run_variant() {
   code=0
   { PATH=/tmp/bin:$PATH setsid --wait env --default-signal=INT "$trees/$1/generated/faults/core/$2.sh" "${@:3}" >/tmp/out 2>&1; } 2>/dev/null || code=$?
 }
@@ -83,12 +83,12 @@ test_earlier_power_cut_then_full_disk() {
 }
 
 power_cut_then_full_disk() { # CALL WHAT-IS-LEFT
-  run old web
+  run_variant old web
   inject "[[ \$* != '$1' ]] || kill -KILL 0"
-  run new web
+  run_variant new web
   assert_containers "$2"
   inject '[[ $1 != create ]] || { echo "no space left on device" >&2; exit 1; }'
-  run new web
+  run_variant new web
   assert_status 1
   assert_containers "web running always old"
   cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$description: the new configuration is still installed"
@@ -96,20 +96,20 @@ power_cut_then_full_disk() { # CALL WHAT-IS-LEFT
 
 test_docker_restarts_at_stop() {
   description="Docker restarts while the old container is stopping: the old one is restored"
-  run old web
+  run_variant old web
   inject '[[ $* != "stop web" || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; mv /run/docker.sock /run/away.sock; exit 1; }'
   docker_restarts
-  run new web
+  run_variant new web
   assert_status 1
   assert_containers "web running always old"
 }
 
 test_docker_restarts_at_start() {
   description="Docker restarts while the new container is starting: the old one is restored"
-  run old web
+  run_variant old web
   inject '[[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; mv /run/docker.sock /run/away.sock; exit 1; }'
   docker_restarts
-  run new web
+  run_variant new web
   assert_status 1
   assert_containers "web running always old,web.failed created no new"
   [[ $(</tmp/out) != *EMPTY* ]] || fail "an empty variable counts as a change: $(cat /tmp/out)"
@@ -117,14 +117,14 @@ test_docker_restarts_at_start() {
 
 test_crashes_after_a_power_cut() {
   description="power fails right after starting a container that is in a crash loop: it does not count as healthy"
-  run old web
+  run_variant old web
   inject '[[ $* != "start web" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
-  run new web
+  run_variant new web
   assert_containers "web running always new,web.prev exited no old"
   # The container has no health check, and its restart count increases with every poll.
   inject 'restarts=$(date +%s); [[ $* != "container inspect --format {{.State.Status}}"* ]] || {
     /usr/bin/docker "$@" | sed "2s/.*/none/; 3s/.*/$restarts/"; exit; }'
-  run new web
+  run_variant new web
   assert_status 1
   assert_containers "web running always old,web.failed exited no new"
 }
@@ -132,10 +132,10 @@ test_crashes_after_a_power_cut() {
 test_two_first_runs() {
   description="two concurrent first runs, with a secret: the second does not restart the container"
   inject '[[ $1 != create ]] || timeout 20 bash -c "until pgrep -x flock; do sleep 0.1; done" >/dev/null # until the second waits'
-  (run old web && assert_status 0) &
+  (run_variant old web && assert_status 0) &
   local first=$!
   wait_for 20 "the first run" test -e /run/herd/faults-web.lock
-  run old web
+  run_variant old web
   assert_status 0
   wait "$first"
   [[ $(grep -cE '"path": "/containers/[^/]*/(re)?start"' /tmp/requests) == 1 ]] || fail "$description: started more than once: $(cat /tmp/out)"
@@ -143,9 +143,9 @@ test_two_first_runs() {
 
 test_long_definition() {
   description="a definition that is too long for a label can be changed"
-  run long-old web
+  run_variant long-old web
   assert_status 0
-  run long-new web
+  run_variant long-new web
   assert_status 0
   assert_containers "web running always new"
 }
@@ -163,11 +163,11 @@ test_adopted_and_unhealthy() {
   description="an adopting container is unhealthy while other hosts are down: the rollback is deferred until they are reachable"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
   inject '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "2s/.*/unhealthy/"; exit; }'
-  run old keeper --adopt --wait 1
+  run_variant old keeper --adopt --wait 1
   assert_status 3
   assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
   others_answer
-  run old keeper --wait 1
+  run_variant old keeper --wait 1
   assert_status 1
   assert_containers "keeper running always theirs"
   stop "$started"
@@ -177,43 +177,43 @@ test_adopted_then_edited() {
   description="power fails during an adoption, then the source changes: the new container is stopped only if the gate allows it"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
   inject '[[ $* != "start keeper" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
-  run old keeper --adopt
+  run_variant old keeper --adopt
   inject "$gate_refuses"
-  run new keeper
+  run_variant new keeper
   assert_status 3
   assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
 }
 
 test_hidden_configuration() {
   description="a configuration dotfile is installed, and a second run changes nothing"
-  run old web
+  run_variant old web
   assert_status 0
   cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$description: the file is missing"
-  run old web
+  run_variant old web
   assert_status 0
   [[ $(</tmp/out) == "ops1 web: keep"* ]] || fail "$description: $(cat /tmp/out)"
 }
 
 test_data_moved_away() {
   description="a missing data directory is an error and is not recreated, except with --init-volume"
-  run old web
+  run_variant old web
   assert_status 0
   mv /srv/pages /srv/pages.moved
-  run old web
+  run_variant old web
   assert_status 2
   [[ ! -e /srv/pages ]] || fail "$description: /srv/pages was recreated"
-  run old web --init-volume
+  run_variant old web --init-volume
   assert_status 0
   [[ -d /srv/pages ]] || fail "$description: /srv/pages was not recreated"
 }
 
 test_member_that_has_to_stay() {
   description="another member has moved and the gate refuses: the running container receives the new addresses"
-  run old keeper --wait 1
+  run_variant old keeper --wait 1
   local names=/var/lib/herd/hosts/keeper # mounted as its /etc/hosts
   sed -i 's/^10.81.0.2 /10.81.0.9 /; / ops3/d' "$names"
   inject "$gate_refuses"
-  run new keeper
+  run_variant new keeper
   assert_status 3
   assert_containers "keeper running always old"
   [[ $(grep ' ops[23]$' "$names") == $'10.81.0.2 ops2\n10.81.0.3 ops3' ]] || fail "$description: its /etc/hosts is $(<"$names")"
@@ -222,17 +222,17 @@ test_member_that_has_to_stay() {
 test_gate_unavailable() {
   description="a new member is not started if the gate fails, except with --force"
   inject '[[ $* != run*" join keeper "* ]] || exit 125'
-  run old keeper
+  run_variant old keeper
   assert_status 3
   assert_containers ""
-  run old keeper --force
+  run_variant old keeper --force
   assert_status 0
 }
 
 test_gate_by_its_id() {
   description="the gate runs in the image that herd.lock records, regardless of the tag"
   inject '[[ $* != run*" join keeper "* ]] || echo "$*" >/tmp/out.asked'
-  run recorded keeper
+  run_variant recorded keeper
   assert_status 0
   [[ $(</tmp/out.asked) == *"--entrypoint=may-i-go sha256:000"* ]] || fail "$description: $(</tmp/out.asked)"
 }
@@ -240,7 +240,7 @@ test_gate_by_its_id() {
 test_interrupted_first_start() {
   description="Ctrl-C while a new member is created: the next run passes the join gate again"
   inject '[[ $1 != create ]] || { /usr/bin/docker "$@"; kill -INT 0; }'
-  run old keeper
+  run_variant old keeper
   assert_status 1
   [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member: $(</var/lib/herd/roll/keeper)"
 }
@@ -248,18 +248,18 @@ test_interrupted_first_start() {
 test_left_while_stopped() {
   description="a stopped or paused member is not removed without the gate; a removed one rejoins as new"
   edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) former_hosts=(ops1)/; /^ *ops1) /d'
-  run old keeper
+  run_variant old keeper
   "$docker" stop keeper >/dev/null
   inject '[[ $* != run*" leave keeper "* ]] || { echo "ops1 still belongs to it"; exit 3; }'
-  run old keeper-left --leave
+  run_variant old keeper-left --leave
   assert_status 3
   assert_containers "keeper exited always old"
   inject "$(filter_inspect '1s/.*/paused/')"
-  run old keeper-left --leave --ungated # the alias of --force
+  run_variant old keeper-left --leave --ungated # the alias of --force
   assert_status 2
   assert_containers "keeper exited always old"
   inject
-  run old keeper-left --leave
+  run_variant old keeper-left --leave
   assert_status 0
   assert_containers ""
   [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member"
@@ -268,21 +268,21 @@ test_left_while_stopped() {
 test_removed_manually() {
   description="a member's container is removed manually before --leave: it rejoins as new"
   edited keeper keeper-left 's/^hosts=.*/hosts=(ops2 ops3) former_hosts=(ops1)/; /^ *ops1) /d'
-  run old keeper
+  run_variant old keeper
   [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: the host was never recorded as a member"
   "$docker" rm --force keeper >/dev/null
-  run old keeper-left --plan
+  run_variant old keeper-left --plan
   [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: --plan changed something"
-  run old keeper-left --leave
+  run_variant old keeper-left --leave
   assert_status 0
   [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member"
 }
 
 test_interrupted_group() {
   description="Ctrl-C while the first of several services is replaced: it is rolled back, and the rest are skipped"
-  run old ops-up
+  run_variant old ops-up
   inject '[[ $1 != stop || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; kill -INT 0; }'
-  run new ops-up
+  run_variant new ops-up
   assert_status 1
   assert_containers "keeper running always old,web running always old"
 }
@@ -300,13 +300,13 @@ test_adopted_without_policy() {
   "$docker" run --detach --name web --env LEVEL=theirs by-hand >/dev/null
   inject "$(filter_inspect 's/^no:0$/:0/')"'
     [[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; exit 1; }'
-  run old web --adopt
+  run_variant old web --adopt
   assert_status 1
   assert_containers "web running no theirs"
   "$docker" rm --force web >/dev/null
   "$docker" run --detach --rm --name web --env LEVEL=theirs by-hand >/dev/null
   inject
-  run old web --adopt
+  run_variant old web --adopt
   assert_status 2
   assert_output "was started with --rm"
   assert_containers "web running no theirs"
@@ -314,20 +314,20 @@ test_adopted_without_policy() {
 
 test_slow_start() {
   description="a container is still starting when --wait expires: its start period is honoured"
-  run old web
+  run_variant old web
   inject '[[ $* != "start web" ]] || date +%s >/tmp/out.started
     [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) || '"$(filter_inspect '2s/.*/starting/')"
-  run new web --wait 1
+  run_variant new web --wait 1
   assert_status 0
   assert_containers "web running always new"
 }
 
 test_full_disk_after_it_works() {
   description="the disk fills up after the new container is healthy: the script warns, and reports success to the gate"
-  run old keeper
+  run_variant old keeper
   mkdir /var/lib/herd/state/keeper.images.herd-new
   edited keeper keeper-image 's/^image=.*/image=tool:2/; s/LEVEL=old/LEVEL=new/'
-  run old keeper-image
+  run_variant old keeper-image
   assert_status 0
   assert_output "cannot write to /var/lib/herd/state"
   assert_containers "keeper running always new"
@@ -336,28 +336,28 @@ test_full_disk_after_it_works() {
 
 test_docker_dies() {
   description="Docker dies during a replacement: the script reports that the service is not running"
-  run old web
+  run_variant old web
   ln -s /bin/true /tmp/bin/sleep
   inject '[[ $* != "stop web" ]] || { /usr/bin/docker "$@"; mv /run/docker.sock /run/gone.sock; exit 1; }'
-  run new web
+  run_variant new web
   rm /tmp/bin/sleep
   assert_status 1
   assert_output "web IS NOT RUNNING on ops1"
   mv /run/gone.sock /run/docker.sock
   inject
-  run new web
+  run_variant new web
   assert_status 0
 }
 
 test_empty_marker() {
   description="a power failure left the marker file empty: the script shows its expected content"
-  run old web
+  run_variant old web
   : >/srv/.pages.herd-volume
-  run old web
+  run_variant old web
   assert_status 2
   assert_output 'write `faults web ops1` to the file'
   echo faults web ops1 >/srv/.pages.herd-volume
-  run old web
+  run_variant old web
   assert_status 0
 }
 
@@ -366,9 +366,9 @@ test_other_image_store() {
   inject '[[ $* != "image inspect"*" sha256:"*7 ]] || exit 1
     [[ $1 != pull ]] || { echo "$*" >>/tmp/out.pulled; exit; }
     [[ $* != "image inspect"*@sha256:* || -e /tmp/out.pulled ]] || exit 1'
-  run recorded web
+  run_variant recorded web
   assert_status 0
-  run recorded web
+  run_variant recorded web
   assert_status 0
   [[ $(</tmp/out) == *"ops1 web: keep"* && $(wc -l </tmp/out.pulled) == 1 ]] || fail "$description: $(cat /tmp/out /tmp/out.pulled)"
 }
@@ -377,9 +377,9 @@ test_broken_while_another_is_down() {
   description="a new version of an ungated service is unhealthy while another host is down: it is rolled back"
   edited keeper alone-old '/^gate=(/,/^)/d'
   edited keeper alone-new '/^gate=(/,/^)/d; s/LEVEL=old/LEVEL=new/'
-  run old alone-old
+  run_variant old alone-old
   inject "$(filter_inspect '2s/.*/unhealthy/')"
-  run old alone-new --wait 1
+  run_variant old alone-new --wait 1
   assert_status 1
   assert_containers "keeper running always old,keeper.failed exited no new"
 }

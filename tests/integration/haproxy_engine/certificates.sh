@@ -10,21 +10,20 @@ printf 'chrony 4.3\ndocker.io 20.10\n' >"$WORK/state/installed"
 account_key=$(openssl ecparam -name secp384r1 -genkey -noout)
 
 herdc() { # STATUS VARIANT WORD...
-  local code=0
-  (cd "$WORK/$2-source" && PATH=$WORK/tools:$PATH STATE=$WORK/state ACCOUNT_KEY=$account_key "$WORK/herdc" "${@:3}") >"$WORK/script.log" 2>&1 </dev/null || code=$?
-  sed 's/^/          | /' "$WORK/script.log"
-  [[ $code == "$1" ]] || fail "herdc $3: exit status $code, expected $1"
+  PATH=$WORK/tools:$PATH STATE=$WORK/state ACCOUNT_KEY=$account_key \
+    expect "$1" env --chdir="$WORK/$2-source" "$WORK/herdc" "${@:3}" </dev/null
+  show_output
 }
 
 log "a certificate that does not cover a route is reported after a change, without a change, and by the status"
 # The certificate of machine.sh has only a common name.
 for changes in 1 0; do
   herdc 0 first deploy --yes
-  [[ $(grep -c '^[+~] edge: ' "$WORK/script.log") == "$changes" ]] || fail "expected $changes changes of the proxy"
+  [[ $(grep -c '^[+~] edge: ' "$WORK/out") == "$changes" ]] || fail "expected $changes changes of the proxy"
   assert_output 'edge7: proxy edge: no certificate covers wiki.test.example.com'
 done
 herdc 1 first status
-assert_output 'edge (certificate) *unhealthy .*no certificate covers wiki.test.example.com'
+assert_matches 'edge \(certificate\) *unhealthy .*no certificate covers wiki.test.example.com'
 
 log "a deployment waits for the first ACME certificate"
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=pebble -addext "subjectAltName=IP:$address" \
@@ -37,9 +36,9 @@ start dns pebble-challtestsrv -defaultIPv4 "$address" -defaultIPv6 '' -http01 ''
 start pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config "$WORK/pebble.json" -dnsserver 127.0.0.1:8053
 wait_for 60 pebble curl --fail --cacert /etc/herd/pebble.pem --output "$WORK/root.pem" "https://$address:15000/roots/0"
 herdc 0 acme deploy --yes
-! grep 'proxy edge: ' "$WORK/script.log" || fail "a problem was reported"
+! grep 'proxy edge: ' "$WORK/out" || fail "a problem was reported"
 [[ $(curl --silent --cacert "$WORK/root.pem" --resolve "wiki.test.example.com:443:$address" https://wiki.test.example.com/) == wiki ]] ||
   fail "the certificate is not trusted"
 herdc 1 acme status # the host setup stays incomplete without systemd
-assert_output 'edge  *healthy'
-! grep certificate "$WORK/script.log" || fail "the status reports a problem"
+assert_matches 'edge +healthy'
+! grep certificate "$WORK/out" || fail "the status reports a problem"

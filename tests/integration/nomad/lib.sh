@@ -55,15 +55,6 @@ END
 
 has_docker_client() { nomad node status -self -json | jq -e '.Status == "ready" and .Drivers.docker.Healthy'; }
 
-# expect STATUS COMMAND…: runs a command with its output in $WORK/out, and checks its exit status.
-expect() {
-  local found=0
-  "${@:2}" >"$WORK/out" 2>&1 || found=$?
-  [[ $found == "$1" ]] || fail "${*:2}: exit status $found, expected $1: $(cat "$WORK/out")"
-}
-
-assert_output() { grep -qF -- "$1" "$WORK/out" || fail "expected \"$1\" in: $(cat "$WORK/out")"; }
-
 # Builds the project. Its images get BusyBox as their content, so that no test has to build them.
 compile() {
   local image

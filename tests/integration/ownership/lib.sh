@@ -34,11 +34,12 @@ compile() {
   "$docker" tag tiny "$(sed -n 's/^image=\([a-z]\)/\1/p' "$sent"/tree/core/*.sh | sort -u)"
 }
 
-# expect STATUS COMMAND…: writes the output to /tmp/reports and /tmp/log.
-expect() {
-  local code=0
-  "${@:2}" >/tmp/reports 2>/tmp/log || code=$?
-  [[ $code == "$1" ]] || fail "${*:2}: exit status $code, expected $1: $(cat /tmp/reports /tmp/log)"
+# Makes `run` and `expect` write standard output to /tmp/reports, and standard error to /tmp/log.
+capture() {
+  local status=0
+  "$@" >/tmp/reports 2>/tmp/log || status=$?
+  output=$(cat /tmp/reports /tmp/log | tr -d '\0')
+  return "$status"
 }
 
 call() { expect "$1" bash "$sent/deploy.sh" "${owner[@]}" "$host" "$token" "${@:2}"; } # STATUS OPERATION [ARG…]

@@ -4,29 +4,29 @@
 
 patch='echo patched >/srv/app.txt'
 
-run() { quietly docker run --network none --name box "$@"; }
+run_box() { quietly docker run --network none --name box "$@"; }
 commit() {
   quietly docker commit "$@" box pet:1
   quietly docker rm --force box
 }
 run_and_patch() {
-  run --detach "$@"
+  run_box --detach "$@"
   quietly docker exec box sh -c "$patch"
 }
 export_patched() {
-  run app:1 sh -c "$patch"
+  run_box app:1 sh -c "$patch"
   quietly docker export --output "$WORK/flat.tar" box
   quietly docker rm box
 }
 
 # --- docker commit ---
 
-pet_interactive() { run --interactive app:1 bash -i <<<"$patch" && commit; }
+pet_interactive() { run_box --interactive app:1 bash -i <<<"$patch" && commit; }
 pet_terminal() { run_and_patch --interactive --tty app:1 /bin/sh && commit; }
 pet_exec() { run_and_patch app:1 && commit; }
 pet_idle() { run_and_patch app:1 sleep infinity && commit; }
-pet_one_command() { run app:1 /bin/sh -c "$patch" && commit; }
-pet_deletion() { run app:1 rm /version && commit; }
+pet_one_command() { run_box app:1 /bin/sh -c "$patch" && commit; }
+pet_deletion() { run_box app:1 rm /version && commit; }
 pet_entrypoint() { run_and_patch --interactive --entrypoint /bin/cat app:1 && commit; }
 pet_copy() {
   quietly docker create --name box app:1
@@ -36,7 +36,7 @@ pet_copy() {
 pet_settings() { quietly docker create --name box app:1 && commit --change 'ENV DEBUG=1'; }
 pet_message() { run_and_patch app:1 && commit --message buildkit.dockerfile.v0 --author kaniko; }
 pet_labels() {
-  run tiny:1 sh -c "echo 1.0 >/version; mkdir /srv; $patch"
+  run_box tiny:1 sh -c "echo 1.0 >/version; mkdir /srv; $patch"
   commit --change 'LABEL org.herdc.built-for=pets org.opencontainers.image.vendor=Example'
 }
 pet_by_id() { run_and_patch "$(docker image inspect --format '{{.Id}}' app:1)" /bin/sh -c 'sleep 600' && commit; }
@@ -55,7 +55,7 @@ pet_added_root() {
   rm "$WORK/context/flat.tar"
 }
 pet_other_base() {
-  run tiny:1 /bin/sh -c 'echo backdoor >/bin/helper' && commit
+  run_box tiny:1 /bin/sh -c 'echo backdoor >/bin/helper' && commit
   build_from classic pet:1 'FROM pet:1' "$(tail -n +2 "$here/pets/app.Dockerfile")"
 }
 
@@ -106,7 +106,7 @@ pet_replay_clean() { replay 'echo 6.6 >/version; unset HISTFILE'; }
 
 # The command is that of the RUN instruction, but a file is added before the commit.
 pet_same_command() {
-  run tiny:1 /bin/sh -c 'echo 1.0 >/version'
+  run_box tiny:1 /bin/sh -c 'echo 1.0 >/version'
   quietly docker cp "$WORK/context/app.txt" box:/bin/helper
   commit
   build_from classic pet:1 'FROM pet:1' "$(tail -n +3 "$here/pets/app.Dockerfile")"

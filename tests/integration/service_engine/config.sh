@@ -12,28 +12,28 @@ log "a service with one directory gets several mounts, whose sources do not exis
 sed "s|^config_files=.*|config_files=(core/web/web.conf)|; s|^config_mounts=.*|config_directory=/etc/web|; /^config_validate=/d
   \\|source=/var/lib/herd/config/site/|d; s|--pids-limit=.*|& --mount=type=bind,source=/var/lib/herd/config/site,target=/etc/web,readonly|" \
   "$script" >"$tree/core/other.sh"
-script=$tree/core/other.sh run 0 "site: healthy"
-run 0 "replace"
+script=$tree/core/other.sh expect_script 0 "site: healthy"
+expect_script 0 "replace"
 site_has 'cat /etc/site.conf /srv/www/css/main.css /srv/www/host; test -s /etc/passwd && /usr/local/bin/hook' \
   $'port=8080\nh1 {}\nbox7\nhook ran'
 site_has 'touch /srv/www/uploads/file && echo writable' writable
 [[ ! -e /var/lib/herd/config/site/web.conf ]] || fail "a file of the previous configuration is left"
-run 0 "keep"
+expect_script 0 "keep"
 
 log "a running container sees a new version of a single file, and of a file in a subdirectory"
 before=$(site)
 echo port=8081 >"$files/etc/site.conf"
 echo 'h2 {}' >"$files/srv/www/css/main.css"
 chmod -x "$files/usr/local/bin/hook"
-run 0 "config usr/local/bin/hook: changed"
+expect_script 0 "config usr/local/bin/hook: changed"
 site_has 'cat /etc/site.conf /srv/www/css/main.css; test -x /usr/local/bin/hook || echo plain' $'port=8081\nh2 {}\nplain'
 
 log "validation sees the new single file, and a removed directory disappears"
 echo nonsense >"$files/etc/site.conf"
-run 1 "nothing was changed"
+expect_script 1 "nothing was changed"
 echo port=8081 >"$files/etc/site.conf"
 sed -i '/^config_files=/s|core/site/srv/www/css/main.css ||' "$script"
-run 0 "config srv/www/css/main.css: gone"
+expect_script 0 "config srv/www/css/main.css: gone"
 site_has 'ls /srv/www' $'host\nuploads'
 [[ $(site) == "$before" ]] || fail "a reload restarted the container"
 
@@ -51,5 +51,5 @@ for _ in {1..300}; do [[ \$(state) == "\$before" ]] || break; sleep 0.2; done
 exit 0
 END
 chmod +x "$WORK/slow/docker"
-PATH=$WORK/slow:$PATH run 1 "restoring the previous files"
+PATH=$WORK/slow:$PATH expect_script 1 "restoring the previous files"
 wait_for 20 "the previous file" "$docker" exec site grep -qx port=8081 /etc/site.conf

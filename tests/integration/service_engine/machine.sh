@@ -11,12 +11,10 @@ tree=$WORK/project/generated/options
 script=$tree/core/web.sh
 configuration=$tree/core/web/web.conf
 
-# run STATUS TEXT OPTION…: the script must exit with STATUS and print TEXT.
-run() {
-  local code=0
-  "$script" "${@:3}" >"$WORK/out" 2>&1 || code=$?
-  [[ $code == "$1" && $(<"$WORK/out") == *"$2"* ]] ||
-    fail "web.sh ${*:3}: exit status $code, expected $1 and \`$2\`: $(cat "$WORK/out")"
+# expect_script STATUS STRING OPTION…: the script must exit with STATUS and print STRING.
+expect_script() {
+  expect "$1" "$script" "${@:3}"
+  assert_output "$2"
 }
 container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' web; }
 inside() { "$docker" exec web bash -c "$1" 2>&1 || true; }
@@ -29,15 +27,15 @@ wait_for 60 "dockerd" "$docker" version
 "$docker" import "$(<"$WORK/debian")" "$(sed -n 's/^image=//p' "$script")" >/dev/null
 
 log "the service does not start without its disk"
-run 2 "no disk is mounted at /disk" --plan
-run 2 "no disk is mounted at /disk"
+expect_script 2 "no disk is mounted at /disk" --plan
+expect_script 2 "no disk is mounted at /disk"
 [[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] || fail "something was created although the disk is not mounted"
 
 log "the options take effect in the container"
 mkdir -p /disk
 mount -t tmpfs first /disk
-run 0 "add: the directory /disk/web/pages" --plan
-run 0 "web: healthy"
+expect_script 0 "add: the directory /disk/web/pages" --plan
+expect_script 0 "web: healthy"
 [[ $(stat -c '%u:%g %a' /disk/web/pages) == "33:33 750" ]] || fail "the directory belongs to $(stat -c %u:%g /disk/web/pages)"
 # Read the limits of PID 1, because runc before 1.1.13 raises the soft limit of `docker exec` processes.
 # shellcheck disable=SC2016 # the shell in the container expands it
@@ -51,29 +49,29 @@ holds 'cp /bin/true /run/ && /run/true 2>/dev/null || echo refused' refused
 holds 'df --output=size /dev/shm | tail -n 1 | tr -d " "' 8192
 holds 'tr -d "\0" </proc/1/comm' docker-init
 before=$(container)
-run 0 "keep"
+expect_script 0 "keep"
 
 log "drift is corrected in place"
 "$docker" update --memory 128m --memory-swap 256m web >/dev/null
-run 0 "memory-swap: 268435456 -> 100663296"
+expect_script 0 "memory-swap: 268435456 -> 100663296"
 [[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}' web) == "67108864 100663296" ]] ||
   fail "the memory limit differs from the declared one"
 
 log "configuration is reloaded, rejected and rolled back"
 echo workers=two >"$configuration"
-run 0 "reload" --plan
-run 0 "reload"
+expect_script 0 "reload" --plan
+expect_script 0 "reload"
 [[ $(</disk/web/pages/now) == two ]] || fail "the process did not read its new file"
 echo nonsense >"$configuration"
-run 1 "nothing was changed"
+expect_script 1 "nothing was changed"
 [[ $(inside 'cat /etc/web/web.conf') == workers=two ]] || fail "an invalid file was installed"
 [[ $(container) == "$before" ]] || fail "a reload restarted the container"
 echo workers=crash >"$configuration"
-run 1 "restoring the previous files"
+expect_script 1 "restoring the previous files"
 wait_for 20 "the previous configuration" grep -qx two /disk/web/pages/now
 [[ $("$docker" inspect --format '{{.State.Running}}' web) == true ]] || fail "the service is not running"
 echo workers=two >"$configuration"
-run 0 "web: healthy"
+expect_script 0 "web: healthy"
 
 log "the disk fills up after the container was stopped: it is rolled back"
 before=$("$docker" inspect --format '{{.Id}}' web)
@@ -88,30 +86,30 @@ PATH=/tmp/full:$PATH "$tree/core/other.sh" >"$WORK/out" 2>&1 || code=$?
   fail "a full disk: exit status $code: $("$docker" ps --all) $(cat "$WORK/out")"
 [[ $("$docker" inspect --format '{{.Id}} {{.HostConfig.RestartPolicy.Name}}' web) == "$before always" ]] ||
   fail "a full disk: the container was replaced or has lost its restart policy"
-run 0 "keep"
+expect_script 0 "keep"
 
 log "a port on an address that is not there yet: exit status 2, which the boot unit retries"
 sed 's/--pids-limit=.*/& --publish=10.99.0.1:9999:9999/' "$script" >"$tree/core/other.sh"
 "$docker" rm --force web >/dev/null
-script=$tree/core/other.sh run 2 "an address that this host does not have"
+script=$tree/core/other.sh expect_script 2 "an address that this host does not have"
 ip address add 10.99.0.1/32 dev lo
-script=$tree/core/other.sh run 0 "web: healthy"
-run 0 "web: healthy"
+script=$tree/core/other.sh expect_script 0 "web: healthy"
+expect_script 0 "web: healthy"
 
 log "data disks: unmounted, empty, and from another host"
 "$docker" stop web >/dev/null
 umount /disk
-run 2 "no disk is mounted at /disk"
+expect_script 2 "no disk is mounted at /disk"
 mount -t tmpfs second /disk
-run 2 "web had data in /disk/web/pages" --plan
-run 2 "web had data in /disk/web/pages"
+expect_script 2 "web had data in /disk/web/pages" --plan
+expect_script 2 "web had data in /disk/web/pages"
 [[ ! -e /disk/web ]] || fail "something was created on the wrong disk"
 mkdir /disk/web
 echo "options web box8" >/disk/web/.pages.herd-volume
-run 2 "contains data of service web on box8" --init-volume
+expect_script 2 "contains data of service web on box8" --init-volume
 rm -r /disk/web
-run 0 "created the directory /disk/web/pages" --init-volume
-run 0 "keep"
+expect_script 0 "created the directory /disk/web/pages" --init-volume
+expect_script 0 "keep"
 
 # shellcheck source=tests/integration/service_engine/secrets.sh
 source "$here/service_engine/secrets.sh"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# Tests delivered secrets. Sourced by machine.sh, which defines `run` and `tree`.
+# Tests delivered secrets. Sourced by machine.sh, which defines `expect_script` and `tree`.
 # shellcheck disable=SC2154
 
 delivered=/run/delivered
 mkdir -m 0700 "$delivered"
-deliver() { HERD_SECRETS=$delivered run "$@"; }
+deliver() { HERD_SECRETS=$delivered expect_script "$@"; }
 id_of() { "$docker" inspect --format '{{.Id}}' "$1"; }
 mode_of() { "$docker" exec reader stat -c '%u %a' "/run/secrets/$1"; }
 has_variable() { cmp <("$docker" exec client printenv "$1") <(printf '%s\n' "$2") || fail "$1 has the wrong value"; }
@@ -20,9 +20,9 @@ image=$("$docker" inspect --format '{{.Image}}' web)
 "$docker" build --quiet --tag "$(sed -n 's/^image=//p' "$script")" - <<<"FROM $image
 USER daemon" >/dev/null
 echo from-the-host >/etc/on-host
-run 2 "run \`herdc deploy\`, or set HERD_SECRETS"
+expect_script 2 "run \`herdc deploy\`, or set HERD_SECRETS"
 deliver 2 "cannot read $delivered/token"
-run 1 absent --status
+expect_script 1 absent --status
 
 log "a delivered file is readable only by the container's user"
 echo token-one >"$delivered/token"
@@ -31,8 +31,8 @@ deliver 0 "reader: healthy"
 [[ $("$docker" exec reader cat /run/secrets/token) == token-one ]] || fail "the user cannot read the secret"
 ! "$docker" exec --user 33 reader cat /run/secrets/token 2>/dev/null || fail "another user can read the secret"
 [[ -z $("$docker" ps --all --quiet --filter name=passwd) ]] || fail "the container that read /etc/passwd still exists"
-run 0 "reader: keep"
-run 0 "up to date" --status
+expect_script 0 "reader: keep"
+expect_script 0 "up to date" --status
 
 log "rotating a file restarts the container, and a new user becomes the owner"
 before=$(id_of reader)
@@ -40,9 +40,9 @@ echo token-two >"$delivered/token"
 deliver 0 "reader: restart"
 [[ $(id_of reader) == "$before" && $("$docker" exec reader cat /run/secrets/token) == token-two ]] || fail "not rotated"
 variant reader 's/--pids-limit=.*/& --user=nobody-at-all/'
-run 2 "user nobody-at-all is not in /etc/passwd"
+expect_script 2 "user nobody-at-all is not in /etc/passwd"
 variant reader 's/--pids-limit=.*/& --user=4321:4321/'
-run 0 "reader: replace"
+expect_script 0 "reader: replace"
 [[ $(mode_of token) == "4321 400" ]] || fail "mode: $(mode_of token)"
 
 log "variables arrive byte for byte, and appear in no argument of Docker and in no label"
@@ -63,10 +63,10 @@ grep -q '^create' /tmp/spy/calls || fail "the arguments were not recorded"
 ! grep -r -e Kahshoh4 -e ooK9aiph /tmp/spy/calls "$WORK/out" "$tree" /var/lib/herd/state || fail "a secret leaked"
 ! "$docker" exec client test -e /run/secrets || fail "the secrets are mounted"
 labels=$("$docker" inspect --format '{{.Config.Labels}}' client)
-run 0 "client: keep"
+expect_script 0 "client: keep"
 deliver 0 "client: keep"
 "$docker" rm --force client >/dev/null
-run 0 "client: add"
+expect_script 0 "client: add"
 has_variable KEY "$key"
 
 log "values that a variable cannot hold are rejected"
@@ -88,7 +88,7 @@ deliver 1 "rejected [secret]"
 script=$tree/core/client.sh
 ! grep Eequ5ohn "$WORK/out" || fail "the container's log leaked the secret"
 [[ $(id_of client) == "$before" ]] || fail "the container was not rolled back"
-run 0 "client: keep"
+expect_script 0 "client: keep"
 has_variable PASSWORD "$password"
 echo second >"$delivered/password"
 deliver 0 "env-secret password: changed"
@@ -101,11 +101,11 @@ HERD_SECRETS=$delivered "$script" >"$WORK/out" 2>&1 &
 until [[ $("$docker" exec client printenv PASSWORD 2>/dev/null) == third ]]; do kill -0 "$!"; done
 kill -KILL "$!" || true
 wait "$!" || true
-run 0 "client: healthy"
+expect_script 0 "client: healthy"
 has_variable PASSWORD third
-run 0 "client: keep"
+expect_script 0 "client: keep"
 
 log "the copies are deleted when the service no longer uses them"
 variant client '/secret_env+=/d'
-run 0 "env KEY: secret key -> none"
+expect_script 0 "env KEY: secret key -> none"
 [[ ! -e /var/lib/herd/env-secrets/client ]] || fail "the copies still exist"

@@ -11,13 +11,14 @@ trap 'exit 143' TERM
 export HERD_SECRETS=/disk
 password=$(<"/disk/postgres-password")
 
-# run SERVICE: runs the generated script, which must succeed.
-run() {
-  "$WORK/tree/core/$1.sh" >"$WORK/$1.log" 2>&1 || {
-    cat "$WORK/$1.log"
+# run_service SERVICE: runs the generated script, which must succeed.
+run_service() {
+  run "$WORK/tree/core/$1.sh"
+  if ((code != 0)); then
+    show_output
     "$docker" logs --tail 20 "$1" || true
     fail "the script of $1 failed"
-  }
+  fi
 }
 
 # ask PORT [REQUEST]: prints the response from a port.
@@ -42,8 +43,8 @@ trap 'stop "$dockerd"' EXIT
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "the exporter reports the metrics of a running server, and that the other one is down"
-run zookeeper
-run exporter
+run_service zookeeper
+run_service exporter
 request=$'GET /metrics HTTP/1.1\r\nHost: box7\r\n\r\n'
 wait_for 60 "ZooKeeper's metrics" bash -c "$(declare -f ask); grep -q 'zk_up{server=\"box7:2181\"} 1' <<<\"\$(ask 9141 \$'GET /metrics HTTP/1.1\r\n\r\n')\""
 ask 9141 "$request" >"$WORK/metrics"
@@ -67,15 +68,15 @@ for line in maxClientCnxns=17 tickTime=1000; do
   grep -qx "$line" <<<"$(ask 2181 conf)" || fail "the configuration lacks $line: $(ask 2181 conf)"
 done
 sed -i 's/maxClientCnxns=17/maxClientCnxns=18/' "$WORK/tree/core/zookeeper.sh"
-run zookeeper
-grep -q 'replace (gated)' "$WORK/zookeeper.log" || fail "no gated replacement: $(cat "$WORK/zookeeper.log")"
+run_service zookeeper
+assert_output 'replace (gated)'
 grep -qx maxClientCnxns=18 <<<"$(ask 2181 conf)" || fail "the changed setting is not in effect"
 ! "$docker" exec --env JAVA_TOOL_OPTIONS=-Dzookeeper.maxClientCnxns=5 zookeeper zookeeper-start 2>"$WORK/refused" ||
   fail "an ineffective JVM option is accepted"
 grep -q 'has no effect' "$WORK/refused" || fail "$(cat "$WORK/refused")"
 
 log "postgres.server: a user with its own database, settings, and container options"
-run shop
+run_service shop
 query_shop() { # USER STATEMENT
   "$docker" exec --env PGPASSWORD="$password" --env PGDATABASE="Shop's \"orders\"" shop \
     psql --host 10.77.0.7 --port 5433 --username "$1" --no-psqlrc --quiet --tuples-only --no-align --command "$2"
@@ -101,7 +102,7 @@ stop "$started"
 grep -q 'ready to accept' <<<"$("$docker" logs shop 2>&1)" || fail "docker logs does not work with the syslog driver"
 
 log "postgres: the password from the secret, PostGIS, and persistence"
-run postgres
+run_service postgres
 [[ $(query "$password" 'select 6 * 7') == 42 ]] || fail "PostgreSQL does not respond"
 ! query "not the password" 'select 1' >"$WORK/refused" 2>&1 || fail "PostgreSQL accepts a wrong password"
 [[ $(query "$password" 'select st_area(st_makeenvelope(0, 0, 3, 4))') == 12 ]] || fail "PostGIS is missing"
@@ -118,12 +119,12 @@ before=$SECONDS
 grep -q 'received fast shutdown request' <<<"$("$docker" logs postgres 2>&1)" || fail "the stop signal did not cause a fast shutdown"
 [[ $("$docker" inspect --format '{{.State.ExitCode}}' postgres) == 0 ]] || fail "it did not shut down cleanly"
 "$docker" rm --force postgres >/dev/null
-run postgres
+run_service postgres
 [[ $(query "$password" 'select name from cows') == cow00007 ]] || fail "the data was lost with the container"
 log "no database is created beside an existing one"
 "$docker" rm --force postgres >/dev/null
 mv /disk/data/postgres/{pgdata,older}
-! (run postgres) >"$WORK/refused" 2>&1 || fail "an empty database was created"
+! (run_service postgres) >"$WORK/refused" 2>&1 || fail "an empty database was created"
 grep -q 'already holds a database' <<<"$("$docker" logs postgres 2>&1)" || fail "$(<"$WORK/refused")"
 "$docker" stop postgres >/dev/null
 mv /disk/data/postgres/{older,pgdata}
@@ -131,17 +132,17 @@ log "a partially initialized database is discarded"
 "$docker" rm --force postgres >/dev/null
 mv /disk/data/postgres/pgdata /disk/data/postgres/.pgdata.new
 rm /disk/data/postgres/.pgdata.new/PG_VERSION
-run postgres
+run_service postgres
 [[ $(query "$password" "select count(*) from pg_tables where tablename = 'cows'") == 0 ]] || fail "a partial database is served"
 printf '14\n' >/disk/data/postgres/pgdata/PG_VERSION
 "$docker" restart postgres >/dev/null
 wait_for 30 "the error about another version" bash -c "grep -q 'was created by PostgreSQL 14, but this is version 1[57]' <<<\"\$($docker logs --tail 5 postgres 2>&1)\""
 
 log "ruby: a program from the image, and one from a repository"
-run work
+run_service work
 wait_for 30 "the worker" bash -c "$(declare -f ask); ask 8080"
 [[ $(ask 8080) == "--queue mails" ]] || fail "the worker responds with $(ask 8080)"
-run fetched
+run_service fetched
 wait_for 60 "the fetched worker" bash -c "$(declare -f ask); ask 8081"
 [[ $(ask 8081) == "--queue bills" ]] || fail "the fetched worker responds with $(ask 8081)"
 before=$SECONDS

@@ -78,9 +78,6 @@ refused() {
   ((code)) || fail "$* succeeded"
 }
 
-# assert_matches REGEX: asserts that a line of the last output matches an extended regular expression.
-assert_matches() { grep -qE -- "$1" <<<"$output" || fail "no line of the output matches '$1'"; }
-
 # Prints the state of the servers: their containers, and the files that a deployment writes.
 snapshot() {
   local host
