@@ -107,16 +107,26 @@ start_writer() {
   wait_for 30 "the first write" test -s "$WORK/monitor/acknowledged"
 }
 
-# assert_no_data_loss [MEMBERS]: stops the writer. Asserts that every member has every acknowledged write, that there
-# were never two leaders at once, and that at least MEMBERS members were always up.
+# assert_no_data_loss [--min-members N] [--max-gap SECONDS]: stops the writer. Asserts that every member has every
+# acknowledged write, that there were never two leaders at once, that at least N members were always up, and that the
+# ensemble never went without a write for more than SECONDS. The default allows for an election on busy CPUs.
 assert_no_data_loss() {
+  local min_members=0 max_gap=60 least
+  while (($#)); do
+    case $1 in
+      --min-members) min_members=$2 ;;
+      --max-gap) max_gap=$2 ;;
+      *) fail "assert_no_data_loss: unknown option $1" ;;
+    esac
+    shift 2
+  done
   sleep 1
   kill "$monitor_pid"
   # shellcheck disable=SC2046 # one argument per address
-  at_switch "$scenarios/monitor.py" judge "$WORK/monitor" $(addresses) | tee "$WORK/monitor/judgement" ||
-    fail "acknowledged writes were lost, or there were two leaders at once"
+  at_switch "$scenarios/monitor.py" judge "$WORK/monitor" "$max_gap" $(addresses) | tee "$WORK/monitor/judgement" ||
+    fail "acknowledged writes were lost, the writes stopped for too long, or there were two leaders at once"
   least=$(sed -n 's/.*never fewer than \([0-9]*\) members.*/\1/p' "$WORK/monitor/judgement")
-  ((least >= ${1-0})) || fail "only $least members were up at some point"
+  ((least >= min_members)) || fail "only $least members were up at some point"
   report "$(tail -n 1 "$WORK/monitor/judgement")"
 }
 

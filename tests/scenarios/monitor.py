@@ -1,8 +1,11 @@
 #!/usr/bin/python3
 """Writes to the ensemble twice per second, watches its members, and reports lost writes.
 
-  monitor.py watch DIRECTORY            Runs until killed. DIRECTORY/addresses lists the members and may grow.
-  monitor.py judge DIRECTORY ADDRESS…   Checks that these members have every acknowledged write.
+  monitor.py watch DIRECTORY
+      Runs until killed. DIRECTORY/addresses lists the members and may grow.
+  monitor.py judge DIRECTORY MAX_GAP ADDRESS…
+      Checks that these members have every acknowledged write, that there were never two leaders at once, and that at
+      most MAX_GAP seconds passed between two writes, and since the last one.
 
 DIRECTORY/acknowledged has a line `time counter` for each acknowledged write. DIRECTORY/members has a line `time
 address mode previous` for each change of a member's mode: leader, follower, observer, electing, or `-` if it is
@@ -127,10 +130,16 @@ def leaders_at_once(directory):
             if min(one[1], other[1]) - max(one[0], other[0]) > TICK]
 
 
-def judge(directory, *addresses):
+def judge(directory, max_gap, *addresses):
     writes = rows(directory / "acknowledged")
+    if not writes:
+        print("no write was acknowledged")
+        return 1
     times = [float(when) for when, _ in writes] + [time.time()]
     gap = max(later - earlier for earlier, later in zip(times, times[1:]))
+    has_outage = gap > float(max_gap)
+    if has_outage:
+        print(f"no write was acknowledged for {gap:.1f} s; the limit is {max_gap} s")
     wanted = {f"{int(counter):08d}" for _, counter in writes}
     lost = 0
     for address in addresses:
@@ -144,9 +153,9 @@ def judge(directory, *addresses):
     least, leaderless = members(directory)
     print(f"{len(writes)} writes, {lost} lost, longest gap {gap:.1f} s; never fewer than {least} members, "
           f"a new leader after {leaderless:.1f} s")
-    return 1 if lost or two or not writes else 0
+    return 1 if lost or two or has_outage else 0
 
 
 if __name__ == "__main__":
-    what, where, *members_at = sys.argv[1:]
-    sys.exit({"watch": watch, "judge": judge}[what](pathlib.Path(where), *members_at))
+    what, where, *arguments = sys.argv[1:]
+    sys.exit({"watch": watch, "judge": judge}[what](pathlib.Path(where), *arguments))

@@ -62,5 +62,5 @@ for host in "${machines[@]}"; do
     "$(on "$host" docker inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' zookeeper.pre-herd)"
 done
 expect 0 ops100 core/zookeeper-members.sh
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2
 report "three members adopted in $took s"

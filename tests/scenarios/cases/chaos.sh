@@ -91,5 +91,6 @@ for round in {1..8}; do
   [[ ${codes[*]} == *[^0\ ]* ]] || break
 done
 assert_equal "the exit statuses after $round rounds" "0 0 0 0 0" "${codes[*]}"
-assert_no_data_loss
+# A random fault may take the quorum away until the scripts converge at the end.
+assert_no_data_loss --max-gap $((${HERDC_MINUTES:-5} * 60 + 600))
 report "$steps steps with seed $seed, converged after $round rounds"

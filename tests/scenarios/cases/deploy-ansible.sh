@@ -132,7 +132,7 @@ build
 expect 0 workstation "${playbook[@]}"
 assert_equal "the versions" "v2 v2 v2" "$(versions)"
 assert_equal "the members that were not replaced" "" "$(instances zookeeper | grep -xF "$before")"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2
 commit second
 
 log "a broken version stops the rollout, and an excluded proxy is drained too"

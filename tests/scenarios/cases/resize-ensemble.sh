@@ -46,4 +46,4 @@ crash_leader
 converge core/zookeeper.sh
 machines=(ops100 ops110 ops120)
 assert_equal "the server IDs of three members" "1 2 3" "$(numbers)"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2

@@ -13,4 +13,4 @@ assert_equal "the versions before the confirmation" "v1 v1 v1" "$(versions)"
 echo yes >&"$keyboard"
 wait "$deployment" || fail "the first deployment failed: $(<"$WORK/deployment.log")"
 assert_equal "the versions" "v2 v2 v2" "$(versions)"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2

@@ -58,4 +58,4 @@ assert_matches 'first boot failed: .*ops130'
 first_boot 0 ops100
 assert_output "has already deployed this host"
 assert_equal "the ensemble" "$ensemble" "$(instances zookeeper)"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2

@@ -40,4 +40,4 @@ for host in "${machines[@]}"; do
 done
 assert_equal "the member that was updated last" "$(address_of "$first_leader")" "$(stopped | tail -n 1)"
 expect 0 workstation herdc status
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2

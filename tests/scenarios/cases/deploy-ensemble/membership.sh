@@ -31,4 +31,4 @@ assert_equal "the data of a former member" 5 "$(on ops140 cat /disk/ssd/data/zoo
 deploy
 assert_matches '^No changes\.'
 machines=(ops100 ops110 ops120)
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2

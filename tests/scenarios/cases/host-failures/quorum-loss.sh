@@ -20,5 +20,5 @@ for host in "${lost[@]}"; do
 done
 converge core/zookeeper.sh
 took=$((SECONDS - since))
-assert_no_data_loss
+assert_no_data_loss --max-gap 600 # there is no quorum while the two hosts are rebuilt
 report "quorum restored $took s after the hosts were ready"

@@ -27,5 +27,5 @@ before=$(containers)
 kill_dockerd ops110
 start_docker ops110
 assert_equal "a container" "$before" "$(containers)"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2
 report "back in the ensemble $took s after the boot"

@@ -13,5 +13,5 @@ for ((cuts = 1; cuts <= 30; ++cuts)); do
   [[ $output != *"port is already allocated"* ]] || break
 done
 assert_output "restarting Docker"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2
 report "the script restored the member after one of $cuts power failures left its port reserved"

@@ -8,6 +8,6 @@ converge core/zookeeper.sh
 took=$((SECONDS - since))
 last=$(for host in "${machines[@]}"; do echo "$(container "$host" zookeeper | cut -d ' ' -f 3) $host"; done | sort | tail -n 1)
 assert_equal "the host that is updated last" "$first_leader" "${last#* }"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2
 report "three members replaced in $took s, the leader last"
 baseline=$(<"$source/cluster.herd") # saves another rolling update

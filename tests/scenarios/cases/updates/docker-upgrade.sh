@@ -55,5 +55,5 @@ for host in "${machines[@]}"; do
   expect 0 "$host" machines/ops/prepare.sh
 done
 assert_equal "a container" "$before" "$(containers)"
-assert_no_data_loss 2
+assert_no_data_loss --min-members 2
 report "three hosts upgraded Docker without restarting a container"

@@ -68,4 +68,4 @@ remove_block service zookeeper
 expect 3 ops100 core/ops-up.sh --prune
 assert_output "ops100 is still a member of the ensemble"
 machines=(ops100)
-assert_no_data_loss 1
+assert_no_data_loss --min-members 1
