@@ -71,8 +71,7 @@ log "blank servers"
 build
 expect 1 ops100 test -e /usr/bin/python3
 before=$(snapshot)
-refused "${playbook[@]}" -e '{"herd_secrets": {}}'
-assert_output "no string for the secret from-env"
+refused --status 2 "no string for the secret from-env" "${playbook[@]}" -e '{"herd_secrets": {}}'
 expect 0 workstation "${playbook[@]}" --check
 assert_equal "a server after a dry run" "$before" "$(snapshot)"
 expect 0 workstation "${playbook[@]}"
@@ -95,23 +94,19 @@ log "refusals"
 cp -r "$source" "$home/staging"
 printf 'environment production {}\nenvironment staging {}\n' >>"$home/staging/cluster.herd"
 expect 0 workstation herdc build --quiet --env staging /root/staging/cluster.herd
-refused "${playbook[@]/generated\/e2e//root/staging/generated/e2e-staging}"
-assert_output "rc: 5"
+refused --status 2 "rc: 5" "${playbook[@]/generated\/e2e//root/staging/generated/e2e-staging}"
 [[ $output != *"Send the"* ]] || fail "a foreign deployment sent its files"
 
-refused "${playbook[@]}" --limit ops120
-assert_output "migrate must succeed first"
+refused --status 2 "migrate must succeed first" "${playbook[@]}" --limit ops120
 
 echo 'touch /tampered' >>"$tree/core/worker.sh"
-refused "${own_playbook[@]}"
-assert_output "core/worker.sh: FAILED"
+refused --status 2 "core/worker.sh: FAILED" "${own_playbook[@]}"
 [[ $output != *"own task on"* ]] || fail "the user's playbook continued"
 on workstation git checkout --quiet .
 
 change cluster.herd /disk/ssd/data/zookeeper /disk/ssd/other/zookeeper
 compile
-refused "${playbook[@]}"
-assert_output "herd_allow_data_change"
+refused --status 2 "herd_allow_data_change" "${playbook[@]}"
 expect 0 workstation "${playbook[@]}" --check -e herd_allow_data_change=zookeeper-data
 assert_matches '^changed: .ops100.*service zookeeper: replace'
 on workstation git checkout --quiet .
@@ -139,8 +134,7 @@ log "a broken version stops the rollout, and an excluded proxy is drained too"
 before=$(instances web | tail -n 1)
 change cluster.herd 'ports { http = 8080 }' 'ports { http = 8080 }, args = ["sh", "-c", "echo broken on purpose; exit 1"]'
 compile
-refused "${playbook[@]}" --limit '!ops100'
-assert_output "ops110 -> ops100"
+refused --status 2 "ops110 -> ops100" "${playbook[@]}" --limit '!ops100'
 assert_equal "the versions after a broken one" "v2 v2 v2" "$(versions)"
 assert_equal "the host after the failed one" "$before" "$(instances web | tail -n 1)"
 assert_cleaned_up

@@ -42,8 +42,7 @@ sql "INSERT INTO notes VALUES ('only in the WAL')"
 
 log "the data is lost"
 on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
-refused herdc deploy --yes --service-option=--init-volume "${slow[@]}"
-assert_output 'the volume is empty, but db has backups'
+refused 'the volume is empty, but db has backups' herdc deploy --yes --service-option=--init-volume "${slow[@]}"
 change cluster.herd 'backup = nearby' 'backup = nearby, restore = "latest"'
 deploy --service-option=--init-volume "${slow[@]}"
 assert_rows 1001
@@ -54,8 +53,7 @@ sql "INSERT INTO notes VALUES ('late')"
 late=$(sql 'SELECT now()')
 sql 'DROP TABLE notes'
 change cluster.herd '"latest"' "\"$early\""
-refused herdc deploy --yes "${slow[@]}"
-assert_output 'has not been restored'
+refused 'has not been restored' herdc deploy --yes "${slow[@]}"
 for rows in 1001 1002; do
   on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
   deploy --service-option=--init-volume "${slow[@]}"
@@ -69,8 +67,7 @@ log "a major upgrade"
 change cluster.herd "${base_tags[0]}" "${base_tags[1]}"
 echo 'job upgrade from std.postgres.upgrade { of = db }' >>"$source/cluster.herd"
 upgrade=(--skip-check HERD7053 --service-option=--allow-init-change "${slow[@]}")
-refused herdc deploy --yes "${upgrade[@]}"
-assert_output 'the server is running'
+refused 'the server is running' herdc deploy --yes "${upgrade[@]}"
 assert_rows 1001
 on ops100 docker stop db
 deploy "${upgrade[@]}"
@@ -81,8 +78,9 @@ sed -i '/^job upgrade/d' "$source/cluster.herd"
 
 log "a damaged backup fails the test restore"
 on ops100 sh -c 'find /srv/backups/db/backup -path "*/bundle/*" -type f -exec truncate --size 100 {} +'
-refused herdc run db-test-restore
-refused herdc status
+refused "job db-test-restore failed" herdc run db-test-restore
+refused failed herdc status
+assert_matches '^ops100 +db-test-restore +failed '
 
 log "the server becomes the first member of a cluster, with backups to S3"
 cat >>"$source/cluster.herd" <<'END'
@@ -104,7 +102,7 @@ change cluster.herd '["ops100", "ops110"]' '["ops100", "ops110", "ops120"]'
 change cluster.herd 'etcd.server { on = "ops100"' 'etcd.server { on = ops'
 deploy --limit ops100 "${slow[@]}"
 on ops100 docker stop etcd
-refused herdc deploy --yes --only etcd --limit ops110,ops120 --wait 10
+refused "The deployment stopped" herdc deploy --yes --only etcd --limit ops110,ops120 --wait 10
 [[ $(on ops110 docker logs etcd 2>&1) == *"has no data, and waits for https://$(address_of ops100):"* ]] || fail "a new member does not wait"
 deploy "${slow[@]}"
 for host in ops110 ops120; do assert_equal "the key" yes "$(on "$host" docker exec etcd etcdctl get kept --print-value-only)"; done
@@ -120,9 +118,9 @@ on ops110 sh -c 'echo precious >/srv/files/note && chown 1234:5678 /srv/files/no
 for job in copy-{near,far}; do
   expect 0 workstation herdc run "$job"
   expect 0 workstation herdc run "$job-test"
-  refused herdc run "$job-restore"
+  refused "job $job-restore failed" herdc run "$job-restore"
   on ops110 rm /srv/files/note
-  refused herdc run "$job"
+  refused "job $job failed" herdc run "$job"
   expect 0 workstation herdc run "$job-restore"
   assert_equal "the file" $'precious\n1234:5678' "$(on ops110 sh -c 'cat /srv/files/note; stat --format %u:%g /srv/files/note')"
 done

@@ -67,8 +67,7 @@ host=$(primary)
 power_off "$host"
 sleep 6 # a write that was in progress has ended
 end_event "a power failure"
-refused herdc restart db --wait 5 --limit "!$host"
-assert_output "the member on $host"
+refused "the member on $host" herdc restart db --wait 5 --limit "!$host"
 boot_server "$host"
 wait_for 300 "the former primary to follow" is_in_sync
 
@@ -99,15 +98,13 @@ log "the gate of etcd waits for an unhealthy member, and a new host replaces tha
 begin_event
 on ops100 docker exec etcd etcdctl put kept yes
 on ops120 docker pause etcd
-refused herdc restart etcd --wait 10 --limit ops100
-assert_output 'the member on ops120'
+refused 'the member on ops120' herdc restart etcd --wait 10 --limit ops100
 on ops120 docker unpause etcd
 on ops120 docker stop etcd
 others=$(container ops100 etcd)
 change cluster.herd $'etcd.server {\n  on     = servers' $'etcd.server {\n  on     = ["ops100", "ops110", "ops130"]'
 echo "machines spare { hosts = \"ops130\", address = \"$(address_of ops130)\", ssh { user = \"admin\" } }" >>"$source/cluster.herd"
-refused herdc deploy --yes "${slow[@]}"
-assert_output 'pass --prune'
+refused 'pass --prune' herdc deploy --yes "${slow[@]}"
 deploy --prune "${slow[@]}"
 voters() { on ops130 docker exec etcd etcdctl member list | awk -F ', ' '$6 == "false" { print $3 }' | sort | xargs; }
 assert_equal "the members" "ops100 ops110 ops130" "$(voters)"
@@ -144,8 +141,7 @@ new_server ops140
 } | sed 's/on     = \[.*/on = servers/' >"$WORK/recovery.herd"
 cp "$WORK/recovery.herd" "$source/cluster.herd"
 rm -r "$source/generated"
-refused herdc deploy --yes "${slow[@]}"
-assert_output 'the volume is empty, but db has backups'
+refused 'the volume is empty, but db has backups' herdc deploy --yes "${slow[@]}"
 change cluster.herd '  backup   = offsite' "  backup   = offsite, restore = \"$time\""
 deploy "${slow[@]}"
 assert_equal "the rows" "$rows" "$(sql ops140 'TABLE load ORDER BY 1')"

@@ -29,8 +29,7 @@ done
 deploy --limit ops
 assert_matches '^No changes\.'
 assert_output 'Skipped because of missing pins'
-refused herdc deploy --yes --limit ops --only marathon
-assert_output 'cannot deploy marathon: herd.lock does not pin'
-refused herdc status --limit ops
+refused 'cannot deploy marathon: herd.lock does not pin' herdc deploy --yes --limit ops --only marathon
+refused skipped herdc status --limit ops
 assert_matches '^ops100 +zookeeper +healthy'
 assert_matches '^ops100 +mesos-master +skipped'

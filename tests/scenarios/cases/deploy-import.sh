@@ -16,7 +16,7 @@ on ops100 sh -ec "
 work_in() { on ops100 sh -c "mkdir -p $1; printf '%s\n' 'cd $1' 'export DB_PASSWORD=Eev5ieth' >/root/environment"; } # DIRECTORY
 compose() { expect 0 ops100 docker compose --file "/root/compose/$1.yaml" "${@:2}"; }                                # PROJECT ARG…
 adopt() { run ops100 herdc deploy --adopt --yes "$@"; }
-refused_with() { ((code)) && assert_output "$1" || fail "the command succeeded"; }
+adoption_fails() { refused --on ops100 "$1" herdc deploy --adopt --yes "${@:2}"; } # MESSAGE OPTION…
 sql() { on ops100 docker exec "$1" sh -c 'psql --tuples-only --no-align "$DATABASE_URL" --command "$0"' "$2"; } # CONTAINER QUERY
 running() { on ops100 sh -c 'docker inspect --format "{{.Name}}:{{.HostConfig.RestartPolicy.Name}}" $(docker ps --quiet)' | sort | xargs; }
 assert_page() { assert_equal "the page" shop "$(at_switch curl --silent --max-time 10 "http://$(address_of ops100):8080/")"; }
@@ -61,26 +61,20 @@ before=$(running)
 expect 0 ops100 herdc import host "admin@ops100=$(address_of ops100)"
 on ops100 cat cluster.herd
 assert_equal "the mode of the secret" 600 "$(on ops100 stat --format %a secrets/pgpassword)"
-run ops100 herdc deploy --yes
-refused_with 'use --adopt'
-adopt
-refused_with '--discard-changes=shop-outsider-1'
+refused --on ops100 'use --adopt' herdc deploy --yes
+adoption_fails '--discard-changes=shop-outsider-1'
 on ops100 sed -i.good 's|"shop/outsider"|"nothing"|' cluster.herd
-adopt
-refused_with 'no service adopts it'
+adoption_fails 'no service adopts it'
 on ops100 docker create --name db 127.0.0.1:5000/acme/shop:1 >/dev/null
-adopt
-refused_with 'another container is named db'
+adoption_fails 'another container is named db'
 on ops100 docker rm db >/dev/null
 on ops100 sh -c "sed 's|\"shop/|\"other/|' cluster.herd.good >cluster.herd"
-adopt
-refused_with 'this host has its services in the project shop'
+adoption_fails 'this host has its services in the project shop'
 assert_equal "the containers" "$before" "$(running)"
 
 log "a broken health check of the last service"
 on ops100 sh -c 'sed s/index.html/missing/ cluster.herd.good >cluster.herd'
-adopt --discard-changes shop-outsider-1
-refused_with 'Restore the previous containers'
+adoption_fails 'Restore the previous containers' --discard-changes shop-outsider-1
 assert_equal "the containers" "$before" "$(running)"
 wait_for 60 "the old database" sql shop-web_app-1 'SELECT 1'
 sql shop-web_app-1 'INSERT INTO items VALUES (1001)'

@@ -55,14 +55,12 @@ assert_equal "the migrations" first "$(runs migrate)"
 
 log "a failed migration stops the deployment, and a rollback does not run the old one"
 change cluster.herd '"first"' '"broken"'
-refused herdc deploy --yes --only web
-assert_output "no such table"
+refused "no such table" herdc deploy --yes --only web
 assert_output "exit code 7"
 [[ $output != *"$secret_marker"* ]] || fail "the output contains a secret"
-refused herdc deploy --yes --limit ops100
-assert_output "job migrate must succeed first"
+refused "job migrate must succeed first" herdc deploy --yes --limit ops100
 assert_equal "the version of web" first "$(deployed_version)"
-refused herdc status
+refused failed herdc status
 assert_matches '^ops110 +migrate +failed '
 # Outside the releases, the group's script runs the newest scripts, as on a host that is deployed manually.
 on ops110 cp -aL /var/lib/herd/tree/e2e /root/tree

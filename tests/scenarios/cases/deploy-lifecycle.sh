@@ -5,8 +5,7 @@ rm "$source/herd.lock"
 on workstation sh -c 'rm /usr/bin/ansible* /usr/bin/python3*' # herdc needs neither; this changes only the overlay
 blank=$(snapshot)
 
-refused herdc deploy --yes --locked
-assert_output "is not pinned"
+refused --status 2 "is not pinned" herdc deploy --yes --locked
 deploy --dry-run
 assert_output zookeeper
 assert_equal "a server after a dry run" "$blank" "$(snapshot)"
@@ -45,8 +44,7 @@ assert_equal "the versions" "v2 v2 v2" "$(versions)"
 
 log "a broken version"
 change web/server.pl "'v2';" "'v3'; die 'broken on purpose';"
-refused herdc deploy --yes
-assert_output "broken on purpose"
+refused "broken on purpose" herdc deploy --yes
 assert_equal "the versions" "v2 v2 v2" "$(versions)"
 
 log "Ctrl-C while the first server is updated"
@@ -71,9 +69,8 @@ assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
 log "another environment"
 deployed=$(snapshot)
 echo 'environment staging {}' >>"$source/cluster.herd"
-refused herdc deploy --yes --env staging --prune
+refused "belongs to cluster e2e" herdc deploy --yes --env staging --prune
 assert_matches '^error: ops100: .* belongs to cluster e2e'
 assert_equal "a server" "$deployed" "$(snapshot)"
-refused herdc logs web --env staging
-assert_output "belongs to another deployment"
+refused "belongs to another deployment" herdc logs web --env staging
 report "three blank servers deployed in $took s; none of $(wc -l <"$requests") requests failed during the updates"

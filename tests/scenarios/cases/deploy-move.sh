@@ -59,8 +59,7 @@ log "the app has moved back"
 
 change cluster.herd 'on        = nomad' 'on        = k8s'
 change cluster.herd "$node" "$network.151"
-refused herdc deploy --yes --wait 15
-assert_output "keeps its servers, because no new one accepts connections: $network.151:"
+refused "keeps its servers, because no new one accepts connections: $network.151:" herdc deploy --yes --wait 15
 runs_on 2 2 || fail "the app does not run on both schedulers"
 change cluster.herd "$network.151" "$node"
 deploy

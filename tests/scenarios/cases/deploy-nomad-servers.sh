@@ -13,8 +13,7 @@ new_key=$(head -c 32 /dev/urandom | base64)
 # The servers do not know the new key yet. The first one is rolled back, and the others are not stopped.
 untouched=$(instances nomad | tail -n 2)
 echo "$new_key" >"$keys/gossip-key"
-refused herdc deploy --yes --only nomad
-assert_output "the gossip key is not in the servers' keyring"
+refused "the gossip key is not in the servers' keyring" herdc deploy --yes --only nomad
 assert_equal "a server after the first" "$untouched" "$(instances nomad | tail -n 2)"
 wait_for 120 "three voters" has_three_voters
 
@@ -31,16 +30,14 @@ assert_matches '^No changes\.'
 # The lock of a lost host keeps the servers from stopping, until it is broken.
 nomad_cli ops100 var put herd/roll lock=ops190 >/dev/null
 change cluster.herd 'memory = 1GiB' 'memory = 1GiB, settings { log_level = "warn" }'
-refused herdc deploy --yes --only nomad --limit ops100 --wait 5
-assert_output "ops190 is being updated"
+refused "ops190 is being updated" herdc deploy --yes --only nomad --limit ops100 --wait 5
 expect 0 ops100 /var/lib/herd/tree/e2e/core/nomad.sh --break-lock
 
 new_server ops150
 change cluster.herd 'on     = ops' 'on     = ["ops100", "ops110", "ops150"]'
 change cluster.herd 'ops[100..120 step 10]"' 'ops[100..120 step 10]", "ops150"]'
 change cluster.herd 'hosts   = "ops' 'hosts   = ["ops'
-refused herdc deploy --yes --only nomad --prune
-assert_output HERD7031
+refused HERD7031 herdc deploy --yes --only nomad --prune
 deploy --only nomad --prune --skip-check HERD7031 # the gate adds the new server before the old one leaves
 wait_for 120 "three voters" has_three_voters
 assert_equal "the servers" "ops100.global ops110.global ops150.global" \

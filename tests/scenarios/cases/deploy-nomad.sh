@@ -70,8 +70,7 @@ log "the leader $leader is killed"
 # With one server down, the gate protects the other two.
 servers=$(instances nomad)
 change cluster.herd 'memory = 1GiB' 'memory = 1GiB, settings { "server.heartbeat_grace" = "30s" }'
-refused herdc deploy --yes --only nomad --limit "$via" --wait 10
-assert_output "$leader is not a healthy voter"
+refused "$leader is not a healthy voter" herdc deploy --yes --only nomad --limit "$via" --wait 10
 assert_equal "the servers after a refused update" "$servers" "$(instances nomad)"
 
 # This deployment also gives every server, client and proxy a new certificate.
@@ -87,8 +86,7 @@ assert_equal "the new attribute" web "$(nomad_api "node/$node" | jq --raw-output
 log "the servers and the clients are updated"
 
 change cluster.herd 'masters = nomad' 'masters = nomad, nomad { misspelt = true }'
-refused herdc deploy --yes
-assert_output misspelt
+refused misspelt herdc deploy --yes
 assert_output "rolled back"
 change cluster.herd ', nomad { misspelt = true }' ''
 deploy

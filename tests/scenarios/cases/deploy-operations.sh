@@ -66,8 +66,7 @@ log "draining the holder of the virtual IP address"
 first=$(holder)
 expect 0 workstation herdc drain "$first"
 [[ $(holder) == ops??? && $(holder) != "$first" ]] || fail "the address is on $(holder)"
-refused herdc drain "$(holder)"
-assert_output '--allow-downtime zookeeper'
+refused '--allow-downtime zookeeper' herdc drain "$(holder)"
 expect 0 workstation herdc undrain "$first"
 receives_requests "$first" || fail "the host receives no requests again"
 assert_no_failed_request

@@ -73,15 +73,15 @@ publish
 log "an image that cannot boot, or that has a host's identity, is refused"
 cp "$source/cluster.herd" "$WORK/valid.herd"
 change cluster.herd 'std.host.image }' 'std.host.image, steps = [{ run = "ssh-keygen -A; systemd-machine-id-setup; rm /boot/vmlinuz-* /sbin/init /usr/sbin/grub-install" }] }'
-refused herdc deploy --yes --limit ops100 "${slow[@]}"
-for reason in 'no kernel' 'no init' 'no boot loader' 'an SSH host key' 'a machine ID'; do assert_output "$reason"; done
+refused --status 2 'no kernel' herdc deploy --yes --limit ops100 "${slow[@]}"
+assert_output 'no init' 'no boot loader' 'an SSH host key' 'a machine ID'
 cp "$WORK/valid.herd" "$source/cluster.herd"
 deploy --limit ops100 "${slow[@]}"
 
 log "another cluster's disk and a damaged image"
 on ops100 docker pause boot-system # it would repair the damage
 on ops100 dd if=/dev/zero of=/var/lib/herd/data/boot-system/current/root.tar.zst bs=1 count=8 seek=100000000 conv=notrunc status=none
-refused herdc status --limit ops100
+refused paused herdc status --limit ops100
 assert_matches '^ops100 +boot-system .*paused'
 blank_disks node11 4G 4G
 blank_disks node12 6G 1G
@@ -116,8 +116,7 @@ await_console node11 'starting the system on /dev/md'
 for host in "${nodes[@]}"; do await_console "$host" 'first boot has finished'; done
 
 log "the deployment"
-refused herdc deploy --yes "${accepted[@]}" "${slow[@]}"
-assert_output /etc/private/link
+refused /etc/private/link herdc deploy --yes "${accepted[@]}" "${slow[@]}"
 over_ssh node12 'install -d -m 0700 /etc/private && echo once >/opt/token && ln -s /opt/token /etc/private/link'
 deploy "${slow[@]}"
 for host in "${nodes[@]}"; do
@@ -140,13 +139,13 @@ switch_on node11 bios disk
 
 log "a reinstallation that would erase data is refused"
 over_ssh node12 'docker volume create cache && touch /var/lib/docker/volumes/cache/_data/file /var/lib/pet'
-refused herdc reinstall node12 ops100 --yes --limit '!node11' "${slow[@]}"
-assert_output 'cannot reinstall node12: the Docker volume cache has data'
+refused 'cannot reinstall node12: the Docker volume cache has data' \
+  herdc reinstall node12 ops100 --yes --limit '!node11' "${slow[@]}"
 assert_output 'cannot reinstall ops100'
 over_ssh node12 'docker volume rm cache'
 
 wait_for 1800 "the row on the remaining disk" answers node11
-refused herdc status
+refused degraded herdc status
 assert_matches '^node11 +\(os\) .*degraded'
 
 log "a reinstallation with another image"

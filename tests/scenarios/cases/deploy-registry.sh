@@ -30,7 +30,6 @@ expect 0 "$desk" herdc init /root/shop --hosts "admin@ops100=$(address_of ops100
 on "$desk" sh -c 'echo cd /root/shop >/root/environment'
 
 deploy() { expect 0 "$desk" herdc deploy --yes "$@"; }
-refused() { run "$desk" herdc deploy --yes "$@" && ((code)) || fail "the deployment succeeded"; }
 edit() { on "$desk" sed -i "$2" "$1"; } # FILE SCRIPT
 greet() { edit app/app.py "s/Hello from [a-z]*/Hello from $1/"; }
 assert_greeting() {
@@ -68,8 +67,7 @@ assert_greeting layers
 
 log "another Debian release under the database, and another architecture"
 edit cluster.herd 's/trixie-20261123/bookworm-20260824/'
-refused --dry-run
-assert_output PG_DEBIAN_RELEASE
+refused --on "$desk" PG_DEBIAN_RELEASE herdc deploy --yes --dry-run
 edit cluster.herd 's/bookworm-20260824/trixie-20261123/'
 run ops100 env HOSTTYPE=aarch64 /var/lib/herd/tree/shop/machines/servers/prepare.sh
 assert_output 'host ops100 is arm64, but the `architecture` of servers is amd64'
@@ -108,8 +106,7 @@ on "$desk" tee secrets/token <<<"$password" >/dev/null
 expect 0 "$desk" herdc lock
 on "$desk" tee secrets/token <<<wrong >/dev/null
 greet registry
-refused
-assert_output "the registry $private rejects the user ci"
+refused --on "$desk" "the registry $private rejects the user ci" herdc deploy --yes
 [[ $output != *Build* ]] || fail "an image was built before the login was checked"
 on "$desk" tee secrets/token <<<"$password" >/dev/null
 while :; do ps -eww -o args; sleep 0.1; done >"$WORK/processes" &

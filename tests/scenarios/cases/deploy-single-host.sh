@@ -25,7 +25,8 @@ assert_no_failed_request
 
 log "a broken version, a restart and a rollback without git"
 change cluster.herd '  image  = app' '  image  = app, args = ["false"]'
-refused herdc deploy --yes
+refused "The deployment stopped" herdc deploy --yes
+assert_matches '^error: ops[0-9]+: web'
 change cluster.herd ', args = ["false"]' ''
 deploy
 expect 0 workstation herdc restart web
@@ -57,8 +58,7 @@ stop_load
 log "a dump of the database, and the only copy of a service"
 on workstation sh -c 'herdc exec db -- pg_dump app >/root/dump.sql'
 (($(grep -c '^20[0-9-]* ' "$home/dump.sql") > 100)) || fail "the dump lacks the visits"
-refused herdc drain ops100
-assert_output '--allow-downtime db'
+refused '--allow-downtime db' herdc drain ops100
 expect 0 workstation herdc reboot --dry-run
 assert_output 'db: it runs only on ops100'
 

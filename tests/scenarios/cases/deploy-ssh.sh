@@ -6,7 +6,7 @@ start_machines
 assert_refused() {
   local before
   before=$(snapshot)
-  refused herdc deploy --yes
+  refused ops120 herdc deploy --yes
   assert_equal "the number of errors" 1 "$(grep -ci '^error' <<<"$output")"
   assert_matches "^error.*ops120.*($1)"
   assert_equal "a server" "$before" "$(snapshot)"
@@ -35,8 +35,7 @@ printf '%s\n' 'Defaults timestamp_timeout=0' 'admin ALL=(ALL) ALL' | on ops120 t
 echo "it's a \$ecret" >"$home/sudo-password"
 on ops120 chpasswd <<<"admin:$(<"$home/sudo-password")"
 assert_refused --ask-sudo-password
-refused herdc deploy --yes --sudo-password-file /root/vault-password
-assert_output "check the password"
+refused "check the password" herdc deploy --yes --sudo-password-file /root/vault-password
 sudo=(--sudo-password-file /root/sudo-password)
 
 new_server ops9
@@ -50,9 +49,10 @@ cp "$home/.ssh/known_hosts" "$WORK/known_hosts"
 fingerprint=$(on ops120 ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2)
 logins() { on ops120 journalctl --grep '^Accepted' | wc -l; }
 before=$(logins)
-refused herdc deploy --yes --accept-new-host ops120 </dev/null
-refused herdc deploy --yes --accept-new-host ops120=SHA256:other
-refused script --quiet --return --command 'herdc deploy --yes --accept-new-host ops120' /dev/null <<<n
+refused "verify it on that machine" herdc deploy --yes --accept-new-host ops120 </dev/null
+refused "and not SHA256:other" herdc deploy --yes --accept-new-host ops120=SHA256:other
+refused "the host key of ops120 was not accepted" \
+  script --quiet --return --command 'herdc deploy --yes --accept-new-host ops120' /dev/null <<<n
 assert_output "$fingerprint"
 assert_equal "the logins without a trusted key" "$before" "$(logins)"
 cmp "$WORK/known_hosts" "$home/.ssh/known_hosts" || fail "a rejected key was stored"
@@ -79,5 +79,4 @@ change web/server.pl "'v1'" "'v2'"
 deploy --parallel 1
 assert_equal "the versions" "v2 v2 v1" "$(versions)"
 change cluster.herd "admin@$(address_of ops110)" "admin@$(address_of ops100):22"
-refused herdc deploy --yes
-assert_output "the host is named ops100, not ops110"
+refused "the host is named ops100, not ops110" herdc deploy --yes

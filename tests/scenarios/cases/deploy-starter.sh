@@ -26,7 +26,8 @@ for host in "${machines[@]}"; do visit "$host"; done
 log "a new password together with a version that is rolled back"
 new_password db-password
 change cluster.herd '  image  = app' '  image  = app, args = ["false"]'
-refused herdc deploy --yes
+refused "The deployment stopped" herdc deploy --yes
+assert_matches '^error: ops[0-9]+: web'
 assert_site_works
 change cluster.herd ', args = ["false"]' ''
 deploy
@@ -49,35 +50,30 @@ logs_in app "$(<"$source/secrets/db-password")" || fail "the new password does n
 
 log "a value that only initialization reads"
 change cluster.herd 'username = "app"' 'username = "other"'
-refused herdc deploy --yes
-assert_output "only when it initializes its data"
+refused "only when it initializes its data" herdc deploy --yes
 change cluster.herd 'username = "other"' 'username = "app"'
 
 log "a version that fails only the route's check is rolled back"
 change cluster.herd '  image  = app' '  image  = app, args = ["gunicorn", "--bind=127.0.0.1:8000", "app"]'
-refused herdc deploy --yes --wait 20
-assert_output "web: rolled back"
+refused "web: rolled back" herdc deploy --yes --wait 20
 assert_site_works
 change cluster.herd ', args = ["gunicorn", "--bind=127.0.0.1:8000", "app"]' ''
 
 log "a mistyped check is rolled back before it reaches the second proxy"
 change cluster.herd 'check = "/health"' 'check = "/healthz"'
-refused herdc deploy --yes
-assert_output "no server passes the health check of route"
+refused "no server passes the health check of route" herdc deploy --yes
 assert_site_works
 change cluster.herd 'check = "/healthz"' 'check = "/health"'
 
 log "a wrong port is rolled back on the first host"
 change cluster.herd 'listen = 8000' 'listen = 8001'
-refused herdc deploy --yes --wait 20
-assert_output "fails the new health check"
+refused "fails the new health check" herdc deploy --yes --wait 20
 assert_output "web: rolled back"
 assert_site_works
 
 log "a new port that accepts connections, but fails the route's check, is rolled back too"
 change cluster.herd '  image  = app' '  image  = app, args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]'
-refused herdc deploy --yes --wait 20
-assert_output "fails the new health check"
+refused "fails the new health check" herdc deploy --yes --wait 20
 assert_site_works
 change cluster.herd ', args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]' ''
 change cluster.herd 'listen = 8001' 'listen = 8000'
@@ -85,20 +81,16 @@ deploy
 
 log "a new password for the database alone"
 new_password next-password # which the web service uses since the rotation
-refused herdc deploy --yes --only db
-assert_output "no server passes the health check of route"
-refused herdc status
-assert_output "has no healthy server"
+refused "no server passes the health check of route" herdc deploy --yes --only db
+refused "has no healthy server" herdc status
 deploy
 assert_site_works
 
 log "an emptied data directory"
 rows=$(on ops100 docker inspect --format '{{range .Mounts}}{{if eq .Destination "/data"}}{{.Source}}{{end}}{{end}}' db)
 on ops100 sh -c "docker stop db && find $rows -mindepth 1 -delete"
-refused herdc deploy --yes
-assert_output "which is now empty"
-refused herdc deploy --yes --service-option=--init-volume
-assert_output "the volume is empty, but db has backups"
+refused "which is now empty" herdc deploy --yes
+refused "the volume is empty, but db has backups" herdc deploy --yes --service-option=--init-volume
 change cluster.herd '  backup   = backups' '  backup   = backups, restore = "latest"'
 deploy --wait 300 --service-option=--init-volume
 assert_site_works
@@ -110,8 +102,7 @@ job stuck { image = app, on = db.hosts, schedule = "* * * * *", args = ["sleep",
 END
 deploy
 change cluster.herd '["sleep", "999"], health' '["sh", "-c", "sleep 4; exit 1"], health'
-refused herdc deploy --yes
-assert_output "late has crashed after its update"
+refused "late has crashed after its update" herdc deploy --yes
 status_shows() { run workstation herdc status && ((code == 1)) && grep -qE "$1" <<<"$output"; }
 wait_for 120 "the crash loop in the status" status_shows ' late +crash loop '
 wait_for 240 "the overdue job in the status" status_shows ' stuck +overdue '

@@ -28,7 +28,7 @@ assert_settled() {
 }
 
 update() { deploy "${deploy_options[@]}" "$@"; }
-failed_update() { refused herdc deploy --yes "${deploy_options[@]}" "$@"; }
+failed_update() { refused "$1" herdc deploy --yes "${deploy_options[@]}" "${@:2}"; } # MESSAGE OPTION…
 advised_options() { grep -oE -- '--launch-option [a-z]+=--destroy=[[:alnum:]@-]+' <<<"$1" | sort -u; }
 
 test_first_deployment() {
@@ -72,9 +72,8 @@ test_rollback() {
   change cluster.herd '"worker1"' '"worker2", fault = "crash"'
   change cluster.herd lone2 lone3
   echo 'export WORD=blue' >"$home/environment"
-  failed_update --wait 45
+  failed_update 'worker keeps crashing' --wait 45
   assert_matches '^ .*web: .*; .*(health check|probe failed).*\.\.\.$'
-  assert_matches 'worker keeps crashing'
   wait_for 30 "the end of the broken tasks" runs 0 '(web web3|store store3|worker worker2)'
   serves web web2,, || fail "the last healthy version is not served"
   runs 1 'worker worker1' || fail "the version before the crashing one does not run"
@@ -126,7 +125,7 @@ app loop from probe { version = "1", fault = "crash" }
 job huge from run { schedule = "manual", memory = 900GiB }
 job slow from run { schedule = "* * * * *", memory = 64MiB }
 END
-  failed_update
+  failed_update "The deployment stopped"
   start huge on workstation herdc run huge
   wait_for 120 "a scheduled run" runs 1 slow
   start slow on workstation herdc run slow
@@ -191,8 +190,7 @@ test_partition() {
   wait_for 300 "the status to name the agent" names_agent "$agent"
   wait_for 180 "the other apps to fail over" runs $((4 + before)) '(web|worker|client)'
   change cluster.herd lone3 lone4
-  failed_update --limit "*:!$agent" --only lone,store
-  assert_output "$agent is unreachable"
+  failed_update "$agent is unreachable" --limit "*:!$agent" --only lone,store
   assert_equal "the process of the single instance" "$single" "$(processes lone)"
   assert_no_overlap
 

@@ -72,10 +72,20 @@ start_deployment() {
 # shellcheck disable=SC2016 # the inner shell expands these
 send() { on workstation bash -c 'kill -s "$1" -- "-$(</root/group)"' - "$1"; }
 
-# refused COMMAND…: runs a command on the workstation, which must fail. Sets $output.
+# refused [--status N] [--on HOST] MESSAGE COMMAND…: runs a command on the workstation, or on HOST. The command must
+# exit with status N and print MESSAGE. The default status is 1, with which herdc reports errors. Sets $output.
 refused() {
-  run workstation "$@"
-  ((code)) || fail "$* succeeded"
+  local status=1 host=workstation
+  while [[ ${1-} == --status || ${1-} == --on ]]; do
+    case $1 in
+      --status) status=$2 ;;
+      --on) host=$2 ;;
+    esac
+    shift 2
+  done
+  [[ $# -ge 2 && -n $1 ]] || fail "refused needs a message and a command"
+  expect "$status" "$host" "${@:2}"
+  assert_output "$1"
 }
 
 # Prints the state of the servers: their containers, and the files that a deployment writes.

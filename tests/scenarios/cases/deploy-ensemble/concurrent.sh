@@ -7,8 +7,7 @@ exec {keyboard}<>"$home/keyboard"
 start deployment on workstation sh -c 'script --quiet --return --command "herdc deploy" /dev/null </root/keyboard'
 deployment=$started
 wait_for 120 "the confirmation prompt" grep -qiF '[y/N]' "$WORK/deployment.log"
-refused sh -c 'cp -a . /root/other && cd /root/other && herdc deploy --yes'
-assert_output "another deployment"
+refused "another deployment" sh -c 'cp -a . /root/other && cd /root/other && herdc deploy --yes'
 assert_equal "the versions before the confirmation" "v1 v1 v1" "$(versions)"
 echo yes >&"$keyboard"
 wait "$deployment" || fail "the first deployment failed: $(<"$WORK/deployment.log")"

@@ -34,7 +34,7 @@ assert_equal "the versions" "v1 v1 down" "$(versions)"
 
 ensemble=$(instances zookeeper)
 fingerprint() { on "$1" ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2; }
-refused herdc deploy --yes --accept-new-host "ops110=$(fingerprint ops110)"
+refused "host key" herdc deploy --yes --accept-new-host "ops110=$(fingerprint ops110)"
 assert_matches 'ops120.*host key.*changed'
 deploy --accept-new-host "ops120=$(fingerprint ops120)"
 assert_equal "the versions" "v1 v1 v1" "$(versions)"

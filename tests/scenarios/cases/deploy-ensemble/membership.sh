@@ -19,8 +19,7 @@ all_members_serve || fail "a member of the ensemble does not serve"
 
 five=$(instances zookeeper)
 change cluster.herd "  on     = ops" '  on     = ["ops100", "ops110", "ops120"]'
-refused herdc deploy --yes
-assert_output --prune
+refused --prune herdc deploy --yes
 assert_equal "the members without --prune" "ops100 ops110 ops120 ops130 ops140" "$(members)"
 assert_equal "a departing member without --prune" "$(tail -n 2 <<<"$five")" "$(instances zookeeper | tail -n 2)"
 

@@ -26,8 +26,7 @@ connects ops100 2181 on ops100 || fail "ZooKeeper does not listen"
 log "a new host cannot be added without the hosts that must admit it"
 before=$(instances zookeeper)
 change cluster.herd '["ops100"]' '["ops100", "ops110"]'
-refused herdc deploy --yes --limit ops110
-assert_output "on ops100 do not admit ops110 yet"
+refused "on ops100 do not admit ops110 yet" herdc deploy --yes --limit ops110
 
 log "prepare.sh admits it before the service is updated"
 compile

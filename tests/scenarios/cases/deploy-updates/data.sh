@@ -24,8 +24,7 @@ log "a new data directory"
 on ops100 touch /srv/one/note
 keepers=$(instances keeper)
 change cluster.herd /srv/one /srv/two
-refused herdc deploy --yes --only keeper
-assert_output "--allow-data-change notes"
+refused "--allow-data-change notes" herdc deploy --yes --only keeper
 assert_equal "the keepers" "$keepers" "$(instances keeper)"
 change cluster.herd /srv/two /srv/one
 
@@ -34,7 +33,7 @@ on ops120 docker stop keeper >/dev/null
 untouched=$(instances keeper | grep ^ops110)
 cp "$home/from-command" "$WORK/good"
 echo wrong >"$home/from-command"
-refused herdc deploy --yes --only keeper --limit 'all:!ops120' --wait 8
+refused "error: ops100: keeper" herdc deploy --yes --only keeper --limit 'all:!ops120' --wait 8
 on ops100 docker exec keeper cat /run/secrets/from-command | cmp - "$WORK/good" || fail "the secret was not rolled back"
 assert_equal "the second host" "$untouched" "$(instances keeper | grep ^ops110)"
 cp "$WORK/good" "$home/from-command"
@@ -43,8 +42,7 @@ log "the service moves away from its data"
 change cluster.herd $'on      = ops\n  memory  = 80MiB' $'on      = "ops100"\n  memory  = 80MiB'
 deploy --prune
 change cluster.herd 'on      = "ops100"' 'on      = "ops110"'
-refused herdc deploy --yes --prune
-assert_output "keeper would start on ops110 without its data on ops100"
+refused "keeper would start on ops110 without its data on ops100" herdc deploy --yes --prune
 expect 0 ops100 docker exec keeper test -e /data/note
 on ops110 touch /srv/one/note
 deploy --prune --allow-data-change notes

@@ -12,8 +12,7 @@ assert_equal "the versions" "v2 v2 v2" "$(versions)"
 
 untouched=$(instances web | tail -n 2)
 change web/server.pl "'v2';" "'v3'; die 'broken on purpose';"
-refused herdc deploy --yes
-assert_output "broken on purpose"
+refused "broken on purpose" herdc deploy --yes
 assert_equal "the versions after a broken one" "v2 v2 v2" "$(versions)"
 assert_equal "a host after the first" "$untouched" "$(instances web | tail -n 2)"
 
@@ -47,10 +46,10 @@ deploy
 expect 0 workstation herdc status
 on ops120 docker update --memory 64m --memory-swap 64m web >/dev/null
 on ops100 docker run --detach --name stranger "$first_image" >/dev/null
-refused herdc status
+refused stranger herdc status
 assert_matches '^ops120 +web .*memory'
 assert_matches '^ops100 +stranger '
-refused sh -c 'herdc status --format json >/root/status.json'
+refused stranger bash -o pipefail -c 'herdc status --format json | tee /root/status.json'
 jq --exit-status '.. | select(. == "stranger")' "$home/status.json" || fail "the JSON status lacks the foreign container"
 on ops100 docker rm --force stranger >/dev/null
 on ops120 docker update --memory 128m --memory-swap 128m web >/dev/null
