@@ -2,6 +2,14 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
 # Helpers for scenarios.
 
+# abort MESSAGE: fails the scenario, also from a subshell. `fail` ends only the current shell, and bash ignores the exit
+# status of a `$(…)` in an argument.
+abort() {
+  printf 'FAIL: %s\n' "$*" >&2
+  kill -TERM "$scenario_pid"
+  exit 1
+}
+
 # sections NAME…: runs cases/SCENARIO/NAME.sh for each NAME on the same hosts, unless run.sh was given other sections.
 sections() {
   local section
@@ -140,13 +148,27 @@ start_cluster() {
   converge core/ops-up.sh --wait 300 # the CPUs may be busy with other tests
 }
 
-# container HOST NAME: prints a fingerprint that changes when the container is replaced, restarted or renamed.
-container() { on "$1" docker inspect --format '{{.Name}} {{.Id}} {{.State.StartedAt}} {{.State.Running}}' "$2"; }
+# container HOST NAME: prints a fingerprint that changes when the container is replaced, restarted or renamed. The
+# container must exist.
+container() {
+  on "$1" docker container inspect --format '{{.Name}} {{.Id}} {{.State.StartedAt}} {{.State.Running}}' "$2" ||
+    abort "cannot inspect $2 on $1"
+}
 
-containers() { for host in "${machines[@]}"; do container "$host" zookeeper && container "$host" beacon; done; }
+# Prints the fingerprints of the containers of cluster.herd on all hosts.
+containers() {
+  local host
+  for host in "${machines[@]}"; do
+    container "$host" zookeeper
+    container "$host" beacon
+  done
+}
 
-# Prints the number of mutating API calls that all engines have received.
-mutating_calls() { cat "$WORK"/ops*/dockerd.log | grep -cE 'Calling (POST|PUT|DELETE) ' || true; }
+# Prints the number of mutating API calls that all engines have received. There must be at least one, because a count of
+# zero would mean that the logs do not record them.
+mutating_calls() {
+  cat "$WORK"/ops*/dockerd.log | grep -cE 'Calling (POST|PUT|DELETE) ' || abort "cannot count the API calls"
+}
 
 image_of() { on "$1" docker inspect --format '{{.Config.Image}}' "$2"; }
 

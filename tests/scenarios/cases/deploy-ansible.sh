@@ -56,7 +56,8 @@ build() {
 
 assert_cleaned_up() {
   for host in "${machines[@]}"; do
-    assert_equal "the lock and the files on $host" "" "$(on "$host" find /run -maxdepth 2 -name 'herd-ansible.*' -o -name '*.deployment')"
+    assert_empty "the lock and the files on $host" \
+      on "$host" find /run -maxdepth 2 -name 'herd-ansible.*' -o -name '*.deployment'
   done
 }
 
@@ -140,7 +141,7 @@ assert_equal "the host after the failed one" "$before" "$(instances web | tail -
 assert_cleaned_up
 on workstation git checkout --quiet .
 kill "${load[@]}"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+assert_no_failed_request
 report "$(wc -l <"$requests") requests during an update and a failed update; none failed"
 
 log "new secrets, with each command line on the workstation and on one server recorded"

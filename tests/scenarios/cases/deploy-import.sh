@@ -104,5 +104,5 @@ expect 0 ops100 herdc exec web-app --rm -- pg_isready --host sql_server
 log "pruning"
 assert_equal "the old containers" 3 "$(on ops100 docker ps --all --quiet --filter name=pre-herd | wc -l)"
 expect 0 ops100 herdc deploy --yes --prune
-assert_equal "the old containers" "" "$(on ops100 docker ps --all --quiet --filter name=pre-herd)"
+assert_empty "the old containers" on ops100 docker ps --all --quiet --filter name=pre-herd
 assert_equal "the rows" 1001 "$(sql web-app 'SELECT count(*) FROM items')"

@@ -131,6 +131,7 @@ change cluster.herd "$(sed -n '/^job backup/,$p' "$source/cluster.herd")" ""
 deploy
 assert_output "backup is no longer declared"
 deploy --prune
-assert_equal "the units" "" "$(on ops110 sh -c "find /etc/systemd -name '$timer*'; systemctl list-timers --no-legend '$timer*'")"
-assert_equal "the containers" "" "$(on ops110 docker ps --all --format '{{.Names}}')"
+assert_empty "the units" \
+  on ops110 sh -c "find /etc/systemd -name '$timer*'; systemctl list-timers --no-legend '$timer*'"
+assert_empty "the containers" on ops110 docker ps --all --format '{{.Names}}'
 expect 0 workstation herdc status

@@ -25,7 +25,7 @@ deployed=$(snapshot)
 deploy --locked
 assert_matches '^No changes\.'
 assert_equal "a server after another deployment" "$deployed" "$(snapshot)"
-assert_equal "the project" "" "$(on workstation git status --short)"
+assert_empty "the project" on workstation git status --short
 
 expect 0 workstation herdc status
 for service in zookeeper web edge; do assert_matches "^ops110 +$service +healthy "; done
@@ -64,7 +64,7 @@ deploy
 assert_output "Deploy web (ops110, ops120)"
 assert_equal "the versions" "v3 v3 v3" "$(versions)"
 kill "$load"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+assert_no_failed_request
 
 log "another environment"
 deployed=$(snapshot)

@@ -49,7 +49,11 @@ job_outputs() { find "$disks"/cow*/data -path '*/executors/ct*hello*/runs/*' -na
 printed_since() { comm -13 <(echo "$1") <(job_outputs) | xargs -r cat | grep Hello; }
 
 # Prints the ID of each container of Mesos, with its agent.
-tasks() { for host in "${agents[@]}"; do on "$host" docker ps --format "$host {{.ID}} {{.Image}}"; done | sort; }
+tasks() {
+  for host in "${agents[@]}"; do
+    on "$host" docker ps --format "$host {{.ID}} {{.Image}}" || abort "cannot list the tasks on $host"
+  done | sort
+}
 
 is_settled() { on workstation herdc status >"$WORK/status.log" 2>&1; }
 

@@ -43,7 +43,7 @@ assert_matches '^No changes\.'
 expect 0 workstation herdc run report
 assert_output "report of "
 assert_equal "the page" "Hello from Nomad" "$(greeting ops110)"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+assert_no_failed_request
 log "the app has moved to Kubernetes"
 
 change cluster.herd 'on        = k8s' 'on        = [nomad, k8s]'
@@ -67,5 +67,5 @@ wait_for 60 "the app to run only on Kubernetes" runs_on 0 2
 
 kill "$load"
 assert_equal "the containers of the proxies" "$proxies" "$(instances edge)"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+assert_no_failed_request
 report "$(wc -l <"$requests") requests during three moves between Nomad and Kubernetes, one of which was interrupted; none failed"

@@ -4,7 +4,11 @@
 source "$scenarios/deploy/nomad.sh"
 start_nomad_machines worker130 worker140
 
-tasks() { for host in "${nomad_clients[@]}"; do on "$host" docker ps --quiet --no-trunc --filter name=web; done; }
+tasks() {
+  for host in "${nomad_clients[@]}"; do
+    on "$host" docker ps --quiet --no-trunc --filter name=web || abort "cannot list the tasks on $host"
+  done
+}
 greets() { [[ $(greeting "$1") == "$2" ]]; }
 
 # status_of PATH [CURL_OPTION…]: prints the HTTP status of a request from the workstation to a server.
@@ -52,7 +56,7 @@ wait_for 60 "the old tasks to stop" two_tasks
 ! grep -Fxf <(echo "$running") <(tasks) || fail "a task was not restarted"
 for busy in "${nomad_clients[@]}"; do [[ -z $(on "$busy" docker ps --quiet --filter name=web) ]] || break; done
 expect 0 workstation herdc drain "$busy"
-assert_equal "the tasks of a drained client" "" "$(on "$busy" docker ps --quiet --filter name=web)"
+assert_empty "the tasks of a drained client" on "$busy" docker ps --quiet --filter name=web
 two_tasks
 expect 0 workstation herdc undrain "$busy"
 assert_equal "the eligible clients" 2 "$(nomad_api nodes | jq 'map(select(.SchedulingEligibility == "eligible")) | length')"
@@ -135,10 +139,10 @@ log "the client with the tasks is retired"
 for busy in "${nomad_clients[@]}"; do [[ -z $(on "$busy" docker ps --quiet --filter name=web) ]] || break; done
 change cluster.herd '  masters = nomad' "  masters = nomad, retired = [\"$busy\"]"
 deploy
-assert_equal "the containers of a retired client" "" "$(on "$busy" docker ps --quiet)"
+assert_empty "the containers of a retired client" on "$busy" docker ps --quiet
 ! on "$busy" sh -c 'systemctl is-active nomad || ls /var/lib/herd/agent' || fail "the client or its secrets are left"
 two_tasks
 
 kill "$load"
-assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"
+assert_no_failed_request
 report "$(wc -l <"$requests") requests during updates of the app, the servers and the clients, and the loss of the leader; none failed"

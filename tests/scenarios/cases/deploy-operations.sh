@@ -56,7 +56,7 @@ expect 0 workstation herdc restart web --dry-run
 assert_equal "a container after a dry run" "$before" "$(instances web)"
 guide 'herdc restart web'
 ! grep -Fxf <(echo "$before") <(instances web) || fail "a container was not restarted"
-before=$(instances zookeeper)
+before=$(instances zookeeper | only_existing)
 expect 0 workstation herdc restart zookeeper
 ! grep -Fxf <(echo "$before") <(instances zookeeper) || fail "a member was not restarted"
 wait_for 30 "the ensemble" all_members_serve
@@ -111,7 +111,7 @@ on ops100 sh -c 'ls /disk/ssd/data/zookeeper' | grep -q . || fail "the member ha
 change cluster.herd '  address = ' '  retired = ["ops100"]'$'\n''  address = '
 deploy
 machines=(ops110 ops120 ops130)
-assert_equal "the retired host's containers" "" "$(on ops100 docker ps --all --quiet)"
+assert_empty "the retired host's containers" on ops100 docker ps --all --quiet
 assert_equal "the retired host's units" "" "$(on ops100 sh -c 'ls /etc/systemd/system | grep herd-e2e' || true)"
 ! on ops100 iptables-save | grep -e 2181 -e 8080 || fail "the retired host has firewall rules"
 ! on ops100 grep -rlF "$secret_marker" /etc /var/lib/herd /run/herd || fail "the retired host has secrets"

@@ -8,7 +8,7 @@ get() { at_switch curl --silent --fail --max-time 10 --header "Host: $1.example.
 serves() { [[ $(get "$1") == "$2" ]]; }
 
 # The virtual hosts are PID namespaces inside this one.
-processes() { pgrep --full "^probe $1" || true; }
+processes() { pgrep --full "^probe $1" || (($? == 1)) || abort "cannot list the processes"; } # 1: no match
 runs() { [[ $(processes "$2" | wc -l) == "$1" ]]; } # COUNT 'NAME [VERSION]'
 
 # Prints the agent of a process, whose parent is the container's shim.
@@ -18,8 +18,7 @@ watch_overlaps() {
   while sleep 0.2; do ps -e -o args | awk '/^probe (lone|slow) / && seen[$2]++ { print $2 }'; done
 }
 
-assert_no_overlap() { assert_equal "the apps and jobs that ran twice" "" "$(sort -u "$WORK/overlaps.log")"; }
-assert_no_failed_request() { assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"; }
+assert_no_overlap() { assert_empty "the apps and jobs that ran twice" sort -u "$WORK/overlaps.log"; }
 
 assert_settled() {
   wait_for 180 "a healthy status" on workstation herdc status
@@ -166,7 +165,7 @@ test_maintenance() {
   cp "$source/cluster.herd" "$WORK/healthy.herd"
   change cluster.herd '  masters = ' "  retired = [\"$agent\"]"$'\n''  masters = '
   update
-  assert_equal "the containers of a retired agent" "" "$(on "$agent" docker ps --quiet)"
+  assert_empty "the containers of a retired agent" on "$agent" docker ps --quiet
   cp "$WORK/healthy.herd" "$source/cluster.herd"
   update
   assert_output "herdc undrain $agent"

@@ -92,19 +92,59 @@ refused() {
 snapshot() {
   local host
   for host in "${machines[@]}"; do
-    on "$host" sh -c 'find /etc /var/lib/herd /var/lib/dpkg /disk ! -type d ! -path "/disk/ssd/*/zookeeper/*" \
-      -printf "%p %s %T@ %l\n" 2>/dev/null | sort'
+    list_files "$host" /etc /var/lib/herd /var/lib/dpkg /disk | sort || abort "cannot list the files on $host"
+    inspect_containers "$host" zookeeper web edge
   done
-  instances zookeeper web edge
 }
 
-# instances SERVICE…: prints a line for each container, which changes when the container is replaced or restarted.
-instances() {
-  local host
-  for host in "${machines[@]}"; do
-    on "$host" docker container inspect --format "$host {{.Name}} {{.Id}} {{.State.StartedAt}}" "$@" 2>/dev/null | grep . || true
+# list_files HOST DIRECTORY…: prints the size and the modification time of each file, except for ZooKeeper's data.
+list_files() {
+  # shellcheck disable=SC2016 # expanded by the shell on the host
+  on "$1" sh -ec '
+    for directory; do
+      if [ -e "$directory" ]; then
+        find "$directory" -ignore_readdir_race -path "/disk/ssd/*/zookeeper/*" -prune -o \
+          ! -type d -printf "%p %s %T@ %l\n"
+      else
+        echo "$directory absent"
+      fi
+    done' - "${@:2}"
+}
+
+# inspect_containers HOST NAME…: prints `HOST /NAME ID START_TIME` for each container. Prints `HOST /NAME absent` if it
+# does not exist, and `HOST /NAME no-docker` if Docker is not installed. Any other error fails the scenario.
+inspect_containers() {
+  local host=$1 client existing='' name
+  client=$(on "$host" sh -c 'command -v docker || true') || abort "cannot run a command on $host"
+  if [[ -n $client ]]; then
+    existing=$(on "$host" docker ps --all --format '{{.Names}}') || abort "cannot list the containers on $host"
+  fi
+  for name in "${@:2}"; do
+    if [[ -z $client ]]; then
+      echo "$host /$name no-docker"
+    elif grep -qxF -- "$name" <<<"$existing"; then
+      on "$host" docker container inspect --format "$host {{.Name}} {{.Id}} {{.State.StartedAt}}" "$name" ||
+        abort "cannot inspect $name on $host"
+    else
+      echo "$host /$name absent"
+    fi
   done
 }
+
+# instances SERVICE…: prints the lines of `inspect_containers` for all servers. A line changes when its container is
+# replaced or restarted. At least one of the containers must exist.
+instances() {
+  local host lines
+  lines=$(for host in "${machines[@]}"; do inspect_containers "$host" "$@"; done) || exit
+  only_existing <<<"$lines" >/dev/null || abort "no server has a container of $*"
+  printf '%s\n' "$lines"
+}
+
+# Filters the output of `instances`, and keeps the containers that exist.
+only_existing() { grep -vE ' (absent|no-docker)$'; }
+
+# hosts_of SERVICE: prints the servers that have a container of the service, on one line.
+hosts_of() { instances "$1" | only_existing | cut -d ' ' -f 1 | paste -s -d ' '; }
 
 # over_ssh HOST SCRIPT: runs a script as root, also on a virtual machine.
 over_ssh() { on workstation ssh -o ConnectTimeout=60 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; }
@@ -124,7 +164,8 @@ start_load() {
   wait_for 30 "a slow response" grep -qs ' slow [^-]' "$requests"
 }
 
-assert_no_failed_request() { assert_equal "the failed requests" "" "$(awk '$4 ~ /^-/' "$requests")"; }
+# shellcheck disable=SC2016 # a program for awk
+assert_no_failed_request() { assert_empty "the failed requests" awk '$4 ~ /^-/' "$requests"; }
 
 stop_load() {
   kill "${load[@]}"

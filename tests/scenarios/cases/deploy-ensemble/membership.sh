@@ -25,7 +25,7 @@ assert_equal "a departing member without --prune" "$(tail -n 2 <<<"$five")" "$(i
 
 deploy --prune
 assert_equal "the members" "ops100 ops110 ops120" "$(members)"
-assert_equal "the hosts with a container" "ops100 ops110 ops120" "$(instances zookeeper | cut -d ' ' -f 1 | paste -s -d ' ')"
+assert_equal "the hosts with a container" "ops100 ops110 ops120" "$(hosts_of zookeeper)"
 assert_equal "the data of a former member" 5 "$(on ops140 cat /disk/ssd/data/zookeeper/myid)"
 deploy
 assert_matches '^No changes\.'

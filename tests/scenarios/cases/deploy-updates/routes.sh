@@ -15,7 +15,7 @@ start_load "$(address_of ops100)" www.test.example.com
 change cluster.herd $'on      = ops\n  memory  = 128MiB' $'on      = ["ops100", "ops110"]\n  memory  = 128MiB'
 deploy --prune --only web
 stop_load
-assert_equal "the hosts of web" "ops100 ops110" "$(instances web | cut -d ' ' -f 1 | xargs)"
+assert_equal "the hosts of web" "ops100 ops110" "$(hosts_of web)"
 change cluster.herd $'on      = ["ops100", "ops110"]\n  memory  = 128MiB' $'on      = ops\n  memory  = 128MiB'
 deploy
 

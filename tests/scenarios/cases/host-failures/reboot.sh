@@ -7,7 +7,7 @@ power_off ops110
 boot ops110 -
 expect 2 ops110 core/zookeeper.sh
 assert_output "no disk is mounted at /disk/ssd"
-assert_equal "the contents of the mount point" "" "$(on ops110 ls -A /disk/ssd)"
+assert_empty "the contents of the mount point" on ops110 ls -A /disk/ssd
 
 power_off ops110
 cp -a "$disks/ops120/data" "$disks/wrong"

@@ -62,7 +62,8 @@ declare -A seen=()
 for ((turn = 1; turn <= 30; ++turn)); do
   random_edit
   drift
-  before=$(container ops100 beacon 2>/dev/null) || before=''
+  before=$(on ops100 docker ps --all --quiet --filter 'name=^beacon$') # empty if the drift has removed it
+  if [[ -n $before ]]; then before=$(container ops100 beacon); fi
   calls=$(mutating_calls)
   expect 0 ops100 core/beacon.sh --plan
   plan=$output

@@ -44,7 +44,7 @@ assert_equal "the containers and apps without --prune" "$before /shop /stall" "$
 expect 0 ops110 core/ops-up.sh --prune
 assert_output "beacon: removed; data is kept in /disk/ssd/lamp"
 assert_equal "the data of the service" full "$(on ops110 cat /disk/ssd/lamp/oil)"
-assert_equal "the service's containers" "" "$(on ops110 docker ps --all --quiet --filter label=org.herdc.service=beacon)"
+assert_empty "the service's containers" on ops110 docker ps --all --quiet --filter label=org.herdc.service=beacon
 launch 0 --prune
 assert_equal "the apps" /shop "$(apps)"
 
