@@ -7,8 +7,10 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 require shellcheck git
 cd "$root"
 mapfile -t scripts < <(
-  git ls-files -- .ci cmake/tarball.sh examples/build.sh examples/run.sh 'tests/*.sh' 'tests/integration/*.sh' 'docs/*.sh' '.pre-commit*' |
-    grep -v '^tests/golden/' | xargs --no-run-if-empty grep -lE -m 1 '^#!.*\bbash\b|^# shellcheck shell='
+  git ls-files -- .ci cmake/tarball.sh examples/build.sh examples/run.sh 'tests/*.sh' 'docs/*.sh' '.pre-commit*' |
+    grep -vE '^tests/(golden|scenarios)/' |
+    xargs --no-run-if-empty grep -lE -m 1 '^#!.*\bbash\b|^# shellcheck shell='
+  git ls-files -- 'tests/scenarios/*.sh' # their .shellcheckrc names the shell
 )
 ((${#scripts[@]})) || fail "no script was found"
 shellcheck -x "${scripts[@]}"

@@ -22,6 +22,7 @@ cluster e2e { domain = "example.com" }
 machines ops { hosts = "ops100", address = "$(address_of ops100)", ssh { user = "admin" } }
 kubernetes batch { context = "test", namespace = "shop", nodes = ["$network.150"], storage_class = "manual" }
 END
+# shellcheck disable=SC2119 # the arguments are optional
 test_guarantees
 
 kube() { on_node kubectl --namespace shop "$@"; }

@@ -8,4 +8,5 @@ machines=(ops100) agents=(worker130 worker140)
 start_nomad_machines "${agents[@]}"
 sed -i '/^app web/,$d; s/"ops\[100..120 step 10\]"/"ops100"/' "$source/cluster.herd"
 echo 'let batch = nomad' >>"$source/cluster.herd"
+# shellcheck disable=SC2119 # the arguments are optional
 test_guarantees

@@ -17,7 +17,9 @@ work_in() { on ops100 sh -c "mkdir -p $1; printf '%s\n' 'cd $1' 'export DB_PASSW
 compose() { expect 0 ops100 docker compose --file "/root/compose/$1.yaml" "${@:2}"; }                                # PROJECT ARG…
 adopt() { run ops100 herdc deploy --adopt --yes "$@"; }
 adoption_fails() { refused --on ops100 "$1" herdc deploy --adopt --yes "${@:2}"; } # MESSAGE OPTION…
+# shellcheck disable=SC2016 # expanded by the shell in the container
 sql() { on ops100 docker exec "$1" sh -c 'psql --tuples-only --no-align "$DATABASE_URL" --command "$0"' "$2"; } # CONTAINER QUERY
+# shellcheck disable=SC2016 # expanded by the shell on the host
 running() { on ops100 sh -c 'docker inspect --format "{{.Name}}:{{.HostConfig.RestartPolicy.Name}}" $(docker ps --quiet)' | sort | xargs; }
 assert_page() { assert_equal "the page" shop "$(at_switch curl --silent --max-time 10 "http://$(address_of ops100):8080/")"; }
 

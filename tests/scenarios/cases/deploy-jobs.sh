@@ -76,7 +76,9 @@ log "a migration outlives its deployment and its script"
 change cluster.herd '"first"' '"slow"'
 start deployment on workstation setsid --wait sh -c 'echo $$ >/root/group; exec herdc deploy --yes'
 wait_for 120 "the migration to start" has_run migrate slow
+# shellcheck disable=SC2016 # expanded by the shell on the host
 on workstation bash -c 'kill -s KILL -- "-$(</root/group)"'
+# shellcheck disable=SC2016 # expanded by the shell on the host
 on ops110 bash -c 'for p in /proc/[0-9]*; do ! grep -qaP "core/migrate[.]sh\0" $p/cmdline || kill -s KILL ${p#/proc/}; done 2>/dev/null; true'
 start deployment on workstation herdc deploy --yes
 deployment=$started

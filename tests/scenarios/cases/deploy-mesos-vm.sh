@@ -8,6 +8,7 @@ require_programs HERDC_CLUSTERD
 require_emulator
 
 machines=(ops100) agent=cow21
+# shellcheck disable=SC2119 # the arguments are optional
 start_mesos_network
 new_mesos_server ops100
 

@@ -9,6 +9,7 @@ END
 deploy --build-network host
 commit v1
 
+# shellcheck disable=SC2016 # the backticks are literal
 mapfile -t unused < <(sed -n '/^```sh host$/,/^```$/{/^herdc /p}' "$root/docs/how-to/operations.md")
 guide() { # COMMAND: runs a line of the guide, which must succeed
   grep -qxF -- "$1" "$root/docs/how-to/operations.md" || fail "the guide lacks: $1"

@@ -10,6 +10,7 @@ new_desktop "$desk"
 
 # The index of testing expires within days, so a caching mirror may have an older one. Its signature is still verified.
 install_new_docker() { # HOST
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   on "$1" sh -ec '
     sed -i "s/ }$/, \"features\": { \"containerd-snapshotter\": true } }/" /etc/docker/daemon.json
     echo deb http://deb.debian.org/debian trixie main >/etc/apt/sources.list
@@ -52,6 +53,7 @@ deploy --locked
 assert_matches '^No changes\.'
 expect 0 "$desk" herdc status
 for host in "${machines[@]}"; do
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   on "$host" sh -c 'docker save "$(docker inspect --format "{{.Image}}" web)"' | on "$desk" sh -c 'cat >/root/saved.tar'
   expect 0 "$desk" herdc audit --require recorded /root/saved.tar
 done
@@ -70,6 +72,7 @@ edit cluster.herd 's/trixie-20261123/bookworm-20260824/'
 refused --on "$desk" PG_DEBIAN_RELEASE herdc deploy --yes --dry-run
 edit cluster.herd 's/bookworm-20260824/trixie-20261123/'
 run ops100 env HOSTTYPE=aarch64 /var/lib/herd/tree/shop/machines/servers/prepare.sh
+# shellcheck disable=SC2016 # the backticks are literal
 assert_output 'host ops100 is arm64, but the `architecture` of servers is amd64'
 
 log "a build on a host"

@@ -24,6 +24,7 @@ assert_targets() {
 
 assert_targets
 for host in ops100 ops110; do has_setting "$host" "replica: $host" || fail "$host has the file of another host"; done
+# shellcheck disable=SC2016 # a template for Prometheus
 assert_equal "the alert" 'sum(up{job="node"}) < 2 Only {{ $value }} of 3 hosts are up' \
   "$(api ops100 rules '.data.groups[0].rules[1] | "\(.query) \(.annotations.summary)"')"
 

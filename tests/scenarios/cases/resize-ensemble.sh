@@ -10,6 +10,7 @@ crash_leader() { # the old script may exit with status 3: it lacks the new membe
   local host
   host=$(leader) crashed=$host
   kill_dockerd "$host"
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   on "$host" sh -c 'kill -KILL $(grep -lsx java /proc/[0-9]*/comm | cut -d / -f 3)'
   start_docker "$host"
   run "$host" sh -c 'cd /srv/before 2>/dev/null; core/zookeeper.sh --wait 20'

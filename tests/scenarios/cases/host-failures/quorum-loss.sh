@@ -16,6 +16,7 @@ for host in "${lost[@]}"; do
   on "$host" mkdir -p /disk/ssd/data /disk/ssd/log
   on "$survivor" tar -C /disk/ssd --exclude=myid -c data/zookeeper log/zookeeper | on "$host" tar -C /disk/ssd -x
   number=$(on "$host" sed -n "s/^ *$host).*env_ZK_SERVER_ID=\([0-9]*\).*/\1/p" core/zookeeper.sh)
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   on "$host" sh -c 'echo "$1" >/disk/ssd/data/zookeeper/myid' - "$number"
 done
 converge core/zookeeper.sh

@@ -31,6 +31,7 @@ expect_no_failback() {
 
 stop_keepalived() { on "$had" docker stop edge-address >/dev/null; }
 stop_proxy() { on "$had" docker stop edge >/dev/null; }
+# shellcheck disable=SC2016 # expanded by the shell on the host
 kill_keepalived() { on "$had" sh -c 'kill -KILL "$(docker inspect --format "{{.State.Pid}}" edge-address)"'; }
 cut_power() { power_off "$had"; }
 kill_container() { on "$had" docker kill edge-address >/dev/null; }
