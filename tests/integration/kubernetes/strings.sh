@@ -41,7 +41,8 @@ for secret in word blob; do
 done
 address=$(kube get pods --output 'jsonpath={.items[0].status.podIP}')
 same "$(inside $app sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP $PORTS $(id -u) $(cat /proc/sys/net/ipv4/ip_unprivileged_port_start)
-  touch /scratch/new && ! touch /tmp/new 2>/dev/null')" "$address 80 8080 80 80 80,8080 1000 0" "the container"
+  touch /scratch/new && ! touch /tmp/new 2>/dev/null && echo read-only')" \
+  "$address 80 8080 80 80 80,8080 1000 0"$'\nread-only' "the container"
 
 log "a second launch changes nothing"
 versions() { kube get deployments,services,secrets --output 'jsonpath={.items[*].metadata.resourceVersion}'; }

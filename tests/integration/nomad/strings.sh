@@ -48,7 +48,8 @@ done
 ports=$(api "/v1/allocation/$(tasks "$id")" '.AllocatedResources.Shared.Ports | map({(.Label): .Value}) | add | "\(.http) \(.admin_api)"')
 same "$(inside "$id" sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP')" "10.82.0.5 $ports ${ports% *} ${ports% *}" "the address"
 same "$(inside "$id" sh -c 'echo $(id -u) $(grep "open files" /proc/1/limits | grep -o "[0-9][0-9]*") $(cat /proc/sys/net/core/somaxconn /shared/file)
-  touch /scratch/new && ! touch /new /shared/new 2>/dev/null')" '1000 500 600 777 shared' "the container options"
+  touch /scratch/new && ! touch /new /shared/new 2>/dev/null && echo read-only')" \
+  $'1000 500 600 777 shared\nread-only' "the container options"
 
 log "a second launch changes nothing"
 before=$(api "/v1/job/$id" .JobModifyIndex)
