@@ -24,8 +24,13 @@ expect_script 2 "run \`herdc deploy\`, or set HERD_SECRETS"
 deliver 2 "cannot read $delivered/token"
 expect_script 1 absent --status
 
-log "a delivered file is readable only by the container's user"
+log "a file that is missing on the host is reported"
 echo token-one >"$delivered/token"
+rm /etc/on-host
+deliver 2 /etc/on-host
+echo from-the-host >/etc/on-host
+
+log "a delivered file is readable only by the container's user"
 deliver 0 "reader: healthy"
 [[ $(mode_of token) == "1 400" && $(mode_of on-host) == "0 444" ]] || fail "modes: $(mode_of token), $(mode_of on-host)"
 [[ $("$docker" exec reader cat /run/secrets/token) == token-one ]] || fail "the user cannot read the secret"

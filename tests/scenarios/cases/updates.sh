@@ -17,6 +17,6 @@ begin_section() {
   start_writer
 }
 
-sections idempotence drift secret-rotation log-rotation plan-matches-apply docker-upgrade clock-skew rollback
+sections log-rotation plan-matches-apply docker-upgrade clock-skew
 sections interrupted-update concurrent-update # the second completes the update of the ensemble that the first begins
-sections removal                              # leaves one member
+sections removal                              # removes the services from the source

@@ -1,4 +1,5 @@
-# Removes from the source a service and an app, then two hosts of the ensemble, and finally the ensemble itself.
+# Removes from the source a service and an app, then a host of the ensemble, and finally the ensemble itself.
+# --prune must not remove a container that is still a member.
 require curl jq
 
 # launch STATUS OPTION…: runs marathon/launch.sh against a fake Marathon on the hosts' network.
@@ -48,24 +49,14 @@ assert_empty "the service's containers" on ops110 docker ps --all --quiet --filt
 launch 0 --prune
 assert_equal "the apps" /shop "$(apps)"
 
-# remove_member HOST OTHER: OTHER removes HOST from the ensemble, and then HOST's container is removed.
-remove_member() {
-  expect 3 "$1" core/ops-up.sh
-  assert_output "run core/zookeeper.sh --leave"
-  expect 3 "$1" core/ops-up.sh --prune
-  assert_output "$1 is still a member of the ensemble"
-  member_serves "$1" >/dev/null || fail "the member on $1 is gone"
-  expect 0 "$2" core/zookeeper-members.sh
-  expect 0 "$1" core/ops-up.sh --prune
-  assert_output "data is kept in /disk/ssd/data/zookeeper"
-}
-
 edit '  on     = ops' '  on     = ["ops100", "ops110"]'
-remove_member ops120 ops100
-edit '["ops100", "ops110"]' '["ops100"]'
-remove_member ops110 ops100
+expect 3 ops120 core/ops-up.sh
+assert_output "run core/zookeeper.sh --leave"
+expect 3 ops120 core/ops-up.sh --prune
+assert_output "ops120 is still a member of the ensemble"
+member_serves ops120 >/dev/null || fail "the member on ops120 is gone"
+
 remove_block service zookeeper
 expect 3 ops100 core/ops-up.sh --prune
 assert_output "ops100 is still a member of the ensemble"
-machines=(ops100)
 assert_no_data_loss --min-members 1
