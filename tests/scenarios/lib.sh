@@ -170,8 +170,6 @@ mutating_calls() {
   cat "$WORK"/ops*/dockerd.log | grep -cE 'Calling (POST|PUT|DELETE) ' || abort "cannot count the API calls"
 }
 
-image_of() { on "$1" docker inspect --format '{{.Config.Image}}' "$2"; }
-
 member_serves() { at_switch "$here/zookeeper_client.py" "$(address_of "$1")" 2181 srvr; }
 
 # Prints the leader's host. Waits until there is exactly one, because an election may be in progress.

@@ -111,16 +111,3 @@ kill_dockerd() { on "$1" sh -c 'kill -KILL "$(cat /var/run/docker.pid)" && rm -f
 
 disconnect() { at_switch ip link set "$1" down; }
 connect() { at_switch ip link set "$1" up; }
-
-# Starts registry.test.example.com, which contains the base image.
-start_registry() {
-  local host
-  cp -r "$base/registry" "$disks/registry"
-  sed -i "s|rootdirectory: .*/data|rootdirectory: $disks/registry/data|; s/addr: .*[0-9]/addr: $network.1:5000/" \
-    "$disks/registry/config.yml"
-  start registry nsenter --net="$switch" docker-registry serve "$disks/registry/config.yml"
-  for host in "${machines[@]}"; do
-    on "$host" tee -a /etc/hosts <<<"$network.1 registry.test.example.com" >/dev/null
-  done
-  wait_for 20 "the registry" at_switch curl --fail --silent "http://$network.1:5000/v2/"
-}
