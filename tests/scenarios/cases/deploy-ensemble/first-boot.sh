@@ -30,6 +30,7 @@ publish
 first_boot 0 ops120
 assert_output "web is incomplete: it needs a secret"
 wait_for 60 "the ensemble" all_members_serve
+assert_equal "the server ID of ops120" 3 "$(on ops120 cat /disk/ssd/data/zookeeper/myid)"
 assert_equal "the versions" "v1 v1 down" "$(versions)"
 
 ensemble=$(instances zookeeper)
