@@ -43,9 +43,11 @@ assert_equal "the versions" "v2 v2 v2" "$(versions)"
 [[ $output != *warning[:[]* ]] || fail "the deployment printed a warning"
 
 log "a broken version"
+untouched=$(instances web | tail -n 2)
 change web/server.pl "'v2';" "'v3'; die 'broken on purpose';"
 refused "broken on purpose" herdc deploy --yes
 assert_equal "the versions" "v2 v2 v2" "$(versions)"
+assert_equal "a host after the first" "$untouched" "$(instances web | tail -n 2)"
 
 log "Ctrl-C while the first server is updated"
 change web/server.pl " die 'broken on purpose';" ""

@@ -1,4 +1,4 @@
-# The web service is updated under load, breaks, and is rolled back. Then a server reboots, and another is changed
+# The web service is updated under load, and reverted with Git. Then a server reboots, and another is changed
 # manually.
 first_image=$(on ops100 docker inspect --format '{{.Image}}' web)
 others=$(instances beacon edge)
@@ -9,12 +9,6 @@ change web/server.pl "'v1'" "'v2'"
 deploy
 commit v2
 assert_equal "the versions" "v2 v2 v2" "$(versions)"
-
-untouched=$(instances web | tail -n 2)
-change web/server.pl "'v2';" "'v3'; die 'broken on purpose';"
-refused "broken on purpose" herdc deploy --yes
-assert_equal "the versions after a broken one" "v2 v2 v2" "$(versions)"
-assert_equal "a host after the first" "$untouched" "$(instances web | tail -n 2)"
 
 # The image of the first commit is now only on the servers.
 on workstation git reset --quiet --hard HEAD~
