@@ -1,4 +1,4 @@
-# The project of `herdc init` on two servers: password changes, versions that fail late, and a job that hangs.
+# The project of `herdc init` on two servers: dumps, password changes, versions that fail late, and a job that hangs.
 machines=(ops100 ops110)
 start_machines
 rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
@@ -13,8 +13,43 @@ new_password() { # SECRET
   old=$(cat "$source/secrets/$1" 2>/dev/null) || true
   echo "it's \\ :new \$$RANDOM" >"$source/secrets/$1"
 }
+sql() { on ops100 docker exec --user postgres db psql --no-align --tuples-only --command "$1" app; }
 
+# Adds the jobs `backup` and `restore` of examples/web. Their volume is renamed, because the project has its own
+# `backups`.
+add_dump_jobs() {
+  cp "$root/examples/web/db/backup.sh" "$source/db/"
+  sed -e '/^volume backups/,$!d' \
+    -e 's/\(volume\|=\) backups/\1 dumps/' \
+    -e 's/"server2"/"ops110"/' \
+    -e 's/backup_schedule/"0 3 1 1 *"/' \
+    "$root/examples/web/cluster.herd" >>"$source/cluster.herd"
+}
+
+add_dump_jobs
 deploy --build-network host
+assert_site_works
+
+log "a dump on a full disk fails, and keeps the last good dump even if it has expired"
+visits=$(sql 'SELECT count(*) FROM visits')
+expect 0 workstation herdc run backup
+assert_output "wrote "
+on ops110 sh -e <<'END'
+cp -a /srv/shop /root/
+mount -t tmpfs -o size=1m small /srv/shop
+cp -a /root/shop /srv/
+touch --date "30 days ago" /srv/shop/backups/latest
+! cat /dev/zero >/srv/shop/filler 2>/dev/null
+END
+refused herdc run backup
+
+log "the dump replaces a table, and fills an empty database"
+for loss in 'DELETE FROM visits' 'DROP TABLE visits'; do
+  sql "$loss"
+  expect 0 workstation herdc run restore
+  assert_equal "the visits after a restore" "$visits" "$(sql 'SELECT count(*) FROM visits')"
+done
+on ops110 umount /srv/shop
 assert_site_works
 
 log "a new password"
