@@ -75,6 +75,7 @@ isolate() {
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
   mkdir -m 0755 "$work"
+  as_root+=(HERDC_SEED="${HERDC_SEED-}" HERDC_MINUTES="${HERDC_MINUTES-}") # sudo clears the environment
   "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" HERDC_DEBIAN="${HERDC_DEBIAN-}" "${unshare[@]}" "$0" "$@" &
   inner=$!
   wait "$inner" || status=$?

@@ -23,6 +23,13 @@ sections() {
   done
 }
 
+# Seeds RANDOM with HERDC_SEED, or with the time. Prints the seed, and sets $seed.
+seed_random() {
+  seed=${HERDC_SEED:-$(date +%s)}
+  RANDOM=$seed
+  log "HERDC_SEED=$seed replays these steps"
+}
+
 compile() { "$HERDC" build "$source/cluster.herd" >"$WORK/build.log" 2>&1 || fail "$(cat "$WORK/build.log")"; }
 
 # deliver HOST…: copies the generated directory to /srv/herd on the hosts.

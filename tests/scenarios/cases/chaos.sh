@@ -1,9 +1,7 @@
 # Chaos test: scripts start on random hosts and are sometimes killed, while hosts lose their network, power or dockerd
 # during replacements and membership changes. After all faults are cleared, the scripts must converge.
 # HERDC_MINUTES sets the duration, and HERDC_SEED replays an earlier run.
-seed=${HERDC_SEED:-$(date +%s)}
-RANDOM=$seed
-log "HERDC_SEED=$seed replays these steps"
+seed_random
 
 # pick WORD…: sets $picked to a random WORD. Avoids a subshell, in which bash reseeds RANDOM.
 pick() {

@@ -6,5 +6,5 @@ since=$SECONDS
 start_cluster
 report "from empty hosts to a healthy ensemble in $((SECONDS - since)) s"
 
-sections reboot quorum-loss stale-port
+sections reboot quorum-loss
 sections replace-host-new-name # leaves two members

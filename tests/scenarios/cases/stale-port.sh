@@ -1,6 +1,9 @@
 # The power fails while Docker keeps restarting a member that has the wrong disk. This repeats until Docker boots with
-# the member's port reserved for a container that no longer exists.
+# the member's port reserved for a container that no longer exists. HERDC_SEED repeats the delays of an earlier run.
 
+seed_random
+edit '"/disk/ssd/data/zookeeper" }' '"/disk/ssd/data/zookeeper", requires_mount = "/disk/ssd" }'
+start_cluster
 start_writer
 cp -a "$disks/ops120/data" "$disks/wrong"
 for ((cuts = 1; cuts <= 30; ++cuts)); do
