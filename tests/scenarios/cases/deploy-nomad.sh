@@ -1,5 +1,5 @@
 # examples/nomad on three servers and two clients: TLS and ACLs, an app behind the proxy, updates of the app, the
-# servers and the clients under load, and the loss of the leader.
+# servers and the clients under load, and the loss of the leader. The sections then maintain the servers.
 # shellcheck source=tests/scenarios/deploy/nomad.sh
 source "$scenarios/deploy/nomad.sh"
 start_nomad_machines worker130 worker140
@@ -11,10 +11,10 @@ tasks() {
 }
 greets() { [[ $(greeting "$1") == "$2" ]]; }
 
-# status_of PATH [CURL_OPTION…]: prints the HTTP status of a request from the workstation to a server.
+# status_of PATH [CURL_OPTION…]: prints the HTTP status of a request from the workstation to the server $via.
 status_of() {
   on workstation curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' --cacert secrets/nomad/ca.pem \
-    --connect-to "::$(address_of ops100):4646" "${@:2}" "https://server.global.nomad/v1/$1" || true
+    --connect-to "::$(address_of "${via:-ops100}"):4646" "${@:2}" "https://server.global.nomad/v1/$1" || true
 }
 
 deploy
@@ -143,6 +143,11 @@ assert_empty "the containers of a retired client" on "$busy" docker ps --quiet
 ! on "$busy" sh -c 'systemctl is-active nomad || ls /var/lib/herd/agent' || fail "the client or its secrets are left"
 two_tasks
 
+via=ops100 # remains a server in all sections
+sections rotation
+
 kill "$load"
 assert_no_failed_request
 report "$(wc -l <"$requests") requests during updates of the app, the servers and the clients, and the loss of the leader; none failed"
+
+sections replace-server

@@ -1,9 +1,19 @@
-# The procedures of docs/how-to/nomad.md that concern only the servers: a new token, a new gossip key, and the
-# replacement of a server.
-# shellcheck source=tests/scenarios/deploy/nomad.sh
-source "$scenarios/deploy/nomad.sh"
-start_nomad_machines worker130
-deploy --only nomad
+# The token and the gossip key are rotated as in docs/how-to/nomad.md, and the lock of a lost host is broken.
+
+# Prints for each attempt whether any server answers a request that needs a leader. The load on the app cannot show
+# that, because the proxies keep their routes while Nomad is down.
+poll_servers() {
+  local host result
+  while sleep 0.5; do
+    result=unavailable
+    for host in "${machines[@]}"; do
+      [[ $(via=$host status_of services "${reader[@]}" --max-time 20) == 200 ]] || continue
+      result=available
+      break
+    done
+    echo "$(date +%T) $result"
+  done
+}
 
 keys=$source/secrets/nomad
 old_token=$(nomad_api acl/token/self | jq --raw-output .AccessorID)
@@ -20,25 +30,20 @@ wait_for 120 "three voters" has_three_voters
 nomad_cli ops100 operator gossip keyring install "$new_key"
 nomad_cli ops100 operator gossip keyring use "$new_key"
 nomad_cli ops100 acl token create -type=management -json | jq --raw-output .SecretID >"$keys/token"
-deploy --only nomad
+start poller poll_servers
+poller=$started
+wait_for 60 "a response from Nomad" grep -qw available "$WORK/poller.log"
+deploy
+kill "$poller"
+assert_equal "the times at which no server answered" "" "$(sed -n '/unavailable/p' "$WORK/poller.log")"
 nomad_cli ops100 operator gossip keyring remove "$old_key"
 nomad_cli ops100 acl token delete "$old_token"
 wait_for 120 "three voters" has_three_voters
-deploy --only nomad
+deploy
 assert_matches '^No changes\.'
 
 # The lock of a lost host keeps the servers from stopping, until it is broken.
 nomad_cli ops100 var put herd/roll lock=ops190 >/dev/null
-change cluster.herd 'memory = 1GiB' 'memory = 1GiB, settings { log_level = "warn" }'
+change cluster.herd 'settings { ' 'settings { log_level = "warn", '
 refused "ops190 is being updated" herdc deploy --yes --only nomad --limit ops100 --wait 5
 expect 0 ops100 /var/lib/herd/tree/e2e/core/nomad.sh --break-lock
-
-new_server ops150
-change cluster.herd 'on     = ops' 'on     = ["ops100", "ops110", "ops150"]'
-change cluster.herd 'ops[100..120 step 10]"' 'ops[100..120 step 10]", "ops150"]'
-change cluster.herd 'hosts   = "ops' 'hosts   = ["ops'
-refused HERD7031 herdc deploy --yes --only nomad --prune
-deploy --only nomad --prune --skip-check HERD7031 # the gate adds the new server before the old one leaves
-wait_for 120 "three voters" has_three_voters
-assert_equal "the servers" "ops100.global ops110.global ops150.global" \
-  "$(nomad_api operator/raft/configuration | jq --raw-output '[.Servers[].Node] | sort | join(" ")')"
