@@ -87,6 +87,7 @@ service work {
   on      = core
   memory  = 16MiB
   cpus    = 0.1
+  ready   = 1s
   network = "host"
   allow HERD4110 because "these engines have no bridge"
   args    = ["/bin/sleep", "1000000"]
@@ -96,6 +97,7 @@ service rest {
   on      = core
   memory  = 16MiB
   cpus    = 0.1
+  ready   = 1s
   network = "host"
   allow HERD4110 because "these engines have no bridge"
   args    = ["/bin/sleep", "1000000"]

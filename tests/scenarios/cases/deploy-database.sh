@@ -7,6 +7,7 @@ rm -r "${source:?}"/{web,web.vault,generated,cluster.herd}
 cp -r "$root/examples/database"/{app,cluster.herd} "$source/"
 sed -i "s/10\.0\.0\./$network./g" "$source/cluster.herd"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+shorten_route_intervals
 mkdir "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
 for name in db cache metrics backup; do echo "it's \$a \"$name\" #$RANDOM" >"$source/secrets/$name"; done
 openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"

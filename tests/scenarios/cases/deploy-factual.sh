@@ -10,6 +10,7 @@ echo 'allow HERD6224 because "the test has no agents that would pull images"' >>
 cp "$base/herd.lock" "$source/"
 echo "export CONFIG_KEY=$secret_marker" >>"$home/environment"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+shorten_route_intervals
 
 deploy --limit ops --build-network host
 assert_matches '^Deployed to 3 hosts'

@@ -29,6 +29,7 @@ sed -E -e '/^pxe boot /d; /^allow HERD7001 /d; /^  (os|ssh_keys) +=/d; /^  disk 
   -e "s|^(let git_host_key = \"git.example.com) .*|\\1 $(cut -d ' ' -f 1,2 "$disks/git50/root/upper/etc/ssh/ssh_host_ed25519_key.pub")\"|" \
   -e '/^app /,/^}/s/^(  cpus +=).*/\1 0.25/; s/= 4GiB/= 512MiB/; s/"1GB"/"64MB"/; s/size = 20GiB/size = 1GiB/' \
   "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
+shorten_route_intervals
 cp "$WORK/git50/key" "$home/key"
 cat >"$home/environment" <<END
 export CONFIG_KEY="\$(cat /root/key)" DEPLOY_KEY="\$(cat /root/key)" POSTGIS_PASSWORD=$secret_marker-postgis

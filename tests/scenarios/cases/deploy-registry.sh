@@ -44,6 +44,8 @@ assert_greeting() {
 sent_to() { at_switch ip -json -stats link show "$1" | jq '.[0].stats64.tx.bytes'; }
 engine_of() { on "$1" docker info --format '{{.ServerVersion}} {{.Driver}}'; }
 
+edit cluster.herd "$short_route_intervals"
+
 log "without a registry"
 deploy
 assert_greeting herdc

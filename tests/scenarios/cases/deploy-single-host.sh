@@ -6,6 +6,7 @@ rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
 expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100)"
 cp "$base/herd.lock" "$source/"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+shorten_route_intervals
 change app/app.py '    elif environ' '    elif environ["PATH_INFO"] == "/slow":
         status, text = "200 OK", query("SELECT 1 FROM pg_sleep(1)")
     elif environ'
@@ -99,6 +100,7 @@ service feeds {
 END
 change cluster.herd '  password = db-password' '  password = db-password, roles = { feeds = feeds-password }'
 change cluster.herd '  route "*"' '  route "feeds.example.com" { to = feeds.ports.http, check = "/healthcheck" }'$'\n''  route "*"'
+shorten_route_intervals
 deploy_feeds() { # PASSWORD
   echo "$1" >"$source/secrets/feeds-password"
   deploy --build-network host --verbose

@@ -5,6 +5,7 @@ rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
 expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100),admin@ops110=$(address_of ops110)"
 cp "$base/herd.lock" "$source/"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+shorten_route_intervals
 
 visit() { at_switch curl --silent --show-error --fail --max-time 10 "http://$(address_of "$1")/"; }
 assert_site_works() { for host in "${machines[@]}"; do wait_for 30 "the page on $host" visit "$host"; done; }

@@ -58,6 +58,11 @@ change() {
   printf '%s\n' "${text/"$2"/"$3"}" >"$source/$1"
 }
 
+# Each deployment waits for the longest check interval of the routes, which is 10 s by default. It never waits for less
+# than 2 s, and a shorter interval would also shorten HAProxy's timeout for the connection of a check.
+short_route_intervals='/^ *route .*}$/{/interval/!s/{ /{ interval = 2s, /}' # a sed script
+shorten_route_intervals() { sed -i "$short_route_intervals" "$source/cluster.herd"; }
+
 commit() { on workstation git add --all && on workstation git commit --quiet --message "$1"; }
 
 # deploy OPTION…: runs `herdc deploy`, which must succeed. Sets $output.

@@ -21,6 +21,7 @@ start_nomad_machines() {
   change cluster.herd '"worker[130..140 step 10]"' "$(jq --null-input --compact-output '$ARGS.positional' --args "$@")"
   # Nomad loses the output of a task that exits before its logger has attached (hashicorp/nomad issue 6931).
   change cluster.herd '["date", "+report of %F"]' '["sh", "-c", "date \"+report of %F\"; sleep 10"]'
+  shorten_route_intervals
   pin_nomad <"$base/herd.lock" >"$source/herd.lock"
   compile
   local library=$contexts

@@ -7,6 +7,7 @@ service store {
   on     = ops
   memory = 64MiB
   cpus   = 1
+  ready  = 1s
   ports { http = { listen = 8080, host_port = 9090, allow_from = "cluster" } }
 }
 END
