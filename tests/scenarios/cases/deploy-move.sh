@@ -59,7 +59,9 @@ log "the app has moved back"
 
 change cluster.herd 'on        = nomad' 'on        = k8s'
 change cluster.herd "$node" "$network.151"
-refused "keeps its servers, because no new one accepts connections: $network.151:" herdc deploy --yes --wait 15
+# The short limit ends the wait for the proxies, which never get a new server. The pods keep their usual limit.
+refused "keeps its servers, because no new one accepts connections: $network.151:" \
+  herdc deploy --yes --wait 15 --launch-option kubernetes=--wait=600
 runs_on 2 2 || fail "the app does not run on both schedulers"
 change cluster.herd "$network.151" "$node"
 deploy
