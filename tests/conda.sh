@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the directory of a program that Debian does not package. A program that is not in PATH is installed from
-# conda-forge into build/conda, or into $HERDC_CONDA.
+# conda-forge into the tests' cache, or into the user's own cache if that one is not writable.
 #
 #   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24 | zig
 #
@@ -25,9 +25,14 @@ if found=$(command -v "$program"); then
   exit
 fi
 
-cache=${HERDC_CONDA:-$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/build/conda}
-mkdir -p "$cache"
-exec 9>"$cache/lock"
+# shellcheck source=tests/cache.sh
+source "$(dirname "${BASH_SOURCE[0]}")/cache.sh"
+cache=$cache/conda
+if ! mkdir -p "$cache" 2>/dev/null || [[ ! -w $cache ]]; then
+  cache=${XDG_CACHE_HOME:-~/.cache}/herdc-tests/conda
+  mkdir -p "$cache"
+fi
+exec 9<"$cache"
 flock 9 # tests run in parallel
 if [[ ! -e $cache/$name.installed ]]; then
   command -v micromamba >/dev/null || { printf 'SKIP: neither %s nor micromamba is installed\n' "$program" >&2 && exit 77; }

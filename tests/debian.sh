@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
 # Usage: tests/debian.sh [RELEASE]
-# Creates a tarball of a minimal Debian in build/cache/, and prints its path. RELEASE is bookworm or trixie, and defaults
-# to $HERDC_DEBIAN or else to trixie.
+# Creates a tarball of a minimal Debian in the tests' cache, and prints its path. RELEASE is bookworm or trixie, and
+# defaults to $HERDC_DEBIAN or else to trixie.
 #
 # Uses this host's apt mirror. Requires root, because debootstrap creates device nodes and sets file owners.
 set -euo pipefail
 
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=tests/cache.sh
+source "$(dirname "${BASH_SOURCE[0]}")/cache.sh"
+
 # The tarball is rebuilt after a week, so that tests use current packages.
 keep_days=7
 suite=${1:-${HERDC_DEBIAN:-trixie}}
-cache=$PWD/build/cache
 tarball=$cache/$suite-minbase.tar
 
 mirror() {

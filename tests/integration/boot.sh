@@ -72,8 +72,7 @@ boots() {
 }
 
 "$HERDC" build --quiet --locked --output "$WORK/generated" "$root/examples/factual/cluster.herd"
-mkdir -p "$cache"
-debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
+debian=$("$root/tests/debian.sh")
 cached boot "$(stat -c '%s %Y' "$debian" | key_of)" make_boot_tree
 machine=$WORK/machine
 cp -a "$cached" "$machine"

@@ -5,6 +5,8 @@
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 fakes=$root/tests/fakes
+# shellcheck source=tests/cache.sh
+source "$root/tests/cache.sh"
 
 # shellcheck source=tests/integration/assertions.sh
 source "$here/assertions.sh"
@@ -75,8 +77,8 @@ isolate() {
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
   mkdir -m 0755 "$work"
-  as_root+=(HERDC_SEED="${HERDC_SEED-}" HERDC_MINUTES="${HERDC_MINUTES-}") # sudo clears the environment
-  "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" HERDC_DEBIAN="${HERDC_DEBIAN-}" "${unshare[@]}" "$0" "$@" &
+  "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" HERDC_DEBIAN="${HERDC_DEBIAN-}" \
+    HERDC_CACHE="$cache" HERDC_SEED="${HERDC_SEED-}" HERDC_MINUTES="${HERDC_MINUTES-}" "${unshare[@]}" "$0" "$@" &
   inner=$!
   wait "$inner" || status=$?
   inner=''

@@ -3,7 +3,6 @@
 # Fixtures of the scenarios: a Debian root file system with Docker, and the cluster's images, built by the generated
 # images/build.sh. They are cached in $cache under a hash of their inputs.
 
-cache=${HERDC_CACHE:-/var/cache/herdc-tests}
 base_tags=(bookworm-20260824-slim trixie-20261123-slim) # the default, and that of `herdc init`; both name one image
 
 # Packages that a host has before prepare.sh runs, in addition to Debian's essential ones.
@@ -45,8 +44,7 @@ prepare_fixtures() {
 
 # Sets $debian to the tarball of a minimal Debian, $stamp to its version, and $base to the base image's cache entry.
 prepare_base() {
-  mkdir -p "$cache"
-  debian=$(HERDC_CACHE=$cache "$root/tests/debian.sh")
+  debian=$("$root/tests/debian.sh")
   stamp=$(stat -c '%s %Y' "$debian")
   cached base "$(key_of <<<"$stamp ${base_tags[*]}${has_both_releases-}")" make_base
   base=$cached

@@ -27,7 +27,7 @@ start_mesos_network() {
   prepare_base
   prepare_server
   cached mesos-bases "$({ echo "$stamp" && declare -f make_mesos_bases stand_in &&
-    find -L "$HERDC_CLUSTERD" ${HERDC_MARATHON:+"$HERDC_MARATHON"} ${HERDC_CHRONOS:+"$HERDC_CHRONOS"} -printf '%p %s %T@\n'; } | key_of)" make_mesos_bases
+    find -L "$HERDC_CLUSTERD" ${HERDC_MARATHON:+"$HERDC_MARATHON"} ${HERDC_CHRONOS:+"$HERDC_CHRONOS"} -printf '%P %s %T@\n'; } | key_of)" make_mesos_bases
   base=$cached images=$WORK/no-images
   mkdir -p "$source" "$images"/{layers,docker} "$WORK/packages" "$disks" # these disks do not fit in memory
   jq --arg url "$package_url" --arg digest "sha256:$(sha256sum <"$HERDC_CLUSTERD" | cut -c -64)" \
