@@ -71,8 +71,12 @@ run_scenario() {
   source "$case_file"
 }
 
-# Prints checksums of the real host's /etc, which no scenario may change.
-own_etc() { find /etc -xdev -type f -print0 | sort -z | xargs -0 sha256sum; }
+# Prints checksums of the real host's /etc, which no scenario may change. Outside CI it prints nothing, because the user
+# may install a package or edit a file while a scenario runs.
+own_etc() {
+  [[ ${CI-} == true ]] || return 0
+  find /etc -xdev -type f -print0 | sort -z | xargs -0 sha256sum
+}
 etc_before=$(own_etc)
 
 # Run in a subshell, so that `set -e` applies.
