@@ -7,6 +7,8 @@ compose=$(command -v docker-compose) || compose=''
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl ansible-vault setpriv jq
@@ -22,7 +24,7 @@ fi
 isolate "$compose"
 
 data=$WORK/docker-data
-mkdir -p "$data" "$WORK"/{bin,stub,home,lab,local}
+mkdir -p "$WORK"/{bin,stub,home,lab,local}
 cp "$HERDC" "$WORK/bin/herdc"
 cp "$compose" "$WORK/bin/docker-compose"
 export HOME=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock PATH=$WORK/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -30,6 +32,7 @@ unset XDG_STATE_HOME
 cd "$WORK"
 
 herdc init shop --hosts laptop=10.66.0.9 >/dev/null
+pin_to_mirror shop
 cp -r "$root"/examples/{web,nomad,kubernetes} .
 rm -rf {web,nomad,kubernetes}/{herd.lock,generated}
 cp "$here/compose/source.herd" lab/cluster.herd
@@ -45,15 +48,16 @@ END
 source environment
 ansible-vault encrypt_string --stdin-name token <lab/token 2>/dev/null | cat >lab/vault.yml
 
+# `herdc up` keeps its own record of builds, so it reuses the cached images through the engine's build cache.
+cp -r shop starter
+herdc build --quiet starter/cluster.herd
+cached_images "$WORK/starter"
+cp -a "$images/docker" "$data"
+
 # The virtual host has no network access. So `herdc up` first pins and builds here, until it reaches a stub of Compose.
 log "pin and build the images"
-registry "$WORK/registry"
+registry "$(mirror)"
 engine building
-base "$registry/library/debian:bookworm-20260824-slim"
-for tag in bookworm-20260824-slim trixie-20261123-slim; do # the default, and that of `herdc init`
-  "$docker" tag "$registry/library/debian:"{bookworm-20260824-slim,"$tag"}
-  "$docker" push --quiet "$registry/library/debian:$tag" >/dev/null
-done
 mirror_for_skopeo "$HOME"
 # shellcheck disable=SC2016 # the stub expands these
 printf '#!/bin/sh\n[ "$1" = version ] && echo 2 || { echo reached Compose; exit 1; }\n' >stub/docker-compose

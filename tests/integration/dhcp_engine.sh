@@ -6,13 +6,15 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap ip iptables udhcpc
 isolate "$@"
 
 data=$WORK/docker-data
-mkdir -p "$WORK/cluster" "$data" "$WORK/client"
+mkdir -p "$WORK/cluster"
 cat >"$WORK/cluster/cluster.herd" <<'END'
 cluster lab { domain = "lab.example.com", registry = "registry.example.com:5000" }
 network lan { subnet = "10.79.0.0/24", dynamic { first = "10.79.0.100", last = "10.79.0.100" } }
@@ -20,15 +22,7 @@ machines ops { hosts = "ops1", address = "10.79.0.1" }
 machines workers { hosts = "worker", address = "10.79.0.11", mac = "52:54:00:aa:00:11" }
 dhcp kea { on = ops, memory = 128MiB }
 END
-export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
-
-log "start a private registry and dockerd, and create a base image"
-registry "$WORK/registry"
-engine building
-base "$registry/library/debian:bookworm-20260824-slim"
-"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
-mirror_for_skopeo "$WORK/home"
-HOME=$WORK/home "$HERDC" lock "$WORK/cluster/cluster.herd"
+pin_to_mirror "$WORK/cluster"
 
 # tree NAME SED: builds an edited copy of the source.
 tree() {
@@ -42,10 +36,8 @@ tree replaced 's/00:aa:/00:bb:/'
 tree bad 's/128MiB/&, kea { option-data = [{ name = "no-such-option", data = "1" }] }/'
 tree larger 's/128MiB/160MiB, kea { interfaces-config = { interfaces = ["lan"] } }/'
 
-log "images/build.sh builds the images"
-"$WORK/first/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
-stop "$dockerd"
-stop "$registry_pid"
+cached_images "$WORK/first-source"
+cp -a "$images/docker" "$data"
 
 "$here/machine.sh" --name ops1 --address 10.80.0.1/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
   "$here/dhcp/machine.sh" "$WORK"

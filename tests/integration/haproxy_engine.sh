@@ -6,6 +6,8 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap python3 ip iptables openssl curl
@@ -14,17 +16,10 @@ isolate "$@"
 
 cluster=$WORK/cluster
 data=$WORK/docker-data
-mkdir -p "$cluster" "$data" "$WORK/client"
+mkdir -p "$cluster" "$WORK/client"
 cp "$here/haproxy_engine/cluster.herd" "$cluster/"
 export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
-
-log "start a private registry and dockerd, and create a base image"
-registry "$WORK/registry"
-engine building
-base "$registry/library/debian:bookworm-20260824-slim"
-"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
-mirror_for_skopeo "$WORK/home"
-HOME=$WORK/home "$HERDC" lock "$cluster/cluster.herd"
+pin_to_mirror "$cluster"
 
 # tree NAME SED: builds an edited copy of the source.
 tree() {
@@ -40,10 +35,12 @@ tree acme 's|certificates = \[certificate\]|acme = { email = "ops@example.com", 
   /^machines/a secret account { from_env = "ACCOUNT_KEY" }\nsecret pebble { file = "/etc/herd/pebble.pem" }'
 grep -q second "$WORK/route/haproxy/edge.cfg" || fail "the route was not added"
 
-log "images/build.sh builds the images"
-"$WORK/first/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
+cached_images "$WORK/first-source"
+cp -a "$images/docker" "$data"
+registry "$(mirror)"
+engine auditing
 for variant in first acme; do # recorded images are not built again by `herdc deploy`
-  cp "$WORK/first/images/built.json" "$WORK/$variant-source/generated/proxy-engine/images/"
+  cp "$images/built.json" "$WORK/$variant-source/generated/proxy-engine/images/"
   "$HERDC" lock --built "$WORK/$variant-source/cluster.herd"
 done
 cp "$HERDC" "$WORK/herdc"

@@ -5,6 +5,7 @@
 #              [--tree DIR --disk DIR] [--switch NETNS] -- COMMAND…
 #
 # The root file system is an in-memory overlay of the real one. The --work directory is shared, under the same path.
+# So is the tests' cache, which has the layers of the cached images.
 # --bind mounts another real directory at TO, which dockerd needs because its data cannot be on an overlay. The network
 # has loopback and one isolated interface. All processes end when the command exits or this script is killed. Requires
 # root or passwordless sudo.
@@ -77,6 +78,7 @@ root_file_system() {
   mount -t tmpfs tmpfs "$tree/tmp"
   # The checkout may be under /tmp or on a separate mount.
   if [[ $lower == / ]]; then binds+=("$checkout:$checkout"); fi
+  if [[ -d $cache ]]; then binds+=("$cache:$cache"); fi
   for pair in "$work:$work" ${binds+"${binds[@]}"}; do
     mkdir -p "$tree${pair#*:}"
     mount --bind "${pair%%:*}" "$tree${pair#*:}"
@@ -84,6 +86,8 @@ root_file_system() {
 }
 
 checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=tests/cache.sh
+source "$checkout/tests/cache.sh"
 root=$work/.machine
 disk=${disk:-$root}
 mkdir -p "$root"

@@ -6,6 +6,8 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap ip iptables dig git ssh-keygen jq curl
@@ -13,9 +15,8 @@ isolate "$@"
 
 hosts=(ops1 ops2 ops3)
 project=$WORK/shared/project
-data=$WORK/docker-data
 declare -A machine
-mkdir -p "$project" "$data" "$WORK/client" "$WORK/shared"/{server,secrets}
+mkdir -p "$project" "$WORK/shared"/{server,secrets}
 cd "$project"
 
 on() { nsenter --target "${machine[$1]}" --mount --uts --ipc --net --pid -- /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
@@ -23,7 +24,7 @@ at_switch() { nsenter --net="$switch" "$@"; }
 
 boot() { # HOST
   mkdir "$WORK/$1"
-  cp -a "$data" "$WORK/$1/docker"
+  cp -a "$images/docker" "$WORK/$1/docker"
   start "$1" "$here/machine.sh" --name "$1" --address "10.78.0.${1#ops}/24" --switch "$switch" --work "$WORK/$1" \
     --bind "$WORK/$1/docker:/var/lib/docker" --bind "$WORK/shared:$WORK/shared" -- \
     bash -c "dockerd --exec-root /run/docker-exec --cgroup-parent /${WORK##*/} & wait"
@@ -95,19 +96,10 @@ git config user.signingKey "$WORK/shared/server/signer"
 git config gpg.format ssh
 git config commit.gpgSign true
 
-log "images/build.sh builds the images"
-export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
-registry "$WORK/registry"
-engine building
-base "$registry/library/debian:bookworm-20260824-slim"
-"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
-mirror_for_skopeo "$WORK/home"
-HOME=$WORK/home "$HERDC" lock
+pin_to_mirror "$project"
 compile
-generated/demo/images/build.sh --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
-sshd_image=$("$docker" image ls --format '{{.Repository}}:{{.Tag}}' demo/sshd)
-stop "$dockerd"
-stop "$registry_pid"
+cached_images "$project"
+sshd_image=$(jq --raw-output .images.sshd.reference "$images/built.json")
 
 log "boot three hosts"
 start switch unshare --net sh -c 'ip link add switch up type bridge && ip address add 10.78.0.200/24 dev switch &&

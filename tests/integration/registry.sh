@@ -6,27 +6,27 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 require_herdc
 require "$docker" dockerd docker-registry skopeo debootstrap curl openssl ip iptables
 isolate "$@"
 
 project=$WORK/project
-data=$WORK/builder
-mkdir -p "$project" "$data" "$WORK/box7" "$WORK/other" "$WORK/disk" "$WORK/client"
+data=$WORK/docker-data
+mkdir -p "$project" "$WORK/box7" "$WORK/other" "$WORK/disk" "$WORK/client"
 cp "$here/registry/cluster.herd" "$project/"
 export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 
-log "start a private dockerd, and create a base image"
-registry "$WORK/registry"
-engine building
-base "$registry/library/debian:bookworm-20260824-slim"
-"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
-mirror_for_skopeo "$WORK/home"
-HOME=$WORK/home "$HERDC" lock "$project/cluster.herd"
+pin_to_mirror "$project"
 "$HERDC" build "$project/cluster.herd" >/dev/null
+cached_images "$project"
+cp -a "$images/docker" "$data"
 
-log "images/build.sh builds the images and bundles the registry's"
+log "images/build.sh bundles the registry's image"
+registry "$(mirror)"
+engine bundling
 "$project/generated/images/images/build.sh" --network host --bundle=registry >"$WORK/build.log" 2>&1 ||
   fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
 stop "$dockerd"

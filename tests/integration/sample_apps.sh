@@ -6,33 +6,25 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 require_herdc
-require "$docker" dockerd docker-registry debootstrap git ip iptables curl jq python3 ssh-keygen
+require "$docker" dockerd docker-registry skopeo debootstrap git ip iptables curl jq python3 ssh-keygen
 isolate "$@"
 
 data=$WORK/docker-data
-mkdir -p "$WORK/project" "$data" "$WORK/client" "$WORK/debs"
+mkdir -p "$WORK/project" "$WORK/debs"
 {
   cat "$here/sample_apps/platform.herd"
   sed -n "/^# The post's two sample apps/,/^proxy /p" "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$WORK/project/cluster.herd"
-export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 
-log "start a private registry and dockerd, and pin a local base image"
-registry "$WORK/registry"
-engine building
-pinned=$(jq -r '.bases | keys[] | select(contains("/debian:trixie"))' "$root/examples/factual/herd.lock")
-base "$registry/${pinned#docker.io/}"
-digest=$("$docker" push "$registry/${pinned#docker.io/}" | grep -oE 'sha256:[0-9a-f]{64}')
-jq --arg name "$pinned" --arg digest "$digest" --null-input '{bases: {($name): $digest}, version: 1}' >"$WORK/project/herd.lock"
+pin_to_mirror "$WORK/project"
 "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.log" 2>&1 || fail "$(<"$WORK/build.log")"
 tree=$WORK/project/generated/demo
-
-log "build the images of the apps"
-"$tree/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
-stop "$dockerd"
-stop "$registry_pid"
+cached_images "$WORK/project"
+cp -a "$images/docker" "$data"
 
 log "unpack sshd, Rack and WEBrick from Debian, so that the test needs no rubygems.org"
 (cd "$WORK/debs" && apt-get download -qq libwrap0 openssh-server ruby-rack ruby-webrick 2>/dev/null) || fail "cannot download the packages"

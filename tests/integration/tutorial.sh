@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # Runs the `sh host` blocks of the first tutorial against a real dockerd. tests/cli/docs.py runs its other blocks.
 #
-# The tutorial's host is a simulated machine without network access, so the image is built beforehand by another dockerd
-# that shares its data directory.
+# The tutorial's host is a simulated machine without network access, so its data directory comes from the cache of
+# built images.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=tests/integration/engine/lib.sh
 source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$root/tests/scenarios/fixtures.sh"
 
 if [[ ${1-} == --on-host ]]; then
   WORK=$2
@@ -36,25 +38,16 @@ isolate "$@"
 blocks() { awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$root/docs/tutorial/first-service.md"; }
 
 data=$WORK/docker-data
-mkdir -p "$WORK/shop" "$data" "$WORK/client" "$WORK/bin"
+mkdir -p "$WORK/shop" "$WORK/bin"
 cp "$HERDC" "$WORK/bin/herdc"
 blocks "herd cluster.herd" >"$WORK/shop/cluster.herd"
 blocks "html index.html" >"$WORK/shop/index.html"
-blocks "sh host" | grep -vx 'herdc lock' >"$WORK/commands" # it runs below, where there is a registry
-export DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
+blocks "sh host" | grep -vx 'herdc lock' >"$WORK/commands" # pin_to_mirror replaces it
 
-log "build the image from a local registry's base"
-registry "$WORK/registry"
-engine building
-base "$registry/library/debian:bookworm-20260824-slim"
-"$docker" push --quiet "$registry/library/debian:bookworm-20260824-slim" >/dev/null
-mirror_for_skopeo "$WORK/home"
-HOME=$WORK/home "$HERDC" lock "$WORK/shop/cluster.herd"
+pin_to_mirror "$WORK/shop"
 "$HERDC" build "$WORK/shop/cluster.herd"
-"$WORK/shop/generated/shop/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "$(tail -n 30 "$WORK/build.log")"
-stop "$dockerd"
-stop "$registry_pid"
+cached_images "$WORK/shop"
+cp -a "$images/docker" "$data"
 
-unset DOCKER_HOST
 "$here/machine.sh" --name web1 --address 10.0.0.1/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \
   "$here/tutorial.sh" --on-host "$WORK"

@@ -5,9 +5,7 @@
 #   HERDC=build/release/herdc tests/scenarios/run.sh tests/scenarios/deploy-recording.sh
 machines=(ops100 ops110)
 start_machines
-rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
-expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100),admin@ops110=$(address_of ops110)"
-cp "$base/herd.lock" "$source/"
+init_starter
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 deploy --build-network host
 commit "Add the shop"

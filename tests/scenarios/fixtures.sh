@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the scripts that source this file
-# Fixtures of the scenarios: a Debian root file system with Docker, and the cluster's images, built by the generated
-# images/build.sh. They are cached in $cache under a hash of their inputs.
+# Fixtures of the scenarios and the integration tests: a Debian root file system with Docker, a base image, and the
+# images of a project. They are cached in $cache under a hash of their inputs.
 
 base_tags=(bookworm-20260824-slim trixie-20261123-slim) # the default, and that of `herdc init`; both name one image
 
@@ -11,16 +11,17 @@ docker_packages=(docker.io docker-cli)
 machine_packages=("${docker_packages[@]}" iproute2 chrony jq procps)
 
 # cached KIND KEY FUNCTION: sets $cached to a cache directory. On a cache miss, calls FUNCTION DIRECTORY to fill it.
+# FUNCTION runs in a subshell, so that a hit and a miss leave the same variables.
 cached() {
   local lock
   cached=$cache/$1-$2
-  exec {lock}>"$cache/.lock-$1"
+  exec {lock}>"$cached.lock"
   flock "$lock"
   if [[ ! -d $cached ]]; then
     log "building the cache entry $cached"
     rm -rf --one-file-system "$cached.new"
     mkdir -p "$cached.new"
-    "$3" "$cached.new"
+    ("$3" "$cached.new")
     mv -T "$cached.new" "$cached"
   fi
   touch "$cached"
@@ -35,11 +36,9 @@ prepare_fixtures() {
   prepare_base
   cached machine "$(key_of <<<"$stamp ${machine_packages[*]}")" make_machine_tree
   machine_tree=$cached
-  cp "$base/herd.lock" "$source/"
+  pin_to_mirror "$source"
   compile
-  cached images "$(cd "$tree/images" && find . -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_images
-  images=$cached
-  cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
+  cached_images "$source"
 }
 
 # Sets $debian to the tarball of a minimal Debian, $stamp to its version, and $base to the base image's cache entry.
@@ -48,6 +47,20 @@ prepare_base() {
   stamp=$(stat -c '%s %Y' "$debian")
   cached base "$(key_of <<<"$stamp ${base_tags[*]}${has_both_releases-}")" make_base
   base=$cached
+}
+
+# pin_to_mirror PROJECT: replaces the project's herd.lock with one that pins the tests' base image, whose digest differs
+# from that of the image on Docker Hub.
+pin_to_mirror() {
+  prepare_base
+  cp "$base/herd.lock" "$1/"
+}
+
+# Prints the directory of a registry that serves the base image.
+mirror() {
+  mkdir -p "$WORK/mirror"
+  ln -sfn "$base/registry/data" "$WORK/mirror/data"
+  echo "$WORK/mirror"
 }
 
 # make_machine_tree DIRECTORY [DOWNLOAD…]: installs Debian with $machine_packages. The packages DOWNLOAD and their
@@ -85,30 +98,62 @@ make_base() {
   end_builder
 }
 
-# Builds the images on the real host, which can reach the Debian mirror, and loads them into a Docker data directory.
+# cached_images PROJECT [PARENT]: sets $images to the cache entry with the images of a compiled project, which must be
+# pinned to the mirror. A copy of $images/docker is the data directory of an engine that has built these images. The
+# project receives the matching built.json, so images/build.sh reuses them until their build files change.
+#
+# PARENT is another such entry. The new one includes its images, and builds only those that it lacks.
+cached_images() {
+  local project=$1 parent=${2-} generated
+  generated=$(echo "$project"/generated/*/images)
+  cached images "$(describe_images | key_of)" make_images
+  images=$cached
+  cp "$images/built.json" "$generated/"
+}
+
+# Prints the inputs of make_images. The scripts at the top of $generated are left out, because they change often and do
+# not affect the images. The Dockerfiles contain the digest of the base image.
+describe_images() {
+  local context
+  echo "$cache" # the links to the layers are absolute
+  dockerd --version
+  declare -f make_images share_layers
+  [[ -z $parent ]] || cat "$parent/built.json"
+  (cd "$generated" && checksums . -mindepth 2)
+  sed -n 's/^ *context=//p' "$generated"/build.d/* | while read -r context; do
+    (cd "$project" && checksums "$context")
+  done
+}
+
+checksums() { find "$@" -type f -print0 | sort -z | xargs -0 sha256sum; } # FIND_ARGUMENT…
+
+# Builds the images on the real host, which can reach the Debian mirror. Keeps the builder's data directory, because
+# `docker save` would drop the digest of the base image and the build cache.
 make_images() {
-  builder "$base/registry"
-  "$tree/images/build.sh" --network host >"$WORK/images.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
-  cp "$tree/images/built.json" "$1/"
-  local -a names
-  mapfile -t names < <("$docker" image ls --format '{{.Repository}}:{{.Tag}}' | grep -v '<none>')
-  "$docker" save --output "$WORK/images.tar" "${names[@]}"
-  end_builder
-  data=$1/docker
-  engine loading
-  "$docker" load --quiet --input "$WORK/images.tar" >/dev/null
+  if [[ -n $parent ]]; then
+    cp -a "$parent/docker" "$WORK/builder"
+    cp "$parent/built.json" "$generated/"
+  fi
+  builder "$(mirror)"
+  "$generated/build.sh" --network host >"$WORK/images.log" 2>&1 ||
+    fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
+  cp "$generated/built.json" "$1/"
   stop "$dockerd"
-  rm "$WORK/images.tar"
+  mv "$data" "$1/docker"
+  end_builder
   share_layers "$1"
 }
 
-# Shares the read-only image layers between the hosts, which avoids copying 16,000 files for each.
+# Replaces the read-only image layers with links into the cache entry, which avoids copying 16,000 files for each host.
 share_layers() {
-  local layer
+  local file id layer
   mkdir "$1/layers"
-  for layer in "$1"/docker/overlay2/*/diff; do
-    mv -T "$layer" "$1/layers/$(basename "${layer%/diff}")"
-    ln -s "/var/lib/layers/$(basename "${layer%/diff}")" "$layer"
+  for file in "$1"/docker/image/overlay2/layerdb/sha256/*/cache-id; do
+    id=$(<"$file")
+    layer=$1/docker/overlay2/$id/diff
+    [[ ! -L $layer ]] || continue # it belongs to the parent
+    mv -T "$layer" "$1/layers/$id"
+    ln -s "$cached/layers/$id" "$layer"
   done
 }
 

@@ -57,8 +57,7 @@ boot() {
   local -a data_disk=(--bind "$data:/disk/ssd")
   if [[ $data == - ]]; then data_disk=(); fi
   start "$1" "$here/machine.sh" --name "$1" --address "$(address_of "$1")/24" --switch "$switch" --work "$WORK/$1" \
-    --tree "$machine_tree" --disk "$disk/root" --bind "$disk/docker:/var/lib/docker" "${data_disk[@]}" \
-    --bind "$images/layers:/var/lib/layers" -- \
+    --tree "$machine_tree" --disk "$disk/root" --bind "$disk/docker:/var/lib/docker" "${data_disk[@]}" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
   machine_process[$1]=$started
   wait_for 20 "host $1" booted "$1"

@@ -34,6 +34,7 @@ sql() { on "${2:-ops100}" docker exec --env PGPASSWORD="$(<"$source/secrets/db")
 assert_rows() { assert_equal "the rows" "$1" "$(sql 'SELECT count(*) FROM notes' "${2-}")"; }
 
 log "backups to a directory"
+use_cached_images
 deploy "${slow[@]}"
 sql 'CREATE TABLE notes AS SELECT md5(n::text) AS note FROM generate_series(1, 1000) n; CREATE INDEX ON notes (note)'
 expect 0 workstation herdc run db-backup

@@ -30,6 +30,7 @@ has_targets() {
 }
 
 log "the deployment"
+use_cached_images
 deploy "${slow[@]}"
 assert_equal "the page" "This is visit number 1." "$(visit)"
 wait_for 120 "the replicas" is_in_sync

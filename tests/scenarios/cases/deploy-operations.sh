@@ -6,6 +6,7 @@ change cluster.herd '  route "www' "  vip = \"$vip\""$'\n''  route "www'
 cat >>"$source/cluster.herd" <<'END'
 job report { image = web-image, on = "ops120", schedule = "manual", args = ["echo", "report"] }
 END
+use_cached_images
 deploy --build-network host
 commit v1
 

@@ -2,9 +2,7 @@
 # public address.
 machines=(ops100)
 start_machines
-rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
-expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100)"
-cp "$base/herd.lock" "$source/"
+init_starter
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
 change app/app.py '    elif environ' '    elif environ["PATH_INFO"] == "/slow":

@@ -1,9 +1,7 @@
 # The project of `herdc init` on two servers: dumps, password changes, versions that fail late, and a job that hangs.
 machines=(ops100 ops110)
 start_machines
-rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
-expect 0 workstation herdc init . --hosts "admin@ops100=$(address_of ops100),admin@ops110=$(address_of ops110)"
-cp "$base/herd.lock" "$source/"
+init_starter
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
 

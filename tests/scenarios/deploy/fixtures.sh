@@ -30,11 +30,9 @@ prepare_deploy_fixtures() {
   mkdir "$library"
   sed '/^image web/,$d' "$scenarios/deploy/project/cluster.herd" >"$library/cluster.herd"
   echo 'proxy edge { on = ops, route "example.com" { servers = ["10.77.0.1:80"] } }' >>"$library/cluster.herd"
-  cp "$base/herd.lock" "$library/"
+  pin_to_mirror "$library"
   source=$library compile
-  library=$library/generated/e2e/images
-  cached library "$(cd "$library" && find . -mindepth 2 -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_library
-  images=$cached
+  cached_images "$library"
 }
 
 make_server() {
@@ -61,23 +59,4 @@ make_repository() {
     rm -r "$package" "$WORK/package"
   done
   (cd "$2" && dpkg-scanpackages . >Packages 2>/dev/null)
-}
-
-# Keeps the builder's data directory, because `docker save` would drop the digest of the base image.
-make_library() {
-  builder "$(mirror)"
-  "$library/build.sh" --network host >"$WORK/images.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
-  cp "$library/built.json" "$1/"
-  "$docker" builder prune --all --force >/dev/null
-  stop "$dockerd"
-  mv "$data" "$1/docker"
-  end_builder
-  share_layers "$1"
-}
-
-# Prints the directory of a registry that serves the base image.
-mirror() {
-  mkdir -p "$WORK/mirror"
-  ln -sfn "$base/registry/data" "$WORK/mirror/data"
-  echo "$WORK/mirror"
 }

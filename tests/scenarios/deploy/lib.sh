@@ -11,9 +11,8 @@ source "$scenarios/deploy/machines.sh"
 start_machines() {
   local host name
   has_both_releases='' prepare_deploy_fixtures
-  prepare_base
   cp -r "$scenarios/deploy/project" "$source"
-  cp "$base/herd.lock" "$source/"
+  pin_to_mirror "$source"
   mkdir "$disks"
   mount -t tmpfs -o size=12g tmpfs "$disks"
   start_switch
@@ -28,6 +27,16 @@ END
   compile
   cp "$images/built.json" "$tree/images/" # images/build.sh reuses only the images that this file lists
   log "the machines are up"
+}
+
+# Replaces the project with that of `herdc init` for the servers in $machines, and gives the workstation its images.
+init_starter() {
+  local host hosts=''
+  for host in "${machines[@]}"; do hosts+=${hosts:+,}admin@$host=$(address_of "$host"); done
+  rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
+  expect 0 workstation herdc init . --hosts "$hosts"
+  pin_to_mirror "$source"
+  use_cached_images
 }
 
 secret_marker=Kahshoh4ooK9aiph # is part of every secret

@@ -3,6 +3,7 @@
 # Servers that boot with systemd and accept SSH, and the workstation that deploys to them.
 
 home=$WORK/workstation/home # the workstation's /root
+workstation_mirror=127.0.0.1:5000
 
 # new_server HOST [blank]: boots a server without Docker, and adds its host key to the workstation's known_hosts. To save
 # time, its disk already has the images from the standard library, unless it is `blank`.
@@ -23,7 +24,7 @@ boot_server() {
   cp "$scenarios/deploy/init.sh" "$WORK/$1/"
   start "$1" "$here/machine.sh" --name "$1" --address "$(address_of "$1")/24" --switch "$switch" --work "$WORK/$1" \
     --tree "$server/root" --disk "$disk/root" --bind "$disk/docker:/var/lib/docker" --bind "$disk/data:/disk/ssd" \
-    --bind "$disk/containerd:/var/lib/containerd" --bind "$images/layers:/var/lib/layers" -- "$WORK/$1/init.sh" "${WORK##*/}-$1"
+    --bind "$disk/containerd:/var/lib/containerd" -- "$WORK/$1/init.sh" "${WORK##*/}-$1"
   machine_process[$1]=$started
   wait_for 60 "sshd on $1" runs_sshd "$1"
 }
@@ -46,7 +47,7 @@ await_reboot() { # HOST
 # Starts the workstation: an overlay of the real host with its own home directory, SSH key and dockerd, and the project
 # in /srv/herd. A registry on its loopback interface mirrors Docker Hub and has only the base image.
 start_workstation() {
-  local disk=$disks/workstation registry=127.0.0.1:5000
+  local disk=$disks/workstation registry=$workstation_mirror
   mkdir -p "$home/.ssh" "$disk"
   cp -a "$images/docker" "$disk/"
   ssh-keygen -q -t ed25519 -N '' -f "$home/.ssh/id_ed25519"
@@ -54,7 +55,7 @@ start_workstation() {
   mirror_for_skopeo "$home"
   start workstation "$here/machine.sh" --name workstation --address "$network.2/24" --switch "$switch" \
     --work "$WORK/workstation" --bind "$home:/root" --bind "$source:/srv/herd" --bind "$disk/docker:/var/lib/docker" \
-    --bind "$images/layers:/var/lib/layers" --bind "$base/registry/data:/var/lib/docker-registry" -- \
+    --bind "$base/registry/data:/var/lib/docker-registry" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
   machine_process[workstation]=$started
   wait_for 20 "the workstation" booted workstation
@@ -63,9 +64,27 @@ start_workstation() {
   echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /var/lib/docker-registry } }, http: { addr: '$registry' } }" \
     >"$home/registry.yml"
   start workstation-registry on workstation docker-registry serve /root/registry.yml
-  start workstation-dockerd on workstation dockerd --bridge=none --iptables=false --registry-mirror "http://$registry" \
-    --cgroup-parent "/${WORK##*/}"
+  start_workstation_docker
+}
+
+start_workstation_docker() {
+  start workstation-dockerd on workstation dockerd --bridge=none --iptables=false \
+    --registry-mirror "http://$workstation_mirror" --cgroup-parent "/${WORK##*/}"
+  workstation_dockerd=$started
   wait_for 60 "dockerd on the workstation" on workstation docker version
+}
+
+# Gives the workstation the images of the project in its current state, from the cache. Call it before the first
+# deployment, which then builds nothing but still sends the images to the servers.
+use_cached_images() {
+  local images=$images disk=$disks/workstation # new servers keep getting only the images of start_machines
+  compile
+  cached_images "$source" "$images"
+  on workstation sh -c 'xargs kill </run/docker.pid'
+  wait "$workstation_dockerd"
+  find "$disk/docker" -mindepth 1 -delete
+  cp -a "$images/docker" "$disk/"
+  start_workstation_docker
 }
 
 # start_kubernetes_node ADDRESS: starts a node with the helpers of integration/kubernetes/lib.sh, and gives the workstation
@@ -90,8 +109,6 @@ start_network() {
   mkdir -p "$disks" "$home/.ssh"
   mount -t tmpfs -o size=12g tmpfs "$disks"
   ssh-keygen -q -t ed25519 -N '' -f "$home/.ssh/id_ed25519"
-  images=$WORK/no-images
-  mkdir -p "$images/layers"
   start_switch
   start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 }

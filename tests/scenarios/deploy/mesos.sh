@@ -29,7 +29,7 @@ start_mesos_network() {
   cached mesos-bases "$({ echo "$stamp" && declare -f make_mesos_bases stand_in &&
     find -L "$HERDC_CLUSTERD" ${HERDC_MARATHON:+"$HERDC_MARATHON"} ${HERDC_CHRONOS:+"$HERDC_CHRONOS"} -printf '%P %s %T@\n'; } | key_of)" make_mesos_bases
   base=$cached images=$WORK/no-images
-  mkdir -p "$source" "$images"/{layers,docker} "$WORK/packages" "$disks" # these disks do not fit in memory
+  mkdir -p "$source" "$images/docker" "$WORK/packages" "$disks" # these disks do not fit in memory
   jq --arg url "$package_url" --arg digest "sha256:$(sha256sum <"$HERDC_CLUSTERD" | cut -c -64)" \
     --arg version "$(dpkg-deb --field "$HERDC_CLUSTERD" Version)" \
     '.debs["https://rpm.aventer.biz/Debian bookworm aventer-mesos"] = { $url, $digest, $version }' "$base/herd.lock" >"$source/herd.lock"

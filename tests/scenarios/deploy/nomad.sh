@@ -9,7 +9,7 @@ nomad_clients=()
 # start_nomad_machines CLIENT…: starts the workstation with examples/nomad and its keys, the three servers, and the
 # clients, such as worker130.
 start_nomad_machines() {
-  local host contexts=$tree/images
+  local host
   nomad_clients=("$@")
   prepare_base
   prepare_server
@@ -24,11 +24,7 @@ start_nomad_machines() {
   shorten_route_intervals
   pin_nomad <"$base/herd.lock" >"$source/herd.lock"
   compile
-  local library=$contexts
-  cached nomad-images \
-    "$(cd "$contexts" && find . -mindepth 2 -type f -print0 | sort -z | xargs -0 sha256sum | key_of)" make_nomad_images
-  images=$cached
-  cp "$images/built.json" "$contexts/" # images/build.sh reuses only the images that this file lists
+  prepare_nomad_images
 
   mkdir "$disks"
   mount -t tmpfs -o size=12g tmpfs "$disks"
@@ -71,11 +67,16 @@ serve_nomad_package() {
   wait_for 60 "the mirror" "${@:2}" curl --silent --fail --noproxy '*' "http://127.0.0.1:$mirror_port/sha256"
 }
 
-make_nomad_images() {
+# Sets $images. The build downloads the package from a fixed port of the real host, so scenarios take turns.
+prepare_nomad_images() {
+  local lock
+  exec {lock}<"$nomad_package"
+  flock "$lock"
   serve_nomad_package mirror
-  local mirror=$started
-  make_library "$1"
-  stop "$mirror"
+  local server=$started
+  cached_images "$source"
+  stop "$server"
+  exec {lock}<&-
 }
 
 # nomad_cli HOST ARG…: runs the Nomad CLI in the container of a server.
