@@ -135,6 +135,7 @@ make_images() {
     cp "$parent/built.json" "$generated/"
   fi
   builder "$(mirror)"
+  PATH=${docker%/*}:$PATH # the virtual hosts use this client, and another one may not fill the same build cache
   "$generated/build.sh" --network host >"$WORK/images.log" 2>&1 ||
     fail "images/build.sh: $(tail -n 30 "$WORK/images.log")"
   cp "$generated/built.json" "$1/"
