@@ -16,6 +16,7 @@ herdc_cli_tests(
   blame
   clusters
   commands
+  every_command
   fmt
   init
   lineage

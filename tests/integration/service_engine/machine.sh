@@ -52,7 +52,7 @@ holds 'tr -d "\0" </proc/1/comm' docker-init
 log "a renamed container gets its name back"
 before=$("$docker" inspect --format '{{.Id}}' web)
 "$docker" rename web lighthouse
-run 0 "web: "
+expect_script 0 "web: "
 [[ $("$docker" ps --all --no-trunc --format '{{.Names}} {{.ID}}') == "web $before" ]] ||
   fail "the container was replaced or duplicated: $("$docker" ps --all)"
 before=$(container)
@@ -61,7 +61,7 @@ expect_script 0 "keep"
 log "scripts with other comments, as from another version of herdc, keep the container"
 cp -a "$tree" /tmp/other-version
 find /tmp/other-version -name '*.sh' -exec sed -i 's/^# /# herdc 99: /' {} +
-script=/tmp/other-version/core/web.sh run 0 "keep"
+script=/tmp/other-version/core/web.sh expect_script 0 "keep"
 [[ $(container) == "$before" ]] || fail "other comments restarted the container"
 
 log "drift is corrected in place"

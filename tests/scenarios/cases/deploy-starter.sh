@@ -40,7 +40,7 @@ cp -a /root/shop /srv/
 touch --date "30 days ago" /srv/shop/backups/latest
 ! cat /dev/zero >/srv/shop/filler 2>/dev/null
 END
-refused herdc run backup
+refused "job backup failed" herdc run backup
 
 log "the dump replaces a table, and fills an empty database"
 for loss in 'DELETE FROM visits' 'DROP TABLE visits'; do
