@@ -22,8 +22,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - name: Default tier and sanitizers
-            command: .ci/run packages build default extended posix asan format docs
+          - name: Fast tests and sanitizers
+            command: .ci/run packages build fast asan posix posix_unit format docs
           - name: Sweeps and packages
             command: tests/run.sh --sweep --release
           - name: Integration tests

@@ -11,21 +11,7 @@ function(herdc_cli_tests set)
 endfunction()
 
 # These run without root, and use only the package set `test` of tests/packages.sh.
-herdc_cli_tests(
-  default
-  blame
-  clusters
-  commands
-  every_command
-  fmt
-  init
-  lineage
-  lock
-  logs
-  operations
-  reference
-  tests
-  verify)
+herdc_cli_tests(default commands every_command init)
 
 herdc_cli_tests(
   extended
@@ -34,8 +20,10 @@ herdc_cli_tests(
   as_posted
   audit
   audit_hostile
+  blame
   builds
   check
+  clusters
   completion
   config
   container_options
@@ -48,6 +36,7 @@ herdc_cli_tests(
   editors
   ensembles
   files
+  fmt
   git_workflow
   graph
   host_names
@@ -60,6 +49,9 @@ herdc_cli_tests(
   large_tree
   layers
   limits
+  lineage
+  lock
+  logs
   many_apps
   marathon_apps
   mutate
@@ -67,6 +59,7 @@ herdc_cli_tests(
   nomad_clients
   nomad_jobs
   old_spellings
+  operations
   packages
   pins
   plan
@@ -87,6 +80,7 @@ herdc_cli_tests(
   pre_commit
   pxe
   reads
+  reference
   replication
   safe_fixes
   secrets
@@ -94,9 +88,11 @@ herdc_cli_tests(
   shared_hosts
   sizes
   survive
+  tests
   unchanged
   untrusted_branch
-  up)
+  up
+  verify)
 
 herdc_cli_tests(
   sweep

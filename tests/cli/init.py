@@ -45,7 +45,7 @@ class Init(Case):
         for command in "check", "build", "plan":
             result = self.herdc(command, PATH="/nonexistent")
             self.assert_code(result, 0)
-        self.assertRegex(result.out, r"create +service web on box")
+        self.assertRegex(result.out, r"add +service web on box")
 
     def test_without_a_default_route(self):
         self.assertIn("box (192.168.1.7)", self.init(route="").out)

@@ -9,7 +9,7 @@ function(herdc_lsp_test name script)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
 endfunction()
 
-herdc_lsp_test(features features)
+herdc_lsp_test(features features SET extended)
 herdc_lsp_test(neovim neovim SET extended)
 herdc_lsp_test(robustness robustness SET extended)
 herdc_lsp_test(examples_sample examples ENVIRONMENT STRIDE=61 SET extended)

@@ -84,11 +84,14 @@ def parse_options():
                         help="Run N tests at a time (default: the number of CPUs)")
     parser.add_argument("--preset", default="quick", metavar="NAME",
                         help="Use another build: dev, quick (default), release or asan")
+    parser.add_argument("--build-only", action="store_true", help="Build what the tests need, and do not run them")
     parser.add_argument("--no-packages", action="store_true", help="Do not install packages")
 
     options = parser.parse_args()
     if options.minutes is not None and not options.stale:
         parser.error("--minutes requires --stale")
+    if options.build_only and options.stale:
+        parser.error("--build-only cannot be used with --stale")
     if options.jobs < 1:
         parser.error("-j must be at least 1")
     return options
@@ -184,6 +187,8 @@ def run_selected(options):
     build, all_tests = configure(ROOT, options)
     tests = select(all_tests, options)
     prepare(ROOT, tests, options)
+    if options.build_only:
+        return True
     fast = [test for test in tests if not SETS[test.set].is_recorded]
     outcomes = ctest.run(build, fast, options.jobs) if fast else []
     if recorded(tests):
