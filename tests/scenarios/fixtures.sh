@@ -155,6 +155,7 @@ share_layers() {
     [[ ! -L $layer ]] || continue # it belongs to the parent
     mv -T "$layer" "$1/layers/$id"
     ln -s "$cached/layers/$id" "$layer"
+    touch "${layer%/diff}/committed" # otherwise `docker save` mounts a top layer as writable, which fails for a link
   done
 }
 
