@@ -207,6 +207,7 @@ void add_test(CLI::App& app, Options& options) {
 void add_plan(CLI::App& app, Options& options) {
   app.add_option("FILE", options.file, "Entry file of the project")->capture_default_str();
   app.add_option("--from", options.from, "Git revision or source directory to compare with")
+      ->each([&options](const std::string&) { options.has_from = true; })
       ->capture_default_str()
       ->type_name("GITREF|DIR");
   app.add_option("--format", options.format, "Output format; markdown is for pull request comments")

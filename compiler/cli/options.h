@@ -94,6 +94,7 @@ struct Options {
   bool timings = false;
   std::string format = "text";                 ///< the valid values depend on the command
   std::string from = "HEAD";                   ///< plan: a git revision or a source directory
+  bool has_from = false;                       ///< plan: whether `--from` was given
   bool exit_code = false;                      ///< plan
   bool mutate = false;                         ///< test
   int survive = 0;                             ///< check: the number of simultaneous failures, or 0

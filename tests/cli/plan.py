@@ -492,10 +492,12 @@ class CannotRun(Plan):
         self.write("broken/cluster.herd", "cluster {")
         self.assert_says("the sources of --from broken do not compile", "--from", "broken")
         (self.directory / ".git").rename(self.directory / "away")
-        self.assert_says("is not in a git repository; use `--from DIR` to compare with a directory", "--from", "main")
+        self.assert_says("is not in a git repository; use `--from DIR` to compare with a directory", "--from", "HEAD")
 
     def test_an_unreadable_repository_is_not_a_new_project(self):
         self.write(".git/config", "[broken")
+        self.assert_code(self.herdc("plan"), 2)
+        (self.directory / ".git/HEAD").unlink()
         self.assert_code(self.herdc("plan"), 2)
 
 

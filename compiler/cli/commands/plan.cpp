@@ -20,8 +20,8 @@ namespace {
 using tools::Notes;
 using tools::Traced;
 
-/// Opens the baseline given by `--from`: a source directory or a git revision. The baseline of a project
-/// without commits is empty.
+/// Opens the baseline given by `--from`: a source directory or a git revision. Without that option, the
+/// baseline of a project without commits is empty.
 std::optional<Project> open_baseline(const Project& project, const Options& options, Notes& notes,
                                      Environment& environment) {
   Project baseline{options.from, project.entry, nullptr};
@@ -39,7 +39,7 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
       return baseline;
     }
   baseline.root = project.root;
-  if (options.from == "HEAD" && platform::has_no_history(project.root, environment)) {
+  if (!options.has_from && platform::has_no_history(project.root, environment)) {
     notes.push_back(
         "the project has no git commit; `herdc deploy --dry-run` compares with the hosts instead");
     baseline.files = std::make_unique<MemoryFileSystem>();

@@ -293,7 +293,13 @@ Result<std::map<std::string, std::string>> list_tags(const std::string& url, Env
 bool has_no_history(const std::string& directory, Environment& environment) {
   const auto commits = run_git(directory, {"rev-list", "--all", "--max-count=1"}, environment);
   if (commits.exit_code == 0) return commits.output.empty();
-  return commits.exit_code != embedded_repository && !is_in_repository(directory);
+  if (commits.exit_code == embedded_repository) return false;
+  // Git is not installed, has found no repository, or has found one that it cannot read.
+  std::error_code ignored;
+  const auto start = fs::weakly_canonical(fs::absolute(directory, ignored), ignored);
+  for (auto path = start; path.has_relative_path(); path = path.parent_path())
+    if (fs::exists(fs::symlink_status(path / ".git", ignored))) return false;
+  return true;
 }
 
 bool is_modified(const std::string& directory, Environment& environment) {

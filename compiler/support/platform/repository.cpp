@@ -2,7 +2,6 @@
 
 #include <filesystem>
 #include <mutex>
-#include <optional>
 
 #include "compiler/support/base/memory_file_system.h"
 
@@ -58,24 +57,15 @@ class NestedFileSystem : public FileSystem {
   mutable std::unique_ptr<FileSystem> repository_;
 };
 
-/// Returns the path of `directory` in its git repository, or std::nullopt if it is in none.
-std::optional<std::string> path_in_repository(const std::string& directory) {
+}  // namespace
+
+std::string find_location(const std::string& directory) {
   std::error_code ignored;
   const auto start = fs::canonical(directory.empty() ? "." : directory, ignored);
   for (auto top = start; top.has_relative_path(); top = top.parent_path())
     if (fs::exists(top / ".git" / "HEAD", ignored) || fs::is_regular_file(top / ".git", ignored))
       return normalize_path(start.lexically_relative(top).string());
-  return std::nullopt;
-}
-
-}  // namespace
-
-std::string find_location(const std::string& directory) {
-  return path_in_repository(directory).value_or("");
-}
-
-bool is_in_repository(const std::string& directory) {
-  return path_in_repository(directory).has_value();
+  return "";
 }
 
 std::unique_ptr<FileSystem> within_repository(std::unique_ptr<FileSystem> project, std::string location,

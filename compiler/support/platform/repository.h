@@ -12,9 +12,6 @@ namespace herdc::platform {
 /// repository, and for a directory that is in none. Runs no program.
 std::string find_location(const std::string& directory);
 
-/// Returns whether `directory` or one of its parents has a `.git`. Runs no program.
-bool is_in_repository(const std::string& directory);
-
 /// Opens the top of a repository. Returns null on failure.
 using OpenRepository = std::function<std::unique_ptr<FileSystem>()>;
 
