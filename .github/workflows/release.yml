@@ -32,7 +32,9 @@ jobs:
         with:
           persist-credentials: false
       - name: Build and test
-        run: tests/run.sh --preset release --default --extended
+        run: |
+          tests/run.sh --preset release --default --extended
+          tests/run.sh --preset release --release -R '^integration/(package|static)$'
       - name: Build the packages
         run: |
           cmake --build build/release --target deb tarball

@@ -55,10 +55,15 @@ class Inputs:
         patterns = self.declarations["own"][topic]
         return set().union(*(self.matches(pattern.replace("NAME", rest)) for pattern in patterns))
 
+    def _entries(self, name):
+        return [patterns for tests, patterns in self.declarations["tests"].items() if fnmatch.fnmatchcase(name, tests)]
+
+    def has_entry(self, name):
+        return bool(self._entries(name))
+
     def of(self, name):
         """Returns all inputs of a test. Raises UndeclaredTest if it has no entry."""
-        entries = [patterns for tests, patterns in self.declarations["tests"].items()
-                   if fnmatch.fnmatchcase(name, tests)]
+        entries = self._entries(name)
         if not entries:
             raise UndeclaredTest(f"{name} is a recorded test, so tests/inputs.toml must declare its inputs")
         return self.own_files(name).union(*(self.matches(pattern) for patterns in entries for pattern in patterns))

@@ -30,6 +30,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RECORD = ROOT / "tests/passed.tsv"
 FROZEN = ROOT / "build/frozen"
 LOGS = ROOT / "build/logs"
+STARTED = record.now()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -147,15 +148,21 @@ def recorded(tests):
 
 def find_stale(root, tests):
     """Returns the recorded tests that have no pass under their key in the checkout `root`, the most urgent first."""
-    entries, declared = record.read(RECORD), inputs.Inputs(root)
-    stale = [test for test in recorded(tests) if record.is_stale(entries.get(test.name), declared.key(test.name))]
+    entries, keys = record.read(RECORD), read_keys(root, tests)
+    stale = [test for test in recorded(tests) if record.is_stale(entries.get(test.name), keys[test.name])]
     return sorted(stale, key=lambda test: record.urgency(entries.get(test.name)))
 
 
-def run_recorded(root, build, tests, all_tests, options, deadline=math.inf):
-    """Runs slow tests, and records each result as soon as it is known. Returns the outcomes."""
+def read_keys(root, tests):
+    """Returns the keys of the recorded ones among `tests`. Read them before the build, which an edit may miss."""
+    if not recorded(tests):
+        return {}
     declared = inputs.Inputs(root)
-    keys = {test.name: declared.key(test.name) for test in tests}
+    return {test.name: declared.key(test.name) for test in recorded(tests)}
+
+
+def run_recorded(root, build, tests, keys, options, deadline=math.inf):
+    """Runs slow tests, and records each result as soon as it is known. Returns the outcomes."""
     variant = next((name for name in VARIANTS if os.environ.get(name)), None)
     outcomes = []
 
@@ -167,15 +174,16 @@ def run_recorded(root, build, tests, all_tests, options, deadline=math.inf):
         log.write_text(outcome.output)
         if outcome.result == ctest.FAILED:
             line += f"  see {log.relative_to(ROOT)}"
+        declared = inputs.Inputs(root)
         if variant:
             line += f"  not recorded, because {variant} is set"
-        elif inputs.Inputs(root).key(outcome.name) != keys[outcome.name]:
+        elif declared.key(outcome.name) != keys[outcome.name]:
             line += "  not recorded, because its inputs changed while it ran"
         elif not is_ci():
-            record.add(RECORD, outcome, keys[outcome.name], {test.name for test in all_tests})
+            record.add(RECORD, outcome, keys[outcome.name], since=STARTED, exists=declared.has_entry)
         print(line, flush=True)
 
-    schedule.run(build, tests, record.read(RECORD), options.jobs, deadline, on_outcome)
+    schedule.run(build, tests, schedule.history(record.read(RECORD), tests, keys), options.jobs, deadline, on_outcome)
     return outcomes
 
 
@@ -186,13 +194,14 @@ def is_ci():
 def run_selected(options):
     build, all_tests = configure(ROOT, options)
     tests = select(all_tests, options)
+    keys = read_keys(ROOT, tests)
     prepare(ROOT, tests, options)
     if options.build_only:
         return True
     fast = [test for test in tests if not SETS[test.set].is_recorded]
     outcomes = ctest.run(build, fast, options.jobs) if fast else []
     if recorded(tests):
-        outcomes += run_recorded(ROOT, build, recorded(tests), all_tests, options)
+        outcomes += run_recorded(ROOT, build, recorded(tests), keys, options)
     return print_summary(outcomes, skips_fail=is_ci())
 
 
@@ -229,15 +238,28 @@ def run_stale(options):
         outcomes = []
         if stale:
             prepare(FROZEN, stale, options)
-            outcomes = run_recorded(FROZEN, build, stale, all_tests, options, deadline)
-        print(f"\n{len(find_stale(FROZEN, tests))} of {len(recorded(tests))} recorded tests are still stale")
+            outcomes = run_recorded(FROZEN, build, stale, read_keys(FROZEN, stale), options, deadline)
+        remaining = find_stale(FROZEN, tests)
+        print(f"\n{len(remaining)} of {len(recorded(tests))} recorded tests are still stale")
+        entries, started = record.read(RECORD), {outcome.name for outcome in outcomes}
+        for test in remaining:
+            if test.name not in started and test.name in entries and entries[test.name].result == ctest.FAILED:
+                print(f"{test.name} failed earlier and did not fit; run it with -R")
         if outcomes:
             print(f"next: commit {RECORD.relative_to(ROOT)}")
         return print_summary(outcomes, skips_fail=is_ci())
 
 
+def forget_git_variables():
+    """Removes the variables that git exports to hooks. They would redirect every `git init` to the user's repository."""
+    for name in list(os.environ):
+        if name.startswith("GIT_") and not name.startswith("GIT_CONFIG"):
+            del os.environ[name]
+
+
 def main():
     options = parse_options()
+    forget_git_variables()
     # Slow tests have their own process groups, so they must be stopped on the way out.
     for number in signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, lambda received, _: sys.exit(128 + received))

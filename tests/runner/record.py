@@ -25,6 +25,10 @@ class Entry:
 HEADER = "\t".join(field.name for field in dataclasses.fields(Entry))
 
 
+def now():
+    return datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
 def read(path):
     """Returns the entries by name. After a merge that kept two lines for one test, the later result counts."""
     entries = []
@@ -57,18 +61,24 @@ def updated(entry, outcome, key):
     has_verdict = entry is not None and entry.result in (PASSED, FAILED)
     if has_verdict and outcome.result in (SKIPPED, UNFINISHED):
         return dataclasses.replace(entry, seconds=max(entry.seconds, seconds))
-    date = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-    return Entry(outcome.name, key, outcome.result, date, seconds)
+    return Entry(outcome.name, key, outcome.result, now(), seconds)
 
 
-def add(path, outcome, key, names):
-    """Records an outcome, and drops the entries of tests that are not in `names`. Concurrent runs lose nothing."""
+def add(path, outcome, key, since, exists):
+    """Records an outcome, and drops the entries for whose names `exists` returns false.
+
+    `since` is the date at which the run began. Entries that other runs have written since then for other inputs are
+    about newer files, so they stay.
+    """
     lock = os.open(path.parent, os.O_RDONLY)
     try:
         fcntl.flock(lock, fcntl.LOCK_EX)
         entries = read(path)
-        entries[outcome.name] = updated(entries.get(outcome.name), outcome, key)
-        lines = ["\t".join(map(str, dataclasses.astuple(entries[name]))) for name in sorted(entries) if name in names]
+        entry = entries.get(outcome.name)
+        if entry is None or entry.date <= since or entry.key == key:
+            entries[outcome.name] = updated(entry, outcome, key)
+        kept = [entry for name, entry in sorted(entries.items()) if exists(name) or entry.date > since]
+        lines = ["\t".join(map(str, dataclasses.astuple(entry))) for entry in kept]
         replacement = path.with_suffix(".new")
         replacement.write_text("\n".join([HEADER, *lines]) + "\n")
         replacement.replace(path)

@@ -1,4 +1,5 @@
 """Runs slow tests, each in a ctest of its own, so that a result is known as soon as its test ends."""
+import dataclasses
 import os
 import signal
 import subprocess
@@ -12,9 +13,20 @@ import record
 CLEANUP_SECONDS = 60
 
 
-def expected_seconds(test, entry):
-    """Returns the recorded duration, or else a guess: time limits are several times the usual duration."""
-    return entry.seconds if entry else test.timeout / 5
+def usual_seconds(test):
+    """Guesses the duration of a test. Time limits are several times the usual duration."""
+    return test.timeout / 5
+
+
+def history(entries, tests, keys):
+    """Returns the entries of `tests`. A test that hung is expected to take its usual time once its inputs change."""
+    result = {}
+    for test in tests:
+        if entry := entries.get(test.name):
+            if entry.seconds >= test.timeout and entry.key != keys[test.name]:
+                entry = dataclasses.replace(entry, seconds=usual_seconds(test))
+            result[test.name] = entry
+    return result
 
 
 def choose(waiting, entries, seconds_left):
@@ -24,7 +36,7 @@ def choose(waiting, entries, seconds_left):
     that has never run gets its chance.
     """
     def seconds(test):
-        return expected_seconds(test, entries.get(test.name))
+        return entries[test.name].seconds if test.name in entries else usual_seconds(test)
 
     fitting = [test for test in waiting if seconds(test) <= seconds_left]
     if fitting:

@@ -82,6 +82,10 @@ class Reach(unittest.TestCase):
             "blame/dns/zones", "integration/dns", "integration/dns_engine", "integration/pull_engine",
             "integration/scripts", "scenarios/deploy-factual"})
 
+    def test_the_scripts_of_gates_and_proxies_reach_their_tests(self):
+        self.assertIn("scenarios/deploy-gate", stale_after("tests/golden/clusters/one-machine/expected/*/core"))
+        self.assertIn("integration/haproxy_engine", stale_after("tests/golden/haproxy/*/expected/*/core"))
+
     def test_an_edit_of_the_executor_reaches_every_deployment(self):
         deployments = {test.name for test in TESTS if test.set == "e2e" and "/deploy-" in test.name}
         self.assertLessEqual(deployments, stale_after("compiler/deploy/executor"))

@@ -122,6 +122,31 @@ class Runner(unittest.TestCase):
         self.write_record(("slow/one", "old", "failed", "2026-01-01", "600"))
         self.assertEqual(self.run_stale(minutes=5), ["slow/two"])
 
+    def test_a_test_that_hung_runs_again_after_an_edit(self):
+        self.write_record(("slow/one", "old", "failed", "2026-01-01", "1200"))
+        self.assertEqual(self.run_stale(minutes=10), ["slow/one", "slow/two"])
+
+    def test_only_the_entries_of_deleted_tests_are_dropped(self):
+        self.write_record(("slow/random", "old", "passed", "2026-01-01", "1"),
+                          ("slow/deleted", "old", "passed", "2026-01-01", "1"),
+                          ("slow/new", "newer", "passed", "2999-01-01", "1"),
+                          ("slow/two", "newer", "failed", "2999-01-01", "1"))
+        self.run_tests("-R", "two")
+        self.assertEqual(self.results(), {"slow/random": "passed", "slow/new": "passed", "slow/two": "failed"})
+
+    def test_the_variables_of_a_git_hook_do_not_expose_the_repository(self):
+        def repository():
+            return {path: path.read_bytes() for path in self.root.glob(".git/**/*") if path.is_file()}
+
+        before = repository()
+        self.run_tests("--stale", "--minutes", "5", GIT_DIR=f"{self.root}/.git", GIT_INDEX_FILE=f"{self.root}/.git/index")
+        self.assertEqual(repository(), before)
+
+    def test_an_edit_during_the_build_is_not_recorded_as_tested(self):
+        self.write("CMakeLists.txt", FILES["CMakeLists.txt"].replace("touch built-${name}", "touch ../../library/new"))
+        self.assertIn("its inputs changed", self.run_tests("-R", "two"))
+        self.assertEqual(self.results(), {})
+
     def test_edits_during_a_run_do_not_reach_it(self):
         self.write("one.sh", f"touch {self.root}/started; until [ -e {self.root}/edited ]; do sleep 0.05; done\n")
         process = self.start("--stale", "--minutes", "5")

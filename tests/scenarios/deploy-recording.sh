@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034,SC2154 # variables are shared with run.sh
 # Regenerates docs/deploy.svg, the README's picture of a real deployment:
 #
-#   HERDC=build/release/herdc tests/scenarios/run.sh tests/scenarios/deploy-recording.sh
+#   HERDC=build/quick/herdc tests/scenarios/run.sh tests/scenarios/deploy-recording.sh
 machines=(ops100 ops110)
 start_machines
 init_starter
