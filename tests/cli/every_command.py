@@ -158,7 +158,8 @@ class Commands(Remote):
         (self.state / "bin/ssh").rename(self.state / "bin/host")
         # The fake host logs the command. Of the session itself, only the address and the remote command are printed.
         self.fake("ssh", 'if [[ $* == *deploy.sh* ]]; then exec host "$@"; fi; echo "${*: -2}"')
-        self.assertRegex(self.output("exec", "site", "--host", "ops2", "--", "id"), r"(?s)^10.0.0.2 .*core/site.sh.* id")
+        session = self.output("exec", "site", "--host", "ops2", "--", "id")
+        self.assertRegex(session, r"(?s)^10.0.0.2 .*core/site.sh.* id")
 
     def test_logs(self):
         for program, script in logs.PROGRAMS.items():

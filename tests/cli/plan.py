@@ -506,7 +506,7 @@ class NoCommit(Plan):
         result = self.herdc("plan")
         self.assert_code(result, 0)
         self.assertIn("the project has no git commit", result.err)
-        self.assertRegex(result.out, r"add +service web")
+        self.assertRegex(result.out, r"add +service zookeeper")
 
     def test_without_a_repository_and_with_an_empty_one(self):
         shutil.rmtree(self.directory / ".git")

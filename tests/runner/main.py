@@ -251,7 +251,7 @@ def run_stale(options):
 
 
 def forget_git_variables():
-    """Removes the variables that git exports to hooks. They would redirect every `git init` to the user's repository."""
+    """Removes the variables that git exports to hooks. They would point `git init` at the user's repository."""
     for name in list(os.environ):
         if name.startswith("GIT_") and not name.startswith("GIT_CONFIG"):
             del os.environ[name]

@@ -113,9 +113,11 @@ class Runner(unittest.TestCase):
         self.assertEqual(self.stale(), [])
 
     def test_failures_go_first_and_then_the_oldest(self):
-        self.write_record(("slow/one", "old", "passed", "2026-01-01", "1"), ("slow/two", "old", "failed", "2026-02-01", "1"))
+        self.write_record(("slow/one", "old", "passed", "2026-01-01", "1"),
+                          ("slow/two", "old", "failed", "2026-02-01", "1"))
         self.assertEqual(self.run_stale(), ["slow/two", "slow/one"])
-        self.write_record(("slow/one", "old", "passed", "2026-02-01", "9"), ("slow/two", "old", "passed", "2026-01-01", "1"))
+        self.write_record(("slow/one", "old", "passed", "2026-02-01", "9"),
+                          ("slow/two", "old", "passed", "2026-01-01", "1"))
         self.assertEqual(self.stale(), ["slow/two", "slow/one"])
 
     def test_a_test_that_does_not_fit_is_left_out(self):
@@ -139,7 +141,8 @@ class Runner(unittest.TestCase):
             return {path: path.read_bytes() for path in self.root.glob(".git/**/*") if path.is_file()}
 
         before = repository()
-        self.run_tests("--stale", "--minutes", "5", GIT_DIR=f"{self.root}/.git", GIT_INDEX_FILE=f"{self.root}/.git/index")
+        self.run_tests("--stale", "--minutes", "5",
+                       GIT_DIR=f"{self.root}/.git", GIT_INDEX_FILE=f"{self.root}/.git/index")
         self.assertEqual(repository(), before)
 
     def test_an_edit_during_the_build_is_not_recorded_as_tested(self):
@@ -177,7 +180,8 @@ class Runner(unittest.TestCase):
         self.assertIn("0 passed, 1 failed, 0 skipped", self.run_tests("--extended", status=1))
 
     def test_an_interrupted_test_cleans_up(self):
-        self.write("one.sh", f"trap 'sleep 0.3; touch {self.root}/cleaned' TERM; touch {self.root}/started; sleep 99 & wait\n")
+        self.write("one.sh", f"trap 'sleep 0.3; touch {self.root}/cleaned' TERM\n"
+                             f"touch {self.root}/started; sleep 99 & wait\n")
         process = self.start("-R", "one")
         self.wait_for("started")
         process.send_signal(signal.SIGTERM)
