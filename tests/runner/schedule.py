@@ -32,15 +32,15 @@ def history(entries, tests, keys):
 def choose(waiting, entries, seconds_left):
     """Returns the most urgent test that fits into the remaining time, or None.
 
-    Among equally urgent tests the longest goes first, so that the short ones can fill the end. If none fits, a test
-    that has never run gets its chance.
+    Among equally urgent tests the shortest goes first, so that as many as possible fit. If none fits, a test that has
+    never run gets its chance.
     """
     def seconds(test):
         return entries[test.name].seconds if test.name in entries else usual_seconds(test)
 
     fitting = [test for test in waiting if seconds(test) <= seconds_left]
     if fitting:
-        return min(fitting, key=lambda test: (record.urgency(entries.get(test.name)), -seconds(test)))
+        return min(fitting, key=lambda test: (record.urgency(entries.get(test.name)), seconds(test)))
     return min((test for test in waiting if test.name not in entries), key=seconds, default=None)
 
 

@@ -2,7 +2,6 @@
 # can run in parallel. Three of them saturate two CPUs.
 set(heavy deploy-conformance-marathon deploy-mesos deploy-mesos-vm deploy-rack)
 set(soak chaos resize-ensemble stale-port)
-set(smoke deploy-lifecycle)
 
 file(GLOB cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.sh)
 foreach(file IN LISTS cases)
@@ -13,9 +12,6 @@ foreach(file IN LISTS cases)
     set(options SET soak TIMEOUT ${HERDC_LONGEST_TEST})
   else()
     set(options SET e2e TIMEOUT ${HERDC_LONGEST_TEST})
-  endif()
-  if(name IN_LIST smoke)
-    list(APPEND options SMOKE)
   endif()
   herdc_test(scenarios/${name} NEEDS herdc ${options} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${name})
 endforeach()
