@@ -197,9 +197,6 @@ void add_test(CLI::App& app, Options& options) {
       ->type_name("FORMAT");
   add_build_config(app, options);
   add_today(app, options);
-  app.add_flag("--mutate", options.mutate,
-               "Run mutation testing: change hosts, ports, numbers and mounts in memory, and report the "
-               "changes that no test or check detects");
   app.add_flag("-q,--quiet", options.quiet, "Print only failing tests");
   add_color(app, options);
 }

@@ -96,7 +96,6 @@ struct Options {
   std::string from = "HEAD";                   ///< plan: a git revision or a source directory
   bool has_from = false;                       ///< plan: whether `--from` was given
   bool exit_code = false;                      ///< plan
-  bool mutate = false;                         ///< test
   int survive = 0;                             ///< check: the number of simultaneous failures, or 0
   std::string today;                           ///< --today, as YYYY-MM-DD, or ""
   std::string generated_location;              ///< blame: PATH[:LINE] of a generated file

@@ -54,7 +54,6 @@ herdc_cli_tests(
   logs
   many_apps
   marathon_apps
-  mutate
   networking
   nomad_clients
   nomad_jobs

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/frontend/lower/session.h"
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/diagnostics/render_text.h"
 
@@ -90,50 +91,54 @@ sema::BuildConfig choices_of(const sema::TestBlock& test, const sema::BuildConfi
   return choices;
 }
 
+/// The compilation of a project for one combination of environment and parameters.
+struct TestVariant {
+  sema::BuildConfig choices;
+  std::vector<std::size_t> tests;  ///< indexes of the tests that use this variant
+};
+
 TestVariant& find_or_add_variant(std::vector<TestVariant>& variants, sema::BuildConfig choices) {
   const auto known = std::find_if(variants.begin(), variants.end(),
                                   [&](const TestVariant& t) { return t.choices == choices; });
-  return known != variants.end() ? *known
-                                 : variants.emplace_back(TestVariant{std::move(choices), {}, {}, {}});
+  return known != variants.end() ? *known : variants.emplace_back(TestVariant{std::move(choices), {}});
 }
 
 /// Compiles one variant and runs its tests.
-void run_variant(TestVariant& variant, const pipeline::Inputs& inputs,
+void run_variant(const TestVariant& variant, const pipeline::Inputs& inputs,
                  const std::vector<sema::TestBlock>& tests, std::string_view today, TestRun& run) {
   DiagnosticSink sink;
   sink.set_today(std::string(today));
   std::vector<std::vector<Diagnostic>> wrong(variant.tests.size());
   const auto finish = [&](sema::Session& session, const pipeline::Compilation& c) {
     const auto files = emitted_files(c);
-    for (const auto& [path, file] : files) variant.files[path] = std::string(file.text);
     for (std::size_t i = 0; i < variant.tests.size(); ++i)
       wrong[i] = session.run(session.tests()[variant.tests[i]], c.lowered.project_model(), files);
   };
   const auto c = pipeline::compile(inputs, pipeline::Phase::artifacts, sink, {}, finish);
-  variant.reported = sink.sorted();
+  const auto reported = sink.sorted();
   for (std::size_t i = 0; i < variant.tests.size(); ++i) {
     const auto& test = tests[variant.tests[i]];
-    auto all = compare(test, variant.reported, sink);
+    auto all = compare(test, reported, sink);
     std::move(wrong[i].begin(), wrong[i].end(), std::back_inserter(all));
     auto& result = run.results[variant.tests[i]];
     result = result_of(test, all, c.sources);
-    result.ran = could_run(test, variant.reported);
+    result.ran = could_run(test, reported);
     if (result.ran) continue;
     result.details.clear();
-    add_errors(variant.reported, c.sources, run.errors);
+    add_errors(reported, c.sources, run.errors);
   }
 }
 
 }  // namespace
 
-TestRun run_tests(const pipeline::Inputs& inputs, const std::string& today, bool plain) {
+TestRun run_tests(const pipeline::Inputs& inputs, const std::string& today) {
   const auto tests = find_tests(inputs);
   TestRun run;
   run.results.resize(tests.size());
-  if (plain) find_or_add_variant(run.variants, choices_of({}, inputs.choices));
+  std::vector<TestVariant> variants;
   for (std::size_t i = 0; i < tests.size(); ++i)
-    find_or_add_variant(run.variants, choices_of(tests[i], inputs.choices)).tests.push_back(i);
-  for (auto& variant : run.variants) {
+    find_or_add_variant(variants, choices_of(tests[i], inputs.choices)).tests.push_back(i);
+  for (const auto& variant : variants) {
     auto variant_inputs = inputs;
     variant_inputs.choices = variant.choices;
     run_variant(variant, variant_inputs, tests, today, run);
