@@ -7,7 +7,6 @@
 
 #include "compiler/cli/command_table.h"
 #include "compiler/cli/commands.h"
-#include "compiler/cli/old_arguments.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 
@@ -76,12 +75,10 @@ int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<
   return exit_fatal;
 }
 
-void reject_old_arguments(const Command* command, const std::vector<std::string>& arguments,
-                          Environment& environment) {
-  environment.err << fmt::format("herdc: `herdc {}` takes no arguments after `--`\n", command->name);
-  for (const auto& hint : replacements_of(arguments))
-    environment.err << fmt::format("  help: {}\n", printable(hint));
-  environment.err << fmt::format("  help: run `herdc {} --help` for usage\n", command->name);
+int reject_arguments(const Command& command, Environment& environment) {
+  environment.err << fmt::format("herdc: `herdc {}` takes no arguments after `--`\n", command.name);
+  environment.err << fmt::format("  help: run `herdc {} --help` for usage\n", command.name);
+  return exit_fatal;
 }
 
 OptionUsage usage_of(const CLI::Option& option) {
@@ -174,7 +171,7 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   const auto end = named != nullptr && named->contacts_hosts ? std::ranges::find(words, "--") : words.end();
   if (end != words.end()) options.remote.arguments.assign(end + 1, words.end());
   if (!options.remote.arguments.empty() && !named->takes_arguments)
-    return reject_old_arguments(named, options.remote.arguments, environment), exit_fatal;
+    return reject_arguments(*named, environment);
   std::vector<std::string> reversed(std::make_reverse_iterator(end), words.rend());
   try {
     app.parse(reversed);

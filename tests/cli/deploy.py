@@ -147,13 +147,9 @@ class Arguments(Remote):
         self.assertEqual(self.hosts("probe"), ["ops1", "ops2"])
         self.assertEqual(self.hosts("lock"), ["edge1.example.org"])
 
-    def test_old_forms_name_the_option(self):
-        for words, option in ((["--ask-become-pass"], "--ask-sudo-password"), (["--ask-vault-pass"], "--ask-vault-password"),
-                              (["-vv"], "--verbose"), (["-e", "herd_service_options=--adopt"], "--service-option"),
-                              (['--extra-vars={"herd_move_without_data": "a"}'], "--allow-data-change")):
-            self.assert_refused(f"use `{option}", "deploy", "--yes", "--", *words)
-            self.assertIn(option, self.run_command("deploy", "--help").out)
-        self.assert_refused("--identity-file", "logs", "site", "--", "-i", "key")
+    def test_arguments_after_two_dashes_are_refused(self):
+        self.assert_refused("takes no arguments after `--`", "deploy", "--yes", "--", "-vv")
+        self.assert_refused("takes no arguments after `--`", "logs", "site", "--", "-i", "key")
 
     def test_prune_may_name_a_removed_service(self):
         self.deploy()
