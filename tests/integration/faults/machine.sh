@@ -255,7 +255,7 @@ test_left_while_stopped() {
   assert_status 3
   assert_containers "keeper exited always old"
   inject "$(filter_inspect '1s/.*/paused/')"
-  run_variant old keeper-left --leave --ungated # the alias of --force
+  run_variant old keeper-left --leave --force
   assert_status 2
   assert_containers "keeper exited always old"
   inject
@@ -374,7 +374,7 @@ test_other_image_store() {
 }
 
 test_broken_while_another_is_down() {
-  description="a new version of an ungated service is unhealthy while another host is down: it is rolled back"
+  description="a new version of a service without a gate is unhealthy while another host is down: it is rolled back"
   edited keeper alone-old '/^gate=(/,/^)/d'
   edited keeper alone-new '/^gate=(/,/^)/d; s/LEVEL=old/LEVEL=new/'
   run_variant old alone-old

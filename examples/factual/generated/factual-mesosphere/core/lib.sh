@@ -3826,7 +3826,7 @@ parse_options() {
       --adopt) adopting=yes ;;
       --adopt=any) adopting=any ;;
       --discard-changes=?*) discarded+=("${1#*=}") ;;
-      --force | --ungated) force=yes ;; # --ungated is an undocumented alias
+      --force) force=yes ;;
       --init-volume) init_volume=yes ;;
       --wait) parse_seconds wait_seconds --wait "${2-}" && shift ;;
       --wait=*) parse_seconds wait_seconds --wait "${1#*=}" ;;
