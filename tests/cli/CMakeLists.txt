@@ -15,6 +15,7 @@ herdc_cli_tests(default commands every_command init)
 
 herdc_cli_tests(
   extended
+  agents_alias
   allowed_instances
   app_support
   as_posted
@@ -57,7 +58,6 @@ herdc_cli_tests(
   networking
   nomad_clients
   nomad_jobs
-  old_spellings
   operations
   packages
   pins

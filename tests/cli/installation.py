@@ -81,8 +81,8 @@ class Generated(Project, Case):
 
 
 class Plan(Project, Case):
-    def plan(self, before, after, former={}, **options):
-        self.role(before, **former)
+    def plan(self, before, after, **options):
+        self.role(before)
         (self.directory / "old").mkdir()
         for name in ("cluster.herd", "herd.lock"):
             shutil.copy(self.directory / name, self.directory / "old")
@@ -132,10 +132,6 @@ service db { image = std.debian.image, on = nodes, memory = 64MiB, cpus = 1, mou
         source = (self.directory / "cluster.herd").read_text().replace("std.host.image", "system")
         self.write("cluster.herd", source + "image system { base = std.host.image }")
         self.assertIn("herdc reinstall", self.herdc("plan", "--from", "old").out)
-
-    def test_a_revision_with_the_former_installer_is_compared(self):
-        self.plan(DISKS + 'installer { packages = ["vim"] }', DISKS + "install_generation = 2", {"os": 'distribution = "debian-12"'})
-        self.assertRegex(*self.findings, "HERD7050")
 
     def test_another_mac_address_replaces_the_machine(self):
         steps = self.plan(DISKS, DISKS, mac="52:54:00:00:00:0\\(host.number * host.number)")

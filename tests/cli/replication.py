@@ -38,12 +38,6 @@ class Replication(Case):
             [finding] = self.batched(size)
             self.assertIn("a positive integer or a percentage", finding["message"])
 
-    def test_the_earlier_spelling_is_migrated(self):
-        self.cluster(more='service one { image = debian, on = ops, memory = 64MiB, cpus = 0.1, batch_size = "50%" }\n')
-        self.assert_code(self.herdc("check"), 1)
-        self.assert_code(self.herdc("check", "--fix"), 0)
-        self.assertIn('upgrade { batch_size = "50%" }', (self.directory / "cluster.herd").read_text())
-
     def definition(self, fields):
         self.cluster(more=f'app one {{ cmd = "true", cpus = 1, memory = 64MiB, instances = 3, {fields} }}')
         self.assert_code(self.herdc("build"), 0)

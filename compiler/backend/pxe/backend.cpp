@@ -24,7 +24,6 @@ void add_service(model::Model& model, ProvenanceGraph* provenance) {
 }
 
 void check(const model::Model& model, DiagnosticSink& sink) {
-  check_removed_fields(model, sink);
   if (!topology::server_block<model::PxeView>(model)) return;
   check_installations(model, sink);
   check_command_lines(model, sink);

@@ -230,29 +230,7 @@ void check_package_release(const model::Model& model, const Role& role, Diagnost
             "`package`");
 }
 
-/// The first fix removes the field, so that `herdc plan` can compile an earlier revision.
-template <class GroupView>
-void report_removed_fields(GroupView group, DiagnosticSink& sink) {
-  const auto report = [&](const char* name, Span span) -> diagnostics::Diagnostic& {
-    return sink.report(catalog::removed_installer_field, span, name).with_fix(diagnostics::removal_fix(span));
-  };
-  if (const auto distribution = group.distribution())
-    report("distribution", distribution.span()).with_hint("write `os = std.host.image`, which is Debian 13");
-  if (const auto installer = group.installer())
-    report("installer", installer.span())
-        .with_hint("set `kernel_args` in the group itself")
-        .with_hint(
-            "put packages and settings into `image NAME { base = std.host.image, steps = [{ apt = "
-            "[\"PACKAGE\"] }] }`, "
-            "and write `os = NAME`");
-}
-
 }  // namespace
-
-void check_removed_fields(const model::Model& model, DiagnosticSink& sink) {
-  for (const auto group : model::all<model::MachinesView>(model)) report_removed_fields(group, sink);
-  for (const auto pool : model::all<model::SlavesView>(model)) report_removed_fields(pool, sink);
-}
 
 void check_installations(const model::Model& model, DiagnosticSink& sink) {
   for (const auto& role : roles(model)) {

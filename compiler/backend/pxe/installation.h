@@ -25,9 +25,6 @@ Span mac_span(const model::Declaration& group, model::HostId host);
 /// Returns the roles without errors, `machines` first. `model` may have errors.
 std::vector<Role> roles(const model::Model& model);
 
-/// Reports the fields of the former installers, with their replacements. `model` may have errors.
-void check_removed_fields(const model::Model& model, DiagnosticSink& sink);
-
 /// Reports invalid disks, SSH keys and generations. `model` may have errors.
 void check_installations(const model::Model& model, DiagnosticSink& sink);
 

@@ -13,7 +13,6 @@
 #include "compiler/frontend/eval/names.h"
 #include "compiler/frontend/eval/per_host.h"
 #include "compiler/model/validation/declared_names.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/model/validation/string_types.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/spelling.h"
@@ -124,7 +123,6 @@ EvalResult record_attribute(Evaluator& ev, const Value& whole, const std::string
     ev.report(frame, catalog::varying_read, span, name, "another declaration");
     return std::nullopt;
   }
-  if (report_renamed_field(record.shape, name, span, ev.sink())) return std::nullopt;
   auto names = schema::field_names(record.shape);
   if (is_port) names.emplace_back("endpoints");
   if (has_name) names.emplace_back("endpoint");
@@ -232,7 +230,6 @@ EvalResult report_unknown_attribute(Evaluator& ev, DeclId id, const std::string&
     for (const auto& [param, entry] : layer.decl->names)
       if (entry.kind == NameEntry::Kind::param) candidates.push_back(param);
   }
-  if (report_renamed_field(instance.kind(), name, span, ev.sink())) return std::nullopt;
   for (const auto& [owned, member] : instance.members) candidates.push_back(owned);
   return report_unknown_member(ev, object, name, candidates, span, frame);
 }

@@ -10,7 +10,6 @@
 #include "compiler/frontend/syntax/recovery/docker_ports.h"
 #include "compiler/model/schema/foreign_fields.h"
 #include "compiler/model/validation/quantity.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/model/validation/string_types.h"
 #include "compiler/model/validation/type_names.h"
 #include "compiler/support/base/spelling.h"
@@ -328,9 +327,8 @@ EvalResult Conversion::record_from_map(const model::Map& map, schema::BlockType 
     const auto id = schema::find_field(shape, key);
     if (!id) {
       const auto here = item.key.known() ? item.key : span_of(item);
-      if (!report_renamed_field(shape, key, here, ev_.sink()))
-        report(catalog::unknown_field, here, with_article(schema::info(shape).name), key)
-            .with_hint(record_field_hint(shape, key));
+      report(catalog::unknown_field, here, with_article(schema::info(shape).name), key)
+          .with_hint(record_field_hint(shape, key));
       failed = true;
     } else if (!item.is_none()) {
       auto field = for_element(key, span_of(item)).convert(item, schema::info(*id).type);

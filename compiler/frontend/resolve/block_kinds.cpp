@@ -7,7 +7,6 @@
 
 #include "compiler/frontend/resolve/sub_blocks.h"
 #include "compiler/model/schema/foreign_fields.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/model/validation/type_names.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -183,7 +182,6 @@ bool report_invalid_sub_block(const ast::Block& block, schema::BlockType owner, 
     return report_block_for_value(block, schema::info(*field).type, sink), true;
   const bool quoted = block.label && std::holds_alternative<ast::String>(block.label->value);
   if ((block.label && !quoted) || is_kind_name(word)) return false;
-  if (report_renamed_field(owner, word, block.kind.span, sink)) return true;
   const auto names = sub_blocks_of(owner, quoted);
   if (quoted && names.empty()) return false;
   sink.report(catalog::unknown_field, block.kind.span, with_article(schema::info(owner).name), word)

@@ -7,7 +7,6 @@
 
 #include "compiler/frontend/resolve/components.h"
 #include "compiler/frontend/resolve/scope.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/model/validation/type_names.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/diagnostics/replacing.h"
@@ -122,8 +121,6 @@ class TargetFinder {
         known != declared.end() && known->second.kind == Kind::broken)
       return false;  // already reported at its declaration
     if (is_field(name.text, owner)) return report_field_target(name);
-    if (report_renamed_field((owner != nullptr ? *owner : body_).kind, name.text, name.span, sink_))
-      return false;
     auto& diagnostic = sink_.report(catalog::no_such_target, name.span, name.text, verb_);
     if (names.empty()) return diagnostic.with_hint("there are no declarations to target here"), false;
     diagnostic.with_hint(suggest(name.text, names, "the available targets are"));
@@ -180,7 +177,6 @@ bool find_field(const ast::Path& path, const BlockDecl& body, Target& target, Di
                     constant != nullptr && !constant->empty();
   if (fits && schema::info(*field).type.form == schema::Type::Form::record) {
     const auto block_type = schema::info(*field).type.shapes.front();
-    if (report_renamed_field(block_type, *constant, step.span, sink)) return false;
     if (!schema::find_field(block_type, *constant)) {
       sink.report(catalog::no_such_target, step.span, *constant, "remove")
           .with_hint(suggest(*constant, schema::field_names(block_type), "the available fields are"));

@@ -11,7 +11,6 @@
 #include "compiler/frontend/resolve/types.h"
 #include "compiler/frontend/resolve/unordered_references.h"
 #include "compiler/model/schema/foreign_fields.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/model/validation/type_names.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/diagnostics/replacing.h"
@@ -274,9 +273,6 @@ class Resolver {
                            ? *block_decl.target.block_decl
                            : block_decl;
     if (has_broken_component(made)) return;  // already reported
-    if (report_renamed_field(block_decl.kind, name.text, name.span, sink_)) return;
-    if (name.text == "batch_size" && schema::find_field(block_decl.kind, "upgrade"))
-      return report_batch_size(name, field);
     const auto names = settable_names(block_decl);
     const auto hint = suggest_name(name.text, names, block_decl);
     if (!hint && looks_like_env_var(name.text) && schema::find_field(block_decl.kind, "env"))
@@ -295,16 +291,6 @@ class Resolver {
                        : "")
         .with_fix(hint ? diagnostics::Fix{} : diagnostics::removal_fix(name.span))
         .with_fix(capabilities_fix(field, name.text, *block_decl.body));
-  }
-
-  /// Before version 1.0, `batch_size` was a field of a service.
-  void report_batch_size(const ast::Name& name, const ast::Field& field) {
-    const auto end = field.value.span.end;
-    sink_.report(catalog::renamed, name.span, name.text, "upgrade.batch_size")
-        .with_fix({"move it into `upgrade`",
-                   true,
-                   {{name.span, "upgrade { batch_size"}, {{name.span.file, end, end}, " }"}}})
-        .with_hint("run `herdc check --fix` to move it into `upgrade { … }`");
   }
 
   /// Reports only the first such variable of a block.

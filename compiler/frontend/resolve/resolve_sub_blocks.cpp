@@ -6,7 +6,6 @@
 #include "compiler/frontend/resolve/sub_blocks.h"
 #include "compiler/frontend/resolve/types.h"
 #include "compiler/frontend/resolve/unordered_references.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/model/validation/type_names.h"
 #include "compiler/support/base/spelling.h"
 
@@ -189,9 +188,8 @@ const schema::Type* SubBlockResolver::entry_type(const schema::Type& type, const
   if (is_open(type)) return &type;
   const auto block_type = type.shapes.front();
   if (const auto id = schema::find_field(block_type, name.text)) return &schema::info(*id).type;
-  if (!report_renamed_field(block_type, name.text, name.span, sink_))
-    sink_.report(catalog::unknown_field, name.span, with_article(schema::info(block_type).name), name.text)
-        .with_hint(record_field_hint(block_type, name.text));
+  sink_.report(catalog::unknown_field, name.span, with_article(schema::info(block_type).name), name.text)
+      .with_hint(record_field_hint(block_type, name.text));
   unknown_entry_ = true;
   return nullptr;
 }

@@ -6,7 +6,6 @@
 #include <array>
 
 #include "compiler/frontend/resolve/components.h"
-#include "compiler/model/validation/renamed.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/diagnostics/replacing.h"
 
@@ -107,7 +106,6 @@ std::optional<schema::Type> type_of(const ast::Type& type, const SymbolTable& sy
     return component != nullptr ? std::optional(instance_type(*component)) : std::nullopt;
   }
   if (plain && name == schema::slaves_alias) return schema::find_type("slaves");
-  if (plain && report_renamed_type(name, type.span, sink)) return std::nullopt;
   sink.report(catalog::unknown_type, type.span, name).with_hint(suggested_type(name, module));
   return std::nullopt;
 }

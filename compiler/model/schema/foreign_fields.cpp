@@ -152,6 +152,7 @@ constexpr std::array hints = {
     ForeignField{BlockType::app, "expose", expose_hint},
     ForeignField{BlockType::app, "command", app_command_hint},
     ForeignField{BlockType::service, "cmd", command_of_service},
+    ForeignField{BlockType::service, "command", command_of_service},
     ForeignField{BlockType::job, "cmd", command_of_service},
     ForeignField{BlockType::job, "command", command_of_service},
     ForeignField{BlockType::service, "CMD", command_of_service},
@@ -160,15 +161,6 @@ constexpr std::array hints = {
     ForeignField{BlockType::route, "backend", route_target_hint},
     ForeignField{BlockType::route, "backends", route_target_hint},
     ForeignField{BlockType::route, "target", route_target_hint},
-};
-
-// Names from earlier versions of the language.
-constexpr std::array renamed_fields = {
-    ForeignField{BlockType::port, "machine", "host_port"},
-    ForeignField{BlockType::health, "grace", "start_period"},
-    ForeignField{BlockType::app_health, "grace", "start_period"},
-    ForeignField{BlockType::service, "roll", "rolling_update"},
-    ForeignField{BlockType::service, "command", "entrypoint"},
 };
 
 template <class Table>
@@ -198,16 +190,6 @@ std::optional<std::string_view> synonym_of(BlockType owner, std::string_view wor
 
 std::string_view hint_for_foreign_field(BlockType owner, std::string_view word) {
   return find(hints, owner, word).value_or("");
-}
-
-std::optional<std::string_view> renamed_field(BlockType owner, std::string_view old_name) {
-  return find(renamed_fields, owner, old_name);
-}
-
-std::optional<std::string_view> renamed_type(std::string_view old_name) {
-  if (old_name == "text") return "string";
-  if (old_name == "roll") return "rolling_update";
-  return std::nullopt;
 }
 
 std::string snake_case(std::string_view camel) {

@@ -20,12 +20,6 @@ std::optional<std::string_view> synonym_of(BlockType owner, std::string_view wor
 /// Returns a hint for a word that has no single equivalent, such as `memswap_limit`, and "" for other words.
 std::string_view hint_for_foreign_field(BlockType owner, std::string_view word);
 
-/// Returns the current name of a field of `owner` that was renamed, or std::nullopt for any other name.
-std::optional<std::string_view> renamed_field(BlockType owner, std::string_view old_name);
-
-/// Returns the current name of a type that was renamed, or std::nullopt for any other name.
-std::optional<std::string_view> renamed_type(std::string_view old_name);
-
 /// Converts camelCase to snake_case.
 std::string snake_case(std::string_view camel);
 

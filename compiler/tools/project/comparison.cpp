@@ -204,15 +204,11 @@ Traced trace(const Project& project, const CompileSettings& settings) {
   return traced;
 }
 
-Traced compile_baseline(Project& baseline, const std::string& from, const CompileSettings& settings,
+Traced compile_baseline(const Project& baseline, const std::string& from, const CompileSettings& settings,
                         const CompiledProject& now, Notes& notes) {
   if (baseline.files->status(baseline.entry).kind == FileKind::missing)
     return empty_baseline(baseline.entry + " does not exist in " + from, notes);
   auto traced = trace(baseline, settings);
-  if (reports(*traced.run, catalog::renamed.code))
-    notes.push_back(
-        fmt::format("{} uses old spellings (HERD3041) and is compiled with the current ones", from));
-  while (upgrade_old_spellings(baseline, *traced.run)) traced = trace(baseline, settings);
   if (!traced.run->sink.has_errors()) return traced;
   // The errors may come from a --param or an environment that the baseline does not declare yet.
   auto again = settings;

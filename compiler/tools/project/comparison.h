@@ -18,7 +18,7 @@ using Notes = std::vector<std::string>;
 
 /// Compiles the baseline of `now`, which the notes call `from`. Falls back to an empty one if it lacks the
 /// entry file or has only unrelated environments.
-Traced compile_baseline(Project& baseline, const std::string& from, const CompileSettings& settings,
+Traced compile_baseline(const Project& baseline, const std::string& from, const CompileSettings& settings,
                         const CompiledProject& now, Notes& notes);
 
 /// Computes the digests of the contexts in the checkout. In the baseline, a recorded digest takes precedence,

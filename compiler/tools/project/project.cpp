@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "compiler/support/base/overlay_file_system.h"
-
 namespace herdc::tools {
 
 std::string path_in(const Project& project, std::string_view name) {
@@ -27,26 +25,6 @@ std::unique_ptr<CompiledProject> compile_project(const Project& project, const C
   // Recompile without provenance, so that errors look the same as in other commands.
   if (origins != nullptr && run->sink.has_errors()) return compile_project(project, settings);
   return run;
-}
-
-bool upgrade_old_spellings(Project& project, const CompiledProject& run) {
-  using diagnostics::Edit;
-  const auto& sources = run.compilation.sources;
-  std::map<FileId, std::map<Span, Edit>> files;
-  for (const auto& error : run.sink.sorted())
-    if (error.code.number == catalog::renamed.code.number ||
-        error.code.number == catalog::removed_installer_field.code.number)
-      for (const auto& edit : run.resolve_fix(error.fixes.front()).value_or(std::vector<Edit>{}))
-        files[edit.span.file].emplace(edit.span, edit);
-  if (files.empty()) return false;
-  auto upgraded = std::make_unique<OverlayFileSystem>(std::move(project.files));
-  for (const auto& [file, by_span] : files) {
-    std::vector<Edit> edits;
-    for (const auto& [span, edit] : by_span) edits.push_back(edit);
-    upgraded->contents[sources[file].path] = diagnostics::edited(sources[file].text, edits);
-  }
-  project.files = std::move(upgraded);
-  return true;
 }
 
 }  // namespace herdc::tools

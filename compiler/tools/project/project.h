@@ -42,9 +42,4 @@ struct CompiledProject {
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const CompileSettings& settings,
                                                  ProvenanceGraph* origins = nullptr);
 
-/// Replaces the old spellings (HERD3041) that `run` reported with the current ones, in memory only.
-///
-/// Returns whether `project` changed. The next compilation may report further old spellings.
-bool upgrade_old_spellings(Project& project, const CompiledProject& run);
-
 }  // namespace herdc::tools
