@@ -390,39 +390,5 @@ class LineEndings(Repository):
         self.assertEqual(self.contents(), self.original)
 
 
-class Format1(Repository):
-    """Directories written before the manifest had format 2."""
-
-    def downgrade(self):
-        tree = self.directory / "generated/demo"
-        manifest = json.loads((tree / "herd.manifest.json").read_text())
-        (tree / ".gitattributes").unlink()
-        files = {path: {**entry, "owner": owner, "size": (tree / path).stat().st_size}
-                 for owner, entries in manifest["files"].items() for path, entry in entries.items() if path != ".gitattributes"}
-        old = {"files": files, "format": 1, "herdc": "0.1.0", "inputs": {"cluster.herd": "0" * 64}, "ordinals": manifest["ordinals"]}
-        self.write("generated/demo/herd.manifest.json", json.dumps(old, indent=2, sort_keys=True) + "\n")
-        self.commit()
-
-    def setUp(self):
-        super().setUp()
-        self.cluster()
-        self.start()
-        self.downgrade()
-
-    def test_a_build_upgrades(self):
-        self.assert_code(self.herdc("verify"), 0)
-        self.replace("cluster.herd", "service web", "service shop")
-        self.assert_build_resolves()
-
-    def test_merging_a_branch_that_was_not_upgraded(self):
-        self.branch("new", ("cluster.herd", "cluster demo", "# A comment.\ncluster demo"))
-        self.branch("old", ("cluster.herd", "64MiB", "65MiB"))
-        self.downgrade()
-        for ours, theirs in ("new", "old"), ("old", "new"):
-            self.assertIn("herd.manifest.json", self.merge(ours, theirs))
-            self.assert_build_resolves()
-            self.commit()
-
-
 if __name__ == "__main__":
     main()

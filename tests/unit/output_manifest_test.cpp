@@ -24,7 +24,7 @@ std::string refusal(std::string_view text) {
 
 /// Returns a manifest that is valid except for one entry of `files`.
 std::string with_file(const std::string& path, const std::string& entry) {
-  return R"({"format": 2, "herdc": "1", "entry": "a.herd", "ordinals": {}, "files": {"o": {")" + path +
+  return R"({"format": 3, "herdc": "1", "entry": "a.herd", "ordinals": {}, "files": {"o": {")" + path +
          R"(": )" + entry + "}}}";
 }
 

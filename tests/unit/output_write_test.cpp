@@ -330,7 +330,7 @@ TEST_CASE("a broken manifest: an error, and nothing is removed") {
   w.build();
   w.tree.artifacts.erase("top");
   w.write("herd.manifest.json",
-          R"({"format": 1, "herdc": "1", "inputs": {}, "ordinals": {}, "files": {"../../x": {}}})");
+          R"({"format": 3, "herdc": "1", "entry": "a", "ordinals": {}, "files": {"o": {"../../x": {}}}})");
   CHECK(w.refusals() == Paths{"HERD7024 invalid manifest `factual/herd.manifest.json`: `../../x` is not a "
                               "valid output path: `..` is not a file name"});
   w.write("herd.manifest.json", R"({"format": 7})");
@@ -351,8 +351,8 @@ TEST_CASE("a listed file is removed only if its digest matches") {
   Writing w;
   w.write("precious", "mine");
   w.write("herd.manifest.json",
-          fmt::format(R"({{"format": 1, "herdc": "1", "inputs": {{}}, "ordinals": {{}}, "files":
-    {{"precious": {{"mode": "0644", "owner": "x", "size": 4, "sha256": "{}"}}}}}})",
+          fmt::format(R"({{"format": 3, "herdc": "1", "entry": "a", "ordinals": {{}}, "files":
+    {{"x": {{"precious": {{"mode": "0644", "sha256": "{}"}}}}}}}})",
                       std::string(64, '0')));
   CHECK(w.refusals() == Paths{"HERD7022 generated file `factual/precious` was edited manually"});
   CHECK(w.read("precious") == "mine");

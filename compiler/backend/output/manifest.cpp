@@ -97,26 +97,6 @@ void read_file(Reader& reader, const std::string& path, const json::Value& value
   reader.file = {};
 }
 
-/// Reads `entry` and `files` of format 1, which listed every source and did not group the files.
-void read_format_1(Reader& reader, const json::Value& root, Manifest& manifest) {
-  auto& entry = manifest.facts.entry;
-  for (const auto& [path, digest] : reader.object(root.member("inputs"), "`inputs`"))
-    if (path == "cluster.herd" || (entry.empty() && path.ends_with(".herd") && path.find('/') == path.npos))
-      entry = path;
-  for (const auto& [path, file] : reader.object(root.member("files"), "`files`")) {
-    const auto* owner = file.member("owner");
-    read_file(reader, path, file, owner != nullptr ? reader.text(owner, "an owner") : "", manifest);
-  }
-}
-
-/// Reads `entry` and `files` of the later formats, which differ only in layout.
-void read_format_2(Reader& reader, const json::Value& root, Manifest& manifest) {
-  manifest.facts.entry = reader.text(root.member("entry"), "`entry`");
-  for (const auto& [owner, files] : reader.object(root.member("files"), "`files`"))
-    for (const auto& [path, file] : reader.object(&files, "a member of `files`"))
-      read_file(reader, path, file, owner, manifest);
-}
-
 std::nullopt_t unreadable(const std::string& display_path, std::string_view why, DiagnosticSink& sink) {
   sink.report(catalog::manifest_unreadable, {}, display_path, why)
       .with_hint(fmt::format("restore the committed version: `git checkout -- {}`", display_path))
@@ -141,16 +121,18 @@ std::optional<Manifest> parse_as_json(std::string_view text, const std::string& 
   if (!root) return unreadable(display_path, root.failure().message, sink);
   Reader reader;
   const auto found = reader.count(root->member("format"), "`format`");
-  if (found == 0) reader.problem = "`format` is 0";
+  if (found < manifest_format) reader.keep(fmt::format("`format` is {}", found));
   if (!reader.problem.empty()) return unreadable(display_path, reader.problem, sink);
   if (found > manifest_format) return later_format(*root, found, display_path, sink);
   Manifest manifest;
-  manifest.format = found;
   manifest.facts.herdc_version = reader.text(root->member("herdc"), "the version of herdc");
   for (const auto& [service, numbers] : reader.object(root->member("ordinals"), "`ordinals`"))
     for (const auto& [host, number] : reader.object(&numbers, "an entry of `ordinals`"))
       manifest.facts.ordinals[service][host] = reader.count(&number, "an ordinal");
-  (found == 1 ? read_format_1 : read_format_2)(reader, *root, manifest);
+  manifest.facts.entry = reader.text(root->member("entry"), "`entry`");
+  for (const auto& [owner, files] : reader.object(root->member("files"), "`files`"))
+    for (const auto& [path, file] : reader.object(&files, "a member of `files`"))
+      read_file(reader, path, file, owner, manifest);
   if (!reader.problem.empty()) return unreadable(display_path, reader.problem, sink);
   return manifest;
 }
@@ -182,7 +164,7 @@ std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::st
   };
   if (is_later(theirs_errors)) return parse_as_json(sides.theirs, display_path, sink);
   if (is_later(ours_errors) || (!ours && !theirs)) return parse_as_json(sides.ours, display_path, sink);
-  // When the sides have different formats, the lines that merged cleanly make the older side unreadable.
+  // The lines that merged cleanly can make one side unreadable.
   const bool both = ours && theirs;
   auto manifest = std::move(ours ? *ours : *theirs);
   if (both)

@@ -12,7 +12,7 @@
 
 namespace herdc::output {
 
-/// The format that this herdc writes. It also reads the earlier ones.
+/// The format that this herdc reads and writes.
 inline constexpr std::int64_t manifest_format = 3;
 
 /// The metadata that the manifest records in addition to the files.
@@ -39,7 +39,6 @@ struct FileRecord {
 struct Manifest {
   ManifestFacts facts;
   std::map<std::string, FileRecord> files;  ///< by path
-  std::int64_t format = manifest_format;
   bool conflicted = false;  ///< The text has conflict markers; `files` and `facts` combine both sides.
 };
 
@@ -60,11 +59,11 @@ Provenance provenance(const Manifest& manifest, const std::string& path, std::st
 /// empty ones, so that two new owners are inserted at the same position with a probability of at most 1/256.
 std::string render(const Manifest& manifest);
 
-/// Parses a manifest of any known format, with or without conflict markers. `display_path` is its path in
+/// Parses a manifest, with or without conflict markers. `display_path` is its path in
 /// messages.
 ///
 /// Treats `text` as untrusted. Reports an error and returns std::nullopt for a path that herdc could not have
-/// written, an invalid digest or a later format.
+/// written, an invalid digest or another format.
 std::optional<Manifest> parse_manifest(std::string_view text, const std::string& display_path,
                                        DiagnosticSink& sink);
 

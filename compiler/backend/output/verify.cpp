@@ -126,7 +126,7 @@ Status check_text(const Directory& tree, const Manifest& manifest, std::vector<D
   const auto text = tree.read(name, max_file_bytes);
   if (!text) return text.failure();
   const auto expected = render(manifest);
-  if (manifest.format != manifest_format || *text == expected) return success();
+  if (*text == expected) return success();
   if (replace_all(*text, "\r\n", "\n") == expected)
     found.push_back({"converted", name});
   else
