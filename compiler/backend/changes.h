@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/state.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
 #include "compiler/model/topology/model_diff.h"
 #include "compiler/support/diagnostics/sink.h"

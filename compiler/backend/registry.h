@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "compiler/backend/changes.h"
-#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/state.h"
 #include "compiler/formats/artifact/tree.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
 #include "compiler/model/model.h"
 #include "compiler/model/topology/rule.h"

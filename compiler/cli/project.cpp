@@ -4,10 +4,10 @@
 
 #include <ostream>
 
-#include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
 #include "compiler/frontend/lower/session.h"
 #include "compiler/model/jobs.h"
+#include "compiler/output/paths.h"
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"

@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "compiler/backend/output/manifest.h"
 #include "compiler/cli/options.h"
+#include "compiler/output/manifest.h"
 #include "compiler/support/diagnostics/render_text.h"
 #include "compiler/tools/audit/image_sources.h"
 #include "compiler/tools/pin/registry_logins.h"

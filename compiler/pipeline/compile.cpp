@@ -6,13 +6,13 @@
 #include <array>
 #include <utility>
 
-#include "compiler/backend/image/architecture_checks.h"
-#include "compiler/backend/image/packages.h"
 #include "compiler/backend/registry.h"
 #include "compiler/checks/rules.h"
 #include "compiler/checks/validate.h"
 #include "compiler/frontend/lower/session.h"
 #include "compiler/frontend/syntax/dump.h"
+#include "compiler/images/architecture_checks.h"
+#include "compiler/images/packages.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/workloads.h"

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/frontend/lower/lower.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
 #include "compiler/support/source/provenance.h"
 

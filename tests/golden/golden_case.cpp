@@ -34,7 +34,7 @@ struct EmbeddedScript {
   std::string body;
 };
 
-/// Reads the scripts that the backends and the standard library copy into the output, longest first.
+/// Reads the scripts that the compiler and the standard library copy into the output, longest first.
 std::vector<EmbeddedScript> embedded_scripts(const std::string& repository) {
   std::vector<EmbeddedScript> scripts;
   const auto add = [&](const std::string& path, std::string_view body) {
@@ -42,9 +42,9 @@ std::vector<EmbeddedScript> embedded_scripts(const std::string& repository) {
     if (!body.empty()) scripts.push_back({fmt::format("<<< embedded: {} >>>", path), std::string(body)});
   };
   // Backends drop the first line of a script, which is a shellcheck directive.
-  for (const auto& [path, file] : read_tree(repository + "/compiler/backend"))
+  for (const auto& [path, file] : read_tree(repository + "/compiler"))
     if (path.find("/scripts/") != std::string::npos)
-      add("compiler/backend/" + path, std::string_view(file.bytes).substr(file.bytes.find('\n') + 1));
+      add("compiler/" + path, std::string_view(file.bytes).substr(file.bytes.find('\n') + 1));
   for (const auto& [path, file] : read_tree(repository + "/stdlib"))
     if (!path.ends_with(".herd") && !path.ends_with("Dockerfile")) add("stdlib/" + path, file.bytes);
   std::ranges::stable_sort(scripts, std::greater{}, [](const auto& script) { return script.body.size(); });

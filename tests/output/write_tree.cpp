@@ -11,7 +11,7 @@
 #include <set>
 #include <string_view>
 
-#include "compiler/backend/output/write.h"
+#include "compiler/output/write.h"
 #include "compiler/support/diagnostics/render_text.h"
 
 namespace {

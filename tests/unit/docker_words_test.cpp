@@ -4,7 +4,7 @@
 #include <random>
 
 #include "compiler/backend/docker/container.h"
-#include "compiler/backend/image/limits.h"
+#include "compiler/images/limits.h"
 #include "tests/unit/catch.h"
 
 namespace herdc::docker {

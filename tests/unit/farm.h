@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "compiler/backend/image/contexts.h"
+#include "compiler/images/contexts.h"
 
 /// Helpers that build models as lowering would, with the defaults of every record filled in.
 namespace herdc::test {

@@ -1,4 +1,4 @@
-#include "compiler/backend/output/manifest.h"
+#include "compiler/output/manifest.h"
 #include "compiler/support/base/hash.h"
 #include "tests/unit/catch.h"
 

@@ -7,8 +7,8 @@
 #include <fstream>
 #include <iterator>
 
-#include "compiler/backend/output/journal.h"
-#include "compiler/backend/output/write.h"
+#include "compiler/output/journal.h"
+#include "compiler/output/write.h"
 #include "compiler/support/base/hash.h"
 #include "tests/unit/catch.h"
 

@@ -3,8 +3,8 @@
 #include <herdc/embedded_ansible_scripts.h>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/backend/runtime/runtime.h"
 #include "compiler/model/topology/launchers.h"
+#include "compiler/runtime/runtime.h"
 
 namespace herdc::ansible {
 

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "compiler/backend/chronos/definition.h"
-#include "compiler/backend/launcher/script.h"
+#include "compiler/launcher/script.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"

@@ -2,8 +2,8 @@
 
 #include <map>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/formats/artifact/document.h"
+#include "compiler/images/contexts.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::chronos {

@@ -8,7 +8,7 @@
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
-#include "compiler/backend/image/users.h"
+#include "compiler/images/users.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"

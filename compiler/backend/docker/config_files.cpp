@@ -7,8 +7,8 @@
 #include <array>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/backend/image/config_entries.h"
 #include "compiler/formats/artifact/tree.h"
+#include "compiler/images/config_entries.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/backend/image/limits.h"
-#include "compiler/backend/image/quoting.h"
-#include "compiler/backend/image/run_options.h"
+#include "compiler/images/limits.h"
+#include "compiler/images/quoting.h"
+#include "compiler/images/run_options.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"

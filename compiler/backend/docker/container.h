@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/formats/artifact/tree.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/model.h"
 #include "compiler/support/diagnostics/sink.h"
 #include "compiler/support/source/span.h"

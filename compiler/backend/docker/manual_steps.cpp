@@ -7,7 +7,7 @@
 
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/plan_support.h"
-#include "compiler/backend/image/quoting.h"
+#include "compiler/images/quoting.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/views.h"

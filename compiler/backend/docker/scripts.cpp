@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/image/contexts.h"
-#include "compiler/backend/runtime/runtime.h"
+#include "compiler/images/contexts.h"
+#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {

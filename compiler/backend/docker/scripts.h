@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "compiler/backend/docker/container.h"
-#include "compiler/backend/image/contexts.h"
-#include "compiler/backend/image/missing_pins.h"
 #include "compiler/formats/artifact/lines.h"
+#include "compiler/images/contexts.h"
+#include "compiler/images/missing_pins.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
-#include "compiler/backend/image/data_owner.h"
-#include "compiler/backend/image/quoting.h"
-#include "compiler/backend/image/steps.h"
+#include "compiler/images/data_owner.h"
+#include "compiler/images/quoting.h"
+#include "compiler/images/steps.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"

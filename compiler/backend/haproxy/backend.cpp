@@ -7,7 +7,7 @@
 #include "compiler/backend/haproxy/certificates.h"
 #include "compiler/backend/haproxy/proxy.h"
 #include "compiler/backend/haproxy/render.h"
-#include "compiler/backend/image/contexts.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/schedulers.h"
 
 namespace herdc::haproxy {

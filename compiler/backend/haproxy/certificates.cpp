@@ -4,7 +4,7 @@
 
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/backend/image/contexts.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/support/base/regex.h"

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/backend/image/contexts.h"
+#include "compiler/images/contexts.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::haproxy {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/formats/artifact/document.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/views.h"
 #include "compiler/support/diagnostics/sink.h"

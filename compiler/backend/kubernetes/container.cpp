@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "compiler/backend/image/data_owner.h"
-#include "compiler/backend/image/release.h"
-#include "compiler/backend/image/run_options.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/images/data_owner.h"
+#include "compiler/images/release.h"
+#include "compiler/images/run_options.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/support/base/text.h"

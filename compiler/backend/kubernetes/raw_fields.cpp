@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/image/release.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/images/release.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/support/base/text.h"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/backend/image/config_entries.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/images/config_entries.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"

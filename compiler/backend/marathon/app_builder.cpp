@@ -7,11 +7,11 @@
 #include <cstdlib>
 #include <map>
 
-#include "compiler/backend/image/data_owner.h"
-#include "compiler/backend/image/limits.h"
-#include "compiler/backend/image/release.h"
-#include "compiler/backend/image/run_options.h"
 #include "compiler/backend/marathon/validate.h"
+#include "compiler/images/data_owner.h"
+#include "compiler/images/limits.h"
+#include "compiler/images/release.h"
+#include "compiler/images/run_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/placement.h"

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/formats/artifact/document.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/model.h"
 #include "compiler/model/views.h"

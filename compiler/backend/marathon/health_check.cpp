@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/image/quoting.h"
 #include "compiler/backend/marathon/app_builder.h"
+#include "compiler/images/quoting.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/support/base/spelling.h"
 

@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "compiler/backend/launcher/script.h"
 #include "compiler/backend/registry.h"
+#include "compiler/launcher/script.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::marathon {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "compiler/backend/image/data_owner.h"
 #include "compiler/backend/marathon/validate.h"
+#include "compiler/images/data_owner.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/support/base/text.h"
 

@@ -7,7 +7,6 @@
 #include "compiler/backend/mesos/app_support.h"
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
-#include "compiler/backend/runtime/runtime.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
@@ -15,6 +14,7 @@
 #include "compiler/model/topology/logins.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/catalog.h"
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "compiler/backend/image/packages.h"
 #include "compiler/backend/mesos/agent_pool.h"
+#include "compiler/images/packages.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"

@@ -2,7 +2,7 @@
 #include <herdc/embedded_mesos_scripts.h>
 
 #include "compiler/backend/mesos/agent_pool.h"
-#include "compiler/backend/runtime/runtime.h"
+#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::mesos {

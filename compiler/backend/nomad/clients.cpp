@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "compiler/backend/image/packages.h"
 #include "compiler/backend/nomad/client_pool.h"
-#include "compiler/backend/runtime/runtime.h"
+#include "compiler/images/packages.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
+#include "compiler/runtime/runtime.h"
 
 namespace herdc::nomad {
 namespace {

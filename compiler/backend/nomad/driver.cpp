@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "compiler/backend/image/config_entries.h"
-#include "compiler/backend/image/data_owner.h"
-#include "compiler/backend/image/release.h"
-#include "compiler/backend/image/run_options.h"
 #include "compiler/backend/nomad/job_builder.h"
+#include "compiler/images/config_entries.h"
+#include "compiler/images/data_owner.h"
+#include "compiler/images/release.h"
+#include "compiler/images/run_options.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"

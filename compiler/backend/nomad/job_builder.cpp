@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "compiler/backend/image/limits.h"
+#include "compiler/images/limits.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/backend/image/contexts.h"
 #include "compiler/formats/artifact/document.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/views.h"
 #include "compiler/support/diagnostics/sink.h"
 

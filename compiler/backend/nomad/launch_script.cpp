@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <herdc/embedded_nomad_scripts.h>
 
-#include "compiler/backend/launcher/script.h"
+#include "compiler/launcher/script.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/image/release.h"
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/formats/artifact/merge.h"
+#include "compiler/images/release.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::nomad {

@@ -5,9 +5,9 @@
 #include <optional>
 #include <ostream>
 
-#include "compiler/backend/output/content.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/output/content.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"

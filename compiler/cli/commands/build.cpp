@@ -2,9 +2,9 @@
 
 #include <ostream>
 
-#include "compiler/backend/output/write.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/output/write.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/tools/project/build_cache.h"

@@ -4,8 +4,6 @@
 #include <ostream>
 #include <sstream>
 
-#include "compiler/backend/output/paths.h"
-#include "compiler/backend/output/write.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/remote.h"
@@ -14,6 +12,8 @@
 #include "compiler/deploy/executor/images.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
+#include "compiler/output/paths.h"
+#include "compiler/output/write.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"

@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <ostream>
 
-#include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/restoration.h"
 #include "compiler/model/views.h"
+#include "compiler/output/paths.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"

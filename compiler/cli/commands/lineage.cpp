@@ -1,4 +1,4 @@
-#include "compiler/backend/image/lineage.h"
+#include "compiler/images/lineage.h"
 
 #include <fmt/format.h>
 

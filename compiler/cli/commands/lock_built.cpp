@@ -2,10 +2,10 @@
 
 #include <ostream>
 
-#include "compiler/backend/image/source_context.h"
-#include "compiler/backend/output/paths.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/images/source_context.h"
+#include "compiler/output/paths.h"
 #include "compiler/tools/pin/builds.h"
 #include "compiler/tools/pin/update_lock.h"
 

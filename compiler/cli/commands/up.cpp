@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <ostream>
 
-#include "compiler/backend/local/project.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/remote.h"
@@ -12,6 +11,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/tools/local/project.h"
 
 /// `herdc up` and `herdc down`: run a cluster on the local Docker engine.
 namespace herdc::cli {

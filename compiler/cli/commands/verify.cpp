@@ -2,10 +2,10 @@
 
 #include <ostream>
 
-#include "compiler/backend/output/paths.h"
-#include "compiler/backend/output/verify.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/output/paths.h"
+#include "compiler/output/verify.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/render_text.h"
 

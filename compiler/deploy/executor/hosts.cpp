@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/backend/image/quoting.h"
+#include "compiler/images/quoting.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"

@@ -5,8 +5,8 @@
 #include <deque>
 #include <filesystem>
 
-#include "compiler/backend/image/quoting.h"
 #include "compiler/deploy/executor/renderer.h"
+#include "compiler/images/quoting.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"

@@ -5,11 +5,11 @@
 #include <optional>
 #include <tuple>
 
-#include "compiler/backend/image/health.h"
 #include "compiler/deploy/plan/explainer.h"
 #include "compiler/deploy/plan/groups.h"
 #include "compiler/deploy/plan/property_pairs.h"
 #include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/images/health.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"

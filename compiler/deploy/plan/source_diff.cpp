@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <tuple>
 
-#include "compiler/backend/image/third_party.h"
 #include "compiler/deploy/plan/changed_lines.h"
+#include "compiler/images/third_party.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "compiler/backend/image/quoting.h"
+#include "compiler/images/quoting.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/image/users.h"
-#include "compiler/backend/output/content.h"
-#include "compiler/backend/output/paths.h"
 #include "compiler/formats/artifact/lines.h"
+#include "compiler/images/users.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/views.h"
+#include "compiler/output/content.h"
+#include "compiler/output/paths.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::tools {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/output/manifest.h"
+#include "compiler/output/manifest.h"
 #include "compiler/pipeline/compile.h"
 
 namespace herdc::tools {

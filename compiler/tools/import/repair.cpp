@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/image/third_party.h"
+#include "compiler/images/third_party.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/import.h"
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/backend/image/source_context.h"
-#include "compiler/backend/output/paths.h"
+#include "compiler/images/source_context.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/output/paths.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::pin {

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "compiler/backend/image/third_party.h"
+#include "compiler/images/third_party.h"
 #include "compiler/model/lock/lock.h"
 #include "compiler/tools/pin/registry_logins.h"
 

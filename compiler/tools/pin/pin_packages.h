@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/image/packages.h"
+#include "compiler/images/packages.h"
 #include "compiler/model/lock/lock.h"
 #include "compiler/tools/pin/settings.h"
 

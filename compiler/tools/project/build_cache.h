@@ -3,7 +3,7 @@
 #include <map>
 #include <memory>
 
-#include "compiler/backend/output/verify.h"
+#include "compiler/output/verify.h"
 #include "compiler/support/base/file_system.h"
 #include "compiler/support/platform/environment.h"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/backend/image/source_context.h"
 #include "compiler/frontend/load/paths.h"
+#include "compiler/images/source_context.h"
 
 namespace herdc::tools {
 namespace {

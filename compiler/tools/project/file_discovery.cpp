@@ -4,8 +4,8 @@
 
 #include <cerrno>
 
-#include "compiler/backend/output/paths.h"
 #include "compiler/frontend/load/packages.h"
+#include "compiler/output/paths.h"
 #include "compiler/tools/project/project.h"
 
 namespace herdc::tools {

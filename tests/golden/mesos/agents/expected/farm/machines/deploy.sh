@@ -8,11 +8,11 @@ set -euo pipefail
 
 deployment=${1-} identity=${2-}
 
-<<< embedded: compiler/backend/runtime/scripts/messages.sh >>>
+<<< embedded: compiler/runtime/scripts/messages.sh >>>
 
-<<< embedded: compiler/backend/runtime/scripts/report.sh >>>
+<<< embedded: compiler/runtime/scripts/report.sh >>>
 
-<<< embedded: compiler/backend/runtime/scripts/capture.sh >>>
+<<< embedded: compiler/runtime/scripts/capture.sh >>>
 
 <<< embedded: compiler/backend/docker/scripts/log.sh >>>
 

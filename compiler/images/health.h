@@ -1,0 +1,14 @@
+#pragma once
+
+#include <string>
+
+#include "compiler/images/contexts.h"
+
+namespace herdc::image {
+
+/// Returns the HEALTHCHECK command of a workload's image or its nearest ancestor, or "" if there is none.
+/// That of a third-party base is known if herd.lock records it.
+std::string health_command(const model::Model& model, const Contexts& images,
+                           const model::Declaration& workload);
+
+}  // namespace herdc::image

@@ -1,0 +1,61 @@
+#include "compiler/images/missing_pins.h"
+
+#include <fmt/format.h>
+
+#include "compiler/images/quoting.h"
+
+namespace herdc::image {
+
+diagnostics::Diagnostic& report_missing_pin(const std::string& subject, Span span, DiagnosticSink& sink) {
+  return sink.report(catalog::missing_pin, span, subject).with_hint("run `herdc lock`, and commit herd.lock");
+}
+
+MissingPins with_dependents(const model::Model& model, MissingPins pins) {
+  if (pins.empty()) return pins;
+  std::multimap<model::DeclId, model::DeclId> users;
+  for (const auto& edge : model.edges)
+    if (edge.kind == model::EdgeKind::builds ||
+        (edge.kind == model::EdgeKind::starts && (model[edge.from].kind == schema::BlockType::app ||
+                                                  model[edge.from].kind == schema::BlockType::job)))
+      users.emplace(edge.to, edge.from);
+  std::vector<model::DeclId> pending;
+  for (const auto& [id, missing] : pins) pending.push_back(id);
+  while (!pending.empty()) {
+    const auto used = pending.back();
+    pending.pop_back();
+    for (auto [user, end] = users.equal_range(used); user != end; ++user) {
+      auto& inherited = pins[user->second];
+      const auto before = inherited.size();
+      inherited.insert(pins[used].begin(), pins[used].end());
+      if (inherited.size() > before) pending.push_back(user->second);
+    }
+  }
+  return pins;
+}
+
+std::string unpinned_reference(std::string_view name) {
+  return fmt::format("unpinned.invalid/{}@sha256:run-herdc-lock", name.substr(0, name.find('@')));
+}
+
+std::vector<Blocked> blocked(const model::Model& model, const MissingPins& pins, schema::BlockType kind) {
+  std::vector<Blocked> rows;
+  if (pins.empty()) return rows;
+  for (const auto id : model.of_kind(kind))
+    if (const auto found = pins.find(id); found != pins.end())
+      rows.push_back({model[id].name, found->second, model[id].span});
+  return rows;
+}
+
+void add_missing_pins(artifact::Lines& lines, const std::vector<Blocked>& rows) {
+  if (rows.empty()) return;
+  lines.add("").add(
+      "# Pins that are missing from herd.lock. The script refuses everything that is listed here.");
+  lines.add("declare -A missing_pins=(");
+  for (const auto& row : rows)
+    lines.add(fmt::format("  [{}]={}", posix_word(row.name),
+                          posix_word(fmt::format("{}", fmt::join(row.pins, ", ")))),
+              row.span);
+  lines.add(")");
+}
+
+}  // namespace herdc::image

@@ -1,0 +1,206 @@
+#include "compiler/images/recipe.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "compiler/formats/dockerfile/arguments.h"
+#include "compiler/formats/dockerfile/commands.h"
+#include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/images/packages.h"
+#include "compiler/images/quoting.h"
+#include "compiler/images/steps.h"
+#include "compiler/model/views.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::image {
+namespace {
+
+using model::ImageView;
+using Strings = model::ListView<model::Typed<std::string>>;
+
+constexpr std::string_view apt_install =
+    "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends";
+
+/// Returns the `user` of `image` or of its nearest ancestor that sets one.
+model::Typed<std::string> inherited_user(const model::Model& model, ImageView image) {
+  while (image && !image.user()) image = model::as<ImageView>(model, image.base());
+  return image.user();
+}
+
+class RecipeBuilder {
+ public:
+  RecipeBuilder(const model::Model& model, ImageView image, std::string architecture, DiagnosticSink& sink)
+      : model_(model), image_(image), architecture_(std::move(architecture)), sink_(sink) {}
+
+  Recipe run(std::string_view from) {
+    add("FROM", std::string(from), {image_.base().span(), image_->span});
+    add_steps();
+    add_map("ENV", image_.env());
+    add_map("LABEL", image_.labels());
+    add_workdir();
+    add_health();
+    add_exec("ENTRYPOINT", image_.entrypoint());
+    add_exec("CMD", image_.command());
+    return std::move(recipe_);
+  }
+
+ private:
+  void add(std::string_view keyword, std::string rest, std::vector<Span> origins) {
+    const auto size = keyword.size() + 1 + rest.size();
+    if (size > max_dockerfile_line_bytes)
+      sink_.report(catalog::dockerfile_line_too_long, origins[0], keyword, size)
+          .with_label(fmt::format("the limit is {} bytes", max_dockerfile_line_bytes));
+    recipe_.instructions.push_back({keyword, std::move(rest), std::move(origins)});
+  }
+
+  /// Quotes `text` for an instruction that expands `$`. `subject` names it in diagnostics.
+  std::string word(std::string_view text, std::string_view subject, Span span) {
+    if (const auto problem = validate_dockerfile_word(text))
+      sink_.report(catalog::bad_dockerfile_word, span, std::string(subject), *problem);
+    return dockerfile_word(text);
+  }
+
+  void check_secret(std::string_view name, std::string_view text, Span span) {
+    if (const auto found = dockerfile::find_secret(name, text, "the command"))
+      report_secret(*found, span, image_->span, sink_);
+  }
+
+  void add_map(std::string_view keyword, model::MapView<model::AnyView> entries) {
+    for (const auto& [key, value] : entries) {
+      const auto text = model::word(model_, *value);
+      check_secret(key, text, value.span());
+      add(keyword, dockerfile_word(key) + "=" + word(text, "`" + key + "`", value.span()), {value.span()});
+    }
+  }
+
+  void add_workdir() {
+    const auto path = image_.workdir();
+    if (!path) return;
+    if (is_kernel_directory(*path))
+      sink_.report(catalog::kernel_directory, path.span(), *path)
+          .with_fix(diagnostics::removal_fix(path.span()));
+    add("WORKDIR", word(*path, "the path", path.span()), {path.span()});
+  }
+
+  /// Checks a command and returns its exec form. An empty command is reported at `span`.
+  std::string exec(Strings command, Span span) {
+    for (const auto argument : command)
+      if (argument->find('\0') != std::string::npos)
+        sink_.report(catalog::nul_byte, argument.span(), "this argument");
+    for (std::size_t i = 0; i < command.size(); ++i)
+      check_secret(i == 0 ? "" : dockerfile::pending_option(*command[i - 1]), *command[i], command[i].span());
+    if (command.empty()) sink_.report(catalog::empty_command, span);
+    return exec_form(command.to_vector());
+  }
+
+  void add_exec(std::string_view keyword, Strings command) {
+    if (command) add(keyword, exec(command, command.span()), {command.span()});
+  }
+
+  void add_health() {
+    const auto health = image_.health();
+    if (!health) return;
+    add("HEALTHCHECK",
+        fmt::format("--interval={} --timeout={} --start-period={} --retries={} CMD {}",
+                    docker_duration(*health.interval()), docker_duration(*health.timeout()),
+                    docker_duration(*health.start_period()), *health.retries(),
+                    exec(health.command(), health.span())),
+        {health.span()});
+  }
+
+  // Steps always run as root, so an inherited user is reset before them and restored afterward.
+  void add_steps() {
+    const auto user = inherited_user(model_, image_);
+    const auto steps = image_.steps();
+    const auto origin = image_.user().span();
+    const bool inherited = user && !image_.user().is_set();
+    if (inherited && !steps.empty()) add("USER", "0:0", {origin, user.span()});
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+      if (steps[i].apt()) add_apt(steps[i].apt());
+      if (steps[i].package()) add_package(steps[i].package());
+      if (steps[i].run()) add_run(steps[i].run());
+      if (steps[i].copy()) add_copy(steps[i], i + 1);
+    }
+    if (user && (!inherited || !steps.empty()))
+      add("USER", word(*user, "the user", origin), {origin, user.span()});
+  }
+
+  void add_apt(Strings packages) {
+    auto text = fmt::format("apt-get update && {}", apt_install);
+    for (const auto package : packages) text += ' ' + posix_word(*package);
+    add("RUN", text + " && rm -rf /var/lib/apt/lists/*", {packages.span()});
+  }
+
+  void add_package(model::AptPackageView source) {
+    const auto* pin = ThirdPartyPackage{source, {}, architecture_}.pin(model_);
+    if (pin == nullptr)  // the step fails even if the Dockerfile is built without images/build.sh
+      return add("RUN",
+                 fmt::format("echo {} && false", posix_word("run herdc lock to pin " + *source.name())),
+                 {source.span()});
+    add("RUN",
+        fmt::format("apt-get update && {0} ca-certificates curl"
+                    " && curl --fail --silent --show-error --location --output /tmp/package.deb {1}"
+                    " && echo '{2}  /tmp/package.deb' | sha256sum --check"
+                    " && {0} /tmp/package.deb && rm -rf /tmp/package.deb /var/lib/apt/lists/*",
+                    apt_install, posix_word(pin->url), pin->digest.substr(pin->digest.find(':') + 1)),
+        {source.span()});
+  }
+
+  void add_run(model::Typed<std::string> command) {
+    const auto span = command.span();
+    check_secret("", *command, span);
+    if (command->find('\0') != std::string::npos) sink_.report(catalog::nul_byte, span, "this command");
+    report_step(
+        steps_.run(dockerfile::shell_words(*command)), [&](std::size_t) { return span; }, image_->span,
+        sink_);
+    add("RUN", run_form(*command), {span});
+  }
+
+  void add_copy(model::StepView step, std::size_t number) {
+    const auto copy = step.copy();
+    const auto mode = step.mode();
+    const bool single = copy->files.size() == 1 && model_.files[copy->files[0]].path == copy->path;
+    if (mode && !single) sink_.report(catalog::mode_of_directory, mode.span(), copy->path);
+    report_secret_files(model_, copy, image_, sink_);
+    const auto name = context_name(std::string(dockerfile::base_name(copy->path)), number);
+    std::map<std::string, std::string> evidence;
+    for (const auto id : copy->files) {
+      const auto& file = model_.files[id];
+      const auto path = single ? name : name + file.path.substr(copy->path.size());
+      // Files in the context have mode 0644 or 0755, because Git does not preserve other bits.
+      recipe_.files.push_back({path, id, mode ? mode == "0755" : file.executable, copy.span()});
+      evidence[file.path] = dockerfile::packed_root_evidence(file.bytes);
+    }
+    for (const auto& root : dockerfile::root_file_systems(evidence))
+      report_root(root, copy.span(), image_->span, sink_);
+    const auto target = word(*step.to(), "the path", step.to().span());
+    add("COPY", exec_form({single ? name : name + "/", target}), {copy.span(), step.to().span()});
+  }
+
+  /// Returns the path in the context for a copied file or directory, which is its own name unless that is
+  /// taken.
+  std::string context_name(const std::string& name, std::size_t number) {
+    const bool taken = name == "Dockerfile" || name == ".dockerignore" || name == "Dockerfile.dockerignore" ||
+                       !taken_.insert(name).second;
+    return taken ? fmt::format("step-{}/{}", number, name) : name;
+  }
+
+  const model::Model& model_;
+  ImageView image_;
+  const std::string architecture_;
+  DiagnosticSink& sink_;
+  Recipe recipe_;
+  std::set<std::string> taken_;
+  dockerfile::Stage steps_;
+};
+
+}  // namespace
+
+Recipe recipe(const model::Model& model, model::DeclId image, std::string_view from,
+              const std::string& architecture, DiagnosticSink& sink) {
+  return RecipeBuilder(model, ImageView(model[image]), architecture, sink).run(from);
+}
+
+}  // namespace herdc::image

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+
+#include "compiler/images/contexts.h"
+
+namespace herdc::image {
+
+/// Returns the reference under which a scheduler pulls an image or a base. If there is none, an error has
+/// been reported, and the result is a placeholder that cannot be pulled.
+inline std::string deployed_reference(const Contexts& images, model::DeclId id) {
+  if (const auto built = images.contexts.find(id);
+      built != images.contexts.end() && !images.missing_pins.contains(id))
+    return built->second.release(built->second.architectures.front());
+  const auto found = images.references.find(id);
+  return found == images.references.end() ? "(unresolved)" : found->second;
+}
+
+}  // namespace herdc::image

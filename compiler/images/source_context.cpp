@@ -1,0 +1,127 @@
+#include "compiler/images/source_context.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/images/dockerfile_rules.h"
+#include "compiler/support/base/hash.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::image {
+namespace {
+
+using model::ContextEntry;
+using model::SourceContext;
+
+/// Returns whether the target of `link` is absolute or climbs above the context.
+bool is_outside_link(const ContextEntry& link) {
+  auto depth = std::ranges::count(link.path, '/');
+  for (const auto& part : split(link.head, "/")) {
+    if (part == ".." && --depth < 0) return true;
+    if (part != ".." && part != "." && !part.empty()) ++depth;
+  }
+  return link.head.starts_with('/');
+}
+
+/// Returns whether a COPY or ADD takes `path` from the context.
+bool is_copied(const dockerfile::Build& build, const std::string& path) {
+  for (const auto& stage : build.stages)
+    for (const auto& step : stage.steps) {
+      const auto& instruction = *step.instruction;
+      if ((instruction.keyword != "COPY" && instruction.keyword != "ADD") || !instruction.sources.empty())
+        continue;
+      for (const auto& source : step.operands)
+        if (includes_file(source.text, path)) return true;
+    }
+  return false;
+}
+
+Result<std::string> hash_file(const FileSystem& files, const std::string& path) {
+  constexpr std::size_t part_bytes = 16u << 20;
+  Sha256 hash;
+  for (std::uint64_t offset = 0;; offset += part_bytes) {
+    const auto part = files.read_part(path, offset, part_bytes);
+    if (!part) return part.failure();
+    hash.update(*part);
+    if (part->size() < part_bytes) return hash.finish();
+  }
+}
+
+/// Returns one record for each file and link. Those of files have the format of `sha256sum --zero`.
+Result<std::vector<std::string>> context_records(const SourceContext& context, const FileSystem& project) {
+  std::vector<std::string> records;
+  for (const auto& entry : context.entries) {
+    if (entry.kind == FileKind::symlink)
+      records.push_back(fmt::format("link ./{}//{}", entry.path, entry.head));
+    if (entry.executable) records.push_back("executable ./" + entry.path);
+    if (entry.kind != FileKind::regular) continue;
+    const auto hash = hash_file(project, join_path(context.directory, entry.path));
+    if (!hash) return hash.failure();
+    records.push_back(fmt::format("{}  ./{}", *hash, entry.path));
+  }
+  return records;
+}
+
+}  // namespace
+
+void check_source_context(model::ImageView image, const SourceContext& context,
+                          const dockerfile::Build& build, DiagnosticSink& sink) {
+  const auto span = (image.context() ? image.context() : image.dockerfile()).span();
+  const auto ignore_file =
+      context.ignore_path.empty() ? join_path(context.directory, ".dockerignore") : context.ignore_path;
+  auto git_ignored = context.git_ignored;
+  for (const auto& entry : context.entries) {
+    const auto path = join_path(context.directory, entry.path);
+    if (entry.kind == FileKind::symlink && is_outside_link(entry))
+      sink.report(catalog::link_leaves_context, span, path)
+          .with_note(image->span, "in this block")
+          .with_hint(fmt::format("links are copied as links; set `context` to a directory that contains the "
+                                 "target, or exclude the link in `{}`",
+                                 ignore_file));
+    const auto kind =
+        entry.kind == FileKind::regular ? dockerfile::secret_file_kind(path, entry.head) : std::nullopt;
+    if (!kind || !is_copied(build, entry.path)) continue;
+    // Repositories commit default settings and test keys. A file that git ignores is a local secret.
+    const bool is_local = std::erase(git_ignored, path) > 0;
+    (is_local ? sink.report(catalog::secret_file, span, path, std::string(*kind), "the image")
+              : sink.report(catalog::secret_in_context, span, path, std::string(*kind)))
+        .with_note(image->span, "in this block")
+        .with_hint(fmt::format("exclude the file in `{}`", ignore_file))
+        .with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");
+  }
+  if (git_ignored.empty()) return;
+  sink.report(catalog::git_ignored_file, span, git_ignored.front(), "part of the build context")
+      .with_label(git_ignored.size() > 1 ? fmt::format("contains {} ignored files", git_ignored.size()) : "")
+      .with_note(image->span, "in this block")
+      .with_hint(fmt::format("exclude the file in `{}`, or commit it if the image needs it", ignore_file));
+}
+
+Status hash_checkout(const model::Model& model, const graph::DependencyGraph& graph,
+                     const FileSystem& project, Contexts& images) {
+  std::map<const SourceContext*, std::vector<std::string>> hashed{
+      {nullptr, {}}};  // Images can share a context.
+  for (const auto id : graph.build_order) {
+    const auto image = images.contexts.find(id);
+    if (image == images.contexts.end()) continue;
+    auto& context = image->second;
+    if (!hashed.contains(context.source)) {
+      auto records = context_records(*context.source, project);
+      if (!records) return records.failure();
+      hashed[context.source] = std::move(*records);
+    }
+    auto records = hashed[context.source];
+    for (const auto parent : context.parents)
+      if (const auto& digest = images.contexts.at(parent).checkout_digest; !digest.empty())
+        records.push_back(fmt::format("image {} {}", model[parent].name, digest));
+    if (records.empty() && context.source == nullptr) continue;
+    std::ranges::sort(records);
+    Sha256 hash;
+    for (const auto& record : records) hash.update(record + '\0');
+    context.checkout_digest = "sha256:" + hash.finish();
+  }
+  return success();
+}
+
+}  // namespace herdc::image
