@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/images/quoting.h"
+#include "compiler/formats/artifact/shell_words.h"
 
 namespace herdc::image {
 
@@ -52,8 +52,8 @@ void add_missing_pins(artifact::Lines& lines, const std::vector<Blocked>& rows) 
       "# Pins that are missing from herd.lock. The script refuses everything that is listed here.");
   lines.add("declare -A missing_pins=(");
   for (const auto& row : rows)
-    lines.add(fmt::format("  [{}]={}", posix_word(row.name),
-                          posix_word(fmt::format("{}", fmt::join(row.pins, ", ")))),
+    lines.add(fmt::format("  [{}]={}", artifact::posix_word(row.name),
+                          artifact::posix_word(fmt::format("{}", fmt::join(row.pins, ", ")))),
               row.span);
   lines.add(")");
 }

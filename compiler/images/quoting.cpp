@@ -81,11 +81,6 @@ std::string run_form(std::string_view command) {
   return exec_form({"/bin/sh", "-c", std::string(command)});
 }
 
-std::string posix_word(std::string_view value) {
-  if (is_plain(value)) return std::string(value);
-  return "'" + replace_all(value, "'", "'\\''") + "'";
-}
-
 bool is_kernel_directory(std::string_view path) {
   return path == "/proc" || path.starts_with("/proc/") || path == "/sys" || path.starts_with("/sys/");
 }

@@ -27,9 +27,6 @@ std::string exec_form(const std::vector<std::string>& words);
 /// unchanged, and otherwise the exec form with `/bin/sh -c`.
 std::string run_form(std::string_view command);
 
-/// Quotes `value` as one word for a POSIX shell.
-std::string posix_word(std::string_view value);
-
 /// Returns whether `path` is in /proc or /sys. A working directory there has allowed container escapes
 /// (CVE-2024-21626), and a mount there hides kernel state.
 bool is_kernel_directory(std::string_view path);

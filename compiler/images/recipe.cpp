@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/formats/dockerfile/arguments.h"
 #include "compiler/formats/dockerfile/commands.h"
 #include "compiler/formats/dockerfile/secrets.h"
@@ -129,22 +130,24 @@ class RecipeBuilder {
 
   void add_apt(Strings packages) {
     auto text = fmt::format("apt-get update && {}", apt_install);
-    for (const auto package : packages) text += ' ' + posix_word(*package);
+    for (const auto package : packages) text += ' ' + artifact::posix_word(*package);
     add("RUN", text + " && rm -rf /var/lib/apt/lists/*", {packages.span()});
   }
 
   void add_package(model::AptPackageView source) {
     const auto* pin = ThirdPartyPackage{source, {}, architecture_}.pin(model_);
     if (pin == nullptr)  // the step fails even if the Dockerfile is built without images/build.sh
-      return add("RUN",
-                 fmt::format("echo {} && false", posix_word("run herdc lock to pin " + *source.name())),
-                 {source.span()});
+      return add(
+          "RUN",
+          fmt::format("echo {} && false", artifact::posix_word("run herdc lock to pin " + *source.name())),
+          {source.span()});
     add("RUN",
         fmt::format("apt-get update && {0} ca-certificates curl"
                     " && curl --fail --silent --show-error --location --output /tmp/package.deb {1}"
                     " && echo '{2}  /tmp/package.deb' | sha256sum --check"
                     " && {0} /tmp/package.deb && rm -rf /tmp/package.deb /var/lib/apt/lists/*",
-                    apt_install, posix_word(pin->url), pin->digest.substr(pin->digest.find(':') + 1)),
+                    apt_install, artifact::posix_word(pin->url),
+                    pin->digest.substr(pin->digest.find(':') + 1)),
         {source.span()});
   }
 

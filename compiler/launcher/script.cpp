@@ -6,7 +6,7 @@
 
 #include <set>
 
-#include "compiler/images/quoting.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
@@ -15,7 +15,7 @@
 namespace herdc::launcher {
 namespace {
 
-using image::posix_word;
+using artifact::posix_word;
 
 void add_table(artifact::Lines& lines, const std::string& comment, const std::string& name,
                const std::vector<Row>& rows) {

@@ -8,8 +8,8 @@
 
 #include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/chronos/schedule.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/images/limits.h"
-#include "compiler/images/quoting.h"
 #include "compiler/images/release.h"
 #include "compiler/images/run_options.h"
 #include "compiler/model/instances.h"
@@ -218,7 +218,7 @@ class JobBuilder {
     if (needs_shell()) {
       values.insert(values.begin(), job_.entrypoint().begin(), job_.entrypoint().end());
       command = "exec";
-      for (const auto value : values) command += " " + image::posix_word(word(value));
+      for (const auto value : values) command += " " + artifact::posix_word(word(value));
     } else if (!values.empty()) {
       command = word(values.front());
       // Chronos downloads a command that starts with "http" or "ftp".

@@ -7,7 +7,7 @@
 
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/plan_support.h"
-#include "compiler/images/quoting.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/views.h"
@@ -92,7 +92,7 @@ void add_ownership_change(const backend::Change& change, backend::Step& step) {
   if (!change.name.starts_with(prefix) || change.after == backend::left_behind) return;
   const auto before = split(change.before, " "), after = split(change.after, " ");
   if (before.size() < 2 || after.size() < 2) return;
-  const auto path = image::posix_word(change.name.substr(prefix.size()));
+  const auto path = artifact::posix_word(change.name.substr(prefix.size()));
   std::vector<std::string> commands;
   if (before[0] != after[0]) commands.push_back(fmt::format("chown -R {} {}", after[0], path));
   if (before[1] != after[1]) commands.push_back(fmt::format("chmod {} {}", after[1], path));

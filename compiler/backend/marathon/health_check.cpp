@@ -6,7 +6,7 @@
 #include <array>
 
 #include "compiler/backend/marathon/app_builder.h"
-#include "compiler/images/quoting.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/support/base/spelling.h"
 
@@ -81,7 +81,7 @@ class HealthCheckBuilder {
     const auto command = health_.command();
     if (!command) return report(health_.protocol(), "needs a `command`");
     std::vector<std::string> words;  // Marathon has only the shell form
-    for (const auto word : command) words.push_back(image::posix_word(*word));
+    for (const auto word : command) words.push_back(artifact::posix_word(*word));
     entry_.put("command", Document::object(command.span()))
         .put("value",
              Document::string(topology::shell_command(health_).value_or(join(words, " ")), command.span()));

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/images/quoting.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
@@ -21,7 +21,7 @@ Answer parse_answer(const Result<platform::ProgramResult>& result) {
 
 /// Formats an argument of `probe`.
 std::string probe_entry(std::string_view kind, const std::string& resource, Words command) {
-  for (auto& word : command) word = image::posix_word(word);
+  for (auto& word : command) word = artifact::posix_word(word);
   return fmt::format("{}:{}={}", kind, resource, join(command, " "));
 }
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "compiler/images/quoting.h"
+#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -81,7 +81,7 @@ std::string command_script(const Command& command, std::size_t archive_size) {
 
 std::string exec_line(const Words& words) {
   std::string line = "exec";
-  for (const auto& word : words) line += " " + image::posix_word(word);
+  for (const auto& word : words) line += " " + artifact::posix_word(word);
   return line;
 }
 
@@ -143,7 +143,7 @@ std::string SshTransport::shell_command(const backend::Deployment::Host& host, c
   const auto line = exec_line(on_host(host, Command::User::root, sends_password, words));
   if (!sends_password) return line;
   return fmt::format("{} < <(printf '%s\\n' {}; exec cat)", line,
-                     image::posix_word(*settings_.sudo_password));
+                     artifact::posix_word(*settings_.sudo_password));
 }
 
 Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Words& words,

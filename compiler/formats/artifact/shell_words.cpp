@@ -75,6 +75,12 @@ std::string ShellWord::expand(const std::function<std::string(const std::string&
   return result;
 }
 
+std::string posix_word(std::string_view value) {
+  if (!value.empty() && std::ranges::all_of(value, [](char c) { return is_plain(c) || c == ','; }))
+    return std::string(value);
+  return "'" + replace_all(value, "'", "'\\''") + "'";
+}
+
 std::string comment_text(std::string_view text) {
   return replace_all(printable(text), "\n", " ");
 }

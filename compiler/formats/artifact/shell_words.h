@@ -35,6 +35,9 @@ class ShellWord {
   std::string value_;  ///< without quoting; the name of each variable is between two NULs
 };
 
+/// Quotes `value` as one word for a POSIX shell, which lacks the `$'…'` of `ShellWord`.
+std::string posix_word(std::string_view value);
+
 /// Converts `text` to one printable line for use in a comment.
 std::string comment_text(std::string_view text);
 
