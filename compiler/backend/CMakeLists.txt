@@ -1,13 +1,13 @@
-# Defines the library of a backend. A new backend also needs a line below and a line in registry.cpp.
+# Defines the library of a backend. A new backend also needs a line below and a line in pipeline/registry.cpp.
 # Files in its scripts/ and data/ folders are embedded as herdc::embedded::NAME_scripts and NAME_data.
 function(herdc_backend name)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
   add_library(herdc_backend_${name} STATIC)
   herdc_sources(herdc_backend_${name} ${sources})
   target_include_directories(herdc_backend_${name} PUBLIC ${CMAKE_SOURCE_DIR})
-  target_link_libraries(herdc_backend_${name} PUBLIC herdc_launcher herdc_topology PRIVATE herdc_options)
+  target_link_libraries(herdc_backend_${name} PUBLIC herdc_api herdc_launcher PRIVATE herdc_options)
   herdc_precompile(herdc_backend_${name})
-  target_link_libraries(herdc_backend PUBLIC herdc_backend_${name})
+  target_link_libraries(herdc_backend INTERFACE herdc_backend_${name})
   file(GLOB_RECURSE scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/scripts/*)
   list(FILTER scripts EXCLUDE REGEX "/__pycache__/")
   if(scripts)
@@ -19,11 +19,7 @@ function(herdc_backend name)
   endif()
 endfunction()
 
-add_library(herdc_backend STATIC deployment.cpp engine.cpp registry.cpp)
-target_include_directories(herdc_backend PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(herdc_backend PUBLIC herdc_launcher herdc_topology PRIVATE herdc_options)
-# A backend calls the registry, which calls another backend, which calls deployment.cpp.
-set_target_properties(herdc_backend PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
+add_library(herdc_backend INTERFACE) # all backends
 
 herdc_backend(docker)
 herdc_backend(mesos)
@@ -32,9 +28,7 @@ herdc_backend(chronos)
 herdc_backend(nomad)
 herdc_backend(kubernetes)
 herdc_backend(haproxy)
-target_link_libraries(herdc_backend_haproxy PRIVATE herdc_backend) # it looks up the engines in the registry
 herdc_backend(dns)
 herdc_backend(dhcp)
 herdc_backend(pxe)
 herdc_backend(ansible)
-target_link_libraries(herdc_backend_ansible PRIVATE herdc_backend) # for deployment.h

@@ -1,7 +1,7 @@
 // The options of the commands that run a cluster.
 
-#include "compiler/backend/registry.h"
 #include "compiler/cli/option_sets.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::cli {

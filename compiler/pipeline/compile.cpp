@@ -6,7 +6,6 @@
 #include <array>
 #include <utility>
 
-#include "compiler/backend/registry.h"
 #include "compiler/checks/rules.h"
 #include "compiler/checks/validate.h"
 #include "compiler/frontend/lower/session.h"
@@ -16,6 +15,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/workloads.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/pipeline/suppressions.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
@@ -111,7 +111,8 @@ void emit(Cluster& cluster, const SourceMap& sources, const Inputs& inputs, Diag
   if (!sink.has_errors()) images.lineage = image::trace_lineage(model, cluster.third_party, sink);
   with_instance_notes(model, sink, [&] {
     if (images.size <= limit)
-      cluster.tree = backend::emit({model, cluster.graph, images, sources, cluster.tree.name, limit}, sink);
+      cluster.tree = backend::emit(
+          {model, cluster.graph, images, sources, backend::engines(), cluster.tree.name, limit}, sink);
   });
   check_output_limit(cluster, inputs.limits, sink);
 }

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Checks that three sources of include rules agree: the ```layers block of docs/architecture.md, the CMake files
-in compiler/, and the #include lines. Also checks that only the wrappers include third-party headers.
+in compiler/, and the #include lines. Also checks that the libraries have no link cycle, and that only the wrappers
+include third-party headers.
 
   layers.py ROOT              prints each mismatch; exits with status 1 if there are any
   layers.py --try ROOT        injects errors into a copy of ROOT, one at a time, and fails if one is not detected
 """
+import graphlib
 import re
 import shutil
 import sys
@@ -84,10 +86,8 @@ def built(root):
         taken = rest[rest.index("INCLUDES") + 1:] if "INCLUDES" in rest else []
         table[name] = set(taken[:taken.index("FENCE")] if "FENCE" in taken else taken)
     text = (root / "compiler/backend/CMakeLists.txt").read_text(encoding="utf-8")
-    for target in ("herdc_backend", r"herdc_backend_\$\{name\}"):
-        linked = re.search(rf"^\s*target_link_libraries\({target} PUBLIC ([a-z_ ]+) PRIVATE", text, re.MULTILINE)
-        table.setdefault("backend", set()).update(
-            word.removeprefix("herdc_") for word in (linked.group(1).split() if linked else []))
+    linked = re.search(r"target_link_libraries\(herdc_backend_\$\{name\} PUBLIC ([a-z_ ]+) PRIVATE", text)
+    table["backend"] = {word.removeprefix("herdc_") for word in linked.group(1).split()}
     return by_folder(table)
 
 
@@ -117,6 +117,25 @@ def table_problems(root, table):
             yield f"{PAGE}: the layer {layer} is not a folder of compiler/"
         if closure(table, layer, (layer,)) is None:
             yield f"{PAGE}: {layer} includes itself in a cycle"
+
+
+def link_problems(root):
+    """Checks the links of the layer table together with those that target_link_libraries adds."""
+    links = {f"herdc_{Path(layer).name}": {f"herdc_{Path(below).name}" for below in included}
+             for layer, included in built(root).items()}
+    for path in sorted((root / "compiler").rglob("CMakeLists.txt")):
+        text = re.sub(r"#.*", "", path.read_text(encoding="utf-8"))
+        if re.search(r"LINK_INTERFACE_MULTIPLICITY|LINK_GROUP|--start-group", text):
+            yield f"{path.relative_to(root)}: libraries are linked repeatedly, which hides a cycle"
+        backends = re.findall(r"^herdc_backend\((\w+)\)", text, re.MULTILINE)
+        for call in re.findall(r"target_link_libraries\(([^)]*)\)", text):
+            for expanded in {call.replace("${name}", name) for name in backends} or {call}:
+                target, *libraries = expanded.split()
+                links.setdefault(target, set()).update(word for word in libraries if word.startswith("herdc_"))
+    try:
+        graphlib.TopologicalSorter(links).prepare()
+    except graphlib.CycleError as error:
+        yield f"these libraries link each other in a cycle: {' -> '.join(reversed(error.args[1]))}"
 
 
 def backend_of(table, path):
@@ -169,7 +188,8 @@ def problems(root):
     table = documented(root)
     if table is None:
         return [f"{PAGE} has no block that begins with ```layers"]
-    return [*table_problems(root, table), *include_problems(root, table), *fence_problems(root), *engine_problems(root)]
+    return [*table_problems(root, table), *link_problems(root), *include_problems(root, table),
+            *fence_problems(root), *engine_problems(root)]
 
 
 def append(path, text):
@@ -192,6 +212,16 @@ MISTAKES = [
      "backend may not include"),
     (lambda root: append(root / "compiler/backend/docker/backend.h", '#include "compiler/backend/other/x.h"\n'),
      "a backend includes another one"),
+    (lambda root: append(root / "compiler/backend/haproxy/render.cpp", '#include "compiler/pipeline/registry.h"\n'),
+     "backend may not include"),
+    (lambda root: append(root / "compiler/backend/api/engine.cpp", '#include "compiler/backend/nomad/backend.h"\n'),
+     "backend/api may not include"),
+    (lambda root: append(root / "compiler/backend/CMakeLists.txt",
+                         "target_link_libraries(herdc_backend_haproxy PRIVATE herdc_pipeline)\n"),
+     "link each other in a cycle"),
+    (lambda root: append(root / "compiler/CMakeLists.txt",
+                         "set_target_properties(herdc_api PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)\n"),
+     "hides a cycle"),
     (lambda root: append(root / "compiler/model/value.h", "#include <nlohmann/json.hpp>\n"), "only compiler/support/base/json"),
     (lambda root: append(root / "compiler/frontend/syntax/parse.cpp", "#  include <antlr4-runtime.h>\n"),
      "only compiler/frontend/syntax/antlr/"),

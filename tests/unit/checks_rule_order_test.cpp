@@ -2,9 +2,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "compiler/backend/registry.h"
 #include "compiler/checks/rules.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/diagnostics/render_text.h"
 #include "tests/unit/catch.h"

@@ -18,7 +18,7 @@ struct Services : Farm {
   artifact::Tree tree() {
     artifact::Tree tree;
     const auto contexts = images();
-    docker::emit({model, graph, contexts, sources, "farm"}, tree, sink);
+    docker::emit({model, graph, contexts, sources, backend::Engines(), "farm"}, tree, sink);
     return tree;
   }
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 #include "compiler/formats/artifact/document.h"
 
 namespace herdc::ansible {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "compiler/backend/ansible/documents.h"
-#include "compiler/backend/deployment.h"
+#include "compiler/backend/api/deployment.h"
 
 namespace herdc::ansible {
 namespace {

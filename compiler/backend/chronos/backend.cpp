@@ -162,7 +162,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   if (!order.empty() || topology::keeps_launcher(model, "chronos")) add_launcher(input, order, tree);
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   const image::Contexts not_built;
   auto parents = parents_by_job(model);
   for (const auto id : claimed(model, model::valid_of_kind(model, BlockType::job)))

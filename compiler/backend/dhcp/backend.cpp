@@ -259,7 +259,7 @@ class KeaBuilder {
 
 }  // namespace
 
-void add_service(Model& model, ProvenanceGraph* provenance) {
+void add_service(Model& model, const backend::Engines&, ProvenanceGraph* provenance) {
   if (const auto block = topology::server_block<DhcpView>(model))
     topology::add_server_service(model, model.id_of(*block),
                                  {.ports = {{"dhcp", 67, "udp"}}, .files = {shared_path, servers_path}},
@@ -275,7 +275,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   tree.add(print_json(builder.servers()).finish(servers_path, owner, false));
 }
 
-void check(const Model& model, DiagnosticSink& sink) {
+void check(const Model& model, const backend::Engines&, DiagnosticSink& sink) {
   if (const auto block = topology::server_block<DhcpView>(model)) KeaBuilder(model, block, sink).shared();
 }
 

@@ -2,18 +2,18 @@
 
 #include <array>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 
 namespace herdc::dhcp {
 
 /// Adds the service that runs the `dhcp` block to `model`, which may have errors.
-void add_service(model::Model& model, ProvenanceGraph* provenance);
+void add_service(model::Model& model, const backend::Engines& engines, ProvenanceGraph* provenance);
 
 /// Adds `dhcp/` to `tree` if the cluster has a `dhcp` block.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Reports what `emit` would report for a valid `dhcp` block in a model that has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Warns about addresses that move into or out of a server's pool to another owner, which does not know
 /// their leases. Reports at most one warning for each dynamic range and each group of hosts.

@@ -47,7 +47,7 @@ artifact::Lines zone_lines(const Model& model, DnsView block, const Zone& zone, 
 
 }  // namespace
 
-void add_service(Model& model, ProvenanceGraph* provenance) {
+void add_service(Model& model, const backend::Engines&, ProvenanceGraph* provenance) {
   const auto block = topology::server_block<DnsView>(model);
   if (!block) return;
   topology::ServerSpec spec{{{"dns", 53, "tcp"}, {"dns-udp", 53, "udp"}}, {"dns/named.conf", "dns/zones/"}};

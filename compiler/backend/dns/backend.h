@@ -2,12 +2,12 @@
 
 #include <array>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 
 namespace herdc::dns {
 
 /// Adds the service that runs the `dns` block to `model`, which may have errors.
-void add_service(model::Model& model, ProvenanceGraph* provenance);
+void add_service(model::Model& model, const backend::Engines& engines, ProvenanceGraph* provenance);
 
 /// Adds `dns/` to `tree` if the cluster has a `dns` block.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);

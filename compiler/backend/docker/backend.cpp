@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "compiler/backend/deployment.h"
+#include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
@@ -301,11 +301,11 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   Emitter(input, tree, sink).run();
 }
 
-void expand(model::Model& model, ProvenanceGraph*) {
+void expand(model::Model& model, const backend::Engines&, ProvenanceGraph*) {
   model::expand_jobs(model);
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   check_port_conflicts(model, sink);
   check_vault_files(model, sink);
   for (const auto id : model::valid_of_kind(model, schema::BlockType::service))

@@ -2,8 +2,8 @@
 
 #include <array>
 
+#include "compiler/backend/api/backend.h"
 #include "compiler/backend/docker/plan_support.h"
-#include "compiler/backend/registry.h"
 #include "compiler/model/views.h"
 
 namespace herdc::docker {
@@ -11,10 +11,10 @@ namespace herdc::docker {
 /// Generates the build contexts of images, the scripts of services and the setup scripts of machines.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 /// Reports the errors that `emit` would report, for use when other errors prevent it from running.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Turns jobs into services; see `model::expand_jobs`.
-void expand(model::Model& model, ProvenanceGraph* provenance);
+void expand(model::Model& model, const backend::Engines& engines, ProvenanceGraph* provenance);
 
 /// Describes the resources that the scripts create, for `herdc plan`.
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);

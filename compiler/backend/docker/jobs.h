@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/changes.h"
+#include "compiler/backend/api/changes.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/jobs.h"
 #include "compiler/support/base/cron.h"

@@ -6,7 +6,7 @@
 #include <set>
 #include <span>
 
-#include "compiler/backend/data_changes.h"
+#include "compiler/backend/api/data_changes.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"

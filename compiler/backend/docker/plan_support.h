@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "compiler/backend/changes.h"
+#include "compiler/backend/api/changes.h"
 
 /// The Docker backend's contribution to `herdc plan`.
 namespace herdc::docker {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 
-#include "compiler/backend/registry.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"
 
@@ -99,8 +98,12 @@ void add_slots(RouteBuilder& builder, const backend::Discovery& discovery, std::
                        .spans = std::move(origins),
                        .lists_unhealthy = discovery.lists_unhealthy};
   if (builder.proxy.apis.contains(scheduler->name)) return;
-  builder.proxy.apis[scheduler->name] = {engine, discovery.endpoints, discovery.tls, scheduler.name().span(),
-                                         scheduler.provides().span()};
+  builder.proxy.apis[scheduler->name] = {engine,
+                                         discovery.endpoints,
+                                         discovery.tls,
+                                         scheduler.name().span(),
+                                         scheduler.provides().span(),
+                                         builder.engines.at(engine).discovery_columns};
   builder.proxy.resolves_agents |= discovery.named_pools.has_value();
   if (discovery.named_pools && builder.proxy.hosts.empty()) add_agents(builder, *discovery.named_pools);
 }
@@ -117,8 +120,9 @@ PortView http_health_port(AppView app) {
 
 }  // namespace
 
-backend::Discovery discover(const model::Model& model, DeclId scheduler, PortView port) {
-  return backend::engine_named(model::engine_of(model[scheduler])).discover(model, scheduler, port);
+backend::Discovery discover(const model::Model& model, const backend::Engines& engines, DeclId scheduler,
+                            PortView port) {
+  return engines.at(model::engine_of(model[scheduler])).discover(model, scheduler, port);
 }
 
 std::vector<Target> build_app_targets(RouteBuilder& builder, const topology::RouteTarget& source) {
@@ -129,7 +133,7 @@ std::vector<Target> build_app_targets(RouteBuilder& builder, const topology::Rou
     auto& target = targets.emplace_back();
     target.port = source.port;
     target.scheduler = scheduler;
-    const auto discovery = discover(builder.model, scheduler, source.port);
+    const auto discovery = discover(builder.model, builder.engines, scheduler, source.port);
     const auto service = model::as<model::Workload>(declaration);
     std::vector origins{source.port.span(),        app->span,
                         app.name().span(),         app.group().span(),
@@ -148,7 +152,7 @@ std::vector<Target> build_app_targets(RouteBuilder& builder, const topology::Rou
 }
 
 void check_on_app_port(const RouteBuilder& builder, Target& target) {
-  const auto discovery = discover(builder.model, target.scheduler, target.checked);
+  const auto discovery = discover(builder.model, builder.engines, target.scheduler, target.checked);
   if (target.slots) {
     target.slots->check_port = discovery.port.empty() ? discovery.service : discovery.port;
   } else if (!discovery.endpoints.empty()) {

@@ -6,7 +6,8 @@
 namespace herdc::haproxy {
 
 /// Returns how a proxy finds the tasks behind `port` on `scheduler`.
-backend::Discovery discover(const model::Model& model, model::DeclId scheduler, model::PortView port);
+backend::Discovery discover(const model::Model& model, const backend::Engines& engines,
+                            model::DeclId scheduler, model::PortView port);
 
 /// Returns a target for each scheduler that `source`, a port of an app, selects. Reports and returns none if
 /// there is no such scheduler.

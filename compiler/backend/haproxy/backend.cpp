@@ -54,9 +54,9 @@ artifact::Lines render_peers(const model::Model& model, model::ProxyView proxy) 
 
 }  // namespace
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink) {
   for (const auto id : model::valid_of_kind(model, schema::BlockType::proxy))
-    if (has_valid_targets(model, model::ProxyView(model[id]))) build_proxy(model, id, sink);
+    if (has_valid_targets(model, model::ProxyView(model[id]))) build_proxy(model, engines, id, sink);
 }
 
 void check_renamed_ports(const backend::PlanContext& context) {
@@ -78,12 +78,13 @@ void check_moved_health_paths(const backend::PlanContext& context) {
     const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, after[id].name);
     if (old_proxy == nullptr) continue;
     std::map<std::pair<std::string, std::string>, std::string> old_paths;  // by route and app
-    for (const auto& route : build_proxy(before, before.id_of(*old_proxy), reported_earlier).routes)
+    for (const auto& route :
+         build_proxy(before, context.engines, before.id_of(*old_proxy), reported_earlier).routes)
       for (const auto& target : route.targets)
         if (route.check.is_of_app)
           old_paths[{route.label, before[target.port->owner].name}] = *route.check.path;
     if (old_paths.empty()) continue;
-    for (const auto& route : build_proxy(after, id, reported_earlier).routes) {
+    for (const auto& route : build_proxy(after, context.engines, id, reported_earlier).routes) {
       if (!route.check.is_of_app) continue;
       const auto app = app_of(after, route.targets.front().port);
       const auto old_path = old_paths.find({route.label, app->name});
@@ -99,7 +100,7 @@ void check_moved_health_paths(const backend::PlanContext& context) {
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   for (const auto id : input.model.of_kind(schema::BlockType::proxy)) {
-    const auto proxy = build_proxy(input.model, id, sink);
+    const auto proxy = build_proxy(input.model, input.engines, id, sink);
     const auto owner = "proxy " + input.model[id].path;
     const auto put = [&](const artifact::Lines& lines, const std::string& path) {
       tree.add(lines.finish(path, owner, false));

@@ -2,19 +2,19 @@
 
 #include <array>
 
+#include "compiler/backend/api/backend.h"
 #include "compiler/backend/haproxy/render.h"
-#include "compiler/backend/registry.h"
 
 namespace herdc::haproxy {
 
 /// Adds the declarations that run each proxy: a service with the proxy's name, a volume for its state and, if
 /// it has a `vip`, a keepalived service that holds the address. The proxy keeps only its `routes` edges.
-void add_services(model::Model& model, ProvenanceGraph* provenance);
+void add_services(model::Model& model, const backend::Engines& engines, ProvenanceGraph* provenance);
 
 /// Generates an HAProxy configuration for each proxy.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 /// Reports what `emit` would report for the valid proxies of a model that has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Reports each route that moves to another port of the same app when neither version of the app has both
 /// ports. The proxy finds ports by name, so no deployment order keeps such a route available.

@@ -127,7 +127,8 @@ bool has_apps(const Proxy& proxy) {
   return !proxy.apis.empty();
 }
 
-Proxy build_proxy(const model::Model& model, model::DeclId id, DiagnosticSink& sink) {
+Proxy build_proxy(const model::Model& model, const backend::Engines& engines, model::DeclId id,
+                  DiagnosticSink& sink) {
   const model::ProxyView declaration(model[id]);
   Proxy proxy;
   proxy.name = declaration->name;
@@ -142,7 +143,7 @@ Proxy build_proxy(const model::Model& model, model::DeclId id, DiagnosticSink& s
   if (const auto secret = marathon_login(model, declaration))
     proxy.marathon_credentials = SpannedString{model[*secret].name, secret.span()};
   proxy.routes_span = declaration.route().span();
-  build_routes(model, declaration, proxy, sink);
+  build_routes(model, engines, declaration, proxy, sink);
   const auto trusted = declaration.trusted_proxies();
   for (const auto cidr : trusted) proxy.trusted_proxies.push_back({*cidr, cidr.span()});
   if (trusted) proxy.trusted_proxies_span = trusted.span();

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/backend/engine.h"
+#include "compiler/backend/api/engine.h"
 #include "compiler/backend/haproxy/route.h"
 #include "compiler/model/model.h"
 #include "compiler/model/value.h"
@@ -70,7 +70,8 @@ struct SchedulerApi {
   std::vector<backend::Endpoint> endpoints;
   std::optional<backend::ApiTls> tls;
   Span name_span;
-  Span engine_span;  ///< its `provides`
+  Span engine_span;          ///< its `provides`
+  std::string_view columns;  ///< see `Engine::discovery_columns`
 };
 
 /// The settings of one proxy, which are the same on each of its hosts.
@@ -101,7 +102,8 @@ struct Proxy {
 };
 
 /// Builds the settings of a `proxy` declaration, and reports those that HAProxy cannot represent.
-Proxy build_proxy(const model::Model& model, model::DeclId proxy, DiagnosticSink& sink);
+Proxy build_proxy(const model::Model& model, const backend::Engines& engines, model::DeclId proxy,
+                  DiagnosticSink& sink);
 
 /// A route, and the pattern through which it receives a path.
 struct SiteEntry {

@@ -11,7 +11,6 @@
 #include "compiler/backend/haproxy/listeners.h"
 #include "compiler/backend/haproxy/raw_lines.h"
 #include "compiler/backend/haproxy/sections.h"
-#include "compiler/backend/registry.h"
 #include "compiler/images/contexts.h"
 #include "compiler/model/schema/engines.h"
 #include "compiler/support/base/assert.h"
@@ -187,11 +186,11 @@ artifact::Lines render_app_table(const Proxy& proxy) {
             {proxy.routes_span, proxy.cluster_span});
   add_apis(lines, proxy);
   lines.add("");
-  for (const auto& engine : schema::engines)
-    if (std::ranges::any_of(proxy.apis,
-                            [&](const auto& entry) { return entry.second.engine == engine.name; }))
-      lines.add(
-          fmt::format("# app BACKEND/SLOT-PREFIX {}", backend::engine_named(engine.name).discovery_columns));
+  for (const auto& engine : schema::engines) {
+    const auto api = std::ranges::find_if(
+        proxy.apis, [&](const auto& entry) { return entry.second.engine == engine.name; });
+    if (api != proxy.apis.end()) lines.add(fmt::format("# app BACKEND/SLOT-PREFIX {}", api->second.columns));
+  }
   for (const auto& route : proxy.routes)
     for (const auto& target : route.targets) {
       if (!target.slots) continue;

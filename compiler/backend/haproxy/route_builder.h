@@ -8,6 +8,7 @@ namespace herdc::haproxy {
 /// The state while one route is built.
 struct RouteBuilder {
   const model::Model& model;
+  const backend::Engines& engines;
   model::RouteView source;
   Route& route;
   Proxy& proxy;
@@ -22,8 +23,8 @@ Version target_version(const model::Model& model, schema::FieldId id);
 
 /// Adds the routes of `declaration` to `proxy`, whose `tls` must already be set, with the schedulers and
 /// agents that they need. Reports invalid settings.
-void build_routes(const model::Model& model, model::ProxyView declaration, Proxy& proxy,
-                  DiagnosticSink& sink);
+void build_routes(const model::Model& model, const backend::Engines& engines, model::ProxyView declaration,
+                  Proxy& proxy, DiagnosticSink& sink);
 
 /// Fills in the targets of a route whose destinations are valid.
 void build_targets(RouteBuilder& builder);

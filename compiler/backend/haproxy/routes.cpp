@@ -288,8 +288,8 @@ void check_duration(const RouteBuilder& builder, model::Typed<model::Duration> t
                 "ms");
 }
 
-void build_routes(const model::Model& model, model::ProxyView declaration, Proxy& proxy,
-                  DiagnosticSink& sink) {
+void build_routes(const model::Model& model, const backend::Engines& engines, model::ProxyView declaration,
+                  Proxy& proxy, DiagnosticSink& sink) {
   for (const auto& [label, source] : declaration.route()) {
     auto& route = proxy.routes.emplace_back();
     route.source = source;
@@ -298,7 +298,7 @@ void build_routes(const model::Model& model, model::ProxyView declaration, Proxy
     route.span = source.span();
     route.patterns = topology::patterns_of(label, source);
     route.raw_lines = build_raw_lines(declaration, source.haproxy(), sink);
-    build_route({model, source, route, proxy, sink});
+    build_route({model, engines, source, route, proxy, sink});
   }
   check_patterns(proxy, sink);
   check_bypasses(model, proxy, sink);

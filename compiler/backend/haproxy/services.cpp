@@ -113,7 +113,8 @@ struct Polling {
   std::vector<Span> origins;             ///< the `on` fields that decide it
 };
 
-Polling polling_of(const Model& model, ProxyView proxy, ProvenanceGraph* provenance) {
+Polling polling_of(const Model& model, const backend::Engines& engines, ProxyView proxy,
+                   ProvenanceGraph* provenance) {
   Polling polling;
   if (!model.cluster.valid()) return polling;
   std::set<DeclId> seen;
@@ -125,7 +126,7 @@ Polling polling_of(const Model& model, ProxyView proxy, ProvenanceGraph* provena
         if (target.on.value_or(*entry) != *entry || model::engine_of(model[*entry]).empty() ||
             !seen.insert(*entry).second)
           continue;
-        const auto discovery = discover(model, *entry, target.port);
+        const auto discovery = discover(model, engines, *entry, target.port);
         auto span =
             derive_span(provenance, entry.span(), {app.on().span(), target.port.span(), target.on.span()});
         polling.origins.push_back(span);
@@ -264,11 +265,11 @@ Declaration vip_service(ProxyView proxy, DeclId volume, ProvenanceGraph* provena
       });
 }
 
-void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
+void expand_proxy(Model& model, const backend::Engines& engines, DeclId id, ProvenanceGraph* provenance) {
   add_service_port_routes(model, id, provenance);
   const Declaration declaration = model[id];  // Adding declarations invalidates references into the model.
   const ProxyView proxy(declaration);
-  const auto polling = polling_of(model, proxy, provenance);
+  const auto polling = polling_of(model, engines, proxy, provenance);
   const auto volume = model.declarations.push(state_volume(declaration));
   const DeclId runner{volume.index + 1};
   model.declarations.push(proxy_service(model, proxy, runner, volume, polling, provenance));
@@ -291,10 +292,10 @@ void expand_proxy(Model& model, DeclId id, ProvenanceGraph* provenance) {
 
 }  // namespace
 
-void add_services(Model& model, ProvenanceGraph* provenance) {
+void add_services(Model& model, const backend::Engines& engines, ProvenanceGraph* provenance) {
   const auto count = model.declarations.size();
   for (DeclId id{0}; id.index < count; ++id.index)
-    if (model[id].kind == BlockType::proxy && model[id].in_use) expand_proxy(model, id, provenance);
+    if (model[id].kind == BlockType::proxy && model[id].in_use) expand_proxy(model, engines, id, provenance);
   if (model.declarations.size() > count) model::sort_edges(model);
 }
 

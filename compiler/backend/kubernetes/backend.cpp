@@ -157,7 +157,7 @@ bool claims(const model::Model& model, const model::Declaration& declaration) {
   return model::runs_on(model, declaration, engine_name);
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   if (model.of_kind(BlockType::kubernetes).empty() || !model.cluster.valid()) return;
   check_targets(model, sink);
   std::vector<LaunchRow> rows;

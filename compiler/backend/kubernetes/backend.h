@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "compiler/backend/engine.h"
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
+#include "compiler/backend/api/engine.h"
 
 namespace herdc::kubernetes {
 
@@ -11,7 +11,7 @@ namespace herdc::kubernetes {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Reports what `emit` would report for the valid apps and jobs of a model that has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Appends a resource for each app and job, for `herdc plan`.
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);

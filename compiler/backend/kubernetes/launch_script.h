@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "compiler/backend/api/backend.h"
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/backend/registry.h"
 
 namespace herdc::kubernetes {
 

@@ -112,7 +112,7 @@ bool claims(const model::Model& model, const model::Declaration& declaration) {
   return declaration.kind == schema::BlockType::app && model::runs_on(model, declaration, "marathon");
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   if (!are_agents_valid(model)) return;
   const image::Contexts not_built;
   const auto cluster = cluster_context(model, not_built);

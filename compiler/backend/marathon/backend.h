@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "compiler/backend/engine.h"
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
+#include "compiler/backend/api/engine.h"
 
 namespace herdc::marathon {
 
@@ -11,7 +11,7 @@ namespace herdc::marathon {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Reports what `emit` would report for the valid apps of a model that has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Returns whether `declaration` is an app on Marathon.
 bool claims(const model::Model& model, const model::Declaration& declaration);

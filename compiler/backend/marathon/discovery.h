@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/backend/engine.h"
+#include "compiler/backend/api/engine.h"
 
 namespace herdc::marathon {
 

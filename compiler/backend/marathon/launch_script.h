@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 #include "compiler/launcher/script.h"
 #include "compiler/support/diagnostics/sink.h"
 

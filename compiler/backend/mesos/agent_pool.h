@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/agent_files.h"
+#include "compiler/backend/api/agent_files.h"
 #include "compiler/backend/mesos/flag_table.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"

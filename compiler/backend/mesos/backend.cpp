@@ -98,7 +98,7 @@ bool claims(const model::Model& model, const model::Declaration& declaration) {
   return declaration.kind == schema::BlockType::slaves && model::runs_on(model, declaration, "marathon");
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   check_targets(model, sink);
   for (const auto id :
        model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "marathon"))

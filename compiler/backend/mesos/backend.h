@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 
 namespace herdc::mesos {
 
@@ -10,7 +10,7 @@ namespace herdc::mesos {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Reports what `emit` would report for the valid pools of a model that has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Returns whether `declaration` is a pool of Mesos agents.
 bool claims(const model::Model& model, const model::Declaration& declaration);

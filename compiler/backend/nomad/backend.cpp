@@ -15,7 +15,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   emit_jobs(input, tree, sink);
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   check_clients(model, sink);
   check_jobs(model, sink);
 }

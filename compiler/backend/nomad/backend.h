@@ -2,10 +2,10 @@
 
 #include <array>
 
-#include "compiler/backend/engine.h"
+#include "compiler/backend/api/backend.h"
+#include "compiler/backend/api/engine.h"
 #include "compiler/backend/nomad/clients.h"
 #include "compiler/backend/nomad/jobs.h"
-#include "compiler/backend/registry.h"
 
 namespace herdc::nomad {
 
@@ -13,7 +13,7 @@ namespace herdc::nomad {
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Reports what `emit` would report for the valid declarations of a model that has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Appends the resources of this backend, for `herdc plan`.
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state);

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/agent_files.h"
+#include "compiler/backend/api/agent_files.h"
 #include "compiler/formats/artifact/document.h"
 #include "compiler/model/topology/engines/nomad.h"
 

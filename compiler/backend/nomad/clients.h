@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 
 /// Pools of Nomad clients, and the script that creates the secrets of the servers.
 namespace herdc::nomad {

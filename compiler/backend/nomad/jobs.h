@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 
 /// The apps and jobs that run on Nomad.
 namespace herdc::nomad {

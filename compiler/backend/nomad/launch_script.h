@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 
 namespace herdc::nomad {
 

@@ -8,7 +8,7 @@
 
 namespace herdc::pxe {
 
-void add_service(model::Model& model, ProvenanceGraph* provenance) {
+void add_service(model::Model& model, const backend::Engines&, ProvenanceGraph* provenance) {
   const auto pxe = topology::server_block<model::PxeView>(model);
   if (!pxe) return;
   const auto id = model.id_of(pxe);
@@ -23,7 +23,7 @@ void add_service(model::Model& model, ProvenanceGraph* provenance) {
   topology::add_server_service(model, id, std::move(spec), provenance);
 }
 
-void check(const model::Model& model, DiagnosticSink& sink) {
+void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   if (!topology::server_block<model::PxeView>(model)) return;
   check_installations(model, sink);
   check_command_lines(model, sink);
@@ -31,7 +31,7 @@ void check(const model::Model& model, DiagnosticSink& sink) {
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto pxe = topology::server_block<model::PxeView>(input.model);
-  check(input.model, sink);
+  check(input.model, input.engines, sink);
   if (!pxe || sink.has_errors()) return;
   const auto owner = "service " + pxe->name;  // `herdc deploy` delivers the files that a service owns.
   emit_installations(input.model, owner, tree);

@@ -2,16 +2,16 @@
 
 #include <array>
 
+#include "compiler/backend/api/backend.h"
 #include "compiler/backend/pxe/installation.h"
-#include "compiler/backend/registry.h"
 
 namespace herdc::pxe {
 
 /// Adds the services that run the `pxe` block to `model`, which may have errors.
-void add_service(model::Model& model, ProvenanceGraph* provenance);
+void add_service(model::Model& model, const backend::Engines& engines, ProvenanceGraph* provenance);
 
 /// Reports the errors of `emit` for a model that has other errors.
-void check(const model::Model& model, DiagnosticSink& sink);
+void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink);
 
 /// Adds `pxe/` to `tree` if the cluster has a `pxe` block.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);

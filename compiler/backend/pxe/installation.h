@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 #include "compiler/model/views.h"
 
 /// The unattended installation of hosts: its settings, the decision about disks, and the first boot.

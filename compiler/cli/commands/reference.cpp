@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
-#include "compiler/backend/engine.h"
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/engine.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/frontend/resolve/functions.h"
@@ -14,6 +13,7 @@
 #include "compiler/model/schema/schema.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/model/validation/type_names.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"

@@ -7,6 +7,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
 #include "compiler/cli/remote.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
@@ -74,7 +75,7 @@ Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> so
 }
 
 backend::Input input_of(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster) {
-  return {cluster.model, cluster.graph, cluster.images, compilation.sources};
+  return {cluster.model, cluster.graph, cluster.images, compilation.sources, backend::engines()};
 }
 
 /// Returns whether herd.lock lacks something that the compilation or a local container needs. A pin whose

@@ -6,7 +6,7 @@
 #include <limits>
 #include <unordered_map>
 
-#include "compiler/backend/registry.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"

@@ -224,7 +224,7 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
                          DiagnosticSink& sink, DiagnosticSink& old_sink) {
   auto steps = compare(before, after);
   auto moves = extract_moves(before, after, scope, steps, sink);
-  const PlanContext context{{before, after}, steps, sink, old_sink, scope};
+  const PlanContext context{{before, after}, steps, sink, old_sink, backend::engines(), scope};
   for (const auto service : model::all<ServiceView>(after.model)) {
     if (!scope.includes(service->name)) continue;
     const bool ordinals_changed = check_ordinals(context, service);

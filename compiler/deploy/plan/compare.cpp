@@ -118,8 +118,9 @@ std::set<std::string> changed_files(const artifact::Tree& before, const artifact
 
 backend::State state_of(const Revision& revision, const std::set<std::string>& changed) {
   if (!revision.model.cluster.valid()) return {};  // the cluster is not in this revision
-  return backend::state({revision.model, revision.graph, revision.images, revision.sources},
-                        {revision.tree, changed});
+  return backend::state(
+      {revision.model, revision.graph, revision.images, revision.sources, backend::engines()},
+      {revision.tree, changed});
 }
 
 Action action_of(Effect effect) {

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "compiler/backend/data_changes.h"
+#include "compiler/backend/api/data_changes.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"

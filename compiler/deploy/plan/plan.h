@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/registry.h"
 #include "compiler/model/model.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/source/provenance.h"
 
 /// `herdc plan`: compares the resources that two revisions of a cluster would deploy, and explains each

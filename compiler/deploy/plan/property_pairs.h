@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "compiler/backend/state.h"
+#include "compiler/backend/api/state.h"
 
 namespace herdc::plan {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/backend/deployment.h"
+#include "compiler/backend/api/deployment.h"
 #include "compiler/support/platform/environment.h"
 
 namespace herdc::deploy {

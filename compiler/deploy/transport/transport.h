@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/deployment.h"
+#include "compiler/backend/api/deployment.h"
 #include "compiler/support/platform/subprocess.h"
 
 namespace herdc::deploy {

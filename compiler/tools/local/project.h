@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/deployment.h"
+#include "compiler/backend/api/deployment.h"
 
 /// Translates a cluster to a Docker Compose project that runs on one machine, for `herdc up`.
 namespace herdc::local {

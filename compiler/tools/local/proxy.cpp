@@ -86,7 +86,7 @@ void add_urls(const haproxy::Proxy& proxy, haproxy::Route& route, std::vector<Ur
 LocalProxy local_proxy(Selection& selection, const Unit& unit) {
   const auto& model = selection.model;
   DiagnosticSink reported_earlier;
-  auto proxy = haproxy::build_proxy(model, model.id_of(unit.proxy), reported_earlier);
+  auto proxy = haproxy::build_proxy(model, selection.engines, model.id_of(unit.proxy), reported_earlier);
   for (const auto id : {field::proxy::tls, field::proxy::vip, field::proxy::proxy_protocol,
                         field::proxy::ipv6, field::proxy::marathon_credentials})
     if (unit.proxy->is_set(id))

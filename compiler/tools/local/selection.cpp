@@ -67,7 +67,8 @@ std::map<std::string, std::int64_t> port_numbers(const model::Model& model, mode
 
 }  // namespace
 
-Selection::Selection(const backend::Input& input) : model(input.model), input_(input) {
+Selection::Selection(const backend::Input& input)
+    : model(input.model), engines(input.engines), input_(input) {
   for (const auto& edge : model.edges) edges_.emplace(edge.from, &edge);
   const auto domain = model::ClusterView(model[model.cluster]).domain();
   for (HostId id{0}; id.index < model.hosts.size(); ++id.index) {

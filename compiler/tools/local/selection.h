@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 #include "compiler/model/views.h"
 
 namespace herdc::local {
@@ -34,6 +34,7 @@ class Selection {
   explicit Selection(const backend::Input& input);
 
   const model::Model& model;
+  const backend::Engines& engines;
   std::vector<Unit> units;  ///< In start order.
   bool lacks_pins = false;  ///< Something is left out because herd.lock has no pin for it.
   /// The differences from production: for each sentence, the names that it applies to.

@@ -6,8 +6,8 @@
 #include <ostream>
 #include <set>
 
-#include "compiler/backend/registry.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/platform/random.h"
 #include "compiler/tools/pin/pin_addresses.h"

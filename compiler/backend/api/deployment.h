@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/topology/ssh.h"
 

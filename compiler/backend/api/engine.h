@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -68,6 +69,10 @@ struct Engine {
   /// The names of the columns of an `app` line in a proxy's table, after the backend; see stdlib/haproxy.
   std::string_view discovery_columns = {};
 };
+
+/// The engines of all backends, by the names that `model::engine_of` returns. Backends receive this table as
+/// an argument, so that none of them depends on another one.
+using Engines = std::map<std::string_view, Engine>;
 
 struct Backend;
 

@@ -1,4 +1,4 @@
-#include "compiler/backend/deployment.h"
+#include "compiler/backend/api/deployment.h"
 
 #include <fmt/format.h>
 
@@ -63,7 +63,6 @@ image::MissingPins skipped_declarations(const Input& input) {
   return pins;
 }
 
-/// Returns the number of hosts in one batch of a rolling update. A percentage is rounded down.
 /// Returns whether a file is a service's entry in a list of its group or cluster. It is delivered with that
 /// list.
 bool is_list_entry(const std::string& path) {

@@ -1,8 +1,8 @@
-#include "compiler/backend/engine.h"
+#include "compiler/backend/api/engine.h"
 
 #include <algorithm>
 
-#include "compiler/backend/registry.h"
+#include "compiler/backend/api/backend.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"

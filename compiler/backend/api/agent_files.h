@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "compiler/backend/state.h"
+#include "compiler/backend/api/state.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/engines/agent_secrets.h"
@@ -14,7 +14,7 @@
 /// The secrets and variables that provision.sh installs on Mesos agents and on Nomad clients.
 namespace herdc::backend {
 
-/// A secret file or an environment variable. See mesos/scripts/private.sh.
+/// A secret file or an environment variable. See runtime/scripts/agent_private.sh.
 struct PrivateEntry {
   std::string app;       ///< empty if it is for the agent itself
   std::string variable;  ///< empty for a file

@@ -8,7 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/backend/state.h"
+#include "compiler/backend/api/engine.h"
+#include "compiler/backend/api/state.h"
 #include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
 #include "compiler/model/topology/model_diff.h"
@@ -109,6 +110,7 @@ struct PlanContext : Transition {
   const std::vector<Step>& steps;
   DiagnosticSink& sink;      ///< for spans in the new revision
   DiagnosticSink& old_sink;  ///< for spans in the old revision
+  const Engines& engines;
   PlanScope scope = {};
 };
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/backend/changes.h"
+#include "compiler/backend/api/changes.h"
 
 /// The rule of all plan checks about data: a change of it is an error unless an option names the volume.
 namespace herdc::backend {

@@ -1,4 +1,4 @@
-#include "compiler/backend/registry.h"
+#include "compiler/pipeline/registry.h"
 
 #include <fmt/format.h>
 
@@ -6,11 +6,11 @@
 #include <array>
 
 #include "compiler/backend/ansible/backend.h"
+#include "compiler/backend/api/engine.h"
 #include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/dhcp/backend.h"
 #include "compiler/backend/dns/backend.h"
 #include "compiler/backend/docker/backend.h"
-#include "compiler/backend/engine.h"
 #include "compiler/backend/haproxy/backend.h"
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/marathon/backend.h"
@@ -62,15 +62,19 @@ std::span<const Backend> all() {
   return registered;
 }
 
-const Engine& engine_named(std::string_view name) {
-  const auto found = std::ranges::find(registered, name, &Backend::name);
-  HERDC_ASSERT(found != registered.end() && found->engine != nullptr, "every engine must be registered");
-  return *found->engine;
+const Engines& engines() {
+  static const auto by_name = [] {
+    Engines result;
+    for (const auto& backend : all())
+      if (backend.engine != nullptr) result.emplace(backend.name, *backend.engine);
+    return result;
+  }();
+  return by_name;
 }
 
 void expand(model::Model& model, ProvenanceGraph* provenance) {
   for (const auto& backend : all())
-    if (backend.expand != nullptr) backend.expand(model, provenance);
+    if (backend.expand != nullptr) backend.expand(model, engines(), provenance);
 }
 
 NodePorts assign_node_ports(const model::Model& model, const std::string& tree, LockedPorts& locked,
@@ -95,7 +99,7 @@ void check(const model::Model& model, DiagnosticSink& sink) {
   if (!model.cluster.valid()) return;
   report_unsupported_fields(all(), model, sink);
   for (const auto& backend : all())
-    if (backend.check != nullptr) backend.check(model, sink);
+    if (backend.check != nullptr) backend.check(model, engines(), sink);
 }
 
 void report_ignored_fields(std::span<const Backend> backends, const model::Model& model,

@@ -5,8 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "compiler/backend/changes.h"
-#include "compiler/backend/state.h"
+#include "compiler/backend/api/changes.h"
+#include "compiler/backend/api/engine.h"
+#include "compiler/backend/api/state.h"
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/images/contexts.h"
 #include "compiler/model/graph/dependency_graph.h"
@@ -23,17 +24,16 @@ struct Input {
   const graph::DependencyGraph& graph;
   const image::Contexts& images;
   const SourceMap& sources;
+  const Engines& engines;
   std::string tree = {};  ///< the name of the generated directory, including the environment
   std::size_t max_size = std::numeric_limits<std::size_t>::max();  ///< of all generated files, in bytes
 };
-
-struct Engine;
 
 using NodePorts = decltype(model::Model::node_ports);
 /// The node ports in herd.lock, by the name of the generated directory and by "APP/PORT".
 using LockedPorts = std::map<std::string, std::map<std::string, std::int64_t>>;
 
-/// A target platform. Each backend defines one of these in its folder, and registry.cpp lists them.
+/// A target platform. Each backend defines one of these in its folder, and pipeline/registry.cpp lists them.
 struct Backend {
   std::string_view name;
   std::string_view summary;
@@ -42,7 +42,7 @@ struct Backend {
   /// Adds the backend's files to `tree`, and reports what the platform cannot represent.
   void (*emit)(const Input& input, artifact::Tree& tree, DiagnosticSink& sink);
   /// Reports what `emit` would report for the valid declarations of a model that has errors.
-  void (*check)(const model::Model& model, DiagnosticSink& sink) = nullptr;
+  void (*check)(const model::Model& model, const Engines& engines, DiagnosticSink& sink) = nullptr;
   /// Appends the resources that the generated files deploy, for `herdc plan`.
   void (*state)(const Input& input, const TreeDiff& compared, State& state) = nullptr;
   /// Returns whether the backend deploys `declaration`, and must therefore honour all of its fields.
@@ -57,7 +57,7 @@ struct Backend {
   std::span<const topology::Rule> rules = {};
   /// Adds the declarations that the backend needs other backends to deploy. The model may have errors, and
   /// `provenance` is null unless it is recorded.
-  void (*expand)(model::Model& model, ProvenanceGraph* provenance) = nullptr;
+  void (*expand)(model::Model& model, const Engines& engines, ProvenanceGraph* provenance) = nullptr;
   /// Set if the backend runs apps or jobs on a scheduler. Its support table then replaces `honours` for them.
   const Engine* engine = nullptr;
   /// Whether it generates the provision.sh of the pools that it claims.
@@ -74,45 +74,5 @@ template <schema::BlockType... kinds>
 bool claims_all(const model::Model&, const model::Declaration& declaration) {
   return ((declaration.kind == kinds) || ...);
 }
-
-/// Returns all backends, in the order in which they run.
-std::span<const Backend> all();
-
-/// Returns the engine called `name`, which must be a result of `model::engine_of`.
-const Engine& engine_named(std::string_view name);
-
-/// Runs the `expand` of every backend. Call it after lowering and before the checks.
-void expand(model::Model& model, ProvenanceGraph* provenance);
-
-/// Returns the numbers that the schedulers open on their nodes for the proxies, and adds new ones to `locked`
-/// under the name `tree`. The model may have errors.
-NodePorts assign_node_ports(const model::Model& model, const std::string& tree, LockedPorts& locked,
-                            DiagnosticSink& sink);
-
-/// Runs every backend and returns the generated files. Their paths are validated when they are written.
-artifact::Tree emit(const Input& input, DiagnosticSink& sink);
-
-/// Runs the `check` of every backend. This replaces `emit` if the model has errors.
-void check(const model::Model& model, DiagnosticSink& sink);
-
-/// Warns about each field that the source sets but `backends` would ignore (HERD5001).
-///
-/// Every backend that claims a declaration must honour the field. Declarations that no backend claims, such
-/// as the cluster, volumes and secrets, hold shared settings: there it is enough that one backend honours the
-/// field. Fields that the schema marks as `compiled` are used by the compiler itself and are exempt.
-void report_ignored_fields(std::span<const Backend> backends, const model::Model& model,
-                           DiagnosticSink& sink);
-
-/// Returns the resources of all backends.
-State state(const Input& input, const TreeDiff& compared);
-
-/// Returns the resource kinds of all backends, sorted by `summary_rank`.
-const std::vector<const ResourceKind*>& resource_kinds();
-
-/// Returns the kind of `resource`. It is an internal error if no backend declares that kind.
-const ResourceKind& kind_of(const Resource& resource);
-
-/// Returns whether `line` starts with the `checksum_line` of a backend.
-bool is_checksum_line(std::string_view line);
 
 }  // namespace herdc::backend

@@ -1,6 +1,6 @@
 #include <array>
 
-#include "compiler/backend/registry.h"
+#include "compiler/pipeline/registry.h"
 #include "tests/unit/catch.h"
 
 namespace herdc::backend {
