@@ -7,7 +7,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
-#include "compiler/deploy/plan/groups.h"
+#include "compiler/diff/groups.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
@@ -79,18 +79,18 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
                                 backend::abbreviated_list(ignored)));
 }
 
-bool changes_something(const std::vector<plan::ClusterPlan>& cluster_plans) {
-  return std::any_of(cluster_plans.begin(), cluster_plans.end(), [](const plan::ClusterPlan& chapter) {
+bool changes_something(const std::vector<diff::ClusterPlan>& cluster_plans) {
+  return std::any_of(cluster_plans.begin(), cluster_plans.end(), [](const diff::ClusterPlan& chapter) {
     return !chapter.moves.empty() ||
-           std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const plan::Step& step) {
-             return step.action != plan::Action::keep || !step.changes.empty();
+           std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const diff::Step& step) {
+             return step.action != diff::Action::keep || !step.changes.empty();
            });
   });
 }
 
-std::string show(const plan::Report& report, const std::string& format) {
-  if (format == "json") return plan::json(report);
-  return format == "markdown" ? plan::markdown(report) : plan::text(report);
+std::string show(const diff::Report& report, const std::string& format) {
+  if (format == "json") return diff::json(report);
+  return format == "markdown" ? diff::markdown(report) : diff::text(report);
 }
 
 /// Returns the diagnostics of the comparison, which have the highest codes, without those of the compilation.
@@ -107,9 +107,9 @@ std::vector<diagnostics::Diagnostic> errors_of(const CompiledProject& run) {
   return list;
 }
 
-std::vector<plan::Finding> to_findings(const std::vector<diagnostics::Diagnostic>& list,
+std::vector<diff::Finding> to_findings(const std::vector<diagnostics::Diagnostic>& list,
                                        const CompiledProject& run) {
-  std::vector<plan::Finding> findings;
+  std::vector<diff::Finding> findings;
   for (const auto& found : list)
     findings.push_back({code_text(found.code), is_error(found.code.severity) ? "error" : "warning",
                         run.compilation.sources.place(found.span), found.message, found.hints});
@@ -117,10 +117,10 @@ std::vector<plan::Finding> to_findings(const std::vector<diagnostics::Diagnostic
 }
 
 /// Returns the findings for the new sources, followed by those for the baseline.
-std::vector<plan::Finding> all_findings(const CompiledProject& before, const CompiledProject& now) {
+std::vector<diff::Finding> all_findings(const CompiledProject& before, const CompiledProject& now) {
   auto findings = to_findings(plan_diagnostics(now), now);
   for (auto& gone : to_findings(plan_diagnostics(before), before)) {
-    gone.place += plan::old_revision_suffix;
+    gone.place += diff::old_revision_suffix;
     findings.push_back(std::move(gone));
   }
   return findings;

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "compiler/deploy/plan/plan.h"
+#include "compiler/diff/plan.h"
 #include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/hash.h"
@@ -105,14 +105,14 @@ Status check_version(const Record::Version& version, const Target& target, const
   const ProvenanceGraph no_origins;
   const std::map<std::string, Span> no_names;
   const auto revision = [&](const pipeline::Cluster& one, const SourceMap& map) {
-    return plan::Revision{{one.model, one.graph, one.images, one.tree, map}, no_origins, no_names};
+    return diff::Revision{{one.model, one.graph, one.images, one.tree, map}, no_origins, no_names};
   };
   const topology::ServiceRenames renames(cluster->model, target.cluster.model);
   const auto includes = [&](const std::string& name) {
     return deployed.contains(name) && version.names.contains(renames.old_name(name));
   };
   DiagnosticSink sink, old_sink;
-  plan::plan_cluster(revision(*cluster, old->sources), revision(target.cluster, target.compilation.sources),
+  diff::plan_cluster(revision(*cluster, old->sources), revision(target.cluster, target.compilation.sources),
                      {includes, changeable_volumes}, sink, old_sink);
   add_findings(sink, target.compilation.sources, target, findings);
   add_findings(old_sink, old->sources, target, findings);

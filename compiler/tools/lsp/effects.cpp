@@ -11,11 +11,11 @@
 namespace herdc::lsp {
 namespace {
 
-using Steps = std::vector<const plan::Step*>;
+using Steps = std::vector<const diff::Step*>;
 
 /// The steps and the diagnostics of a comparison.
 struct Plan {
-  std::vector<plan::ClusterPlan> clusters;
+  std::vector<diff::ClusterPlan> clusters;
   std::vector<diagnostics::Diagnostic> findings;      ///< about the new sources
   std::vector<diagnostics::Diagnostic> old_findings;  ///< about the old ones
 
@@ -30,21 +30,21 @@ struct Plan {
     Steps result;
     for (const auto& cluster : clusters)
       for (const auto& step : cluster.steps)
-        if (step.action != plan::Action::keep) result.push_back(&step);
+        if (step.action != diff::Action::keep) result.push_back(&step);
     return result;
   }
 };
 
-std::string_view verb_of(plan::Action action) {
+std::string_view verb_of(diff::Action action) {
   constexpr std::string_view verbs[] = {"is refused for", "removes", "replaces", "drains", "restarts",
                                         "reloads",        "updates", "runs",     "adds",   "keeps"};
-  static_assert(std::size(verbs) == static_cast<std::size_t>(plan::Action::keep) + 1);
+  static_assert(std::size(verbs) == static_cast<std::size_t>(diff::Action::keep) + 1);
   return verbs[static_cast<std::size_t>(action)];
 }
 
 /// Formats "replaces 3 containers, reloads 1 proxy", the most disruptive action first.
 std::string summarize(const Steps& steps) {
-  std::map<std::tuple<plan::Action, int, std::string_view>, std::size_t> counts;
+  std::map<std::tuple<diff::Action, int, std::string_view>, std::size_t> counts;
   for (const auto* step : steps) ++counts[{step->action, step->kind->summary_rank, step->kind->noun}];
   std::vector<std::string> parts;
   for (const auto& [key, count] : counts) {
@@ -72,7 +72,7 @@ bool mentions(std::string_view text, const SourceMap& sources, Span item) {
     for (; !rest.empty() && is_digit(rest.front()); rest.remove_prefix(1))
       line = line * 10 + (rest.front() - '0');
     if ((at == 0 || text[at - 1] == ' ' || text[at - 1] == '(') &&
-        !rest.starts_with(plan::old_revision_suffix) && sources.start(item).line <= line &&
+        !rest.starts_with(diff::old_revision_suffix) && sources.start(item).line <= line &&
         line <= sources.end(item).line)
       return true;
   }
@@ -80,14 +80,14 @@ bool mentions(std::string_view text, const SourceMap& sources, Span item) {
 }
 
 /// Returns the causes of a step as one string.
-std::string causes_of(const plan::Step& step) {
+std::string causes_of(const diff::Step& step) {
   auto text = step.because.empty() ? step.location : step.because;
   for (const auto& change : step.changes) text += fmt::format(" {} {}", change.location, change.because);
   return text;
 }
 
 /// Returns the top-level declaration that a step concerns, or else the cluster.
-Span declaration_of(const plan::Step& step, const model::Model& model) {
+Span declaration_of(const diff::Step& step, const model::Model& model) {
   for (const auto& declaration : model.declarations)
     if (declaration.name == step.name && !declaration.library &&
         std::ranges::count(step.kind->declared_by, declaration.kind) > 0) {

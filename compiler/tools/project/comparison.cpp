@@ -33,7 +33,7 @@ std::map<std::string, Span> names_of(const sema::Program& program) {
 }
 
 /// Records the span of each `remove`, `change`, `from` and `use` in `side`.
-void add_layers(const std::vector<ast::Item>& items, plan::Revision& side) {
+void add_layers(const std::vector<ast::Item>& items, diff::Revision& side) {
   for (const auto& item : items) {
     if (const auto* use = std::get_if<ast::Use>(&item.node);
         use != nullptr && use->path.constant() != nullptr)
@@ -68,11 +68,11 @@ class Comparison {
         old_names_(names_of(before.run->compilation.program)),
         names_(names_of(after.run->compilation.program)) {}
 
-  std::vector<plan::ClusterPlan> cluster_plans() {
+  std::vector<diff::ClusterPlan> cluster_plans() {
     Clusters clusters;
     for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
-    std::vector<plan::ClusterPlan> cluster_plans;
+    std::vector<diff::ClusterPlan> cluster_plans;
     for (const auto& [name, pair] : clusters) cluster_plans.push_back(plan_cluster(pair.first, pair.second));
     check_successors(clusters);
     return cluster_plans;
@@ -86,19 +86,19 @@ class Comparison {
     return cluster.model[cluster.model.cluster].name;
   }
 
-  plan::Revision side(const pipeline::Cluster* cluster, const Traced& traced,
+  diff::Revision side(const pipeline::Cluster* cluster, const Traced& traced,
                       const std::map<std::string, Span>& names) const {
     const auto& [model, graph, third_party, images, tree] = cluster != nullptr ? *cluster : empty_;
-    plan::Revision side{{model, graph, images, tree, traced.run->compilation.sources}, traced.origins, names};
+    diff::Revision side{{model, graph, images, tree, traced.run->compilation.sources}, traced.origins, names};
     for (const auto& file : traced.run->compilation.program.files) add_layers(file.items, side);
     side.removed = traced.run->compilation.lowered.removed;
     return side;
   }
 
-  plan::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
+  diff::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
     const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
-    if (old.tree.name != now.tree.name) plan::check_successor(old, now, after_.run->sink);
-    return plan::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
+    if (old.tree.name != now.tree.name) diff::check_successor(old, now, after_.run->sink);
+    return diff::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
   }
 
   /// Detects renamed clusters, which their machines would treat as different ones.
@@ -106,7 +106,7 @@ class Comparison {
     for (const auto& [old_name, gone] : clusters)
       for (const auto& [name, comes] : clusters)
         if (!gone.second && !comes.first)
-          plan::check_successor(side(gone.first, before_, old_names_), side(comes.second, after_, names_),
+          diff::check_successor(side(gone.first, before_, old_names_), side(comes.second, after_, names_),
                                 after_.run->sink);
   }
 
@@ -245,7 +245,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
   return success();
 }
 
-std::vector<plan::ClusterPlan> compare(const Traced& before, const Traced& after,
+std::vector<diff::ClusterPlan> compare(const Traced& before, const Traced& after,
                                        const std::vector<std::string>& changeable_volumes) {
   return Comparison(before, after, changeable_volumes).cluster_plans();
 }

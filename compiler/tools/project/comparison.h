@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/plan/plan.h"
+#include "compiler/diff/plan.h"
 #include "compiler/tools/project/project.h"
 
 /// Compiles two revisions of a project for `herdc plan`, and compares them.
@@ -27,7 +27,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 
 /// Returns the steps for each cluster of two compilations without errors, and reports the diagnostics of the
 /// plan to their sinks. See `PlanScope` for `changeable_volumes`.
-std::vector<plan::ClusterPlan> compare(const Traced& before, const Traced& after,
+std::vector<diff::ClusterPlan> compare(const Traced& before, const Traced& after,
                                        const std::vector<std::string>& changeable_volumes);
 
 }  // namespace herdc::tools

@@ -12,7 +12,7 @@
 
 /// `herdc plan`: compares the resources that two revisions of a cluster would deploy, and explains each
 /// difference by the source lines that cause it.
-namespace herdc::plan {
+namespace herdc::diff {
 
 using backend::Action;
 using backend::Change;
@@ -98,4 +98,4 @@ std::string markdown(const Report& report);
 /// Renders the report as JSON. Unchanged resources are only counted.
 std::string json(const Report& report);
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

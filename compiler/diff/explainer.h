@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "compiler/deploy/plan/changed_lines.h"
-#include "compiler/deploy/plan/source_diff.h"
+#include "compiler/diff/changed_lines.h"
+#include "compiler/diff/source_diff.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// Returns the span of the field that lists the hosts of a service, a proxy or a machine group.
 Span hosts_span(const model::Declaration& declaration);
@@ -117,4 +117,4 @@ class Explainer {
   mutable std::map<std::pair<bool, Span>, Reason> cache_;        ///< by (in the new revision, cause)
 };
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

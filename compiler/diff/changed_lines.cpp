@@ -1,4 +1,4 @@
-#include "compiler/deploy/plan/changed_lines.h"
+#include "compiler/diff/changed_lines.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 constexpr std::string_view line_whitespace = " \t\r";
@@ -244,4 +244,4 @@ bool only_comments_differ(std::string_view before, std::string_view after) {
   return std::all_of(lines.begin(), lines.end(), is_comment_change);
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -1,4 +1,4 @@
-#include "compiler/deploy/plan/property_pairs.h"
+#include "compiler/diff/property_pairs.h"
 
 #include <algorithm>
 #include <map>
@@ -6,7 +6,7 @@
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 using backend::Property;
@@ -128,4 +128,4 @@ PropertyPairs pair_properties(const std::vector<Property>& before, const std::ve
   return pairs;
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <set>
 
-#include "compiler/deploy/plan/moves.h"
+#include "compiler/diff/moves.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 using backend::PlanContext;
@@ -254,4 +254,4 @@ void check_successor(const Revision& removed, const Revision& added, DiagnosticS
       .with_hint("keep the old name, or claim the hosts with `herdc deploy --take-over HOST`");
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// Escapes `text` like `printable`, and writes newlines as `\n`.
 std::string single_line(std::string_view text);
@@ -16,4 +16,4 @@ struct Excerpts {
 /// their first word, which names the program of a command. An empty value is shown as "none".
 Excerpts excerpts(std::string_view before, std::string_view after);
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

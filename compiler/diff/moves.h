@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "compiler/deploy/plan/plan.h"
+#include "compiler/diff/plan.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// Finds the apps and jobs that leave a scheduler but stay declared, and takes their removals and additions
 /// out of `steps`. Reports data that stays behind (HERD7052).
@@ -16,4 +16,4 @@ std::vector<Move> extract_moves(const Revision& before, const Revision& after,
 /// Returns "app shop from nomad to k8s" or "40 apps from nomad to k8s: account, admin, archive, …".
 std::string format_move(const Move& move);
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "compiler/deploy/plan/excerpts.h"
-#include "compiler/deploy/plan/groups.h"
-#include "compiler/deploy/plan/moves.h"
+#include "compiler/diff/excerpts.h"
+#include "compiler/diff/groups.h"
+#include "compiler/diff/moves.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/wrap.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 void add_change(const Change& change, std::string& text) {
@@ -229,4 +229,4 @@ std::string json(const Report& report) {
                                          {"notes", json_strings(report.notes)}});
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -8,7 +8,7 @@
 
 #include "compiler/support/source/source_map.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// The block structure of a source or data file, as shown by its indentation.
 ///
@@ -59,4 +59,4 @@ class SourceOutline {
   std::string whole_text_;  ///< computed on demand
 };
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// A line that was added, removed or moved.
 struct ChangedLine {
@@ -32,4 +32,4 @@ std::vector<ChangedLine> without_comments(std::vector<ChangedLine> lines);
 /// Returns whether the versions differ only in blank lines and in lines that start with `# `.
 bool only_comments_differ(std::string_view before, std::string_view after);
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/deploy/plan/plan.h"
-#include "compiler/deploy/plan/source_outline.h"
+#include "compiler/diff/plan.h"
+#include "compiler/diff/source_outline.h"
 #include "compiler/model/model.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 using DeclarationsByPath = std::map<std::string, model::DeclId, std::less<>>;
 /// Returns the declarations in use, keyed by their source paths.
@@ -116,4 +116,4 @@ class DeclarationIndex {
   std::vector<Entry> entries_;  ///< sorted by span
 };
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

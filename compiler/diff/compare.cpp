@@ -5,9 +5,9 @@
 #include <optional>
 #include <tuple>
 
-#include "compiler/deploy/plan/explainer.h"
-#include "compiler/deploy/plan/groups.h"
-#include "compiler/deploy/plan/property_pairs.h"
+#include "compiler/diff/explainer.h"
+#include "compiler/diff/groups.h"
+#include "compiler/diff/property_pairs.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/images/health.h"
 #include "compiler/model/jobs.h"
@@ -19,7 +19,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 using backend::Effect;
@@ -461,4 +461,4 @@ std::vector<Step> compare(const Revision& before, const Revision& after) {
   return steps;
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -1,10 +1,10 @@
-#include "compiler/deploy/plan/excerpts.h"
+#include "compiler/diff/excerpts.h"
 
 #include <algorithm>
 
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 constexpr std::size_t max_excerpt = 72;     ///< bytes
@@ -77,4 +77,4 @@ Excerpts excerpts(std::string_view before, std::string_view after) {
           excerpt(after, begin, end_of_excerpt(after, begin, rest))};
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -1,7 +1,7 @@
-#include "compiler/deploy/plan/source_outline.h"
+#include "compiler/diff/source_outline.h"
 #include "tests/unit/catch.h"
 
-using herdc::plan::SourceOutline;
+using herdc::diff::SourceOutline;
 
 TEST_CASE("a line is looked up in its own block") {
   herdc::SourceMap sources;

@@ -1,16 +1,16 @@
-#include "compiler/deploy/plan/source_diff.h"
+#include "compiler/diff/source_diff.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>
 
-#include "compiler/deploy/plan/changed_lines.h"
+#include "compiler/diff/changed_lines.h"
 #include "compiler/images/third_party.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 bool is_path_character(char c) {
@@ -337,4 +337,4 @@ std::set<model::DeclId> DeclarationIndex::around(Span span) const {
   return found;
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

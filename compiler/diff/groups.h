@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "compiler/deploy/plan/plan.h"
+#include "compiler/diff/plan.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// The kind of the steps that represent a generated file which belongs to no resource.
 extern const backend::ResourceKind file_kind;
@@ -45,4 +45,4 @@ std::vector<std::string> summary(const ClusterPlan& cluster_plan);
 /// host setup unchanged".
 std::vector<std::string> counts_by_host(const std::vector<Step>& steps);
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

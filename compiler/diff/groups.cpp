@@ -1,4 +1,4 @@
-#include "compiler/deploy/plan/groups.h"
+#include "compiler/diff/groups.h"
 
 #include <fmt/format.h>
 
@@ -7,10 +7,10 @@
 #include <set>
 #include <tuple>
 
-#include "compiler/deploy/plan/excerpts.h"
+#include "compiler/diff/excerpts.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 using backend::max_listed_names;
@@ -349,4 +349,4 @@ std::vector<std::string> counts_by_host(const std::vector<Step>& steps) {
   return lines;
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

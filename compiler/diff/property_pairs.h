@@ -6,7 +6,7 @@
 
 #include "compiler/backend/api/state.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 
 /// The old and new versions of properties. A version is null if that revision lacks the property.
 using PropertyPairs = std::vector<
@@ -19,4 +19,4 @@ using PropertyPairs = std::vector<
 PropertyPairs pair_properties(const std::vector<backend::Property>& before,
                               const std::vector<backend::Property>& after);
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

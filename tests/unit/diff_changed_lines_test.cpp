@@ -1,7 +1,7 @@
-#include "compiler/deploy/plan/changed_lines.h"
+#include "compiler/diff/changed_lines.h"
 #include "tests/unit/catch.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 /// Formats each line as `section| sign text`.
@@ -64,4 +64,4 @@ TEST_CASE("comments and blank lines are shown only if nothing else changed") {
 }
 
 }  // namespace
-}  // namespace herdc::plan
+}  // namespace herdc::diff

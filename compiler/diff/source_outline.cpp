@@ -1,10 +1,10 @@
-#include "compiler/deploy/plan/source_outline.h"
+#include "compiler/diff/source_outline.h"
 
 #include <algorithm>
 
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 constexpr std::string_view indentation_characters = " \t";
@@ -118,4 +118,4 @@ void SourceOutline::add(std::size_t line, Block& block) const {
   block.text += block.lines.emplace_back(normalize(lines_[line].text)) + '\n';
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

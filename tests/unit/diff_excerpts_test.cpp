@@ -1,7 +1,7 @@
-#include "compiler/deploy/plan/excerpts.h"
+#include "compiler/diff/excerpts.h"
 #include "tests/unit/catch.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 std::string shown(std::string_view before, std::string_view after) {
@@ -38,4 +38,4 @@ TEST_CASE("a multi-byte character is never split") {
 }
 
 }  // namespace
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -1,4 +1,4 @@
-#include "compiler/deploy/plan/moves.h"
+#include "compiler/diff/moves.h"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 using schema::BlockType;
@@ -184,4 +184,4 @@ std::string format_move(const Move& move) {
   return fmt::format("{}{} {} {}", move.noun, move.names.size() == 1 ? "" : "s", names, route);
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

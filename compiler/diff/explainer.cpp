@@ -1,4 +1,4 @@
-#include "compiler/deploy/plan/explainer.h"
+#include "compiler/diff/explainer.h"
 
 #include <fmt/format.h>
 
@@ -13,7 +13,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 /// Returns the declaration that lists the hosts of a resource, or null if there is none.
@@ -467,4 +467,4 @@ std::string Explainer::explain_start_order(const std::string& before, const std:
   return format_reasons(reasons);
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff

@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <tuple>
 
-#include "compiler/deploy/plan/explainer.h"
+#include "compiler/diff/explainer.h"
 #include "compiler/model/topology/model_diff.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::plan {
+namespace herdc::diff {
 namespace {
 
 using model::Declaration;
@@ -230,4 +230,4 @@ std::vector<Explainer::Reason> Explainer::removals_and_changed_inputs(const std:
   return found;
 }
 
-}  // namespace herdc::plan
+}  // namespace herdc::diff
