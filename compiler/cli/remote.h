@@ -3,8 +3,8 @@
 #include <functional>
 
 #include "compiler/cli/project.h"
-#include "compiler/deploy/executor/deploy.h"
 #include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/session.h"
 #include "compiler/deploy/transport/ssh.h"
 #include "compiler/tools/pin/registry_logins.h"
 

@@ -2,7 +2,7 @@
 
 #include <csignal>
 
-#include "compiler/deploy/executor/executor.h"
+#include "compiler/deploy/executor/rollout.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"

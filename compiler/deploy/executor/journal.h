@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/executor/host_client.h"
 #include "compiler/deploy/planner/history.h"
 
 /// Reads and writes the history on the hosts.

@@ -3,7 +3,7 @@
 #include <atomic>
 #include <mutex>
 
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/executor/host_client.h"
 
 namespace herdc::deploy {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/executor/host_client.h"
 
 /// Asks the running proxies whether their routes have a healthy server.
 namespace herdc::deploy {

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/executor.h"
+#include "compiler/deploy/executor/rollout.h"
 
 #include <fmt/format.h>
 

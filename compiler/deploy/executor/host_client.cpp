@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/executor/host_client.h"
 
 #include <fmt/format.h>
 

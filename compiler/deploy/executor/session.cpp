@@ -1,12 +1,12 @@
-#include "compiler/deploy/executor/deploy.h"
+#include "compiler/deploy/executor/session.h"
 
 #include <fmt/format.h>
 
 #include <ranges>
 
-#include "compiler/deploy/executor/executor.h"
 #include "compiler/deploy/executor/reinstall.h"
 #include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/rollout.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/platform/process.h"
 
