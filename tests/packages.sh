@@ -39,7 +39,7 @@ test_set=(
 )
 
 integration_set=(
-  clang-format shellcheck ccache
+  clang-format-19 shellcheck ccache
   docker.io apparmor                    # client and dockerd; apparmor_parser where the kernel has AppArmor
   skopeo docker-registry                # `herdc lock` is tested against a real registry
   buildah                               # the second builder of images/build.sh, and a source of handcrafted images

@@ -84,8 +84,7 @@ void check_host_totals(const Model& model, Field field, std::string (*format)(st
 void check_overcommit(const Model& model, DiagnosticSink& sink) {
   check_host_totals(
       model, [](auto view) { return view.memory(); }, format_memory, catalog::memory_overcommit, sink);
-  check_host_totals(
-      model, [](auto view) { return view.cpus(); }, format_cpus, catalog::cpu_overcommit, sink);
+  check_host_totals(model, [](auto view) { return view.cpus(); }, format_cpus, catalog::cpu_overcommit, sink);
 }
 
 /// One warning covers all services, because an existing project usually has no limits at all.

@@ -469,10 +469,8 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) validate_one(service, validate_service);
   for (const auto service : all<ServiceView>(model)) validate_replicas(model, service, sink);
   for (const auto id : validate_jobs(model, sink)) invalid.push_back(id);
-  validate_fit(
-      model, "memory", [](auto view) { return view.memory(); }, invalid, sink);
-  validate_fit(
-      model, "cpus", [](auto view) { return view.cpus(); }, invalid, sink);
+  validate_fit(model, "memory", [](auto view) { return view.memory(); }, invalid, sink);
+  validate_fit(model, "cpus", [](auto view) { return view.cpus(); }, invalid, sink);
   for (const auto app : all<AppView>(model)) validate_one(app, validate_app);
   for (const auto machines : all<model::MachinesView>(model)) validate_cpus(machines.cpus(), sink);
   for (const auto pool : all<model::SlavesView>(model)) {

@@ -96,7 +96,7 @@ struct ServiceAction {
 /// Appends the `more` list of `added` to a matching entry for which `same` holds, or else appends `added`.
 template <class Same>
 void merge_entry(std::vector<ServiceAction>& entries, const ServiceAction& added,
-                 std::vector<std::string> ServiceAction::*more, Same same) {
+                 std::vector<std::string> ServiceAction::* more, Same same) {
   const auto found = std::find_if(entries.rbegin(), entries.rend(), [&](const ServiceAction& entry) {
     return entry.matches(added) && same(entry);
   });

@@ -113,8 +113,7 @@ class InstructionChecker {
       // Users cannot edit the standard library, whose package versions follow its pinned base.
       return in_stdlib_ && finding.kind == Finding::Kind::unpinned_package;
     });
-    report_step(
-        findings, [&](std::size_t word) { return span(script.words[word].range); }, image_, sink_);
+    report_step(findings, [&](std::size_t word) { return span(script.words[word].range); }, image_, sink_);
   }
 
   void check_copy(const Step& step) {

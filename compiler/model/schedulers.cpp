@@ -43,7 +43,7 @@ bool runs_on(const Model& model, const Declaration& declaration, std::string_vie
 }
 
 const schema::EngineTraits* engine_with(const Model& model, const Declaration& declaration,
-                                        bool schema::EngineTraits::*trait, bool value) {
+                                        bool schema::EngineTraits::* trait, bool value) {
   const auto found = std::ranges::find_if(schema::engines, [&](const auto& engine) {
     return engine.*trait == value && runs_on(model, declaration, engine.name);
   });

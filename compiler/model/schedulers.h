@@ -34,7 +34,7 @@ bool runs_on(const Model& model, const Declaration& declaration, std::string_vie
 
 /// Returns the first engine of an app, a job or a pool whose `trait` has `value`, or null.
 const schema::EngineTraits* engine_with(const Model& model, const Declaration& declaration,
-                                        bool schema::EngineTraits::*trait, bool value = true);
+                                        bool schema::EngineTraits::* trait, bool value = true);
 
 /// Returns the elements of `ids` that belong to `engine`, in the same order.
 std::vector<DeclId> only_on(const Model& model, std::vector<DeclId> ids, std::string_view engine);

@@ -82,7 +82,8 @@ class Typed : public View {
   bool is_true() const { return exists() && checked<bool>(); }
   /// Compares the value with `other`. An absent value equals nothing.
   template <class U>
-  requires(!std::is_base_of_v<View, U>) bool operator==(const U& other) const {
+    requires(!std::is_base_of_v<View, U>)
+  bool operator==(const U& other) const {
     return exists() && **this == other;
   }
 };

@@ -33,7 +33,7 @@ Status lock(const Directory& directory, int how, LockWait wait) {
 
 /// Gives a clear message for a symbolic link, for which O_DIRECTORY reports only ENOTDIR.
 Result<Directory> open_output(const std::string& path) {
-  struct stat st {};
+  struct stat st{};
   if (::lstat(path.c_str(), &st) == 0 && S_ISLNK(st.st_mode))
     return Failure{
         fmt::format(
@@ -45,7 +45,7 @@ Result<Directory> open_output(const std::string& path) {
 
 /// Returns false if a failing build removed the directory between our open and flock.
 bool still_there(const Directory& directory, const std::string& path) {
-  struct stat st {};
+  struct stat st{};
   return ::lstat(path.c_str(), &st) == 0 && st.st_ino == directory.self().inode;
 }
 

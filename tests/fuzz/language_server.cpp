@@ -51,9 +51,7 @@ void language_server(std::string_view input) {
       [](const std::string&) -> Result<std::unique_ptr<FileSystem>> {
         return std::unique_ptr<FileSystem>(std::make_unique<MemoryFileSystem>());
       },
-      [](const std::vector<std::string>&) {
-        return platform::ProgramResult{127, "", ""};
-      },
+      [](const std::vector<std::string>&) { return platform::ProgramResult{127, "", ""}; },
       [] { return 0.0; }};
   std::string_view unread = messages;
   lsp::serve({[&]() -> Result<std::string_view> { return std::exchange(unread, {}); },

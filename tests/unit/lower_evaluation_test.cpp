@@ -156,7 +156,7 @@ TEST_CASE("expressions") {
 
 /// Finds the smallest sufficient value of `limit` by bisection, and checks that one less gives one error.
 template <class Make>
-void check_limit(std::size_t Limits::*limit, Make project_with) {
+void check_limit(std::size_t Limits::* limit, Make project_with) {
   std::size_t low = 0;
   std::size_t high = Limits{}.*limit;
   while (high - low > 1) {

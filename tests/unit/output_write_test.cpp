@@ -72,7 +72,7 @@ class Writing {
     return {std::istreambuf_iterator<char>(file), {}};
   }
   struct stat status(const std::string& path) const {
-    struct stat st {};
+    struct stat st{};
     CHECK(::lstat(at(path).c_str(), &st) == 0);
     return st;
   }
@@ -80,7 +80,7 @@ class Writing {
   std::vector<std::string> listing() const {
     std::vector<std::string> lines;
     for (const auto& entry : fs::recursive_directory_iterator(root_)) {
-      struct stat st {};
+      struct stat st{};
       ::lstat(entry.path().c_str(), &st);
       lines.push_back(fmt::format("{} {} {:o} {} {}.{}", entry.path().string(), st.st_ino, st.st_mode,
                                   st.st_nlink, st.st_mtim.tv_sec, st.st_mtim.tv_nsec));

@@ -116,8 +116,7 @@ std::string service_name(const model::Declaration& app, std::string_view port) {
   auto name = fmt::format("{}-{}", app.name, port);
   if (name.size() <= 63 && name.find_first_of("._") == std::string::npos && port.find('-') == port.npos)
     return name;
-  std::ranges::replace_if(
-      name, [](char c) { return c == '.' || c == '_'; }, '-');
+  std::ranges::replace_if(name, [](char c) { return c == '.' || c == '_'; }, '-');
   return name.substr(0, 54) + "-" + sha256(fmt::format("{}/{}", app.name, port)).substr(0, 8);
 }
 

@@ -226,7 +226,7 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
     return;
   }
   std::vector<std::string> lines(rows.size() + 1);
-  const auto add_column = [&](const std::string& title, std::string StatusRow::*member) {
+  const auto add_column = [&](const std::string& title, std::string StatusRow::* member) {
     append_column(lines, title, [&](std::size_t row) { return rows[row].*member; });
   };
   Names schedulers;

@@ -134,9 +134,7 @@ bool has_plain_words(std::string_view line) {
     if (depth > 0 && line[at] == '}') --depth;
     if (depth > 0 && std::string_view("\"'\\<").find(line[at]) != std::string_view::npos) return false;
   }
-  return expand(
-             line, [](const std::string&) { return std::optional<std::string>("x"); }, '\\')
-      .ok();
+  return expand(line, [](const std::string&) { return std::optional<std::string>("x"); }, '\\').ok();
 }
 
 class Parser {
@@ -274,8 +272,7 @@ class Parser {
       const bool is_spaced = name == "<<" && i + 1 < words.size(), strips_tabs = name.starts_with("<<-");
       name = is_spaced ? words[i + 1] : name.substr(strips_tabs ? 3 : 2);
       if (name.empty() || name.find('<') != std::string_view::npos) continue;
-      const auto terminator = expand(
-          name, [](const std::string& variable) { return "$" + variable; }, '\\');
+      const auto terminator = expand(name, [](const std::string& variable) { return "$" + variable; }, '\\');
       heredoc.name = terminator ? *terminator : without_quotes(name);
       if (is_spaced) {
         if (!has_line_ahead(heredoc.name)) continue;  // A shift, as in `$((1 << n))`.

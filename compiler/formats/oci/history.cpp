@@ -18,7 +18,7 @@ constexpr std::array<std::string_view, 4> verdict_names = {"dockerfile", "other-
 /// the sources.
 struct BuilderSignature {
   std::string_view builder;
-  std::string HistoryEntry::*field;
+  std::string HistoryEntry::* field;
   std::string_view prefix;
 };
 constexpr BuilderSignature builder_signatures[] = {

@@ -21,7 +21,7 @@ void set_field(model::Declaration& group, schema::FieldId field, Value value) {
 }
 
 /// Copies `value`, which may be null, to `member` of a host that has no value of its own.
-void fill(Evaluator& ev, model::Host& host, std::string model::Host::*member, const Value* value) {
+void fill(Evaluator& ev, model::Host& host, std::string model::Host::* member, const Value* value) {
   if (!(host.*member).empty()) return;
   const auto* text = value == nullptr ? nullptr : value->get<std::string>();
   if (text == nullptr) return;

@@ -32,7 +32,7 @@ bool is_value_symbol(const NameEntry& entry) {
 
 /// Returns the declarations whose `key` (path or emitted name) is the longest prefix of `query`.
 std::vector<DeclId> match_declarations(std::string_view query, const Model& model,
-                                       std::string model::Declaration::*key) {
+                                       std::string model::Declaration::* key) {
   std::vector<DeclId> best;
   std::size_t length = 0;
   for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {

@@ -12,7 +12,7 @@ namespace {
 
 struct CronField {
   std::string_view title;
-  std::set<int> CronSchedule::*values;
+  std::set<int> CronSchedule::* values;
   int first, last;
   std::string_view names = {};  ///< The names of the values from `first` on, separated by spaces.
 };

@@ -14,7 +14,7 @@ struct Limits {
 
 struct LimitInfo {
   std::string_view name;
-  std::size_t Limits::*member;
+  std::size_t Limits::* member;
   std::size_t value;
   std::size_t most;  ///< the highest value that `--max` accepts
   std::string_view doc;

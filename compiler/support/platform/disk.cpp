@@ -169,7 +169,7 @@ namespace {
 /// Restores permission bits that the umask or a default ACL removed. Checks first, because fchmod dirties the
 /// inode.
 bool set_mode(int fd, unsigned mode) {
-  struct stat status {};
+  struct stat status{};
   const bool has_it = ::fstat(fd, &status) == 0 && (status.st_mode & 07777) == mode;
   return has_it || ::fchmod(fd, mode) == 0;
 }
@@ -341,7 +341,7 @@ Status replace_file(const std::string& path, std::string_view bytes) {
   return publish(path, bytes, ::rename);
 }
 Status rewrite_file(const std::string& path, std::string_view bytes) {
-  struct stat old {};
+  struct stat old{};
   if (::access(path.c_str(), W_OK) != 0 || ::stat(path.c_str(), &old) != 0)
     return system_failure("write", path);
   return publish(path, bytes, ::rename, flush_file, &old);

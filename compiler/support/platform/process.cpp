@@ -69,7 +69,7 @@ TerminalSize terminal_size() {
 bool is_installed(const std::string& name, const std::string& path) {
   return std::ranges::any_of(split(path, ":"), [&](const std::string& directory) {
     const auto file = join_path(directory, name);
-    struct stat st {};
+    struct stat st{};
     return ::stat(file.c_str(), &st) == 0 && S_ISREG(st.st_mode) && ::access(file.c_str(), X_OK) == 0;
   });
 }
@@ -77,7 +77,7 @@ bool is_installed(const std::string& name, const std::string& path) {
 Result<int> run_attached(const std::vector<std::string>& words) {
   constexpr std::array signals = {SIGINT, SIGTERM, SIGHUP};
   std::array<struct sigaction, signals.size()> previous{};
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_sigaction = forward_signal;
   action.sa_flags = SA_SIGINFO | SA_RESTART;
   for (std::size_t i = 0; i < signals.size(); ++i) {

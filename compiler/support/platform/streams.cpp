@@ -80,7 +80,7 @@ class StreamingChild {
 Result<ByteStream> open_stream(const std::string& path) {
   Descriptor file(path == "-" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                               : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat st {};
+  struct stat st{};
   if (file.get() < 0 || ::fstat(file.get(), &st) != 0) return system_failure("read", path);
   if (S_ISDIR(st.st_mode)) return Failure{fmt::format("`{}` is a directory", path), EISDIR};
   return descriptor_stream(std::move(file), path);

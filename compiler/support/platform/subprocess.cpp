@@ -159,7 +159,7 @@ class PipedChild {
 
 InterruptCounter::InterruptCounter() {
   ::signal(SIGCHLD, SIG_DFL);  // if it were inherited as ignored, the exit statuses would be lost
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_flags = SA_RESTART;
   // SIGPIPE gets a handler too, because subprocesses would inherit SIG_IGN.
   action.sa_handler = [](int signal) { interrupts += signal != SIGPIPE; };

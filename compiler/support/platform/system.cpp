@@ -136,7 +136,7 @@ bool stat_entry(int fd, const char* name, Entry& entry) {
   constexpr std::int64_t nanoseconds = 1'000'000'000;
 #ifdef __linux__
   if (uses_linux_calls()) {
-    struct statx st {};
+    struct statx st{};
     constexpr int flags = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
     if (uninterrupted([&] { return ::statx(fd, name, flags, STATX_BASIC_STATS, &st); }) != 0) return false;
     entry = {kind_of(st.stx_mode),
@@ -150,8 +150,8 @@ bool stat_entry(int fd, const char* name, Entry& entry) {
     return true;
   }
 #endif
-  struct stat st {};
-  struct stat parent {};
+  struct stat st{};
+  struct stat parent{};
   if (uninterrupted([&] {
         return *name == '\0' ? ::fstat(fd, &st) : ::fstatat(fd, name, &st, AT_SYMLINK_NOFOLLOW);
       }) != 0)

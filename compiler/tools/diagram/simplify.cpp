@@ -37,7 +37,7 @@ std::vector<std::size_t> find_nodes(const Picture& picture, const std::string& n
 }
 
 /// Adds all nodes that are reachable from `start` along edges in one direction.
-void follow(const Picture& picture, std::size_t start, std::size_t Edge::*from, std::size_t Edge::*to,
+void follow(const Picture& picture, std::size_t start, std::size_t Edge::* from, std::size_t Edge::* to,
             Kept& kept) {
   std::multimap<std::size_t, std::size_t> next;
   for (const auto& edge : picture.edges) next.emplace(edge.*from, edge.*to);

@@ -24,9 +24,8 @@ Target find_target(Analysis& analysis, const std::string& path, std::uint32_t of
   Target target;
   for (const auto& index : analysis.indexes())
     if (const auto file = index.sources().find(path))
-      for (const auto& [span, symbol] : index.occurrences([&](Span one) {
-             return touches(one, {*file, offset, offset});
-           })) {
+      for (const auto& [span, symbol] :
+           index.occurrences([&](Span one) { return touches(one, {*file, offset, offset}); })) {
         target = {symbol.name, symbol.kind, location_of(index.sources(), span).range,
                   std::move(target.declarations)};
         if (symbol.declared.known())

@@ -153,9 +153,8 @@ bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
     for (const auto& host : cluster.model.hosts) machines.emplace(host.name, host.address);
   const auto& all = after.compilation.clusters;
   return std::any_of(all.begin(), all.end(), [&](const pipeline::Cluster& cluster) {
-    return std::any_of(cluster.model.hosts.begin(), cluster.model.hosts.end(), [&](const auto& host) {
-      return machines.contains({host.name, host.address});
-    });
+    return std::any_of(cluster.model.hosts.begin(), cluster.model.hosts.end(),
+                       [&](const auto& host) { return machines.contains({host.name, host.address}); });
   });
 }
 

@@ -93,7 +93,7 @@ constexpr std::uint64_t max_bytes = 1u << 20;
 
 struct Key {
   std::string_view name;
-  std::optional<std::vector<std::string>> Selection::*member;
+  std::optional<std::vector<std::string>> Selection::* member;
   std::string (*problem)(const std::string& word);
 };
 constexpr std::array keys = {Key{"select", &Selection::select, validate_code},
