@@ -121,8 +121,9 @@ class Generator {
     for (const auto id : info(BlockType::service).fields) {
       const auto& field = info(id);
       if (const auto of_app = find_field(BlockType::app, field.name);
-          of_app && view_of(info(*of_app)) == view_of(field))
+          of_app && view_of(info(*of_app)) == view_of(field)) {
         add_accessor("Workload", field, id_of(field) + ", " + id_of(info(*of_app)));
+      }
     }
     classes_ += "};\n";
   }
@@ -133,15 +134,16 @@ class Generator {
     const auto* base = is_workload ? "Workload" : type.is_kind ? "DeclarationView" : "RecordView";
     declarations_ += fmt::format("class {};\n", name);
     classes_ += fmt::format("\n/// {}\nclass {} : public {} {{\n public:\n", type.doc, name, base);
-    if (type.is_kind)
+    if (type.is_kind) {
       classes_ += fmt::format(
           "  static constexpr schema::BlockType kinds[] = {{schema::BlockType::{2}}};\n"
           "  static bool accepts(schema::BlockType kind) {{ return kind == kinds[0]; }}\n"
           "  {0}() = default;\n"
           "  explicit {0}(const Declaration& d) : {1}(d, accepts(d.kind)) {{}}\n",
           name, base, type.name);
-    else
+    } else {
       classes_ += "  using RecordView::RecordView;\n";
+    }
     for (const auto id : type.fields) add_accessor(name, info(id), id_of(info(id)));
     classes_ += "};\n";
   }

@@ -36,8 +36,9 @@ int main(int argc, char** argv) {
   int code = herdc::cli::exit_fatal;
   try {
     const std::vector<std::string> words(argv + (argc > 0 ? 1 : 0), argv + argc);
-    if (!herdc::run_on_new_thread(stack_bytes, [&] { code = run(words); }))
+    if (!herdc::run_on_new_thread(stack_bytes, [&] { code = run(words); })) {
       std::cerr << "herdc: cannot reserve a stack of 512 MiB\n";
+    }
   } catch (const std::bad_alloc&) {
     std::cerr << "herdc: out of memory\n";
   } catch (const std::exception& error) {

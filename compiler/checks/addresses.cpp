@@ -40,8 +40,9 @@ std::vector<Endpoint> find_endpoints(std::string_view text) {
     auto begin = colon, end = colon + 1;
     while (begin > 0 && is_host_character(text[begin - 1])) --begin;
     while (end < text.size() && is_digit(text[end])) ++end;
-    if (const auto port = parse_integer(text.substr(colon + 1, end - colon - 1)))
+    if (const auto port = parse_integer(text.substr(colon + 1, end - colon - 1))) {
       endpoints.push_back({text.substr(begin, end - begin), text.substr(begin, colon - begin), *port});
+    }
   }
   return endpoints;
 }

@@ -38,8 +38,10 @@ bool can_share_a_host(const Model& model, AppView app) {
 /// A task with a persistent volume is always stopped first.
 void check_overlapping_upgrades(const Model& model, DiagnosticSink& sink) {
   for (const auto app : all<AppView>(model)) {
-    if (!app.upgrade() || stops_all_tasks_first(app.upgrade()) || topology::has_persistent_volume(model, app))
+    if (!app.upgrade() || stops_all_tasks_first(app.upgrade()) ||
+        topology::has_persistent_volume(model, app)) {
       continue;
+    }
     const auto reason = topology::exclusivity_of(model, app).single_writer;
     const bool is_rejected = model::engine_with(model, app, &schema::EngineTraits::guards_external_volumes) &&
                              topology::unshared_mount(model, app) &&
@@ -63,8 +65,9 @@ void check_unshared_volumes(const Model& model, DiagnosticSink& sink) {
     const auto is_guarded = [&](AppView one) {
       return model::engine_with(model, one, &schema::EngineTraits::guards_external_volumes) != nullptr;
     };
-    if (is_new ? *app.instances() <= 1 || is_guarded(app) : is_guarded(app) && is_guarded(first->second))
+    if (is_new ? *app.instances() <= 1 || is_guarded(app) : is_guarded(app) && is_guarded(first->second)) {
       continue;
+    }
     const auto mark = sink.mark();
     sink.report(catalog::several_writers, mount.span(), model[*mount.volume()].path,
                 is_new ? fmt::format("the {} instances of `{}`", *app.instances(), app->path)

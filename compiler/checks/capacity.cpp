@@ -39,11 +39,13 @@ std::string format_terms(const std::vector<Limit>& limits, std::string (*format)
   constexpr std::size_t max_terms = 6;
   std::vector<std::string> terms;
   std::int64_t rest = 0;
-  for (const auto& limit : limits)
-    if (terms.size() < max_terms)
+  for (const auto& limit : limits) {
+    if (terms.size() < max_terms) {
       terms.push_back(limit.service + " " + format(limit.units));
-    else
+    } else {
       rest += limit.units;
+    }
+  }
   if (rest > 0) terms.push_back(fmt::format("{} others {}", limits.size() - max_terms, format(rest)));
   return join(terms, " + ");
 }
@@ -54,11 +56,15 @@ template <class Field, class Definition>
 void check_host_totals(const Model& model, Field field, std::string (*format)(std::int64_t),
                        const Definition& definition, DiagnosticSink& sink) {
   std::vector<std::vector<Limit>> by_host(model.hosts.size());
-  for (const auto service : all<ServiceView>(model))
-    if (!model::job_of(model, service) && field(service))  // a job needs its resources only while it runs
-      for (const auto host : service.on())
-        for (std::int64_t number = 1; number <= service.replicas().value_or(1); ++number)
+  for (const auto service : all<ServiceView>(model)) {
+    if (!model::job_of(model, service) && field(service)) {  // a job needs its resources only while it runs
+      for (const auto host : service.on()) {
+        for (std::int64_t number = 1; number <= service.replicas().value_or(1); ++number) {
           by_host[host->index].push_back({service->name, units_of(*field(service)), field(service).span()});
+        }
+      }
+    }
+  }
   std::set<DeclId> reported;
   for (std::uint32_t index = 0; index < by_host.size(); ++index) {
     auto& limits = by_host[index];
@@ -67,8 +73,9 @@ void check_host_totals(const Model& model, Field field, std::string (*format)(st
     std::int64_t total = 0;
     for (const auto& limit : limits) total += limit.units;
     if (limits.size() < 2 || !capacity || total <= units_of(*capacity) ||
-        !reported.insert(host.machines).second)
+        !reported.insert(host.machines).second) {
       continue;
+    }
     std::ranges::stable_sort(limits, std::greater(), &Limit::units);
     sink.report(definition, limits.front().span, host.name, format(total), format(units_of(*capacity)))
         .with_label("this is the largest limit")
@@ -108,8 +115,9 @@ void check_tmpfs_size(const Model& model, DiagnosticSink& sink) {
     const auto memory = workload.memory();
     if (!memory || !workload.tmpfs()) continue;
     model::Bytes total;
-    for (const auto& [path, tmpfs] : workload.tmpfs())
+    for (const auto& [path, tmpfs] : workload.tmpfs()) {
       if (tmpfs.size()) total.count += tmpfs.size()->count;
+    }
     if (total.count < memory->count + workload.swap().value_or({}).count) continue;
     sink.report(catalog::tmpfs_too_large, workload.tmpfs().span(), workload->name, to_text(total),
                 to_text(*memory))

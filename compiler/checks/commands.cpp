@@ -28,17 +28,19 @@ bool is_command_line(StringView program) {
 }
 
 void check_program_name(StringView program, DiagnosticSink& sink) {
-  if (is_command_line(program))
+  if (is_command_line(program)) {
     sink.report(catalog::space_in_program_name, program.span(), *program)
         .with_hint("write each argument as a separate list item, such as [\"sleep\", \"60\"]");
+  }
 }
 
 /// Checks the first argument if the image has no entrypoint. An entrypoint such as `sh -c` may expect a whole
 /// command line.
 void check_first_argument(const Model& model, Workload workload, DiagnosticSink& sink) {
   const auto may_have_entrypoint = [](ImageView image) { return image.entrypoint() || image.dockerfile(); };
-  if (std::ranges::none_of(image_chain(model, workload.image()), may_have_entrypoint))
+  if (std::ranges::none_of(image_chain(model, workload.image()), may_have_entrypoint)) {
     check_program_name(workload.args().front().as_string(), sink);
+  }
 }
 
 // Shell syntax
@@ -73,9 +75,11 @@ bool is_shell_command_option(std::string_view argument) {
 }
 
 bool has_shell_entrypoint(const Model& model, ImageRef reference) {
-  for (const auto image : image_chain(model, reference))
-    if (const auto words = image.entrypoint(); !words.empty())
+  for (const auto image : image_chain(model, reference)) {
+    if (const auto words = image.entrypoint(); !words.empty()) {
       return is_shell_command_option(*words[words.size() - 1]);
+    }
+  }
   return false;
 }
 
@@ -92,12 +96,13 @@ void check_argument_syntax(const Model& model, Workload workload, DiagnosticSink
     if (name != "args" && name != "entrypoint") continue;
     const bool is_operator = is_shell_operator(text, std::exchange(previous, text));
     const auto found = is_operator ? std::string_view(text) : find_variable_reference(text, is_set);
-    if (!found.empty())
+    if (!found.empty()) {
       sink.report(catalog::unexpanded_variable, span, found)
           .with_hint(
               workload.is_app()
                   ? "use `cmd`, which runs in a shell; inside a container, the port is the one in `ports`"
                   : "write the value itself, or run a shell: \"sh\", \"-c\", \"exec …\"");
+    }
     if (is_shell_command_option(text)) return;
   }
 }
@@ -179,19 +184,22 @@ constexpr std::array health_tools = {
 /// Returns whether `command` runs a download or mentions a copied file, such as a script or a package list.
 bool may_install_anything(const std::string& command, const std::vector<StepView>& steps) {
   using Kind = dockerfile::Finding::Kind;
-  for (const auto& finding : dockerfile::Stage().run(dockerfile::shell_words(command)))
+  for (const auto& finding : dockerfile::Stage().run(dockerfile::shell_words(command))) {
     if (finding.kind == Kind::piped_download || finding.kind == Kind::unchecked_download) return true;
+  }
   return std::ranges::any_of(steps, [&](StepView step) {
     return step.to() && command.find(dockerfile::base_name(*step.to())) != std::string::npos;
   });
 }
 
 bool may_install(const Model& model, StepView step, const std::vector<StepView>& steps, const Tool& tool) {
-  if (step.apt())
+  if (step.apt()) {
     return std::ranges::any_of(step.apt(),
                                [&](auto name) { return name->find(tool.family) != std::string::npos; });
-  if (const auto command = step.run())
+  }
+  if (const auto command = step.run()) {
     return command->find(tool.name) != std::string::npos || may_install_anything(*command, steps);
+  }
   return step.to()->ends_with(tool.name) || std::ranges::any_of(step.copy()->files, [&](auto id) {
            return model.files[id].path.ends_with(tool.name);
          });
@@ -200,8 +208,9 @@ bool may_install(const Model& model, StepView step, const std::vector<StepView>&
 bool certainly_lacks(const Model& model, ImageRef reference, const Tool& tool) {
   if (!has_known_contents(model, reference)) return false;
   std::vector<StepView> steps;
-  for (const auto image : image_chain(model, reference))
+  for (const auto image : image_chain(model, reference)) {
     for (const auto step : image.steps()) steps.push_back(step);
+  }
   return std::ranges::none_of(steps, [&](StepView step) { return may_install(model, step, steps, tool); });
 }
 
@@ -227,13 +236,18 @@ bool probes_for(std::string_view command, const Tool& tool) {
 /// Returns the tools that a shell command needs, in order. `busybox wget` needs only busybox.
 std::vector<const Tool*> tools_needed_by(std::string_view command) {
   std::vector<const Tool*> tools;
-  for (const auto& pipeline : dockerfile::split_commands(dockerfile::shell_words(command)))
-    for (const auto& words : pipeline)
-      for (const auto at : dockerfile::programs_of(words))
-        for (const auto& tool : health_tools)
+  for (const auto& pipeline : dockerfile::split_commands(dockerfile::shell_words(command))) {
+    for (const auto& words : pipeline) {
+      for (const auto at : dockerfile::programs_of(words)) {
+        for (const auto& tool : health_tools) {
           if (tool.name == words[at].text && !probes_for(command, tool) &&
-              (at == 0 || dockerfile::base_name(words[at - 1].text) != "busybox"))
+              (at == 0 || dockerfile::base_name(words[at - 1].text) != "busybox")) {
             tools.push_back(&tool);
+          }
+        }
+      }
+    }
+  }
   return tools;
 }
 
@@ -242,19 +256,21 @@ void check_tools(const Model& model, const Declaration& owner, ImageRef image, s
   for (const auto* tool : tools_needed_by(command)) {
     if (!certainly_lacks(model, image, *tool)) continue;
     auto& finding = sink.report(catalog::missing_program, span, owner.path, tool->name, model[*image].path);
-    if (auto fix = package_fix(model::as<ImageView>(model, image), *tool))
+    if (auto fix = package_fix(model::as<ImageView>(model, image), *tool)) {
       finding.with_hint(fmt::format("install the package `{}` in the image", tool->package))
           .with_fix(std::move(*fix));
-    else
+    } else {
       finding.with_hint(fmt::format("build your own image that installs it: `steps = [{{ apt = [\"{}\"] }}]`",
                                     tool->package));
+    }
   }
 }
 
 void check_tools(const Model& model, const Declaration& owner, ImageRef image, HealthView health,
                  DiagnosticSink& sink) {
-  if (health)
+  if (health) {
     check_tools(model, owner, image, join(health.command().to_vector(), " "), health.command().span(), sink);
+  }
 }
 
 }  // namespace
@@ -262,23 +278,26 @@ void check_tools(const Model& model, const Declaration& owner, ImageRef image, H
 /// Docker does not split the items of a command into words.
 void check_program_names(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
-    if (service.entrypoint())
+    if (service.entrypoint()) {
       check_program_name(service.entrypoint().front().as_string(), sink);
-    else
+    } else {
       check_first_argument(model, service, sink);
+    }
     check_program_name(service.health().command().front(), sink);
     check_program_name(service.config().validate().front(), sink);
   }
-  for (const auto job : all<model::JobView>(model))
+  for (const auto job : all<model::JobView>(model)) {
     check_program_name(job.entrypoint().front().as_string(), sink);
+  }
   for (const auto app : all<AppView>(model)) check_first_argument(model, app, sink);
 }
 
 /// Arguments reach the program unchanged, so `$NAME` and `&&` have no special meaning.
 void check_shell_syntax(const Model& model, DiagnosticSink& sink) {
   for (const auto workload : all<Workload>(model)) check_argument_syntax(model, workload, sink);
-  for (const auto job : all<model::JobView>(model))
+  for (const auto job : all<model::JobView>(model)) {
     check_argument_syntax(model, Workload(model::as_service(*job)), sink);
+  }
   for (const auto service : all<ServiceView>(model)) check_health_syntax(service.health(), sink);
   for (const auto image : all<ImageView>(model)) check_health_syntax(image.health(), sink);
 }
@@ -297,15 +316,20 @@ void check_health_programs(const Model& model, DiagnosticSink& sink) {
     const model::Value self(model.id_of(*image), {});
     check_tools(model, *image, ImageRef(self), image.health(), sink);
   }
-  for (const auto service : all<ServiceView>(model))
-    if (!is_command_line(service.health().command().front()))  // `check_program_names` reports that
+  for (const auto service : all<ServiceView>(model)) {
+    if (!is_command_line(service.health().command().front())) {  // `check_program_names` reports that
       check_tools(model, *service, service.image(), service.health(), sink);
-  for (const auto app : all<AppView>(model))
-    for (const auto check : topology::health_checks_of(app))
-      if (const auto command = check.command(); command && app.image())
+    }
+  }
+  for (const auto app : all<AppView>(model)) {
+    for (const auto check : topology::health_checks_of(app)) {
+      if (const auto command = check.command(); command && app.image()) {
         check_tools(model, *app, app.image(),
                     topology::shell_command(check).value_or(join(command.to_vector(), " ")), command.span(),
                     sink);
+      }
+    }
+  }
 }
 
 }  // namespace herdc::checks

@@ -28,8 +28,9 @@ std::string_view last_component(std::string_view path) {
 
 bool mounts_over_secrets(Workload service) {
   if (model::raw_field(service, {"container", "volumes"}) != nullptr) return true;  // these are not checked
-  for (const auto& [target, mount] : service.mounts())
+  for (const auto& [target, mount] : service.mounts()) {
     if (is_within(secrets_directory, target) || is_within(target, "/run/secrets")) return true;
+  }
   return false;
 }
 
@@ -75,8 +76,9 @@ void check_unread_env(const Model& model, DiagnosticSink& sink) {
       finding.with_note(workload->span, "the variable is set for this container")
           .with_note(image.reads().span(), "the image lists the variables that it reads here")
           .with_hint(similar.text);
-      if (!similar.right.empty() && !(is_setting(name) && workload.settings()))
+      if (!similar.right.empty() && !(is_setting(name) && workload.settings())) {
         finding.with_fix(diagnostics::replacement_fix(value.key_span(), similar.right));
+      }
     }
   }
 }
@@ -87,18 +89,21 @@ void check_setting_values(const Model& model, DiagnosticSink& sink) {
     const auto settings = model::settings_env_of(model, workload.image().raw());
     for (const auto& [name, pattern] : settings.patterns()) {
       const Regex regex(*pattern);
-      for (const auto value : env_var(workload, name).variants())
+      for (const auto value : env_var(workload, name).variants()) {
         if (const auto text = value.text(); text && regex.valid() && !regex.matches(*text)) {
           sink.report(catalog::fatal_setting, value.span(), workload->path, name, "its value is invalid")
               .with_hint(fmt::format("the value must match `{}`", *pattern));
           break;
         }
+      }
     }
-    for (const auto& [name, needed] : settings.needs())
-      if (const auto value = env_var(workload, name); value && !env_var(workload, *needed))
+    for (const auto& [name, needed] : settings.needs()) {
+      if (const auto value = env_var(workload, name); value && !env_var(workload, *needed)) {
         sink.report(catalog::fatal_setting, value.span(), workload->path, name,
                     fmt::format("it requires `{}`", *needed))
             .with_hint(fmt::format("set `{}` too", *needed));
+      }
+    }
   }
 }
 
@@ -113,8 +118,9 @@ void check_config_directory(const Model& model, DiagnosticSink& sink) {
       return last_component(named->path) == name && model.files[named->files.front()].path == named->path;
     };
     if (!config.content().contains(name) &&
-        std::none_of(config.files().begin(), config.files().end(), has_name))
+        std::none_of(config.files().begin(), config.files().end(), has_name)) {
       continue;
+    }
     const auto parent = to->substr(0, std::max<std::size_t>(to->rfind('/'), 1));
     sink.report(catalog::file_as_directory, to.span(), name, fmt::format("{}/{}", *to, name))
         .about(service->span)
@@ -125,16 +131,18 @@ void check_config_directory(const Model& model, DiagnosticSink& sink) {
 
 /// A process cannot catch SIGKILL or SIGSTOP. Source: signal(7).
 void check_reload_signal(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model))
-    if (const auto signal = service.config().reload(); signal == "SIGKILL" || signal == "SIGSTOP")
+  for (const auto service : all<ServiceView>(model)) {
+    if (const auto signal = service.config().reload(); signal == "SIGKILL" || signal == "SIGSTOP") {
       sink.report(catalog::uncatchable_reload_signal, signal.span(), *signal)
           .about(service->span)
           .with_hint("many programs reload on SIGHUP; remove `reload` to restart the process instead");
+    }
+  }
 }
 
 /// A path `/run/secrets/NAME` exists only if the service or app lists NAME in `secrets`.
 void check_secret_paths(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<Workload>(model))
+  for (const auto service : all<Workload>(model)) {
     for (const auto& [setting, text, span] : process_strings(service)) {
       const auto at = text.find(secrets_directory);
       if (at == std::string::npos || mounts_over_secrets(service)) continue;
@@ -147,12 +155,14 @@ void check_secret_paths(const Model& model, DiagnosticSink& sink) {
                                                    [&](auto secret) { return secret->name == name; });
       auto hint = is_declared ? Suggestion("") : did_you_mean(name, listed);
       listed.push_back(name);
-      if (hint.empty())
+      if (hint.empty()) {
         hint = fmt::format("add the secret to the {}: `secrets = [{}]`", model::keyword_of(model, service),
                            join(listed, ", "));
+      }
       sink.report(catalog::absent_secret, span, std::string(secrets_directory) + name, service->path)
           .with_hint(hint);
     }
+  }
 }
 
 }  // namespace herdc::checks

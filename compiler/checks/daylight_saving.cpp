@@ -83,18 +83,21 @@ void check_schedule(model::JobView job, DiagnosticSink& sink) {
   if (!job.time_zone() || model::mode_of(job) != model::JobMode::scheduled) return;
   const auto schedule = *parse_cron(*job.schedule());
   if (schedule.hours.size() == 24) return;  // the time between its runs stays the same
-  for (const auto& skipped : skipped_hours)
-    if (contains(split(skipped.zones, " "), *job.time_zone()) && can_be_due(schedule, skipped))
+  for (const auto& skipped : skipped_hours) {
+    if (contains(split(skipped.zones, " "), *job.time_zone()) && can_be_due(schedule, skipped)) {
       sink.report(catalog::skipped_by_daylight_saving, job.schedule().span(), job->path, *job.time_zone())
           .with_label(fmt::format("that day has no {0:02}:00 to {0:02}:59", skipped.hour))
           .with_hint("choose another hour, or remove `time_zone` to use UTC");
+    }
+  }
 }
 
 }  // namespace
 
 void check_daylight_saving(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model))
+  for (const auto service : all<ServiceView>(model)) {
     if (const auto job = model::job_of(model, service)) check_schedule(job, sink);
+  }
   for (const auto job : all<model::JobView>(model)) check_schedule(job, sink);
 }
 

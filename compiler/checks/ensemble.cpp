@@ -33,9 +33,11 @@ struct EnsembleService {
 
 std::vector<EnsembleService> all_ensembles(const Model& model) {
   std::vector<EnsembleService> ensembles;
-  for (const auto service : all<ServiceView>(model))
-    if (auto ensemble = topology::ensemble_of(model, *service))
+  for (const auto service : all<ServiceView>(model)) {
+    if (auto ensemble = topology::ensemble_of(model, *service)) {
       ensembles.push_back({service, std::move(*ensemble), service.on().to_vector()});
+    }
+  }
   return ensembles;
 }
 
@@ -43,8 +45,9 @@ std::vector<EnsembleService> all_ensembles(const Model& model) {
 std::map<std::vector<HostId>, std::vector<ServiceView>> ensembles_by_hosts(const Model& model) {
   std::map<std::vector<HostId>, std::vector<ServiceView>> groups;
   for (const auto& found : all_ensembles(model)) groups[found.hosts].push_back(found.service);
-  for (auto& [hosts, services] : groups)
+  for (auto& [hosts, services] : groups) {
     std::ranges::sort(services, [](ServiceView a, ServiceView b) { return a->span < b->span; });
+  }
   return groups;
 }
 
@@ -62,9 +65,11 @@ void note_ensembles(const std::vector<ServiceView>& services, diagnostics::Diagn
 
 std::size_t rack_count(const Model& model) {
   std::set<std::string> racks;
-  for (const auto& host : model.hosts)
-    if (model[host.machines].kind == schema::BlockType::machines && !host.rack.empty())
+  for (const auto& host : model.hosts) {
+    if (model[host.machines].kind == schema::BlockType::machines && !host.rack.empty()) {
       racks.insert(host.rack);
+    }
+  }
   return racks.size();
 }
 
@@ -102,11 +107,13 @@ class MemberListCheck {
     for (const auto& found : ensembles) add_members(found.service);
     for (const auto workload : all<Workload>(model_)) {
       for (const auto& string : process_strings(workload)) inspect(workload, string);
-      for (const auto& [name, value] : workload->outputs)
+      for (const auto& [name, value] : workload->outputs) {
         if (const auto text = AnyView(value).as_string()) inspect(workload, {name, *text, text.span()});
+      }
     }
-    for (const auto& mismatch : mismatches_)
+    for (const auto& mismatch : mismatches_) {
       if (!is_copy(mismatch)) report(mismatch, sink);
+    }
     for (const auto& found : ensembles) check_peers(found, sink);
   }
 
@@ -126,14 +133,18 @@ class MemberListCheck {
 
   void add_members(ServiceView service) {
     const auto zone = model::ClusterView(model_[model_.cluster]).domain();
-    for (const auto& [name, port] : service.ports())
-      if (const auto number = published_number(port))
+    for (const auto& [name, port] : service.ports()) {
+      if (const auto number = published_number(port)) {
         for (const auto id : service.on()) {
           const auto& host = model_.hosts[*id];
           const bool is_short = zone && host.name.find('.') == std::string::npos;
-          for (const auto& alias : {host.name, host.address, is_short ? host.name + "." + *zone : host.name})
+          for (const auto& alias :
+               {host.name, host.address, is_short ? host.name + "." + *zone : host.name}) {
             members_[fmt::format("{}:{}", alias, *number)] = {service, *id};
+          }
         }
+      }
+    }
   }
 
   void inspect(Workload reader, const ProcessString& string) {
@@ -142,20 +153,22 @@ class MemberListCheck {
     const auto* anchor = anchor_of(list.servers);
     if (anchor == nullptr || !names_one_ensemble(list.servers, *anchor)) return;
     const auto service = members_.at(*anchor).service;
-    if (auto problem = problem_of(list.servers, *anchor); !problem.empty())
+    if (auto problem = problem_of(list.servers, *anchor); !problem.empty()) {
       mismatches_.push_back({model_.id_of(*reader), string, std::move(list), service, std::move(problem)});
+    }
   }
 
   /// Returns the member in `servers` whose port is the most common in the list, or null if it has no member.
   const std::string* anchor_of(const std::vector<std::string>& servers) const {
     const std::string* anchor = nullptr;
     std::ptrdiff_t best = 0;
-    for (const auto& server : servers)
+    for (const auto& server : servers) {
       if (const auto count = std::ranges::count(servers, port_part(server), port_part);
           members_.contains(server) && count > best) {
         anchor = &server;
         best = count;
       }
+    }
     return anchor;
   }
 
@@ -163,9 +176,10 @@ class MemberListCheck {
   /// as a mistyped member if its host has a member on the anchor's port and is listed only once.
   bool names_one_ensemble(const std::vector<std::string>& servers, const std::string& anchor) const {
     return std::ranges::all_of(servers, [&](const std::string& server) {
-      if (port_part(server) != port_part(anchor))
+      if (port_part(server) != port_part(anchor)) {
         return members_.contains(fmt::format("{}{}", host_part(server), port_part(anchor))) &&
                std::ranges::count(servers, host_part(server), host_part) == 1;
+      }
       return !members_.contains(server) || &*members_.at(server).service == &*members_.at(anchor).service;
     });
   }
@@ -174,8 +188,9 @@ class MemberListCheck {
   std::string problem_of(const std::vector<std::string>& servers, const std::string& anchor) const {
     std::set<HostId> listed;
     for (const auto& server : servers) {
-      if (!members_.contains(server) || port_part(server) != port_part(anchor))
+      if (!members_.contains(server) || port_part(server) != port_part(anchor)) {
         return fmt::format("`{}` is not a member", server);
+      }
       if (!listed.insert(members_.at(server).host).second) return fmt::format("`{}` is listed twice", server);
     }
     auto missing = members_.at(anchor).service.on().to_vector();
@@ -197,13 +212,17 @@ class MemberListCheck {
   /// Returns an expression that lists all members, or "" if the service offers none.
   std::string complete_list(const Mismatch& mismatch) const {
     const auto service = mismatch.service;
-    if (mismatch.reader == model_.id_of(*service))
-      for (const auto& [name, port] : service.ports())
+    if (mismatch.reader == model_.id_of(*service)) {
+      for (const auto& [name, port] : service.ports()) {
         if (port.host_port() &&
-            port_part(mismatch.list.servers.front()) == fmt::format(":{}", *port.host_port()))
+            port_part(mismatch.list.servers.front()) == fmt::format(":{}", *port.host_port())) {
           return fmt::format("join(self.ports.{}.endpoints, \",\")", name);
-    for (const auto& [name, value] : service->outputs)
+        }
+      }
+    }
+    for (const auto& [name, value] : service->outputs) {
       if (AnyView(value).as_string()) return service->path + "." + name;
+    }
     return "";
   }
 
@@ -214,11 +233,12 @@ class MemberListCheck {
     if (expression.empty()) return;
     finding.with_hint(fmt::format("use `{}`, which always lists all members", expression));
     const auto& [prefix, servers, suffix] = mismatch.list;
-    if (prefix.empty() && suffix.empty())
+    if (prefix.empty() && suffix.empty()) {
       finding.with_fix(diagnostics::replacement_fix(span, expression));
-    else if ((prefix + suffix).find_first_of("\"\\\n") == std::string::npos)  // these would need escapes
+    } else if ((prefix + suffix).find_first_of("\"\\\n") == std::string::npos) {  // these would need escapes
       finding.with_fix(
           diagnostics::replacement_fix(span, fmt::format("\"{}\\({}){}\"", prefix, expression, suffix)));
+    }
   }
 
   static diagnostics::Diagnostic& report(ServiceView service, std::string_view name, Span span,
@@ -232,13 +252,15 @@ class MemberListCheck {
   void check_peers(const EnsembleService& found, DiagnosticSink& sink) const {
     const auto peers = found.variable(found.ensemble.peers_env).as_string();
     if (!peers ||
-        std::ranges::any_of(mismatches_, [&](const auto& m) { return m.string.span == peers.span(); }))
+        std::ranges::any_of(mismatches_, [&](const auto& m) { return m.string.span == peers.span(); })) {
       return;
+    }
     auto missing = found.hosts;
     std::erase_if(missing, [&](HostId host) { return mentions_host(*peers, model_.hosts[host]); });
-    if (!missing.empty() && missing.size() < found.hosts.size())
+    if (!missing.empty() && missing.size() < found.hosts.size()) {
       report(found.service, found.ensemble.peers_env, peers.span(), describe_missing(model_, missing), sink)
           .with_hint("build the list from `self.hosts`");
+    }
   }
 
   const Model& model_;
@@ -250,15 +272,17 @@ class MemberListCheck {
 
 /// Returns the number on which the members listen for the peer port `name`.
 std::int64_t peer_port_number(const EnsembleService& found, const std::string& name, std::int64_t fallback) {
-  if (const auto variable = found.variable(topology::port_variable(name)))
+  if (const auto variable = found.variable(topology::port_variable(name))) {
     return topology::integer_on(*variable, found.hosts.front()).value_or(fallback);
+  }
   return found.service.ports()[name].listen().value_or(fallback);
 }
 
 /// Members connect to the same port number on each other's hosts, so the port must not be remapped.
 bool is_published_unchanged(ServiceView service, std::int64_t number) {
-  for (const auto& [name, port] : service.ports())
+  for (const auto& [name, port] : service.ports()) {
     if (port.listen() == number) return published_number(port) == number;
+  }
   return false;
 }
 
@@ -268,14 +292,16 @@ bool is_published_unchanged(ServiceView service, std::int64_t number) {
 void check_single_host(const Model& model, DiagnosticSink& sink) {
   using enum model::Replication::Mode;
   std::size_t hosts = 0;
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
     for (const auto group : model.of_kind(kind)) hosts += model.hosts_of(group).size();
+  }
   if (hosts == 1) return;
   for (const auto service : all<ServiceView>(model)) {
     const auto mode = model::replication_of(model, *service).mode;
     if (service.on().size() != 1 || mode == single || model::job_of(model, service) ||
-        topology::is_publisher(model, model.id_of(service)))
+        topology::is_publisher(model, model.id_of(service))) {
       continue;
+    }
     sink.report(catalog::single_host, service.on().span(), service->name)
         .with_hint(
             mode == stateless ? "add a second host, so that the service survives the failure of one"
@@ -316,15 +342,16 @@ void check_batched_state(const Model& model, DiagnosticSink& sink) {
     const auto replication = model::replication_of(model, *service);
     bool writes = false;
     for (const auto& [target, mount] : service.mounts()) writes |= !mount.read_only().is_true();
-    if (topology::ensemble_of(model, *service))
+    if (topology::ensemble_of(model, *service)) {
       report("it is an ensemble");
-    else if (service.rolling_update())
+    } else if (service.rolling_update()) {
       report("it has a rolling-update gate");
-    else if (replication.mode != unknown && replication.mode != stateless)
+    } else if (replication.mode != unknown && replication.mode != stateless) {
       report("it is not stateless").with_note(replication.span, "its `replication` is set here");
-    else if (replication.mode == unknown && writes)
+    } else if (replication.mode == unknown && writes) {
       report("it writes to a volume")
           .with_hint("or set `replication = \"stateless\"` if the data is disposable");
+    }
   }
 }
 
@@ -361,21 +388,23 @@ void check_even_ensembles(const Model& model, DiagnosticSink& sink) {
 void check_quorum_racks(const Model& model, DiagnosticSink& sink) {
   const auto racks = rack_count(model);
   if (racks < 3) return;
-  for (const auto& [hosts, services] : ensembles_by_hosts(model))
+  for (const auto& [hosts, services] : ensembles_by_hosts(model)) {
     for (const auto& [rack, count] : hosts_per_rack(model, hosts)) {
-      if (count < topology::quorum_of(hosts.size()) || count == hosts.size())
+      if (count < topology::quorum_of(hosts.size()) || count == hosts.size()) {
         continue;  // see check_single_rack
+      }
       auto& finding = sink.report(catalog::majority_in_rack, services.front().on().span(), rack, count,
                                   hosts.size(), quoted_paths(services));
       note_ensembles(services, finding);
       finding.with_hint(
           fmt::format("the cluster has {} racks; spread the members over at least three", racks));
     }
+  }
 }
 
 /// Members that read the size of the quorum from a variable cannot verify it.
 void check_quorum_size(const Model& model, DiagnosticSink& sink) {
-  for (const auto& found : all_ensembles(model))
+  for (const auto& found : all_ensembles(model)) {
     for (const auto value : found.variable(found.ensemble.quorum_env).variants()) {
       const auto members = std::ssize(found.hosts);
       const auto majority = static_cast<std::int64_t>(topology::quorum_of(found.hosts.size()));
@@ -392,6 +421,7 @@ void check_quorum_size(const Model& model, DiagnosticSink& sink) {
                                  majority))
           .with_fix(diagnostics::replacement_fix(value.span(), "quorum(self.hosts)"));
     }
+  }
 }
 
 /// Members with the same ID are mistaken for each other.
@@ -416,13 +446,15 @@ void check_unique_ids(const Model& model, DiagnosticSink& sink) {
 
 /// An ID that is stored on disk must not change when hosts are renamed or renumbered.
 void check_stable_ids(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model))
+  for (const auto service : all<ServiceView>(model)) {
     for (const auto& reading : service->host_readings) {
       if (reading.field != schema::field::service::env || !reading.number.known()) continue;
       const auto& name = reading.key;
       const auto ensemble = topology::ensemble_of(model, *service);
-      if (!name.ends_with("_ID") && name != "ID" && name != "MYID" && !(ensemble && name == ensemble->id_env))
+      if (!name.ends_with("_ID") && name != "ID" && name != "MYID" &&
+          !(ensemble && name == ensemble->id_env)) {
         continue;
+      }
       sink.report(catalog::id_from_name, reading.number, name)
           .with_note(service->span, "the variable is set for this service")
           .with_hint(
@@ -430,6 +462,7 @@ void check_stable_ids(const Model& model, DiagnosticSink& sink) {
               "reused")
           .with_fix(diagnostics::replacement_fix(service.env()[name].span(), "host.ordinal"));
     }
+  }
 }
 
 /// Members that cannot connect to each other never elect a leader.
@@ -465,14 +498,16 @@ void check_joining_members(const Model& model, DiagnosticSink& sink) {
     const bool is_new = locked == model.earlier_ordinals.end() || locked->second.empty();
     if (ensemble.changes_members_live || now == model.ordinals.end() || is_new) continue;
     std::vector<std::string> joining;
-    for (const auto& [host, ordinal] : now->second)
+    for (const auto& [host, ordinal] : now->second) {
       if (!locked->second.contains(host)) joining.push_back(host);
-    if (joining.size() > 1)
+    }
+    if (joining.size() > 1) {
       sink.report(catalog::members_at_once, service.on().span(), service->name, enumerate(joining))
           .with_hint(
               "add one host at a time and deploy to all members in between, or set "
               "`rolling_update { members = … }` to a program that changes the membership at run time")
           .with_hint("if the service is not deployed yet, remove its entries from herd.lock");
+    }
   }
 }
 

@@ -22,15 +22,18 @@ using topology::Setting;
 
 /// Returns the name of the port whose number occurs in `text`, or else that of the first port.
 std::string port_mentioned_in(std::string_view text, Workload target) {
-  for (const auto& [name, port] : target.ports())
-    for (const auto number : {port.listen(), port.host_port()})
+  for (const auto& [name, port] : target.ports()) {
+    for (const auto number : {port.listen(), port.host_port()}) {
       if (number && text.find(fmt::format(":{}", *number)) != std::string_view::npos) return name;
+    }
+  }
   return (*target.ports().begin()).first;
 }
 
 std::string address_hint(Workload target, std::string_view text) {
-  if (target.is_app())
+  if (target.is_app()) {
     return "tasks move between agents; add a `proxy` with a `route` to get a stable address";
+  }
   if (target.ports().empty()) return fmt::format("use `{}.hosts` to get its host names", target->path);
   return fmt::format("use `{}.ports.{}.endpoints` to get its address on each host", target->path,
                      port_mentioned_in(text, target));
@@ -44,9 +47,11 @@ class HostNameCheck {
       auto& last = last_host_[strip_trailing_digits(host.name)];
       if (last.empty() || natural_less(last, host.name)) last = host.name;
     }
-    for (const auto workload : all<Workload>(model))
-      if (!hosts_.contains(workload->name) && !model.jobs.contains(model.id_of(*workload)))
+    for (const auto workload : all<Workload>(model)) {
+      if (!hosts_.contains(workload->name) && !model.jobs.contains(model.id_of(*workload))) {
         workloads_[workload->name].push_back(workload);
+      }
+    }
   }
 
   void check(Workload workload) {
@@ -64,16 +69,22 @@ class HostNameCheck {
         if (!link.required) check_partial_link(service, link.target, link.span, settings);
       }
       // For a service, an `after` without a common host has a diagnostic of its own.
-      for (const auto entry : service.after())
+      for (const auto entry : service.after()) {
         if (model_.jobs.contains(model_.id_of(*service)) && !model_.jobs.contains(*entry) &&
-            !linked.contains(model_[*entry].name) && mentions(settings, model_[*entry].name))
+            !linked.contains(model_[*entry].name) && mentions(settings, model_[*entry].name)) {
           check_partial_link(service, ServiceView(model_[*entry]), entry.span(), settings);
+        }
+      }
       for (const auto& [name, address] : service.extra_hosts()) linked.insert(name);
     }
-    for (const auto& setting : settings)
-      for (const auto word : topology::words_in(setting.text))
-        if (const auto targets = workloads_.find(word); targets != workloads_.end() && !linked.contains(word))
+    for (const auto& setting : settings) {
+      for (const auto word : topology::words_in(setting.text)) {
+        if (const auto targets = workloads_.find(word);
+            targets != workloads_.end() && !linked.contains(word)) {
           for (const auto target : targets->second) check_workload_name(workload, setting, word, target);
+        }
+      }
+    }
   }
 
  private:
@@ -105,11 +116,12 @@ class HostNameCheck {
     for (const auto& endpoint : find_endpoints(string.text)) {
       const auto series = last_host_.find(strip_trailing_digits(endpoint.host));
       if (series == last_host_.end() || hosts_.contains(endpoint.host)) continue;
-      if (const auto& [prefix, last] = *series; prefix != endpoint.host && prefix != last)
+      if (const auto& [prefix, last] = *series; prefix != endpoint.host && prefix != last) {
         sink_
             .report(catalog::unresolvable_name, string.span, endpoint.host,
                     fmt::format("there is no such host; did you mean `{}`?", last))
             .about(workload->span);
+      }
     }
   }
 
@@ -127,8 +139,9 @@ class HostNameCheck {
                         .with_note(target->span, fmt::format("`{}` is declared here", target->name));
     // Containers have no search domain that herdc controls, so only the qualified name is reliable.
     const auto zone = model::ClusterView(model_[model_.cluster]).domain();
-    if (zone && !target.is_app() && topology::server_block<model::DnsView>(model_))
+    if (zone && !target.is_app() && topology::server_block<model::DnsView>(model_)) {
       finding.with_hint(fmt::format("the cluster's DNS servers resolve `{}.{}`", target->name, *zone));
+    }
     if (!can_link) {
       finding.with_hint(address_hint(target, setting.text));
       return;

@@ -20,29 +20,34 @@ void validate_job_host(const model::Model& model, model::JobView job, Diagnostic
 
 void report_scheduler_fields(model::JobView job, DiagnosticSink& sink) {
   namespace field = schema::field::job;
-  for (const auto id : {field::placement, field::nomad, field::kubernetes})
-    if (const auto* value = job->find(id))
+  for (const auto id : {field::placement, field::nomad, field::kubernetes}) {
+    if (const auto* value = job->find(id)) {
       sink.report(catalog::not_honoured, value->span, "a job on a host", schema::info(id).name, job->name)
           .with_hint("remove the field, or set `on` to a scheduler")
           .with_fix(diagnostics::removal_fix(value->span));
+    }
+  }
 }
 
 void validate_job_times(model::JobView job, DiagnosticSink& sink) {
   const bool is_scheduled = model::mode_of(job) == model::JobMode::scheduled;
-  if (is_scheduled && !can_fire(*parse_cron(*job.schedule())))
+  if (is_scheduled && !can_fire(*parse_cron(*job.schedule()))) {
     sink.report(catalog::schedule_never_fires, job.schedule().span(), job->path)
         .with_label("none of these months has that day")
         .with_hint(
             "the fields are the minute, hour, day of the month, month and day of the week; for a job that "
             "never starts by itself, write `schedule = \"manual\"`");
-  if (const auto zone = job.time_zone(); zone && !is_scheduled && job->valid)
+  }
+  if (const auto zone = job.time_zone(); zone && !is_scheduled && job->valid) {
     sink.report(catalog::not_honoured, zone.span(), "a job without a cron schedule", "time_zone", job->name)
         .with_hint("remove the field, or set `schedule`")
         .with_fix(diagnostics::removal_fix(zone.span()));
+  }
   if (const auto timeout = job.timeout();
-      timeout && (timeout->milliseconds < 1000 || timeout->milliseconds % 1000 != 0))
+      timeout && (timeout->milliseconds < 1000 || timeout->milliseconds % 1000 != 0)) {
     sink.report(catalog::out_of_range, timeout.span(), "timeout", "a positive number of whole seconds",
                 to_text(*timeout));
+  }
 }
 
 /// Reports `entry` of an `after` or `before` if `earlier` is a job that no deployment runs.
@@ -60,30 +65,34 @@ void validate_waiting(const model::Model& model, model::DeclId later, model::Dec
 void validate_order(const model::Model& model, DiagnosticSink& sink, std::vector<model::DeclId>& invalid) {
   const auto validate = [&](model::DeclId later, model::DeclId earlier, Span entry) {
     if (model::scheduler_of(model[later]) == model::scheduler_of(model[earlier])) return;
-    if (model[later].valid && model[earlier].valid)  // otherwise `on` may be missing
+    if (model[later].valid && model[earlier].valid) {  // otherwise `on` may be missing
       sink.report(catalog::order_across_schedulers, entry, model[later].path, model[earlier].path)
           .with_hint(
               "remove this entry; jobs on a scheduler are deployed after all services, other jobs and apps")
           .with_fix(diagnostics::removal_fix(entry));
+    }
     if (model::scheduler_of(model[later]).valid()) invalid.push_back(later);
   };
-  for (const auto kind : {schema::BlockType::service, schema::BlockType::job})
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::job}) {
     for (const auto id : model.of_kind(kind)) {
       const auto job =
           kind == schema::BlockType::job ? model::JobView(model[id]) : model::job_of(model, model[id]);
-      for (const auto entry : job ? job.after() : model::ServiceView(model[id]).after())
+      for (const auto entry : job ? job.after() : model::ServiceView(model[id]).after()) {
         validate(id, *entry, entry.span());
+      }
       for (const auto entry : job.before()) validate(*entry, id, entry.span());
     }
+  }
 }
 
 void validate_scheduler(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
   const auto& scheduler = model[model::scheduler_of(*job)];
-  if (scheduler.valid && !schema::traits_of(model::engine_of(scheduler)).runs_jobs)
+  if (scheduler.valid && !schema::traits_of(model::engine_of(scheduler)).runs_jobs) {
     sink.report(catalog::not_a_scheduler, job.on().span(), scheduler.path)
         .with_hint(
             "name one host, an app from `std.chronos.app`, a service from `std.nomad.server` or a "
             "`kubernetes` block");
+  }
 }
 
 }  // namespace
@@ -91,8 +100,9 @@ void validate_scheduler(const model::Model& model, model::JobView job, Diagnosti
 std::vector<model::DeclId> validate_jobs(const model::Model& model, DiagnosticSink& sink) {
   std::vector<model::DeclId> invalid;
   for (const auto id : model.of_kind(schema::BlockType::service)) {
-    for (const auto entry : model::ServiceView(model[id]).after())
+    for (const auto entry : model::ServiceView(model[id]).after()) {
       validate_waiting(model, id, *entry, entry.span(), sink);
+    }
     const auto job = model::job_of(model, model[id]);
     if (!job) continue;
     if (const auto entry = job.before().front()) validate_waiting(model, *entry, id, entry.span(), sink);

@@ -35,19 +35,25 @@ class OpenPorts {
         if (const auto number = published_number(port)) numbers.insert(*number);
         has_range |= port.last().exists();
         if (port.publish() != false || !port.listen()) continue;
-        for (const auto id : service.on())
-          for (const auto& host : {model.hosts[*id].name, model.hosts[*id].address})
+        for (const auto id : service.on()) {
+          for (const auto& host : {model.hosts[*id].name, model.hosts[*id].address}) {
             private_ports_.emplace(std::pair(host, *port.listen()), port);
+          }
+        }
       }
       for (const auto host : service.on()) {
         by_host[*host].insert(numbers.begin(), numbers.end());
         if (has_range || (numbers.empty() && service.network() == "host")) unknown.insert(*host);
       }
     }
-    for (const auto machines : all<model::MachinesView>(model))  // not agents, whose tasks get dynamic ports
-      for (const auto id : machines.hosts())
-        if (const auto& host = model.hosts[*id]; !unknown.contains(*id))
+    for (const auto machines :
+         all<model::MachinesView>(model)) {  // not agents, whose tasks get dynamic ports
+      for (const auto id : machines.hosts()) {
+        if (const auto& host = model.hosts[*id]; !unknown.contains(*id)) {
           ports_[host.name] = ports_[host.address] = by_host[*id];
+        }
+      }
+    }
   }
 
   bool empty() const { return ports_.empty(); }
@@ -57,8 +63,9 @@ class OpenPorts {
   std::vector<std::string> alternatives_to(const Endpoint& endpoint) const {
     std::vector<std::string> numbers;
     if (const auto host = ports_.find(endpoint.host);
-        host != ports_.end() && !host->second.contains(endpoint.port))
+        host != ports_.end() && !host->second.contains(endpoint.port)) {
       for (const auto port : host->second) numbers.push_back(std::to_string(port));
+    }
     return numbers;
   }
 
@@ -89,11 +96,14 @@ diagnostics::Diagnostic& report_closed_port(const Endpoint& endpoint, const std:
 
 void check_route_servers(const OpenPorts& ports, const std::string& name, model::RouteView route,
                          DiagnosticSink& sink) {
-  for (const auto server : topology::servers_of(route))
-    for (const auto& endpoint : find_endpoints(*server))
-      if (const auto open = ports.alternatives_to(endpoint); !open.empty())
+  for (const auto server : topology::servers_of(route)) {
+    for (const auto& endpoint : find_endpoints(*server)) {
+      if (const auto open = ports.alternatives_to(endpoint); !open.empty()) {
         report_closed_port(endpoint, open, name, server.span(), sink)
             .with_hint("use `to = SERVICE.ports.NAME`, which always matches the service");
+      }
+    }
+  }
 }
 
 /// A proxy on a bridge network has its own loopback interface.
@@ -111,21 +121,24 @@ void check_loopback_route(const std::string& name, PortView target, DiagnosticSi
 void check_mistyped_ports(const Model& model, const OpenPorts& ports, Workload workload,
                           DiagnosticSink& sink) {
   std::set<std::pair<Span, std::int64_t>> reported;  // a string that differs per host has one span
-  for (const auto& [name, text, span] : process_strings(workload))
+  for (const auto& [name, text, span] : process_strings(workload)) {
     for (const auto& endpoint : find_endpoints(text)) {
       const auto hidden = ports.private_port_at(endpoint);
-      if (hidden && reported.emplace(span, endpoint.port).second)
+      if (hidden && reported.emplace(span, endpoint.port).second) {
         sink.report(catalog::closed_port, span, name, endpoint.text)
             .about(workload->span)
             .with_note(hidden.publish().span(), "this port is not published on the host")
             .with_hint(fmt::format("on the same host, use `{}.ports.{}.endpoint`", model[hidden->owner].path,
                                    hidden->key));
+      }
       const auto open = ports.alternatives_to(endpoint);
-      if (nearest(std::to_string(endpoint.port), open) && reported.emplace(span, endpoint.port).second)
+      if (nearest(std::to_string(endpoint.port), open) && reported.emplace(span, endpoint.port).second) {
         report_closed_port(endpoint, open, name, span, sink)
             .about(workload->span)
             .with_hint("use `SERVICE.ports.NAME.endpoints`, which always matches the service");
+      }
     }
+  }
 }
 
 // Connections to localhost
@@ -135,8 +148,9 @@ bool contains_number(std::string_view text, std::string_view number) {
   const auto is_alphanumeric = [&](std::size_t at) {
     return at < text.size() && (is_letter(text[at]) || is_digit(text[at]));
   };
-  for (auto at = text.find(number); at != std::string_view::npos; at = text.find(number, at + 1))
+  for (auto at = text.find(number); at != std::string_view::npos; at = text.find(number, at + 1)) {
     if (!is_alphanumeric(at - 1) && !is_alphanumeric(at + number.size())) return true;
+  }
   return false;
 }
 
@@ -144,14 +158,17 @@ bool contains_number(std::string_view text, std::string_view number) {
 bool mentions_number(const Model& model, AnyView value, const std::string& number) {
   const auto search = [&](AnyView part) { return mentions_number(model, part, number); };
   if (value.varies()) return std::ranges::any_of(value.variants(), search);
-  if (const auto record = value.as<model::Record>())
+  if (const auto record = value.as<model::Record>()) {
     return std::ranges::any_of(record->fields,
                                [&](const auto& field) { return search(AnyView(field.second)); });
-  if (const auto input = value.as<model::Files>())
+  }
+  if (const auto input = value.as<model::Files>()) {
     return std::ranges::any_of(input->files,
                                [&](auto id) { return contains_number(model.files[id].bytes, number); });
-  for (const auto& [key, entry] : value.as_map())
+  }
+  for (const auto& [key, entry] : value.as_map()) {
     if (search(entry)) return true;
+  }
   return std::ranges::any_of(value.as_list(), search) || contains_number(value.text().value_or(""), number);
 }
 
@@ -165,19 +182,23 @@ bool is_configured_port(const Model& model, ServiceView service, std::int64_t po
     if (context != model.source_contexts.end() && context->second->entries.size() > 1) return true;
     declarations.push_back(&*image);
   }
-  for (const auto* declaration : declarations)
-    for (const auto& entry : declaration->fields)
+  for (const auto* declaration : declarations) {
+    for (const auto& entry : declaration->fields) {
       if (entry.field != schema::field::service::health && entry.field != schema::field::service::ports &&
-          mentions_number(model, AnyView(entry.value), std::to_string(port)))
+          mentions_number(model, AnyView(entry.value), std::to_string(port))) {
         return true;
+      }
+    }
+  }
   return false;
 }
 
 /// Returns the port of `service` whose `listen` or `host_port`, as selected by `field`, is `number`.
 PortView find_port(ServiceView service, model::Typed<std::int64_t> (PortView::*field)() const,
                    std::int64_t number) {
-  for (const auto& [name, port] : service.ports())
+  for (const auto& [name, port] : service.ports()) {
     if ((port.*field)() == number) return port;
+  }
   return {};
 }
 
@@ -187,8 +208,9 @@ class LocalhostCheck {
       : model_(model), services_(all<ServiceView>(model)), sink_(sink) {}
 
   void run() {
-    for (const auto service : services_)
+    for (const auto service : services_) {
       if (service.network() == "bridge") check(service);
+    }
   }
 
  private:
@@ -198,13 +220,16 @@ class LocalhostCheck {
     for (const auto& [name, text, span] : process_strings(service)) {
       const auto number = model::loopback_port_in(text);
       if (number && !is_for_browsers(name, text) &&
-          (text.find("://") != std::string::npos || is_named_after_owner(name, *number)))
+          (text.find("://") != std::string::npos || is_named_after_owner(name, *number))) {
         check_declared_port(service, *number, span);
+      }
     }
-    for (const auto& [number, word] : model::probed_ports(*service))
+    for (const auto& [number, word] : model::probed_ports(*service)) {
       if (!is_configured_port(model_, service, number) && !check_declared_port(service, number, word->span) &&
-          has_known_contents(model_, service.image()))
+          has_known_contents(model_, service.image())) {
         check_moved_port(service, number, word->span);
+      }
+    }
   }
 
   /// Returns whether a variable has the address that users open, which the program only puts into links.
@@ -233,8 +258,8 @@ class LocalhostCheck {
       if (own.listen()) report_own_port(service, number, span, own, published);
       return true;
     }
-    for (const auto owner : services_)
-      for (const auto field : {&PortView::host_port, &PortView::listen})
+    for (const auto owner : services_) {
+      for (const auto field : {&PortView::host_port, &PortView::listen}) {
         if (const auto port = find_port(owner, field, number)) {
           sink_.report(catalog::wrong_localhost_port, span, service->path, number)
               .about(service->span)
@@ -243,6 +268,8 @@ class LocalhostCheck {
                                      published_number(port) ? "endpoints" : "endpoint"));
           return true;
         }
+      }
+    }
     return false;
   }
 
@@ -255,8 +282,9 @@ class LocalhostCheck {
       if (!port.listen() || !contains(http_names, name)) continue;
       const auto listen = *port.listen();
       const bool mistyped = nearest(std::to_string(number), {std::to_string(listen)}).has_value();
-      if (number < listen && (listen - number <= max_distance || mistyped))
+      if (number < listen && (listen - number <= max_distance || mistyped)) {
         return report_own_port(service, number, span, port, "the service listens on this port");
+      }
     }
   }
 
@@ -300,8 +328,9 @@ std::string_view local_host_in(std::string_view address) {
 
 /// Applies `local_host_in` to a comma-separated list. Returns "" if any entry is reachable from other hosts.
 std::string_view only_local_host_in(std::string_view list) {
-  for (const auto& entry : split(list, ","))
+  for (const auto& entry : split(list, ",")) {
     if (local_host_in(entry).empty()) return "";
+  }
   return local_host_in(list);
 }
 
@@ -332,8 +361,9 @@ void add_option_values(model::ListView<AnyView> words, std::string_view option,
   for (std::size_t i = 0; i < words.size(); ++i) {
     const auto word = words[i].as_string().value_or("");
     if (word == option && words[i + 1]) values.push_back({words[i + 1].text(), words[i + 1].span()});
-    if (word.starts_with(std::string(option) + "="))
+    if (word.starts_with(std::string(option) + "=")) {
       values.push_back({word.substr(option.size() + 1), words[i].span()});
+    }
   }
 }
 
@@ -342,8 +372,9 @@ std::vector<SettingValue> setting_values(Workload workload, std::string_view var
                                          std::initializer_list<std::string_view> options) {
   std::vector<SettingValue> values;
   if (const auto value = env_var(workload, variable)) values.push_back({value.text(), value.span()});
-  for (const auto& words : {model::as<ServiceView>(*workload).entrypoint(), workload.args()})
+  for (const auto& words : {model::as<ServiceView>(*workload).entrypoint(), workload.args()}) {
     for (const auto option : options) add_option_values(words, option, values);
+  }
   return values;
 }
 
@@ -357,14 +388,16 @@ bool is_client(Workload workload) {
 
 void check_port_setting(const Model& model, Workload workload, DiagnosticSink& sink) {
   std::vector<std::int64_t> declared;
-  for (const auto& [name, port] : workload.ports())
+  for (const auto& [name, port] : workload.ports()) {
     if (port.listen()) declared.push_back(*port.listen());
+  }
   for (const auto& [text, span] : setting_values(workload, "PORT", {"--port"})) {
     const auto number = parse_integer(text.value_or("")).value_or(0);
     if (number == 0 || contains(declared, number) || is_client(workload)) continue;  // 0 disables the port
     Suggestion hint(fmt::format("if the port is correct, declare it with `listen = {}` in `ports`", number));
-    if (declared.size() == 1 && !is_set_by_image(model, workload, span))
+    if (declared.size() == 1 && !is_set_by_image(model, workload, span)) {
       hint = diagnostics::replacing(hint.text, std::to_string(number), std::to_string(declared.front()));
+    }
     sink.report(catalog::port_mismatch, span, workload->path, number)
         .about(workload->span)
         .with_note(workload.ports().span(), "the ports are declared here")
@@ -381,12 +414,14 @@ bool is_in_docker_bridge(std::string_view address) {
 /// A hard-coded `HOST:PORT` on one of the cluster's hosts should match a port that a service publishes.
 void check_closed_ports(const Model& model, DiagnosticSink& sink) {
   const OpenPorts ports(model);
-  for (const auto proxy : all<ProxyView>(model))
+  for (const auto proxy : all<ProxyView>(model)) {
     for (const auto& [name, route] : proxy.route()) {
-      if (proxy.network() != "host")
+      if (proxy.network() != "host") {
         for (const auto port : topology::ports_of(route)) check_loopback_route(name, port, sink);
+      }
       check_route_servers(ports, name, route, sink);
     }
+  }
   if (ports.empty()) return;
   for (const auto workload : all<Workload>(model)) check_mistyped_ports(model, ports, workload, sink);
 }
@@ -418,18 +453,22 @@ void check_advertised_addresses(const Model& model, DiagnosticSink& sink) {
 
 /// If the process listens on a port that `ports` does not declare, the published port leads nowhere.
 void check_port_settings(const Model& model, DiagnosticSink& sink) {
-  for (const auto workload : all<Workload>(model))
+  for (const auto workload : all<Workload>(model)) {
     if (workload.ports()) check_port_setting(model, Workload(with_image_defaults(model, workload)), sink);
+  }
 }
 
 /// Optional: a health check may use only the ports in `ports`.
 void check_health_ports(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model))
-    for (const auto& [number, word] : model::probed_ports(*service))
-      if (!find_port(service, &PortView::listen, number))
+  for (const auto service : all<ServiceView>(model)) {
+    for (const auto& [number, word] : model::probed_ports(*service)) {
+      if (!find_port(service, &PortView::listen, number)) {
         sink.report(catalog::undeclared_health_port, word->span, service->path, number)
             .about(service->span)
             .with_hint("check one of the declared ports, or add this one to `ports`");
+      }
+    }
+  }
 }
 
 /// Reports the first host or route server in 172.17.0.0/16 if the cluster also has a host outside it.
@@ -446,12 +485,16 @@ void check_docker_bridge(const Model& model, DiagnosticSink& sink) {
         .with_note(outside->span, "on `" + outside->name + "`, Docker will route that address to `docker0`")
         .with_hint("set `bip` in /etc/docker/daemon.json to an unused network, then suppress this warning");
   };
-  for (const auto& host : model.hosts)
+  for (const auto& host : model.hosts) {
     if (is_in_docker_bridge(host.address)) return report(host.address, host.span);
-  for (const auto proxy : all<ProxyView>(model))
-    for (const auto& [name, route] : proxy.route())
-      for (const auto server : topology::servers_of(route))
+  }
+  for (const auto proxy : all<ProxyView>(model)) {
+    for (const auto& [name, route] : proxy.route()) {
+      for (const auto server : topology::servers_of(route)) {
         if (is_in_docker_bridge(*server)) return report(*server, server.span());
+      }
+    }
+  }
 }
 
 }  // namespace herdc::checks

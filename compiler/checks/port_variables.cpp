@@ -21,8 +21,9 @@ using Ports = std::vector<std::pair<std::string, PortView>>;
 
 /// Returns the port that `variable` refers to, or an absent view.
 PortView port_of(const Ports& ports, const std::string& variable) {
-  for (std::size_t i = 0; i < ports.size(); ++i)
+  for (std::size_t i = 0; i < ports.size(); ++i) {
     if (topology::is_variable_for(variable, i, ports[i].first)) return ports[i].second;
+  }
   return {};
 }
 
@@ -50,12 +51,14 @@ std::string describe_ports(const Ports& ports) {
 
 std::string hint_for_missing_port(const Ports& ports, const std::string& name) {
   const auto port = std::ranges::find(ports, name, &Ports::value_type::first);
-  if (port != ports.end())
+  if (port != ports.end()) {
     return fmt::format("the variable is named `PORT_{}`, which a shell cannot read: use `$PORT{}`",
                        to_upper(name), port - ports.begin());
-  if (name.find('-') != std::string::npos)
+  }
+  if (name.find('-') != std::string::npos) {
     return fmt::format("add `ports {{ {} = {{}} }}` as the last port, and read it as `$PORT{}`", name,
                        ports.size());
+  }
   return fmt::format("declare {}: `ports {{ {} = {{}} }}`", ports.empty() ? "a port" : "another port",
                      !name.empty()   ? name
                      : ports.empty() ? "http"
@@ -96,8 +99,9 @@ void check_port_variables(const Model& model, DiagnosticSink& sink) {
   for (const auto app : all<AppView>(model)) {
     const auto references = topology::all_port_references(model, app);
     if (references.empty() || model::raw_field(app, {"container", "port_mappings"}) != nullptr ||
-        model::raw_field(app, {"container", "docker", "port_mappings"}) != nullptr)
+        model::raw_field(app, {"container", "docker", "port_mappings"}) != nullptr) {
       continue;  // raw mappings are not in `ports`
+    }
     const Ports ports = app.ports().in_written_order();
     std::set<std::string> seen;
     for (const auto& reference : references) {

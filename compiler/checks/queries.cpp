@@ -14,8 +14,9 @@ namespace {
 void collect_strings(std::string_view name, AnyView value, HostId host, std::vector<ProcessString>& strings) {
   if (host.valid()) value = value.at(host);
   if (const auto text = value.as_string()) return strings.push_back({std::string(name), *text, text.span()});
-  if (value.varies())
+  if (value.varies()) {
     for (const auto own : value.variants()) collect_strings(name, own, host, strings);
+  }
   for (const auto item : value.as_list()) collect_strings(name, item, host, strings);
   for (const auto& [key, item] : value.as_map()) collect_strings(key, item, host, strings);
 }
@@ -29,8 +30,9 @@ AnyView own_command(Workload workload) {
 /// Returns a list field of the nearest image that sets it.
 template <class Accessor>
 model::List inherited_list(const std::vector<ImageView>& images, Accessor field) {
-  for (const auto image : images)
+  for (const auto image : images) {
     if (const auto list = (image.*field)()) return list.items();
+  }
   return {};
 }
 
@@ -47,8 +49,9 @@ std::vector<ProcessString> process_strings(Workload workload, HostId host) {
   for (const auto& [name, value] : workload.env()) collect_strings(name, value, host, strings);
   collect_strings(workload.is_app() ? "cmd" : "entrypoint", own_command(workload), host, strings);
   collect_strings("args", AnyView(workload.args().raw()), host, strings);
-  for (const auto& [name, value] : model::raw_variables(*workload))
+  for (const auto& [name, value] : model::raw_variables(*workload)) {
     collect_strings(name, AnyView(value), host, strings);
+  }
   return strings;
 }
 
@@ -75,9 +78,11 @@ Declaration with_image_defaults(const Model& model, Workload workload) {
 }
 
 bool is_set_by_image(const Model& model, Workload workload, Span span) {
-  for (const auto image : image_chain(model, workload.image()))
-    for (const auto& entry : image->fields)
+  for (const auto image : image_chain(model, workload.image())) {
+    for (const auto& entry : image->fields) {
       if (is_inside(span, entry.value.span)) return true;
+    }
+  }
   return false;
 }
 
@@ -101,8 +106,9 @@ bool is_plain_distribution(std::string_view repository) {
 const model::InputFile* dockerfile_of(const Model& model, ImageView image) {
   const auto context = image.dockerfile();
   if (!context) return nullptr;
-  for (const auto id : context->files)
+  for (const auto id : context->files) {
     if (model.files[id].path == context->path) return &model.files[id];
+  }
   return nullptr;
 }
 

@@ -61,28 +61,34 @@ class LinkCheck {
         span_(link.span),
         remote_(model.hosts_of(model.id_of(client))),
         sink_(sink) {
-    if (topology::shares_network(model, client, target_))
+    if (topology::shares_network(model, client, target_)) {
       remote_ = hosts_outside(remote_, model.hosts_of(model.id_of(target_)));
+    }
   }
 
   void run() {
-    for (const auto& host : model_.hosts)
+    for (const auto& host : model_.hosts) {
       if (host.name == target_->name) return report_host_name(host);
+    }
     if (client_.network() == "bridge" && target_.network() == "bridge" &&
         !topology::have_common_network(client_, target_) &&
-        model::share_a_host(model_, model_.id_of(client_), model_.id_of(target_)))
+        model::share_a_host(model_, model_.id_of(client_), model_.id_of(target_))) {
       return void(
           report(span_, "they have no network in common").with_hint("add one to the `networks` of both"));
+    }
     if (check_endpoints() || remote_.empty()) return;
     if (target_.ports().empty()) return check_without_ports();
     // The port is in a setting of its own, or is the default of the program.
     auto ports = ports_in_settings(&PortView::listen);
-    if (ports.empty() && !ports_in_settings(&PortView::host_port).empty())
+    if (ports.empty() && !ports_in_settings(&PortView::host_port).empty()) {
       return;  // the name is only a label
-    if (ports.empty())
+    }
+    if (ports.empty()) {
       for (const auto& [name, port] : target_.ports()) ports.push_back(port);
-    if (std::ranges::none_of(ports, [&](PortView port) { return is_reachable(port); }))
+    }
+    if (std::ranges::none_of(ports, [&](PortView port) { return is_reachable(port); })) {
       report_port(ports.front(), span_);
+    }
   }
 
  private:
@@ -99,17 +105,20 @@ class LinkCheck {
   /// Checks each `NAME:PORT` in the client's settings. Returns whether there is any.
   bool check_endpoints() {
     std::set<std::int64_t> checked;
-    for (const auto& setting : settings_)
-      for (const auto& endpoint : find_endpoints(setting.text))
+    for (const auto& setting : settings_) {
+      for (const auto& endpoint : find_endpoints(setting.text)) {
         if (endpoint.host == target_->name && !checked.contains(endpoint.port) &&
-            check_endpoint(endpoint.port, setting.span))
+            check_endpoint(endpoint.port, setting.span)) {
           checked.insert(endpoint.port);
+        }
+      }
+    }
     return !checked.empty();
   }
 
   /// Returns false if the target has no port with that number.
   bool check_endpoint(std::int64_t number, Span span) {
-    for (const auto field : {&PortView::listen, &PortView::host_port})
+    for (const auto field : {&PortView::listen, &PortView::host_port}) {
       for (const auto& [name, port] : target_.ports()) {
         if ((port.*field)() != number || !port.listen()) continue;
         if (!remote_.empty()) {
@@ -123,16 +132,19 @@ class LinkCheck {
         }
         return true;
       }
+    }
     return false;
   }
 
   std::vector<PortView> ports_in_settings(model::Typed<std::int64_t> (PortView::*field)() const) const {
     std::set<std::string_view> words;
-    for (const auto& setting : settings_)
+    for (const auto& setting : settings_) {
       for (const auto word : topology::words_in(setting.text)) words.insert(word);
+    }
     std::vector<PortView> ports;
-    for (const auto& [name, port] : target_.ports())
+    for (const auto& [name, port] : target_.ports()) {
       if ((port.*field)() && words.contains(std::to_string(*(port.*field)()))) ports.push_back(port);
+    }
     return ports;
   }
 
@@ -165,25 +177,27 @@ class LinkCheck {
   }
 
   void report_port(PortView port, Span span) {
-    if (topology::is_private(port))
+    if (topology::is_private(port)) {
       return report_private_port(
           port, target_, span, fmt::format("`{}` cannot reach it {}", client_->path, where()),
           client_.network() == "host" ? "use the `bridge` network" : "run both on the same hosts", sink_);
+    }
     const auto because =
         fmt::format("{} the name leads to host addresses, so port `{}` needs", where(), port->key);
-    if (published_number(port) != port.listen().optional())
+    if (published_number(port) != port.listen().optional()) {
       report(span, because + " `host_port` equal to `listen`")
           .with_note(port.host_port().span(), "the port has another number on the host")
           .with_hint(fmt::format("remove `host_port`, or use `{}.ports.{}.endpoints` instead of the name",
                                  target_->path, port->key))
           .with_fix(diagnostics::removal_fix(port.host_port().span()));
-    else if (!is_on_host_addresses(port))
+    } else if (!is_on_host_addresses(port)) {
       report(span, because + " to be published there")
           .with_note(port.address().span(), "the port is published only on this address")
           .with_hint("remove `address`")
           .with_fix(diagnostics::removal_fix(port.address().span()));
-    else
+    } else {
       check_admitted(model_, port, remote_, *client_, span, sink_);
+    }
   }
 
   const Model& model_;
@@ -206,27 +220,34 @@ void check_route(const Model& model, ProxyView proxy, model::PortView port, Diag
                         alternative, sink);
   };
   if (proxy.network() == "host") return report("with host networking", "use the `bridge` network");
-  if (std::ranges::count(topology::networks_of(target), topology::default_network) == 0)
+  if (std::ranges::count(topology::networks_of(target), topology::default_network) == 0) {
     return report("from the network \"default\"", "add that network to the service's `networks`");
+  }
   for (const auto& [word, hosts] :
-       {std::pair("from", hosts_outside(own, others)), std::pair("on", hosts_outside(others, own))})
-    if (!hosts.empty())
+       {std::pair("from", hosts_outside(own, others)), std::pair("on", hosts_outside(others, own))}) {
+    if (!hosts.empty()) {
       return report(fmt::format("{} `{}`", word, model.hosts[hosts.front()].name),
                     "run both on the same hosts");
+    }
+  }
 }
 
 /// A proxy is meant for external clients, but a TCP route to a port that is not would open it to them.
 void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticSink& sink) {
   std::string address;
-  for (const auto host : proxy.on())
+  for (const auto host : proxy.on()) {
     if (address.empty()) address = model.hosts[*host].public_address;
-  for (const auto& [label, route] : proxy.route())
-    for (const auto port : topology::ports_of(route))
+  }
+  for (const auto& [label, route] : proxy.route()) {
+    for (const auto port : topology::ports_of(route)) {
       if (!address.empty() && !route.allow_from() && !topology::is_http(label, route) &&
-          (topology::is_private(port) || port.allow_from()))
+          (topology::is_private(port) || port.allow_from())) {
         sink.report(catalog::public_port, route.span(), port->key, model[port->owner].path, address)
             .about(proxy->span)
             .with_hint("set `allow_from` in the route to a list of networks, or to \"0.0.0.0/0\"");
+      }
+    }
+  }
 }
 
 }  // namespace
@@ -235,12 +256,15 @@ void check_public_routes(const Model& model, model::ProxyView proxy, DiagnosticS
 void check_links(const Model& model, DiagnosticSink& sink) {
   for (const auto client : all<ServiceView>(model)) {
     const auto settings = topology::settings_of(model, client);
-    for (const auto& link : topology::links_of(model, client))
+    for (const auto& link : topology::links_of(model, client)) {
       if (link.required) LinkCheck(model, client, settings, link, sink).run();
+    }
   }
-  for (const auto proxy : all<ProxyView>(model))
-    for (const auto& [name, route] : proxy.route())
+  for (const auto proxy : all<ProxyView>(model)) {
+    for (const auto& [name, route] : proxy.route()) {
       for (const auto port : topology::ports_of(route)) check_route(model, proxy, port, sink);
+    }
+  }
 }
 
 /// Reports each service once. Whether a program encrypts its connections is known only if its ports speak
@@ -256,14 +280,17 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
     const auto clients = model.hosts_of(client);
     for (const auto host : target.on()) {
       const auto& address = model.hosts[*host].address;
-      if (!topology::is_public_address(address) || std::ranges::count(clients, *host) == std::ssize(clients))
+      if (!topology::is_public_address(address) ||
+          std::ranges::count(clients, *host) == std::ssize(clients)) {
         continue;
-      if (reported.insert(id).second)
+      }
+      if (reported.insert(id).second) {
         sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
             .about(target->span)
             .with_hint(
                 "set `address` to that of a private network or a VPN, and `public_address` to this one")
             .with_hint("if the programs encrypt the connections themselves, suppress this warning");
+      }
       return;
     }
   };
@@ -273,20 +300,27 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       const auto hosts = model.hosts_of(model.id_of(link.target));
       const auto is_local = [&](auto host) { return std::ranges::count(hosts, *host) > 0; };
       if (link.required && !(topology::shares_network(model, client, link.target) &&
-                             std::ranges::all_of(client.on(), is_local)))
+                             std::ranges::all_of(client.on(), is_local))) {
         check(id, model.id_of(link.target), link.span);
+      }
     }
     if (topology::ensemble_of(model, client)) check(id, id, client.on().span());
   }
-  for (const auto proxy : all<ProxyView>(model))
-    for (const auto& [name, route] : proxy.route())
-      for (const auto port : topology::ports_of(route))
-        if (!route.backend_tls() && !topology::is_private(port))
+  for (const auto proxy : all<ProxyView>(model)) {
+    for (const auto& [name, route] : proxy.route()) {
+      for (const auto port : topology::ports_of(route)) {
+        if (!route.backend_tls() && !topology::is_private(port)) {
           check(model.id_of(proxy), port->owner, route.span());
+        }
+      }
+    }
+  }
   // A service can also find another one by its hosts or addresses.
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && !edge.named_in_after && !edge.name_use.known())
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::starts && !edge.named_in_after && !edge.name_use.known()) {
       check(edge.from, edge.to, edge.span);
+    }
+  }
 }
 
 /// Docker forwards published ports past the INPUT chain, so a firewall such as ufw does not protect them.

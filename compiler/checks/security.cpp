@@ -35,28 +35,37 @@ void check_docker_variable(const Declaration& owner, const std::string& name, Sp
 }
 
 void check_docker_variables(const Declaration& owner, model::MapView<AnyView> env, DiagnosticSink& sink) {
-  for (const auto& [name, value] : env)
-    if (name.starts_with("DOCKER_"))
+  for (const auto& [name, value] : env) {
+    if (name.starts_with("DOCKER_")) {
       check_docker_variable(owner, name, value.span(), diagnostics::removal_fix(value.span()), sink);
-  for (const auto map : topology::raw_kubernetes_maps(owner))
+    }
+  }
+  for (const auto map : topology::raw_kubernetes_maps(owner)) {
     if (const auto name = map["name"].as_string()) check_docker_variable(owner, *name, name.span(), {}, sink);
-  for (const auto& [name, value] : model::raw_variables(owner))
+  }
+  for (const auto& [name, value] : model::raw_variables(owner)) {
     check_docker_variable(owner, name, value.span, {}, sink);
-  for (const auto task : topology::raw_nomad_tasks(owner))
-    for (const auto& [name, value] : task["Env"].as_map())
+  }
+  for (const auto task : topology::raw_nomad_tasks(owner)) {
+    for (const auto& [name, value] : task["Env"].as_map()) {
       check_docker_variable(owner, name, value.span(), {}, sink);
+    }
+  }
 }
 
 /// Checks the ENV instructions in the last stage of an image's own Dockerfile.
 void check_dockerfile_env(ImageView image, const model::InputFile& file, DiagnosticSink& sink) {
   for (const auto& instruction :
-       dockerfile::stage_chain(dockerfile::parse(file.bytes), model::build_options(image)))
-    if (instruction.keyword == "ENV")
-      for (const auto& variable : dockerfile::assignments(instruction))
+       dockerfile::stage_chain(dockerfile::parse(file.bytes), model::build_options(image))) {
+    if (instruction.keyword == "ENV") {
+      for (const auto& variable : dockerfile::assignments(instruction)) {
         check_docker_variable(*image, variable.name,
                               {file.source, static_cast<std::uint32_t>(variable.range.begin),
                                static_cast<std::uint32_t>(variable.range.end)},
                               {}, sink);
+      }
+    }
+  }
 }
 
 // Routes to the control plane
@@ -68,10 +77,14 @@ bool is_unrestricted(model::RouteView route) {
 }
 
 bool is_published_at(const Model& model, ServiceView service, const std::string& endpoint) {
-  for (const auto host : service.on())
-    for (const auto& [name, port] : service.ports())
-      if (port.host_port() && endpoint == fmt::format("{}:{}", model.hosts[*host].address, *port.host_port()))
+  for (const auto host : service.on()) {
+    for (const auto& [name, port] : service.ports()) {
+      if (port.host_port() &&
+          endpoint == fmt::format("{}:{}", model.hosts[*host].address, *port.host_port())) {
         return true;
+      }
+    }
+  }
   return false;
 }
 
@@ -83,13 +96,17 @@ struct RouteTarget {
 /// Returns the control-plane server behind `route`, if any. That is a workload with `provides`, or an
 /// external server if the route selects a leader. None of them requires authentication by default.
 std::optional<RouteTarget> control_plane_behind(const Model& model, model::RouteView route) {
-  for (const auto port : topology::ports_of(route))
-    if (const auto target = model::as<Workload>(model[port->owner]); target.provides())
+  for (const auto port : topology::ports_of(route)) {
+    if (const auto target = model::as<Workload>(model[port->owner]); target.provides()) {
       return {{target->path, target->span}};
+    }
+  }
   for (const auto server : topology::servers_of(route)) {
-    for (const auto service : all<ServiceView>(model))
-      if (service.provides() && is_published_at(model, service, *server))
+    for (const auto service : all<ServiceView>(model)) {
+      if (service.provides() && is_published_at(model, service, *server)) {
         return {{service->path, service->span}};
+      }
+    }
     if (route.only()) return {{*server, server.span()}};
   }
   return std::nullopt;
@@ -134,18 +151,23 @@ class SecretSearch {
 
   /// Returns whether a secret was reported in `value`.
   bool search(AnyView value, const Context& at) {
-    if (value.varies())
+    if (value.varies()) {
       return std::ranges::any_of(value.variants(), [&](AnyView own) { return search(own, at); });
+    }
     if (const auto text = value.as_string()) return check(*text, value.span(), at);
-    if (const auto number = value.as<std::int64_t>())  // smaller numbers are counts
+    if (const auto number = value.as<std::int64_t>()) {  // smaller numbers are counts
       return *number > 999 && check(std::to_string(*number), value.span(), at);
+    }
     bool found = search_list(value.as_list(), at);
-    if (const auto record = value.as<model::Record>())
-      for (const auto& [id, member] : record->fields)
+    if (const auto record = value.as<model::Record>()) {
+      for (const auto& [id, member] : record->fields) {
         found |= search(AnyView(member), {.field = schema::info(id).name});
-    for (const auto& [key, member] : value.as_map())
+      }
+    }
+    for (const auto& [key, member] : value.as_map()) {
       found |=
           search(member, {at.field, key == "value" ? name_of_pair(value.as_map()) : key, at.name, at.parent});
+    }
     return found;
   }
 
@@ -175,8 +197,9 @@ class SecretSearch {
       if (separator == std::string_view::npos) continue;
       const auto key = trim(line.substr(0, separator), " \t-\"'");
       if (key.find_first_of(" #;") == std::string_view::npos &&
-          dockerfile::looks_like_secret(key, trim(line.substr(separator + 1), " \t\"',")))
+          dockerfile::looks_like_secret(key, trim(line.substr(separator + 1), " \t\"',"))) {
         return std::string(key);
+      }
     }
     return std::nullopt;
   }
@@ -187,18 +210,20 @@ class SecretSearch {
     auto name = dockerfile::find_secret(at.name, text, at.field);
     if (!name && at.field == "content") name = find_secret_line(text);
     if (!name) return false;
-    if (dockerfile::has_url_password(text))
+    if (dockerfile::has_url_password(text)) {
       sink_.report(catalog::url_password, span, *name)
           .with_note(declaration_.span, "the URL is used by this declaration")
           .with_hint(hint(at));
-    else
+    } else {
       sink_.report(catalog::literal_secret, span, *name).about(declaration_.span).with_hint(hint(at));
+    }
     return true;
   }
 
   std::string hint(const Context& at) const {
-    if (lacks_secrets_)
+    if (lacks_secrets_) {
       return "read it from a mounted file on the agents, or run the job on a host and use a `secret`";
+    }
     const auto* use =
         at.field == "env" || at.field == "content" ? "use NAME as the value, or \\(NAME) in the string"
         : declaration_.kind == schema::BlockType::slaves
@@ -232,22 +257,26 @@ void check_host_networking(const Model& model, DiagnosticSink& sink) {
 void check_wildcard_addresses(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
     if (model.runners.contains(model.id_of(*service))) continue;  // a proxy is meant for external clients
-    for (const auto& [name, port] : service.ports())
-      if (const auto address = port.address().uniform(); address == "0.0.0.0" && !port.allow_from())
+    for (const auto& [name, port] : service.ports()) {
+      if (const auto address = port.address().uniform(); address == "0.0.0.0" && !port.allow_from()) {
         sink.report(catalog::wildcard_address, address.span(), name, service->path)
             .with_note(service->span, "the service is declared here")
             .with_hint("remove `address` to publish the port only on the host's address from `machines`")
             .with_fix(diagnostics::removal_fix(address.span()));
+      }
+    }
   }
 }
 
 void check_secret_arguments(const Model& model, DiagnosticSink& sink) {
   const auto check = [&](const Declaration& owner, model::ListView<AnyView> arguments) {
     const auto mark = sink.mark();
-    for (const auto argument : arguments)
-      if (std::ranges::any_of(argument.variants(), model::is_template))
+    for (const auto argument : arguments) {
+      if (std::ranges::any_of(argument.variants(), model::is_template)) {
         sink.report(catalog::secret_in_arguments, argument.span(), owner.path)
             .with_hint("pass it in `env` or in a file, unless the program accepts only an argument");
+      }
+    }
     model::attach_owner(owner, mark, sink);
   };
   for (const auto workload : all<Workload>(model)) check(*workload, workload.args());
@@ -266,23 +295,27 @@ void check_docker_env(const Model& model, DiagnosticSink& sink) {
 
 /// Anyone who can launch a task through the control plane has root access to every agent.
 void check_open_routes(const Model& model, DiagnosticSink& sink) {
-  for (const auto proxy : all<ProxyView>(model))
-    for (const auto& [name, route] : proxy.route())
-      if (const auto target = is_unrestricted(route) ? control_plane_behind(model, route) : std::nullopt)
+  for (const auto proxy : all<ProxyView>(model)) {
+    for (const auto& [name, route] : proxy.route()) {
+      if (const auto target = is_unrestricted(route) ? control_plane_behind(model, route) : std::nullopt) {
         sink.report(catalog::open_route, route.span(), name, target->name)
             .with_note(target->span, "this server can launch tasks on the agents")
             .with_hint(
                 "restrict access with `allow_from = [\"10.0.0.0/8\"]`, or set `auth` to a secret with "
                 "`user:hash` lines")
             .with_fix(diagnostics::insertion_fix(route.key_span(), "allow_from = [\"10.0.0.0/8\"]"));
+      }
+    }
+  }
 }
 
 /// Secrets in the source end up in the generated directory, which is usually committed. Images are checked
 /// when their Dockerfiles are generated.
 void check_literal_secrets(const Model& model, DiagnosticSink& sink) {
   for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job,
-                          schema::BlockType::slaves, schema::BlockType::volume})
+                          schema::BlockType::slaves, schema::BlockType::volume}) {
     for (const auto id : model.of_kind(kind)) SecretSearch(model, model[id], sink).run();
+  }
 }
 
 }  // namespace herdc::checks

@@ -35,51 +35,69 @@ std::set<Locator> locators_of(const Model& model, HostId id) {
   std::set<Locator> locators;
   if (!ssh.is_local) locators.emplace(jump_host, ssh.host, ssh.port.value_or(default_port));
   // A private address identifies a machine only together with its jump host.
-  if (const auto& address = model.hosts[id].address; !address.empty())
+  if (const auto& address = model.hosts[id].address; !address.empty()) {
     locators.emplace(topology::is_public_address(address) ? "" : jump_host, address, default_port);
+  }
   return locators;
 }
 
 std::map<HostId, Footprint> footprints_of(const Model& model) {
   std::map<HostId, Footprint> footprints;
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-    for (const auto group : model.of_kind(kind))
-      for (const auto id : model.hosts_of(group))
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+    for (const auto group : model.of_kind(kind)) {
+      for (const auto id : model.hosts_of(group)) {
         footprints[id] = {&model.hosts[id], kind == schema::BlockType::slaves, locators_of(model, id)};
-  for (const auto service : all<ServiceView>(model))
+      }
+    }
+  }
+  for (const auto service : all<ServiceView>(model)) {
     for (const auto host : service.on()) {
       auto& footprint = footprints[*host];
       footprint.containers.insert(service->name);
-      for (const auto& [name, entry] : service.ports().items())
-        if (const auto port = model::taken_port(model, *service, entry, *host))
+      for (const auto& [name, entry] : service.ports().items()) {
+        if (const auto port = model::taken_port(model, *service, entry, *host)) {
           footprint.ports.push_back(*port);
+        }
+      }
     }
+  }
   const auto mounts = model::mounts_by_host(model);
-  for (auto& [id, footprint] : footprints)
-    for (const auto& mount : mounts[id.index])
+  for (auto& [id, footprint] : footprints) {
+    for (const auto& mount : mounts[id.index]) {
       if (!mount.read_only && !mount.path.empty()) footprint.paths.insert(mount.path);
+    }
+  }
   return footprints;
 }
 
 /// Describes each conflict between two footprints on one machine.
 std::set<std::string> conflicts_between(const Footprint& ours, const Footprint& theirs) {
   std::set<std::string> conflicts;
-  if (const auto [first, second] = std::minmax(ours.host->name, theirs.host->name); first != second)
+  if (const auto [first, second] = std::minmax(ours.host->name, theirs.host->name); first != second) {
     conflicts.insert(
         fmt::format("a host has only one name, but this one is both `{}` and `{}`", first, second));
+  }
   if (ours.is_agent && theirs.is_agent) conflicts.insert("both provision it as an agent");
-  for (const auto& name : ours.containers)
-    if (theirs.containers.contains(name))
+  for (const auto& name : ours.containers) {
+    if (theirs.containers.contains(name)) {
       conflicts.insert(fmt::format("both run a container named `{}`", name));
-  for (const auto& port : ours.ports)
-    for (const auto& other : theirs.ports)
-      if (model::ports_conflict(port, other))
+    }
+  }
+  for (const auto& port : ours.ports) {
+    for (const auto& other : theirs.ports) {
+      if (model::ports_conflict(port, other)) {
         conflicts.insert(
             fmt::format("both use port {}/{}", std::max(port.number, other.number), port.protocol));
-  for (const auto& path : ours.paths)
-    for (const auto& other : theirs.paths)
-      if (is_within(path, other) || is_within(other, path))
+      }
+    }
+  }
+  for (const auto& path : ours.paths) {
+    for (const auto& other : theirs.paths) {
+      if (is_within(path, other) || is_within(other, path)) {
         conflicts.insert(fmt::format("both write to `{}`", std::max(path, other)));
+      }
+    }
+  }
   return conflicts;
 }
 
@@ -88,12 +106,13 @@ std::set<std::string> conflicts_between(const Footprint& ours, const Footprint& 
 void check_shared_hosts(const Model& model, const Model& other, DiagnosticSink& sink) {
   const auto theirs = footprints_of(other);
   std::map<Locator, const Footprint*> by_locator;
-  for (const auto& [id, footprint] : theirs)
+  for (const auto& [id, footprint] : theirs) {
     for (const auto& locator : footprint.locators) by_locator.emplace(locator, &footprint);
+  }
 
   const auto [first, second] = std::minmax(model.environment, other.environment);
   std::set<DeclId> reported;
-  for (const auto& [id, ours] : footprints_of(model))
+  for (const auto& [id, ours] : footprints_of(model)) {
     for (const auto& locator : ours.locators) {
       const auto match = by_locator.find(locator);
       if (match == by_locator.end()) continue;
@@ -108,6 +127,7 @@ void check_shared_hosts(const Model& model, const Model& other, DiagnosticSink& 
       model::attach_owner(group, mark, sink);
       model::name_instances(model, mark, sink);
     }
+  }
 }
 
 }  // namespace herdc::checks

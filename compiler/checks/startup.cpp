@@ -40,8 +40,9 @@ bool describes_inbound_traffic(std::string_view variable) {
 }
 
 bool is_dns_server(Workload workload) {
-  for (const auto& [name, port] : workload.ports())
+  for (const auto& [name, port] : workload.ports()) {
     if (port.listen() == 53 || port.host_port() == 53) return true;
+  }
   return false;
 }
 
@@ -57,14 +58,19 @@ bool mentions_domain(const std::string& text, const std::string& name) {
 class CycleFinder {
  public:
   explicit CycleFinder(const Model& model) : model_(model), cluster_(model[model.cluster]) {
-    for (const auto proxy : all<ProxyView>(model))
-      for (const auto& [name, route] : proxy.route())
+    for (const auto proxy : all<ProxyView>(model)) {
+      for (const auto& [name, route] : proxy.route()) {
         if (const auto ports = topology::ports_of(route);
-            ports.size() == 1)  // else another target can answer
-          for (const auto& pattern : topology::patterns_of(name, route))
+            ports.size() == 1) {  // else another target can answer
+          for (const auto& pattern : topology::patterns_of(name, route)) {
             if (pattern.is_exact()) route_targets_[pattern.text] = ports.front()->owner;
-    for (const auto workload : all<Workload>(model))
+          }
+        }
+      }
+    }
+    for (const auto workload : all<Workload>(model)) {
       if (is_dns_server(workload)) dns_server_ = model.id_of(*workload);
+    }
   }
 
   void run(DiagnosticSink& sink) {
@@ -86,12 +92,15 @@ class CycleFinder {
     const auto zone = cluster_.domain();
     for (const auto& string : process_strings(workload)) {
       if (string.text.find('.') == std::string::npos || describes_inbound_traffic(string.name)) continue;
-      for (const auto& [name, target] : route_targets_)
-        if ((target != id || is_fetched_at_startup(string)) && mentions_domain(string.text, name))
+      for (const auto& [name, target] : route_targets_) {
+        if ((target != id || is_fetched_at_startup(string)) && mentions_domain(string.text, name)) {
           dependencies_.push_back({id, target, name, string.span, target == id});
+        }
+      }
       if (zone && dns_server_.valid() && dns_server_ != id &&
-          string.text.find("." + *zone) != std::string::npos)
+          string.text.find("." + *zone) != std::string::npos) {
         dependencies_.push_back({id, dns_server_, "*." + *zone, string.span});
+      }
     }
   }
 
@@ -100,15 +109,18 @@ class CycleFinder {
     const auto registry = cluster_.registry();
     if (!registry) return;
     const auto route = route_targets_.find(registry->substr(0, registry->find_first_of(":/")));
-    if (route != route_targets_.end() && model_[route->second].kind == schema::BlockType::app)
+    if (route != route_targets_.end() && model_[route->second].kind == schema::BlockType::app) {
       dependencies_.push_back({route->second, route->second, *registry, registry.span(), true, true});
+    }
   }
 
   void build_graph() {
-    for (const auto& edge : model_.edges)
+    for (const auto& edge : model_.edges) {
       if ((edge.kind == model::EdgeKind::starts || edge.kind == model::EdgeKind::reads) &&
-          !topology::is_server(model_, edge.from))
+          !topology::is_server(model_, edge.from)) {
         add_edge(edge.from, edge.to, true);
+      }
+    }
     const auto marathons = topology::marathons_of(model_);
     for (const auto& dependency : dependencies_) {
       add_edge(dependency.from, dependency.to, dependency.certain);
@@ -125,8 +137,9 @@ class CycleFinder {
 
   /// Two workloads that only know each other's address, such as a shop and its login service, still start.
   bool blocks_startup(const NameDependency& dependency, const std::vector<DeclId>& path) const {
-    for (std::size_t i = 1; i < path.size(); ++i)
+    for (std::size_t i = 1; i < path.size(); ++i) {
       if (certain_edges_.contains({path[i - 1], path[i]})) return true;
+    }
     return dependency.certain;
   }
 
@@ -134,10 +147,13 @@ class CycleFinder {
   std::vector<DeclId> path_back(const NameDependency& dependency) const {
     std::map<DeclId, DeclId> parent{{dependency.to, dependency.to}};
     std::vector<DeclId> queue{dependency.to};
-    for (std::size_t i = 0; i < queue.size() && !parent.contains(dependency.from); ++i)
-      if (const auto next = waits_for_.find(queue[i]); next != waits_for_.end())
-        for (const auto id : next->second)
+    for (std::size_t i = 0; i < queue.size() && !parent.contains(dependency.from); ++i) {
+      if (const auto next = waits_for_.find(queue[i]); next != waits_for_.end()) {
+        for (const auto id : next->second) {
           if (parent.emplace(id, queue[i]).second) queue.push_back(id);
+        }
+      }
+    }
     if (!parent.contains(dependency.from)) return {};
     std::vector<DeclId> path{dependency.from};
     while (path.back() != dependency.to) path.push_back(parent.at(path.back()));
@@ -187,11 +203,14 @@ struct AfterEntry {
 /// Returns the entries of all clusters, because a component may be used in several of them.
 std::vector<AfterEntry> after_entries(const Model& model) {
   std::vector<AfterEntry> entries;
-  for (const auto& declaration : model.declarations)
-    for (const auto entry : model::as<ServiceView>(declaration).after())
+  for (const auto& declaration : model.declarations) {
+    for (const auto entry : model::as<ServiceView>(declaration).after()) {
       // A deployment enforces the order of jobs across hosts.
-      if (!model.jobs.contains(model.id_of(declaration)) && !model.jobs.contains(*entry))
+      if (!model.jobs.contains(model.id_of(declaration)) && !model.jobs.contains(*entry)) {
         entries.push_back({model.id_of(declaration), *entry, entry.span()});
+      }
+    }
+  }
   return entries;
 }
 
@@ -199,14 +218,16 @@ std::vector<AfterEntry> after_entries(const Model& model) {
 class StartOrder {
  public:
   explicit StartOrder(const Model& model) {
-    for (const auto* edges : {&model.edges, &model.outside_edges})
+    for (const auto* edges : {&model.edges, &model.outside_edges}) {
       for (const auto& edge : *edges) {
         if (edge.kind != model::EdgeKind::starts) continue;
         earlier_.emplace(edge.from, edge.to);
         later_.emplace(edge.to, edge.from);
-        if (!edge.named_in_after || model::share_a_host(model, edge.from, edge.to))
+        if (!edge.named_in_after || model::share_a_host(model, edge.from, edge.to)) {
           enforced_.emplace(edge.from, edge.to);
+        }
       }
+    }
   }
 
   std::set<DeclId> predecessors(DeclId service) const { return reachable(service, earlier_); }
@@ -234,8 +255,9 @@ class StartOrder {
     while (!pending.empty()) {
       const auto [first, last] = edges.equal_range(pending.back());
       pending.pop_back();
-      for (auto edge = first; edge != last; ++edge)
+      for (auto edge = first; edge != last; ++edge) {
         if (seen.insert(edge->second).second) pending.push_back(edge->second);
+      }
     }
     return seen;
   }
@@ -249,12 +271,16 @@ class StartOrder {
 bool has_effect(const Model& model, StartOrder& order, const AfterEntry& entry) {
   if (model::share_a_host(model, entry.later, entry.earlier)) return true;
   std::multimap<HostId, DeclId> earlier_on_host;
-  for (const auto id : order.predecessors(entry.earlier))
+  for (const auto id : order.predecessors(entry.earlier)) {
     for (const auto host : model.hosts_of(id)) earlier_on_host.emplace(host, id);
-  for (const auto later : order.successors(entry.later))
-    for (const auto host : model.hosts_of(later))
-      for (auto [earlier, last] = earlier_on_host.equal_range(host); earlier != last; ++earlier)
+  }
+  for (const auto later : order.successors(entry.later)) {
+    for (const auto host : model.hosts_of(later)) {
+      for (auto [earlier, last] = earlier_on_host.equal_range(host); earlier != last; ++earlier) {
         if (!order.enforced_predecessors(later).contains(earlier->second)) return true;
+      }
+    }
+  }
   return false;
 }
 
@@ -271,8 +297,9 @@ void check_ineffective_after(const Model& model, DiagnosticSink& sink) {
   if (entries.empty()) return;
   StartOrder order(model);
   std::set<std::pair<FileId, std::uint32_t>> effective;
-  for (const auto& entry : entries)
+  for (const auto& entry : entries) {
     if (has_effect(model, order, entry)) effective.insert(entry.source());
+  }
   for (const auto& entry : entries) {
     const ServiceView later(model[entry.later]), earlier(model[entry.earlier]);
     if (!later->in_use || effective.contains(entry.source())) continue;

@@ -40,13 +40,15 @@ void check_prepared_directory(const Model& model, DeclId service, PathView path,
     const auto machines = model::as<model::MachinesView>(model[id]);
     // A list without any volume's path has only parent directories, such as the mount point of a disk.
     if (std::ranges::none_of(machines.directories(),
-                             [&](PathView entry) { return volume_paths.contains(*entry); }))
+                             [&](PathView entry) { return volume_paths.contains(*entry); })) {
       continue;
-    if (const auto similar = similar_directory(machines, *path))
+    }
+    if (const auto similar = similar_directory(machines, *path)) {
       sink.report(catalog::unprepared_directory, path.span(), *path, machines->path)
           .with_note(similar.span(), fmt::format("`{}` is created instead", *similar))
           .with_hint("use the prepared directory; otherwise the data may end up on another disk")
           .with_fix(diagnostics::replacement_fix(path.span(), fmt::format("\"{}\"", *similar)));
+    }
   }
 }
 
@@ -93,10 +95,12 @@ void report_overlap(const Model& model, const HostMount& first, const HostMount&
 /// because other files that were copied there may have been needed only during the build.
 PathView hidden_path(const Model& model, ImageRef reference, const std::string& target, bool is_tmpfs) {
   for (const auto image : image_chain(model, reference)) {
-    for (const auto step : image.steps())
+    for (const auto step : image.steps()) {
       if (!is_tmpfs && step.to() && is_within(*step.to(), target)) return step.to();
-    if (const auto program = image.entrypoint().front(); program && is_within(*program, target))
+    }
+    if (const auto program = image.entrypoint().front(); program && is_within(*program, target)) {
       return program;
+    }
   }
   return {};
 }
@@ -135,8 +139,9 @@ void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file
                       static_cast<std::uint32_t>(word.range.end)};
       for (const auto& item : split(replace_all(replace_all(word.text, "[", ","), "]", ","), ",")) {
         const auto path = replace_all(item, "\"", "");
-        if (path.starts_with('/') && path.find('$') == std::string::npos)
+        if (path.starts_with('/') && path.find('$') == std::string::npos) {
           directories.push_back({path, span, true});
+        }
       }
     }
   }
@@ -147,9 +152,11 @@ void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file
 std::vector<DataDirectory> data_directories(const Model& model, Workload workload) {
   std::vector<DataDirectory> directories;
   for (const auto id : model::image_lineage(model, *workload)) {
-    if (const auto* settings = model::settings_of(model, id))
-      for (const auto& path : settings->volumes)
+    if (const auto* settings = model::settings_of(model, id)) {
+      for (const auto& path : settings->volumes) {
         directories.push_back({path.substr(0, path.find_last_not_of('/') + 1), model[id].span, true});
+      }
+    }
     const auto image = model::as<ImageView>(model[id]);
     for (const auto path : image.keeps()) directories.push_back({*path, path.span()});
     if (image.keeps()) break;
@@ -163,43 +170,51 @@ std::vector<DataDirectory> data_directories(const Model& model, Workload workloa
 /// If `directories` lists the paths of volumes, a volume just above or below an entry is probably a typo.
 void check_prepared_directories(const Model& model, DiagnosticSink& sink) {
   std::set<std::string> volume_paths;
-  for (const auto volume : all<VolumeView>(model))
+  for (const auto volume : all<VolumeView>(model)) {
     if (const auto path = volume.host_path().uniform()) volume_paths.insert(*path);
+  }
   for (const auto& edge : model.edges) {
     if (edge.kind != model::EdgeKind::mounts || model[edge.from].kind != schema::BlockType::service) continue;
-    if (const auto path = VolumeView(model[edge.to]).host_path().uniform())
+    if (const auto path = VolumeView(model[edge.to]).host_path().uniform()) {
       check_prepared_directory(model, edge.from, path, volume_paths, sink);
+    }
   }
 }
 
 /// Two writers that do not know about each other can corrupt a directory.
 void check_shared_directories(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;  // the volumes of the outer directories
-  for (const auto& mounts : model::mounts_by_host(model))
-    for (std::size_t i = 0; i < mounts.size(); ++i)
+  for (const auto& mounts : model::mounts_by_host(model)) {
+    for (std::size_t i = 0; i < mounts.size(); ++i) {
       for (std::size_t k = 0; k < i; ++k) {
         const auto &one = mounts[k], &other = mounts[i];
         // Preparing or restoring the data of another container is a purpose of jobs.
         if (one.service != other.service &&
-            (model.jobs.contains(one.service) || model.jobs.contains(other.service)))
+            (model.jobs.contains(one.service) || model.jobs.contains(other.service))) {
           continue;
-        if (!writes_overlap(one, other) || reported.contains(one.volume) || reported.contains(other.volume))
+        }
+        if (!writes_overlap(one, other) || reported.contains(one.volume) || reported.contains(other.volume)) {
           continue;
+        }
         if (one.path.size() <= other.path.size()) reported.insert(one.volume);
         if (other.path.size() <= one.path.size()) reported.insert(other.volume);
         const bool in_source_order = host_path_span(model, one) < host_path_span(model, other) ||
                                      (one.volume == other.volume && one.span < other.span);
         report_overlap(model, in_source_order ? one : other, in_source_order ? other : one, sink);
       }
+    }
+  }
 }
 
 /// A mount replaces everything that the image has below its target.
 void check_hidden_files(const Model& model, DiagnosticSink& sink) {
   for (const auto workload : all<Workload>(model)) {
-    for (const auto& [target, mount] : workload.mounts())
+    for (const auto& [target, mount] : workload.mounts()) {
       check_mount_target(model, workload, target, mount.key_span(), false, sink);
-    for (const auto& [target, tmpfs] : workload.tmpfs())
+    }
+    for (const auto& [target, tmpfs] : workload.tmpfs()) {
       check_mount_target(model, workload, target, tmpfs.key_span(), true, sink);
+    }
   }
 }
 
@@ -211,12 +226,14 @@ void check_recorded_settings(const Model& model, DiagnosticSink& sink) {
     if (lineage.empty()) continue;
     const auto& base = model[lineage.back()];
     if (base.kind != schema::BlockType::base || base.library ||
-        model::settings_of(model, lineage.back()) != nullptr)
+        model::settings_of(model, lineage.back()) != nullptr) {
       continue;
+    }
     const auto name = model::name_of_base(base);
     if (!name || is_plain_distribution(name->repository) || model::digest_for(model, *name).empty() ||
-        !reported.insert(lineage.back()).second)
+        !reported.insert(lineage.back()).second) {
       continue;
+    }
     sink.report(catalog::unknown_image_settings, base.is_inline ? workload.image().span() : base.span,
                 name->text())
         .with_hint("run `herdc lock` with access to the registry; it keeps the digest");
@@ -229,10 +246,11 @@ void check_persistent_data(const Model& model, DiagnosticSink& sink) {
     if (model::job_of(model, workload)) continue;  // it may only run a client, such as pg_dump
     const auto mounts = workload.mounts();
     auto lost = data_directories(model, workload);
-    for (const auto& mount : mounts)
+    for (const auto& mount : mounts) {
       std::erase_if(lost, [&](const auto& directory) {
         return directory.is_volume ? directory.path == mount.first : is_within(directory.path, mount.first);
       });
+    }
     std::erase_if(lost, [&](const auto& directory) {
       return directory.is_volume && workload.tmpfs().contains(directory.path);
     });
@@ -252,19 +270,23 @@ void check_backups(const Model& model, DiagnosticSink& sink) {
   for (const auto& declaration : model.declarations) {
     const auto on_host = model::job_of(model, declaration);
     if (const auto job = on_host ? on_host : model::as<model::JobView>(declaration);
-        job && declaration.in_use && model::mode_of(job) == model::JobMode::scheduled)
+        job && declaration.in_use && model::mode_of(job) == model::JobMode::scheduled) {
       for (const auto service : job.backs_up()) backed_up.insert(*service);
+    }
   }
   for (const auto service : all<ServiceView>(model)) {
-    if (backed_up.contains(model.id_of(service)) || model::job_of(model, service) || service.mounts().empty())
+    if (backed_up.contains(model.id_of(service)) || model::job_of(model, service) ||
+        service.mounts().empty()) {
       continue;
+    }
     for (const auto id : model::image_lineage(model, *service)) {
       const auto database = model::as<ImageView>(model[id]).database();
-      if (database.is_true())
+      if (database.is_true()) {
         sink.report(catalog::no_backup, service->span, service->path)
             .with_hint(
                 "set the `backup` of its component, or list the service in the `backs_up` of a scheduled "
                 "job");
+      }
       if (database.exists()) break;
     }
   }
@@ -276,54 +298,64 @@ void check_forgotten_requires_mount(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
   for (std::uint32_t host = 0; host < by_host.size(); ++host) {
     std::vector<PathView> disks;
-    for (const auto& mount : by_host[host])
-      if (const auto disk = VolumeView(model[mount.volume]).requires_mount().at(HostId{host}))
+    for (const auto& mount : by_host[host]) {
+      if (const auto disk = VolumeView(model[mount.volume]).requires_mount().at(HostId{host})) {
         disks.push_back(disk);
-    for (const auto& mount : by_host[host])
+      }
+    }
+    for (const auto& mount : by_host[host]) {
       for (const auto disk : disks) {
         const VolumeView volume(model[mount.volume]);
-        if (volume.requires_mount() || !is_within(mount.path, *disk) || !reported.insert(mount.volume).second)
+        if (volume.requires_mount() || !is_within(mount.path, *disk) ||
+            !reported.insert(mount.volume).second) {
           continue;
+        }
         const auto field = fmt::format("requires_mount = \"{}\"", *disk);
         sink.report(catalog::forgotten_requires_mount, volume.host_path().span(), volume->path, *disk)
             .with_note(disk.span(), "another volume on the same disk requires it")
             .with_hint(fmt::format("add `{}` to this volume", field))
             .with_fix(diagnostics::insertion_fix(volume->span, field));
       }
+    }
   }
 }
 
 /// Optional: every host directory must name its disk.
 void check_requires_mount(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
-  for (const auto& mounts : model::mounts_by_host(model))
+  for (const auto& mounts : model::mounts_by_host(model)) {
     for (const auto& mount : mounts) {
       const VolumeView volume(model[mount.volume]);
-      if (volume.host_path().is_set() && !volume.requires_mount() && reported.insert(mount.volume).second)
+      if (volume.host_path().is_set() && !volume.requires_mount() && reported.insert(mount.volume).second) {
         sink.report(catalog::no_requires_mount, volume.host_path().span(), volume->path)
             .with_hint(
                 "add a mount point, such as `requires_mount = \"/disk/ssd\"`, so that no data is written to "
                 "the "
                 "root disk while that disk is not mounted");
+      }
     }
+  }
 }
 
 /// A route over instances that each store their own data gives inconsistent answers.
 void check_balanced_state(const Model& model, DiagnosticSink& sink) {
-  for (const auto proxy : all<ProxyView>(model))
-    for (const auto& [name, route] : proxy.route())
+  for (const auto proxy : all<ProxyView>(model)) {
+    for (const auto& [name, route] : proxy.route()) {
       for (const auto port : topology::ports_of(route)) {
         const auto target = model::as<Workload>(model[port->owner]);
         if (!target || route.only() || instance_count(target) <= 1 ||
             model::replication_of(model, *target).mode != model::Replication::Mode::unknown ||
-            data_directories(model, target).empty())
+            data_directories(model, target).empty()) {
           continue;
+        }
         sink.report(catalog::unknown_replication, port.span(), name, instance_count(target), target->path)
             .with_note(target->span, "its image keeps data, and `replication` is not set")
             .with_hint(
                 "run one instance, or set `replication` to \"replicated\" or \"stateless\" if any instance "
                 "can answer any request");
       }
+    }
+  }
 }
 
 }  // namespace herdc::checks

@@ -30,8 +30,9 @@ bool is_usable(const Network& network, std::uint32_t address) {
 std::string name_in_zone(std::string_view text, const std::string& zone) {
   for (auto begin = text.begin(); begin != text.end();) {
     const auto end = std::find_if_not(begin, text.end(), is_host_character);
-    if (const auto word = to_lower(std::string(begin, end)); word == zone || word.ends_with("." + zone))
+    if (const auto word = to_lower(std::string(begin, end)); word == zone || word.ends_with("." + zone)) {
       return word;
+    }
     begin = std::find_if(end, text.end(), is_host_character);
   }
   return "";
@@ -50,17 +51,20 @@ class NetworkValidator {
     for (const auto kind : server_kinds) check_servers(kind);
     if (const auto dns = topology::server_block<model::DnsView>(model_)) check_dns_cycles(dns);
     // Their backends rely on valid networks and unique addresses.
-    if (!invalid_.empty())
-      for (const auto kind : server_kinds)
+    if (!invalid_.empty()) {
+      for (const auto kind : server_kinds) {
         for (const auto id : model_.of_kind(kind)) invalid_.insert(id);
+      }
+    }
     return {invalid_.begin(), invalid_.end()};
   }
 
  private:
   /// Returns where the address or MAC address of `host` is written.
   Span span_of(const model::Host& host, const std::string& field) const {
-    if (const auto own = host.fields.find(field); own != host.fields.end() && !own->second.is_none())
+    if (const auto own = host.fields.find(field); own != host.fields.end() && !own->second.is_none()) {
       return own->second.span;
+    }
     const auto& group = model_[host.machines];
     return model::field_span(group, *schema::find_field(group.kind, field));
   }
@@ -76,8 +80,9 @@ class NetworkValidator {
               .with_hint(
                   "give each host its own: `hosts = { \"NAME\" = { mac = \"…\" } }`, or use an inventory "
                   "file");
-      if (const auto first = span_of(*owner->second, "mac"); first != span_of(host, "mac"))
+      if (const auto first = span_of(*owner->second, "mac"); first != span_of(host, "mac")) {
         error.with_note(first, "first used here");
+      }
       invalid_.insert(host.machines);
     }
   }
@@ -95,11 +100,13 @@ class NetworkValidator {
     const auto first = block.dynamic().first(), last = block.dynamic().last();
     if (first && check_usable(network, "the start of the dynamic range", *first, first.span()) &&
         check_usable(network, "the end of the dynamic range", *last, last.span()) &&
-        address_number(*last) < address_number(*first))
+        address_number(*last) < address_number(*first)) {
       sink_.report(catalog::out_of_range, last.span(), "last", "at least " + *first, *last)
           .with_hint("swap `first` and `last`");
-    if (const auto gateway = block.gateway(); gateway && sink_.mark() == mark)
+    }
+    if (const auto gateway = block.gateway(); gateway && sink_.mark() == mark) {
       check_static(&network, "the gateway", *gateway, gateway.span());
+    }
     if (sink_.mark() != mark) invalid_.insert(model_.id_of(*block));
   }
 
@@ -126,8 +133,9 @@ class NetworkValidator {
     if (!check_usable(*network, subject, address, span)) return false;
     const auto range = network->block.dynamic();
     const auto number = address_number(address);
-    if (!range || number < address_number(*range.first()) || number > address_number(*range.last()))
+    if (!range || number < address_number(*range.first()) || number > address_number(*range.last())) {
       return true;
+    }
     sink_.report(catalog::address_in_dynamic_range, span, subject, address, network->block->path)
         .with_note(range.span(), "the range is defined here")
         .with_hint("DHCP could lease the address to another client; move the address or the range");
@@ -136,18 +144,22 @@ class NetworkValidator {
 
   void check_addresses() {
     if (networks_.empty()) return;
-    for (const auto& host : model_.hosts)
+    for (const auto& host : model_.hosts) {
       if (!host.address.empty() && model_[host.machines].in_use && !invalid_.contains(host.machines) &&
           !check_static(topology::network_of(networks_, host.address),
                         fmt::format("the address of `{}`", host.name), host.address,
-                        span_of(host, "address")))
+                        span_of(host, "address"))) {
         invalid_.insert(host.machines);
-    for (const auto proxy : all<ProxyView>(model_))
+      }
+    }
+    for (const auto proxy : all<ProxyView>(model_)) {
       if (const auto address = proxy.vip().address();
           address &&
           !check_static(topology::network_of(networks_, *address),
-                        fmt::format("the virtual IP of `{}`", proxy->path), *address, address.span()))
+                        fmt::format("the virtual IP of `{}`", proxy->path), *address, address.span())) {
         invalid_.insert(model_.id_of(*proxy));
+      }
+    }
   }
 
   void require(DeclId id, Span span, const std::string& what, const std::string& hint) {
@@ -177,18 +189,20 @@ class NetworkValidator {
     const auto source = model::AnyView(block.find(*schema::find_field(kind, "source"))).as<DeclId>();
     if (source && model_[*source].valid) {
       const auto port = ServiceView(model_[*source]).ports()["http"];
-      if (!port || port.publish() == false)
+      if (!port || port.publish() == false) {
         require(id, source.span(), "a `source` that publishes a port named `http`",
                 "use a service from `std.nginx.git`");
+      }
     }
     if (kind != BlockType::dhcp) return;
     const auto lacks_address = [&](const model::Host& host) {
       return !host.mac.empty() && host.address.empty() && model_[host.machines].in_use &&
              model_[host.machines].valid;
     };
-    if (const auto host = std::ranges::find_if(model_.hosts, lacks_address); host != model_.hosts.end())
+    if (const auto host = std::ranges::find_if(model_.hosts, lacks_address); host != model_.hosts.end()) {
       require(id, span_of(*host, "mac"), fmt::format("an `address` for `{}`, which has a `mac`", host->name),
               "set `address`, which DHCP then reserves for the host");
+    }
   }
 
   void report_cycle(model::DnsView dns, Span span, const std::string& reason, const std::string& hint) {
@@ -200,24 +214,29 @@ class NetworkValidator {
 
   /// The servers must be able to start, and to receive a fix for a wrong zone, while no name resolves.
   void check_dns_cycles(model::DnsView dns) {
-    for (const auto& network : networks_)
-      for (const auto upstream : network.block.upstream_dns())
-        for (const auto host : dns.on())
-          if (model_.hosts[*host].address == *upstream)
+    for (const auto& network : networks_) {
+      for (const auto upstream : network.block.upstream_dns()) {
+        for (const auto host : dns.on()) {
+          if (model_.hosts[*host].address == *upstream) {
             return report_cycle(
                 dns, upstream.span(),
                 fmt::format("it forwards queries to its own host `{}`", model_.hosts[*host].name),
                 "list only resolvers outside the cluster in `upstream_dns`");
+          }
+        }
+      }
+    }
     if (!model_.cluster.valid()) return;
     const model::ClusterView cluster(model_[model_.cluster]);
     if (!cluster.domain()) return;
     const auto zone = to_lower(*cluster.domain());
-    if (const auto name = name_in_zone(cluster.registry().value_or(""), zone); !name.empty())
+    if (const auto name = name_in_zone(cluster.registry().value_or(""), zone); !name.empty()) {
       report_cycle(dns, cluster.registry().span(), fmt::format("its image is pulled from `{}`", name),
                    "use the registry's IP address, or a name outside the cluster's domain");
+    }
     const auto source = model::as<ServiceView>(model_, dns.source());
     if (!source || !source->valid || source->is_set(schema::field::service::dns)) return;
-    for (const auto host : source.on())
+    for (const auto host : source.on()) {
       for (const auto& string : process_strings(source, *host)) {
         const auto name = name_in_zone(string.text, zone);
         if (name.empty() || !is_fetched_at_startup(string) || source.extra_hosts().contains(name)) continue;
@@ -227,6 +246,7 @@ class NetworkValidator {
             fmt::format("use an IP address, or add `extra_hosts {{ \"{}\" = \"ADDRESS\" }}` to `{}`", name,
                         source->path));
       }
+    }
   }
 
   const Model& model_;

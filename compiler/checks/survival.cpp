@@ -67,14 +67,17 @@ std::vector<model::Edge> runtime_dependencies(const Model& model) {
 std::map<std::string, HostSet> configured_hosts(const Model& model, Workload client,
                                                 const HostSet& candidates) {
   std::map<std::string, HostSet> settings;
-  for (const auto own : client.is_app() ? std::vector{HostId{}} : ServiceView(*client).on().to_vector())
+  for (const auto own : client.is_app() ? std::vector{HostId{}} : ServiceView(*client).on().to_vector()) {
     for (const auto& string : process_strings(client, own)) {
       HostSet mentioned;
-      for (const auto host : candidates)
+      for (const auto host : candidates) {
         if (mentions_host(string.text, model.hosts[host])) mentioned.insert(host);
-      if (!mentioned.empty() && mentioned != HostSet{own})
+      }
+      if (!mentioned.empty() && mentioned != HostSet{own}) {
         settings[std::string(strip_trailing_digits(string.name))].merge(mentioned);
+      }
     }
+  }
   return settings;
 }
 
@@ -85,11 +88,13 @@ std::set<HostSet> partial_host_lists(const Model& model, Workload client,
   HostSet candidates;
   for (const auto& hosts : servers) candidates.insert(hosts.begin(), hosts.end());
   std::set<HostSet> lists;
-  for (const auto& [name, known] : configured_hosts(model, client, candidates))
+  for (const auto& [name, known] : configured_hosts(model, client, candidates)) {
     if (!contains(servers, known) && std::ranges::any_of(servers, [&](const HostSet& hosts) {
           return std::ranges::includes(hosts, known);
-        }))
+        })) {
       lists.insert(known);
+    }
+  }
   return lists;
 }
 
@@ -148,9 +153,10 @@ class FailureSearch {
     for (const auto& [key, workloads] : groups) {
       const auto& [hosts, is_ensemble] = key;
       add_outage({workloads, hosts.size(), Effect::stopped}, hosts);
-      if (is_ensemble && hosts.size() > 1)
+      if (is_ensemble && hosts.size() > 1) {
         add_outage({workloads, hosts.size() - topology::quorum_of(hosts.size()) + 1, Effect::no_quorum},
                    hosts);
+      }
     }
   }
 
@@ -164,9 +170,11 @@ class FailureSearch {
       const auto hosts = model_.hosts_of(edge.to);
       servers_of[edge.from].emplace_back(hosts.begin(), hosts.end());
     }
-    for (const auto& [client, servers] : servers_of)
-      for (const auto& known : partial_host_lists(model_, Workload(model_[client]), servers))
+    for (const auto& [client, servers] : servers_of) {
+      for (const auto& known : partial_host_lists(model_, Workload(model_[client]), servers)) {
         add_outage({{client}, known.size(), Effect::cut_off}, {known.begin(), known.end()});
+      }
+    }
   }
 
   void add_outage(Outage outage, const std::vector<HostId>& hosts) {
@@ -176,8 +184,9 @@ class FailureSearch {
 
   std::vector<Contribution> contributions_of(const FailureDomain& failing) {
     std::map<std::size_t, std::size_t> counts;
-    for (const auto host : failing.hosts)
+    for (const auto host : failing.hosts) {
       for (const auto outage : outages_on_[host]) ++counts[outage];
+    }
     std::vector<Contribution> contributions;
     for (const auto& [outage, hosts] : counts) contributions.push_back({outage, hosts});
     return contributions;
@@ -187,13 +196,15 @@ class FailureSearch {
   /// removes most agents from the search.
   void prune() {
     std::vector<std::vector<std::size_t>> sizes(outages_.size());
-    for (const auto& contributions : contributions_)
+    for (const auto& contributions : contributions_) {
       for (const auto& [outage, hosts] : contributions) sizes[outage].push_back(hosts);
+    }
     std::vector<std::size_t> from_others(outages_.size());
     for (std::size_t outage = 0; outage < outages_.size(); ++outage) {
       std::ranges::sort(sizes[outage], std::greater());
-      for (std::size_t i = 0; i + 1 < max_failures_ && i < sizes[outage].size(); ++i)
+      for (std::size_t i = 0; i + 1 < max_failures_ && i < sizes[outage].size(); ++i) {
         from_others[outage] += sizes[outage][i];
+      }
     }
     for (std::size_t index = 0; index < domains_.size(); ++index) {
       std::erase_if(contributions_[index], [&](const Contribution& own) {
@@ -237,17 +248,20 @@ class FailureSearch {
   /// Records the current combination if each of its domains is necessary for some outage.
   void record() {
     std::set<std::size_t> outages, necessary;
-    for (const auto index : failed_)
-      for (const auto& [outage, hosts] : contributions_[index])
+    for (const auto index : failed_) {
+      for (const auto& [outage, hosts] : contributions_[index]) {
         if (failed_hosts_[outage] >= outages_[outage].threshold) outages.insert(outage);
+      }
+    }
     bool has_new_outage = false;
     for (const auto outage : outages) {
       std::size_t count = 0;
-      for (const auto index : failed_)
+      for (const auto index : failed_) {
         if (is_necessary(index, outage)) {
           necessary.insert(index);
           ++count;
         }
+      }
       has_new_outage = has_new_outage || count == failed_.size();
     }
     if (necessary.size() < failed_.size()) return;
@@ -260,21 +274,26 @@ class FailureSearch {
 
   Loss describe(const std::set<std::size_t>& outages) const {
     Loss loss;
-    for (const auto index : failed_)
+    for (const auto index : failed_) {
       (domains_[index].is_rack ? loss.racks : loss.machines).push_back(domains_[index].name);
+    }
     std::set<DeclId> affected;
     const auto collect = [&](Effect effect, std::vector<std::string>& paths) {
-      for (const auto outage : outages)
-        if (outages_[outage].effect == effect)
-          for (const auto id : outages_[outage].workloads)
+      for (const auto outage : outages) {
+        if (outages_[outage].effect == effect) {
+          for (const auto id : outages_[outage].workloads) {
             if (affected.insert(id).second) paths.push_back(model_[id].path);
+          }
+        }
+      }
     };
     collect(Effect::stopped, loss.lost);
     collect(Effect::no_quorum, loss.no_majority);
     collect(Effect::cut_off, loss.cut_off);
     add_dependents(std::move(affected), loss.cut_off);
-    for (auto* paths : {&loss.lost, &loss.no_majority, &loss.cut_off})
+    for (auto* paths : {&loss.lost, &loss.no_majority, &loss.cut_off}) {
       std::ranges::sort(*paths, NaturalLess{});
+    }
     return loss;
   }
 
@@ -285,11 +304,12 @@ class FailureSearch {
       const auto dependents = dependents_.find(pending.back());
       pending.pop_back();
       if (dependents == dependents_.end()) continue;
-      for (const auto id : dependents->second)
+      for (const auto id : dependents->second) {
         if (affected.insert(id).second) {
           pending.push_back(id);
           paths.push_back(model_[id].path);
         }
+      }
     }
   }
 
@@ -319,16 +339,18 @@ std::vector<Risk> find_risks(const Model& model) {
   std::vector<Risk> risks;
   for (const auto app : all<AppView>(model)) {
     const bool is_one = *app.instances() == 1, has_volume = topology::has_persistent_volume(model, app);
-    if (is_one && has_volume && !model::engine_with(model, app, &schema::EngineTraits::has_own_nodes))
+    if (is_one && has_volume && !model::engine_with(model, app, &schema::EngineTraits::has_own_nodes)) {
       risks.push_back({app->path, "its volume is on that host"});
-    else if (is_one && (has_volume || topology::exclusivity_of(model, app).single_writer))
+    } else if (is_one && (has_volume || topology::exclusivity_of(model, app).single_writer)) {
       risks.push_back({app->path, "it must not run twice, so it waits for that host"});
-    else if (const auto* engine = model::engine_with(model, app, &schema::EngineTraits::packs_tasks);
-             *app.instances() > 1 && engine != nullptr && !is_spread(app) && !topology::has_fixed_port(app))
+    } else if (const auto* engine = model::engine_with(model, app, &schema::EngineTraits::packs_tasks);
+               *app.instances() > 1 && engine != nullptr && !is_spread(app) &&
+               !topology::has_fixed_port(app)) {
       risks.push_back(
           {app->path,
            fmt::format("{} may place all of its tasks there; set `placement {{ one_per_host = true }}`",
                        engine->title)});
+    }
   }
   std::ranges::sort(risks, NaturalLess{}, &Risk::app);
   return risks;
@@ -336,10 +358,11 @@ std::vector<Risk> find_risks(const Model& model) {
 
 Result<std::vector<Loss>> find_losses(const Model& model, std::size_t max_failures) {
   auto found = FailureSearch(model, max_failures).run();
-  if (found.size() > max_losses)
+  if (found.size() > max_losses) {
     return Failure{
         fmt::format("more than {} combinations of up to {} failures have an effect; pass a smaller number",
                     max_losses, max_failures)};
+  }
   std::ranges::stable_sort(found, {},
                            [](const Loss& loss) { return loss.machines.size() + loss.racks.size(); });
   return found;

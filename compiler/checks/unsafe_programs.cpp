@@ -40,10 +40,12 @@ bool excludes_agents(const Model& model, ServiceView service, model::SlavesView 
   const bool is_needed = pool.masters() == model.id_of(*service) ||
                          (!service.provides() && model::unauthenticated(model, *service).is_true());
   if (!is_needed || service.ports().empty()) return false;
-  for (const auto& [name, port] : service.ports())
+  for (const auto& [name, port] : service.ports()) {
     if (!topology::is_private(port) &&
-        !(port.allow_from() && std::ranges::all_of(port.allow_from(), is_cluster)))
+        !(port.allow_from() && std::ranges::all_of(port.allow_from(), is_cluster))) {
       return false;
+    }
+  }
   return true;
 }
 
@@ -66,15 +68,17 @@ void check_safeguard(const Model& model, Workload workload, const std::string& n
   for (const auto& [other, pattern] : safeguard.only_if()) {
     const Regex regex(*pattern);  // an invalid one must not disable the rule
     if (regex.valid() && std::ranges::none_of(values_of(model, workload, other),
-                                              [&](AnyView value) { return may_match(value, regex); }))
+                                              [&](AnyView value) { return may_match(value, regex); })) {
       return;
+    }
   }
   const auto is_empty = [](AnyView value) {
     return !value || (value.as_string() && trim(*value.as_string(), " \t\n").empty());
   };
-  if (std::ranges::any_of(values_of(model, workload, name), is_empty))
+  if (std::ranges::any_of(values_of(model, workload, name), is_empty)) {
     sink.report(catalog::missing_safeguard, workload->span, workload->path, *safeguard.risk())
         .with_hint(*safeguard.fix());
+  }
 }
 
 }  // namespace
@@ -83,26 +87,32 @@ void check_safeguard(const Model& model, Workload workload, const std::string& n
 void check_unauthenticated_ports(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
     if (!model::unauthenticated(model, *service).is_true()) continue;
-    for (const auto& [name, port] : service.ports())
+    for (const auto& [name, port] : service.ports()) {
       if (report_opened(*service, port.allow_from(), sink)) break;
+    }
   }
-  for (const auto pool : all<model::SlavesView>(model))
+  for (const auto pool : all<model::SlavesView>(model)) {
     if (const auto hosts = model.hosts_of(model.id_of(*pool));
-        !hosts.empty() && topology::agent_port(model, *pool, hosts.front()))
+        !hosts.empty() && topology::agent_port(model, *pool, hosts.front())) {
       report_opened(*pool, pool.allow_from(), sink);
-  for (const auto app : all<AppView>(model))
-    if (model::unauthenticated(model, *app).is_true() && !app.ports().empty())
+    }
+  }
+  for (const auto app : all<AppView>(model)) {
+    if (model::unauthenticated(model, *app).is_true() && !app.ports().empty()) {
       sink.report(catalog::unrestrictable_port, app->span, app->path)
           .with_hint(
               "`allow_from` cannot restrict the ports of an app; keep the agents on a private network");
+    }
+  }
 }
 
 /// `allow_from = "cluster"` admits only the declared addresses, so it locks out an agent that has none.
 void check_agent_addresses(const Model& model, DiagnosticSink& sink) {
   for (const auto pool : all<model::SlavesView>(model)) {
     if (std::ranges::none_of(model.hosts_of(model.id_of(*pool)),
-                             [&](HostId host) { return model.hosts[host].address.empty(); }))
+                             [&](HostId host) { return model.hosts[host].address.empty(); })) {
       continue;
+    }
     for (const auto service : all<ServiceView>(model)) {
       if (!excludes_agents(model, service, pool)) continue;
       sink.report(catalog::agents_not_admitted, pool->span, pool->path, service->path)
@@ -116,16 +126,21 @@ void check_agent_addresses(const Model& model, DiagnosticSink& sink) {
 }
 
 void check_safeguards(const Model& model, DiagnosticSink& sink) {
-  for (const auto workload : all<Workload>(model))
-    for (const auto id : model::image_lineage(model, *workload))
-      for (const auto& [name, safeguard] : model::as<ImageView>(model[id]).safeguards())
+  for (const auto workload : all<Workload>(model)) {
+    for (const auto id : model::image_lineage(model, *workload)) {
+      for (const auto& [name, safeguard] : model::as<ImageView>(model[id]).safeguards()) {
         check_safeguard(model, workload, name, safeguard, sink);
+      }
+    }
+  }
   // The `source` of a DNS, DHCP or PXE server must be a mirror from `std.nginx.git`, which its variables
   // identify. One whose SIGNERS are empty has been reported above.
   const auto check_source = [&](auto server) {
     const auto source = model::as<ServiceView>(model, server.source());
-    if (!source || !source->valid || (source.env().contains("SIGNERS") && source.env().contains("DIRECTORY")))
+    if (!source || !source->valid ||
+        (source.env().contains("SIGNERS") && source.env().contains("DIRECTORY"))) {
       return;
+    }
     sink.report(catalog::missing_safeguard, server.source().span(), server->path,
                 "it cannot authenticate the configuration that it downloads over plain HTTP")
         .with_hint("use a mirror from `std.nginx.git` with `signers`, or remove `source`");

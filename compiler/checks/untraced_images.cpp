@@ -44,8 +44,9 @@ const dockerfile::Token* image_subcommand(const dockerfile::Command& command, st
     const auto& word = command[at].text;
     if (contains(image_subcommands, word)) return &command[at];
     const bool may_be_option_value = command[at - 1].text.starts_with('-');
-    if (std::ranges::all_of(word, is_lower) && !may_be_option_value && !contains(subcommand_groups, word))
+    if (std::ranges::all_of(word, is_lower) && !may_be_option_value && !contains(subcommand_groups, word)) {
       break;
+    }
   }
   return nullptr;
 }
@@ -54,8 +55,9 @@ const dockerfile::Token* image_subcommand(const dockerfile::Command& command, st
 /// `command.size()`.
 std::size_t container_client(const dockerfile::Command& command, std::size_t program) {
   const bool launches = contains(command_launchers, dockerfile::base_name(command[program].text));
-  for (auto at = program; at < (launches ? command.size() : program + 1); ++at)
+  for (auto at = program; at < (launches ? command.size() : program + 1); ++at) {
     if (contains(dockerfile::container_clients, dockerfile::base_name(command[at].text))) return at;
+  }
   return command.size();
 }
 
@@ -63,14 +65,16 @@ std::size_t container_client(const dockerfile::Command& command, std::size_t pro
 void check_command_line(std::initializer_list<const model::Value*> parts, DiagnosticSink& sink) {
   std::vector<std::string> words;
   std::vector<Span> spans;
-  for (const auto* part : parts)
+  for (const auto* part : parts) {
     visit_nested(AnyView(part), "", [&](std::string_view, AnyView value) {
-      for (auto& word : dockerfile::shell_words(value.as_string().value_or("")))
+      for (auto& word : dockerfile::shell_words(value.as_string().value_or(""))) {
         words.push_back(std::move(word));
+      }
       spans.resize(words.size(), value.span());
     });
-  for (const auto& pipeline : dockerfile::split_commands(words))
-    for (const auto& command : pipeline)
+  }
+  for (const auto& pipeline : dockerfile::split_commands(words)) {
+    for (const auto& command : pipeline) {
       for (const auto program : dockerfile::programs_of(command)) {
         const auto client = container_client(command, program);
         const auto* subcommand = image_subcommand(command, client);
@@ -80,12 +84,15 @@ void check_command_line(std::initializer_list<const model::Value*> parts, Diagno
             .with_hint("declare the image, and run it with the `image` field of an app or a service");
         return;
       }
+    }
+  }
 }
 
 /// Checks the commands of containers, probes and hooks in `kubernetes { … }`.
 void check_kubernetes_commands(const Declaration& workload, DiagnosticSink& sink) {
-  for (const auto map : topology::raw_kubernetes_maps(workload))
+  for (const auto map : topology::raw_kubernetes_maps(workload)) {
     check_command_line({map["command"].raw(), map["args"].raw()}, sink);
+  }
 }
 
 /// Checks the commands in `marathon { … }`: a custom executor, and those of raw health checks.
@@ -135,17 +142,20 @@ bool has_image_member(AnyView container_info) {
 void check_agent_flag(std::string_view name, AnyView value, DiagnosticSink& sink) {
   const auto flag = to_lower(name.substr(name.starts_with("MESOS_") ? 6 : name.starts_with("--") ? 2 : 0));
   if (flag == "docker_mesos_image" || flag == "default_container_image" ||
-      (flag == "default_container_info" && has_image_member(value)))
+      (flag == "default_container_info" && has_image_member(value))) {
     report_image_setting(name, value.span(), sink);
+  }
 }
 
 /// Checks the flags of an agent that runs in a container.
 void check_containerized_agent(Workload workload, DiagnosticSink& sink) {
-  for (const auto& [name, value] : workload.env())
+  for (const auto& [name, value] : workload.env()) {
     if (name.starts_with("MESOS_")) check_agent_flag(name, value, sink);
+  }
   visit_nested(AnyView(workload.args().raw()), "", [&](std::string_view, AnyView value) {
-    if (const auto word = value.as_string(); word && word->starts_with("--"))
+    if (const auto word = value.as_string(); word && word->starts_with("--")) {
       check_agent_flag(word->substr(0, word->find('=')), value, sink);
+    }
   });
 }
 
@@ -155,8 +165,9 @@ void check_containerized_agent(Workload workload, DiagnosticSink& sink) {
 void check_docker_commands(const Model& model, DiagnosticSink& sink) {
   check_instances<AppView>(model, sink, [&](AppView app) {
     check_command_line({app.cmd().raw(), app.args().raw()}, sink);
-    for (const auto check : topology::health_checks_of(app))
+    for (const auto check : topology::health_checks_of(app)) {
       check_command_line({check.command().raw()}, sink);
+    }
     check_kubernetes_commands(app, sink);
     check_raw_commands(app, sink);
     check_nomad_commands(app, sink);
@@ -180,14 +191,16 @@ void check_docker_commands(const Model& model, DiagnosticSink& sink) {
 /// because the Marathon backend always rejects it.
 void check_image_settings(const Model& model, DiagnosticSink& sink) {
   check_instances<model::SlavesView>(model, sink, [&](model::SlavesView pool) {
-    for (const auto flags : pool.flags().variants())
+    for (const auto flags : pool.flags().variants()) {
       for (const auto& [name, value] : flags) check_agent_flag(name, value, sink);
+    }
   });
   check_instances<Workload>(model, sink,
                             [&](Workload workload) { check_containerized_agent(workload, sink); });
   check_instances<AppView>(model, sink, [&](AppView app) {
-    if (const auto* image = model::raw_field(*app, {"container", "appc", "image"}))
+    if (const auto* image = model::raw_field(*app, {"container", "appc", "image"})) {
       report_image_setting("container.appc.image", image->span, sink);
+    }
   });
 }
 

@@ -42,20 +42,21 @@ void validate_step(model::StepView step, DiagnosticSink& sink) {
   if (step.package()) actions.emplace_back("`package`");
   if (step.copy()) actions.emplace_back("`copy`");
   if (step.run()) actions.emplace_back("`run`");
-  if (actions.size() != 1)
+  if (actions.size() != 1) {
     sink.report(catalog::step_form, step.span(),
                 "it needs exactly one of `apt`, `package`, `copy` and `run`, but has " +
                     (actions.empty() ? "none" : enumerate(actions)))
         .with_hint("write each action as a separate step; steps run in order");
-  else if (step.package().key())
+  } else if (step.package().key()) {
     sink.report(catalog::step_form, step.package().key().span(), "its `package` cannot have a `key`")
         .with_hint("remove `key`; `herdc lock` pins the checksum of the package instead");
-  else if (step.copy() && !step.to())
+  } else if (step.copy() && !step.to()) {
     sink.report(catalog::step_form, step.span(), "`copy` needs a destination")
         .with_hint("set `to` to the path in the image");
-  else if (!step.copy() && (step.to() || step.mode()))
+  } else if (!step.copy() && (step.to() || step.mode())) {
     sink.report(catalog::step_form, step.span(),
                 "`to` and `mode` apply only to `copy`, not to " + actions.front());
+  }
 }
 
 /// Reports the fields that do not belong to the type of the check. An image can only have a command.
@@ -70,9 +71,10 @@ void validate_health_type(model::HealthView health, bool is_of_image, Diagnostic
     return;
   }
   const auto reject = [&](bool is_wrong, model::View value, std::string_view name) {
-    if (is_wrong && value)
+    if (is_wrong && value) {
       sink.report(catalog::out_of_range, value.span(), name, fmt::format("unset in a {} check", type), "set")
           .with_fix(diagnostics::removal_fix(value.span()));
+    }
   };
   reject(health.protocol() != type, health.protocol(), "protocol");
   reject(type != "COMMAND", health.command(), "command");
@@ -92,25 +94,33 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
   validate_exactly_one(*image, image.dockerfile(), image.base(), catalog::image_form,
                        "add `base = NAME`, such as `std.debian.base`, or `dockerfile = \"…/Dockerfile\"`",
                        sink);
-  if (image.dockerfile())
-    for (const auto& entry : image->fields)
-      if (!entry.is_default && !contains(allowed_with_dockerfile, entry.field))
+  if (image.dockerfile()) {
+    for (const auto& entry : image->fields) {
+      if (!entry.is_default && !contains(allowed_with_dockerfile, entry.field)) {
         sink.report(catalog::image_form, entry.value.span,
                     fmt::format("`dockerfile` and `{}`", schema::info(entry.field).name))
             .with_hint("move this setting into the Dockerfile");
-  if (image.base() && !image.dockerfile().is_set())
-    for (const auto& entry : image->fields)
-      if (contains(need_dockerfile, entry.field))
+      }
+    }
+  }
+  if (image.base() && !image.dockerfile().is_set()) {
+    for (const auto& entry : image->fields) {
+      if (contains(need_dockerfile, entry.field)) {
         sink.report(catalog::needs_dockerfile, entry.value.span, schema::info(entry.field).name)
             .with_hint("remove it, or replace `base` with `dockerfile`");
+      }
+    }
+  }
   for (const auto step : image.steps()) validate_step(step, sink);
   validate_health_type(image.health(), true, sink);
 }
 
 bool is_mounted_writable(const Model& model, VolumeView volume) {
-  for (const auto workload : all<Workload>(model))
-    for (const auto& [target, mount] : workload.mounts())
+  for (const auto workload : all<Workload>(model)) {
+    for (const auto& [target, mount] : workload.mounts()) {
       if (mount.volume() == model.id_of(*volume) && !mount.read_only().is_true()) return true;
+    }
+  }
   return false;
 }
 
@@ -154,9 +164,10 @@ void check_local_driver(model::ExternalVolumeView external, DiagnosticSink& sink
   const auto flags = split(option("o"), ",");
   const bool is_bind = contains(flags, "bind") || contains(flags, "rbind");
   if (is_bind ? !option("device").starts_with('/') || model::is_system_path(option("device"))
-              : !contains(harmless_types, option("type")))
+              : !contains(harmless_types, option("type"))) {
     sink.report(catalog::dangerous_path, device.span(), option("device"))
         .with_hint("mount the file system on the host, and use a directory in it as the `host_path`");
+  }
 }
 
 /// Schedulers create a missing path as a directory, and have their own settings for propagation.
@@ -166,14 +177,16 @@ void validate_bind_mounts(const Model& model, DiagnosticSink& sink) {
     for (const auto& [target, mount] : workload.mounts()) {
       const auto volume = model::as<VolumeView>(model, mount.volume());
       for (const auto& [name, field] :
-           {std::pair{"type", volume.type()}, {"propagation", mount.propagation()}})
+           {std::pair{"type", volume.type()}, {"propagation", mount.propagation()}}) {
         if (field && volume->valid && (is_task || !volume.host_path()) &&
-            sink.find(catalog::out_of_range.code, field.span()) == nullptr)
+            sink.find(catalog::out_of_range.code, field.span()) == nullptr) {
           sink.report(catalog::out_of_range, field.span(), name,
                       is_task ? "unset for an app or a job on a scheduler"
                               : "unset for a volume without `host_path`",
                       "set")
               .with_fix(diagnostics::removal_fix(field.span()));
+        }
+      }
     }
   }
 }
@@ -182,11 +195,13 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
   const bool valid = validate_volume_form(model, volume, sink);
   // A system path does not make the volume invalid, because the error can be suppressed.
   const auto mark = sink.mark();
-  for (const auto path : volume.host_path().variants())
+  for (const auto path : volume.host_path().variants()) {
     if (model::is_system_path(*path) &&
-        (!model::is_time_zone_file(*path) || is_mounted_writable(model, volume)))
+        (!model::is_time_zone_file(*path) || is_mounted_writable(model, volume))) {
       sink.report(catalog::dangerous_path, path.span(), *path)
           .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
+    }
+  }
   check_local_driver(volume.external(), sink);
   model::attach_owner(*volume, mark, sink);
   return valid;
@@ -195,16 +210,18 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
 void validate_health_command(model::ListView<model::Typed<std::string>> command, DiagnosticSink& sink) {
   constexpr std::string_view expected = "a program and its arguments";
   const auto first = command.front();
-  if (command && command.empty())
+  if (command && command.empty()) {
     sink.report(catalog::out_of_range, command.span(), "command", expected, "an empty list");
+  }
   if (first != "CMD" && first != "CMD-SHELL") return;
   auto& finding = sink.report(catalog::out_of_range, first.span(), "command", expected,
                               fmt::format("the Docker keyword `{}`", *first));
-  if (first == "CMD")
+  if (first == "CMD") {
     finding.with_hint("remove `CMD`").with_fix(diagnostics::removal_fix(first.span()));
-  else
+  } else {
     finding.with_hint("run the shell explicitly: `[\"sh\", \"-c\", \"…\"]`")
         .with_fix("write `\"sh\", \"-c\"`", "\"sh\", \"-c\"");
+  }
 }
 
 /// Applies the string types of the typed fields to the same settings in an app's `marathon` block.
@@ -212,15 +229,19 @@ void validate_raw_names(AppView app, DiagnosticSink& sink) {
   using schema::Scalar;
   const auto check_string = [&](Scalar type, const std::string& text, Span span) {
     if (text.find('\0') != std::string::npos) return;  // reported by the backend, for any string
-    if (const auto problem = sema::validate_string_type(type, text); !problem.empty())
+    if (const auto problem = sema::validate_string_type(type, text); !problem.empty()) {
       sink.report(catalog::bad_text, span, text, sema::string_type_name(type), problem);
+    }
   };
-  for (const auto& [name, value] : model::raw_variables(*app))
+  for (const auto& [name, value] : model::raw_variables(*app)) {
     check_string(Scalar::app_env_name, name, AnyView(value).key_span());
+  }
   for (const auto& [key, type] :
-       {std::pair("label", Scalar::app_label_name), std::pair("sysctl", Scalar::sysctl_name)})
-    for (const auto* value : model::raw_docker_parameters(*app, key))
+       {std::pair("label", Scalar::app_label_name), std::pair("sysctl", Scalar::sysctl_name)}) {
+    for (const auto* value : model::raw_docker_parameters(*app, key)) {
       check_string(type, split(*AnyView(value).as_string(), "=").front(), value->span);
+    }
+  }
 }
 
 std::string format_amount(model::Bytes bytes) {
@@ -231,14 +252,16 @@ std::string format_amount(Decimal number) {
 }
 
 void validate_cpus(model::Typed<Decimal> cpus, DiagnosticSink& sink) {
-  if (cpus && *cpus <= Decimal{})
+  if (cpus && *cpus <= Decimal{}) {
     sink.report(catalog::out_of_range, cpus.span(), "cpus", "greater than zero", format_amount(*cpus));
+  }
 }
 
 void validate_hosts(std::string_view field, model::ListView<model::Typed<HostId>> hosts,
                     DiagnosticSink& sink) {
-  if (hosts && hosts.empty())
+  if (hosts && hosts.empty()) {
     sink.report(catalog::out_of_range, hosts.span(), field, "at least one active host", "none");
+  }
 }
 
 void validate_batch_size(AnyView size, DiagnosticSink& sink) {
@@ -258,48 +281,59 @@ void validate_app(AppView app, DiagnosticSink& sink) {
   const auto upgrade = app.upgrade();
   validate_batch_size(upgrade.batch_size(), sink);
   if (const auto capacity = upgrade.minimum_health_capacity();
-      upgrade.batch_size() && capacity->millionths() != Decimal::scale)
+      upgrade.batch_size() && capacity->millionths() != Decimal::scale) {
     sink.report(catalog::out_of_range, capacity.span(), "minimum_health_capacity",
                 "unset if there is a `batch_size`", *AnyView(capacity.raw()).text())
         .with_hint("remove one of them");
+  }
 }
 
 /// Returns why several containers of a service cannot share a host, or "".
 std::string replica_obstacle(const Model& model, ServiceView service) {
   if (auto obstacle = topology::overlap_obstacle(model, service); !obstacle.empty()) return obstacle;
-  for (const auto& [name, port] : service.ports())
+  for (const auto& [name, port] : service.ports()) {
     if (port.publish().value_or(true) &&
-        (port.last() || port.host_port().value_or(port.listen().value_or(0)) + *service.replicas() > 65536))
+        (port.last() || port.host_port().value_or(port.listen().value_or(0)) + *service.replicas() > 65536)) {
       return fmt::format("port `{}` has no free number for each of them", name);
-  for (const auto kind : {schema::BlockType::service, schema::BlockType::job})
-    for (const auto id : model.of_kind(kind))
-      for (std::int64_t number = 2; number <= *service.replicas(); ++number)
-        if (model[id].name == model::replica_name(service->name, number))
+    }
+  }
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::job}) {
+    for (const auto id : model.of_kind(kind)) {
+      for (std::int64_t number = 2; number <= *service.replicas(); ++number) {
+        if (model[id].name == model::replica_name(service->name, number)) {
           return fmt::format("the name `{}` is taken", model[id].name);
+        }
+      }
+    }
+  }
   return "";
 }
 
 void validate_replicas(const Model& model, ServiceView service, DiagnosticSink& sink) {
   const auto count = service.replicas();
   if (count.value_or(1) == 1 || !service->valid) return;
-  if (*count < 1 || *count > 64)
+  if (*count < 1 || *count > 64) {
     sink.report(catalog::out_of_range, count.span(), "replicas", "from 1 to 64", std::to_string(*count));
-  else if (const auto obstacle = replica_obstacle(model, service); !obstacle.empty())
+  } else if (const auto obstacle = replica_obstacle(model, service); !obstacle.empty()) {
     sink.report(catalog::invalid_replicas, count.span(), service->path, obstacle)
         .with_hint("remove `replicas`, and run the service on more hosts instead");
+  }
 }
 
 void validate_service(ServiceView service, DiagnosticSink& sink) {
   validate_cpus(service.cpus(), sink);
-  if (const auto memory = service.memory(); memory && memory->count < 6 << 20)
+  if (const auto memory = service.memory(); memory && memory->count < 6 << 20) {
     sink.report(catalog::out_of_range, memory.span(), "memory", "at least 6MiB, which is Docker's minimum",
                 format_amount(*memory));
-  if (service.swap() && !service.memory() && service->valid)
+  }
+  if (service.swap() && !service.memory() && service->valid) {
     sink.report(catalog::out_of_range, service.swap().span(), "swap", "unset in a service without `memory`",
                 "set")
         .with_fix(diagnostics::removal_fix(service.swap().span()));
-  if (const auto pids = service.pids(); pids && *pids < 1)
+  }
+  if (const auto pids = service.pids(); pids && *pids < 1) {
     sink.report(catalog::out_of_range, pids.span(), "pids", "at least 1", std::to_string(*pids));
+  }
   validate_batch_size(service.upgrade().batch_size(), sink);
   validate_health_type(service.health(), false, sink);
   validate_health_command(service.health().command(), sink);
@@ -313,26 +347,31 @@ template <class Field>
 void validate_fit(const Model& model, std::string_view name, Field field, std::vector<DeclId>& invalid,
                   DiagnosticSink& sink) {
   std::map<DeclId, std::vector<ServiceView>> services_on;
-  for (const auto service : all<ServiceView>(model))
-    for (const auto host : service.on())
+  for (const auto service : all<ServiceView>(model)) {
+    for (const auto host : service.on()) {
       if (auto& services = services_on[model.hosts[*host].machines];
-          services.empty() || &*services.back() != &*service)
+          services.empty() || &*services.back() != &*service) {
         services.push_back(service);
+      }
+    }
+  }
   for (auto& [group, services] : services_on) {
     const auto capacity = field(model::as<model::MachinesView>(model[group]));
     if (!capacity) continue;
     const auto fitting = std::erase_if(
         services, [&](auto service) { return !field(service) || *field(service) <= *capacity; });
     std::map<Span, std::string> limits;
-    for (const auto service : services)
+    for (const auto service : services) {
       limits.emplace(field(service).span(),
                      fmt::format("`{}` needs {}", service->path, format_amount(*field(service))));
+    }
     if (fitting == 0 && limits.size() > 1) {
       auto& finding =
           sink.report(catalog::out_of_range, capacity.span(), name,
                       "enough for at least one of the services on these hosts", format_amount(*capacity));
-      for (const auto& [span, note] : limits)
+      for (const auto& [span, note] : limits) {
         if (finding.notes.size() < 3) finding.with_note(span, note);
+      }
       continue;
     }
     for (const auto service : services) {
@@ -350,8 +389,9 @@ void validate_fit(const Model& model, std::string_view name, Field field, std::v
 
 /// Returns the span of the `address` of a host's `machines`, or that of the declaration.
 Span address_span(const Model& model, const model::Host& host) {
-  if (const auto own = host.fields.find("address"); own != host.fields.end() && !own->second.is_none())
+  if (const auto own = host.fields.find("address"); own != host.fields.end() && !own->second.is_none()) {
     return own->second.span;
+  }
   const auto machines = model::as<model::MachinesView>(model[host.machines]);
   return machines ? machines.address().span() : model[host.machines].span;
 }
@@ -385,44 +425,51 @@ void validate_addresses(const Model& model, DiagnosticSink& sink) {
   std::map<std::string, const model::Host*> owners;
   for (const auto& host : model.hosts) {
     if (host.address.empty() || !model[host.machines].in_use) continue;
-    if (const auto [owner, inserted] = owners.emplace(host.address, &host); !inserted)
+    if (const auto [owner, inserted] = owners.emplace(host.address, &host); !inserted) {
       return report_duplicate_address(model, *owner->second, host, sink);
+    }
   }
 }
 
 void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
   if (!secret->valid) return;  // A field may be missing as the result of another error.
   std::vector<std::string> sources;
-  for (const auto& field : secret->fields)
+  for (const auto& field : secret->fields) {
     sources.push_back(fmt::format("`{}`", schema::info(field.field).name));
-  if (sources.empty())
+  }
+  if (sources.empty()) {
     sink.report(catalog::secret_form, secret->span, std::string_view("none"))
         .with_hint("add `from_env`, `vault`, `command` or `file`");
-  else if (sources.size() > 1)
+  } else if (sources.size() > 1) {
     sink.report(catalog::secret_form, secret->span, enumerate(sources)).with_hint("keep only one of them");
-  else if (const auto command = secret.command(); command && (command.empty() || command.front()->empty()))
+  } else if (const auto command = secret.command();
+             command && (command.empty() || command.front()->empty())) {
     sink.report(catalog::empty_command, command.span())
         .with_hint("list the program and its arguments: `command = [\"pass\", \"show\", \"NAME\"]`");
+  }
 }
 
 void validate_logins(const Model& model, DiagnosticSink& sink) {
   for (const auto& [registry, login] : topology::all_logins(model)) {
     auto host = topology::registry_host(registry);
     if (host.ends_with(".docker.io") || host.ends_with("hub.docker.com")) host = "docker.io";
-    if (host != registry)
+    if (host != registry) {
       sink.report(catalog::out_of_range, login.key_span(), "login",
                   "named after the host[:port] in image references", registry)
           .with_hint(fmt::format("write `login \"{}\"`", host));
+    }
     if (const auto& name = *login.username();
-        name.empty() || name.find(':') != name.npos || printable(name) != name)
+        name.empty() || name.find(':') != name.npos || printable(name) != name) {
       sink.report(catalog::out_of_range, login.username().span(), "username", "a name without `:`",
                   fmt::format("\"{}\"", printable(name)));
-    if (const auto secret = topology::password_of(model, login); secret.file() || secret.marathon())
+    }
+    if (const auto secret = topology::password_of(model, login); secret.file() || secret.marathon()) {
       sink.report(catalog::out_of_range, login.password().span(), "password",
                   "a secret with `from_env`, `vault` or `command`", fmt::format("`{}`", secret->path))
           .with_hint(
               "without a `login`, Docker uses the credentials that `docker login` has stored on each "
               "machine");
+    }
   }
 }
 
@@ -435,15 +482,16 @@ void validate_debian_tag(const Model& model, DiagnosticSink& sink) {
   if (!tag || !shared) return;
   // The other tags move from one release to the next, or do not name it.
   static const Regex named("[a-z]+(-.*)?"), moving("(latest|sid|testing|experimental|rc|[a-z]*stable)(-.*)?");
-  if (!named.matches(*tag) || moving.matches(*tag))
+  if (!named.matches(*tag) || moving.matches(*tag)) {
     sink.report(catalog::out_of_range, tag.span(), "debian_tag",
                 "a tag that starts with the code name of a release", fmt::format("\"{}\"", *tag))
         .with_hint("for Debian 13, write \"trixie-slim\"; herd.lock pins its digest");
-  else if (*tag != *shared)
+  } else if (*tag != *shared) {
     sink.report(catalog::out_of_range, tag.span().known() ? tag.span() : model[model.cluster].span,
                 "debian_tag", fmt::format("\"{}\", as in the cluster `{}`", *shared, first->path),
                 fmt::format("\"{}\"", *tag))
         .with_hint("the clusters of a project share the images of the standard library");
+  }
 }
 
 }  // namespace
@@ -461,11 +509,13 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   validate_debian_tag(model, sink);
   // The parser skips Dockerfile instructions in a source file, so an image may lack its base for that reason.
   const bool lines_were_skipped = sink.find(catalog::other_language.code) != nullptr;
-  for (const auto image : all<ImageView>(model))
-    if (lines_were_skipped && !image.base().is_set() && !image.dockerfile().is_set())
+  for (const auto image : all<ImageView>(model)) {
+    if (lines_were_skipped && !image.base().is_set() && !image.dockerfile().is_set()) {
       invalid.push_back(model.id_of(*image));
-    else
+    } else {
       validate_one(image, validate_image);
+    }
+  }
   for (const auto service : all<ServiceView>(model)) validate_one(service, validate_service);
   for (const auto service : all<ServiceView>(model)) validate_replicas(model, service, sink);
   for (const auto id : validate_jobs(model, sink)) invalid.push_back(id);
@@ -477,8 +527,9 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
     validate_cpus(pool.cpus(), sink);
     validate_hosts("hosts", pool.hosts(), sink);
   }
-  for (const auto volume : all<VolumeView>(model))
+  for (const auto volume : all<VolumeView>(model)) {
     if (!validate_volume(model, volume, sink)) invalid.push_back(model.id_of(*volume));
+  }
   for (const auto id : validate_networks(model, sink)) invalid.push_back(id);
   for (const auto secret : all<model::SecretView>(model)) validate_one(secret, validate_secret);
   return invalid;

@@ -33,17 +33,20 @@ const Command* find_command(const std::string& name) {
 
 std::vector<std::string> option_names(const CLI::App& app) {
   std::vector<std::string> names;
-  for (const auto* option : app.get_options())
-    for (const auto& name : split(option->get_name(false, true), ","))
+  for (const auto* option : app.get_options()) {
+    for (const auto& name : split(option->get_name(false, true), ",")) {
       if (name.starts_with('-')) names.push_back(name);
+    }
+  }
   return names;
 }
 
 /// Suggests a command or option for the first unrecognized argument.
 std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::vector<std::string>& words) {
   if (chosen == nullptr) {
-    for (const auto& word : words)
+    for (const auto& word : words) {
       if (!word.starts_with('-')) return did_you_mean(word, command_names()).text;
+    }
     return words.empty() ? "" : did_you_mean(words.front(), option_names(app)).text;
   }
   const auto known = option_names(*chosen);
@@ -51,8 +54,9 @@ std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::v
     const auto name = word.substr(0, word.find('='));
     if (!word.starts_with('-') || std::ranges::count(known, name) > 0) continue;
     if (name == "--limit" && !find_command(chosen->get_name())->contacts_hosts &&
-        std::ranges::count(known, "--max") > 0)
+        std::ranges::count(known, "--max") > 0) {
       return "to override a resource limit, use `--max NAME=N`";
+    }
     return did_you_mean(name, known).text;
   }
   return "";
@@ -63,13 +67,15 @@ int usage_error(const CLI::App& app, const CLI::Error& error, const std::vector<
   const auto chosen = app.get_subcommands();
   const auto* command = chosen.empty() ? nullptr : chosen.front();
   std::string message = error.what();
-  if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr)  // CLI11 lists them in reverse order
+  if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr) {  // CLI11 lists them in reverse order
     message = fmt::format("unexpected argument: {}", join(app.remaining(true), " "));
+  }
   const bool unknown_command = command == nullptr && !words.empty() && !words.front().starts_with('-');
   if (unknown_command) message = fmt::format("unknown command `{}`", words.front());
   environment.err << fmt::format("herdc: {}\n", printable(message));
-  if (const auto near = suggestion(app, command, words); !near.empty())
+  if (const auto near = suggestion(app, command, words); !near.empty()) {
     environment.err << fmt::format("  help: {}\n", near);
+  }
   environment.err << fmt::format("  help: run `herdc {}--help` for usage\n",
                                  command == nullptr ? "" : command->get_name() + " ");
   return exit_fatal;
@@ -99,14 +105,17 @@ OptionUsage usage_of(const CLI::Option& option) {
 /// their own advice, which depends on what they wrote.
 std::string_view next_step(std::string_view command, const Options& options) {
   if (options.print || !options.layers.empty() || options.format != "text") return "";
-  if (command == "check" || command == "test")
+  if (command == "check" || command == "test") {
     return "run `herdc plan` to preview the changes, or `herdc deploy` to apply them";
-  if (command == "plan" || (command == "deploy" && options.dry_run))
+  }
+  if (command == "plan" || (command == "deploy" && options.dry_run)) {
     return "run `herdc deploy` to update the hosts";
+  }
   if (command == "deploy") return "run `herdc status` to check the services, or `herdc logs SERVICE`";
   if (command == "drain" && !options.dry_run) return "run `herdc undrain HOST` when the work is done";
-  if (command == "history" && options.remote.entry.empty())
+  if (command == "history" && options.remote.entry.empty()) {
     return "run `herdc rollback --to ENTRY` to repeat a deployment";
+  }
   if (command == "status") return "run `herdc logs SERVICE`, or edit the source and run `herdc deploy`";
   return "";
 }
@@ -150,15 +159,18 @@ int run(const std::vector<std::string>& words, Environment& environment) {
     subcommand->group(headings[static_cast<std::size_t>(command.topic)]);
     command.add_options(*subcommand, options);
     // Each version of CLI11 prints defaults differently.
-    for (auto* option : subcommand->get_options())
-      if (const auto value = option->get_default_str(); !value.empty())
+    for (auto* option : subcommand->get_options()) {
+      if (const auto value = option->get_default_str(); !value.empty()) {
         option->description(fmt::format("{} [default: {}]", option->get_description(), value))
             ->default_str("");
-    if (command.contacts_hosts)
+      }
+    }
+    if (command.contacts_hosts) {
       subcommand->footer(
           "Exit status:\n  0    success\n"
           "  1    a host failed or has a problem, or a deployment was refused or declined\n"
           "  2    the command could not start, and no host was changed\n  130  interrupted");
+    }
     subcommand->callback([&selected, &command] { selected = &command; });
   }
   if (words.empty()) {
@@ -166,12 +178,14 @@ int run(const std::vector<std::string>& words, Environment& environment) {
     return exit_fatal;
   }
   const auto* named = find_command(words.front());
-  if (named == nullptr && !words.front().starts_with('-'))  // even with --help
+  if (named == nullptr && !words.front().starts_with('-')) {  // even with --help
     return usage_error(app, CLI::ExtrasError(words), words, environment);
+  }
   const auto end = named != nullptr && named->contacts_hosts ? std::ranges::find(words, "--") : words.end();
   if (end != words.end()) options.remote.arguments.assign(end + 1, words.end());
-  if (!options.remote.arguments.empty() && !named->takes_arguments)
+  if (!options.remote.arguments.empty() && !named->takes_arguments) {
     return reject_arguments(*named, environment);
+  }
   std::vector<std::string> reversed(std::make_reverse_iterator(end), words.rend());
   try {
     app.parse(reversed);
@@ -187,8 +201,9 @@ int run(const std::vector<std::string>& words, Environment& environment) {
   }
   const int status = selected->run(options, environment);
   if (const auto step = next_step(selected->name, options);
-      status == exit_success && environment.terminal && !options.quiet && !step.empty())
+      status == exit_success && environment.terminal && !options.quiet && !step.empty()) {
     environment.err << fmt::format("next: {}\n", step);
+  }
   return status;
 }
 

@@ -55,8 +55,9 @@ void set_limit(const std::string& word, Limits& limits) {
   const auto value = equals == std::string::npos ? std::nullopt : parse_integer(word.substr(equals + 1));
   if (!value) throw CLI::ValidationError("--max", "expected NAME=N, found `" + word + "`");
   const auto& limit = find_limit(word.substr(0, equals));
-  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most)
+  if (*value < 1 || static_cast<std::size_t>(*value) > limit.most) {
     throw CLI::ValidationError("--max", fmt::format("`{}` must be between 1 and {}", limit.name, limit.most));
+  }
   limits.*limit.member = static_cast<std::size_t>(*value);
 }
 
@@ -71,14 +72,16 @@ constexpr std::string_view layers_word = "layers";
 /// files unless `--print` is given.
 void assign_positionals(const std::vector<std::string>& words, bool asks_for_layers, bool several,
                         Options& options) {
-  if (asks_for_layers && words.empty())
+  if (asks_for_layers && words.empty()) {
     throw CLI::ValidationError("--print", "`layers` needs a field, as in `--print=layers NAME.FIELD`");
+  }
   const std::size_t most = asks_for_layers ? 2 : 1;
   if (several && !options.print && !asks_for_layers && !words.empty()) options.files = words;
   if (several && !options.print && !asks_for_layers) return;
-  if (words.size() > most)
+  if (words.size() > most) {
     throw CLI::ValidationError(
         "FILE", fmt::format("unexpected argument `{}`; only one file is accepted", words[most]));
+  }
   if (asks_for_layers) options.layers = words.front();
   if (words.size() == most) options.file = words.back();
 }
@@ -124,10 +127,12 @@ void add_audit(CLI::App& app, Options& options) {
                    "Audit the images and running containers of the Docker engine (see DOCKER_HOST)");
   app.add_flag("--running", audit.running, "Audit only the images of running containers")->needs(docker);
   app.parse_complete_callback([&audit] {
-    if (audit.inputs.empty() && !audit.docker)
+    if (audit.inputs.empty() && !audit.docker) {
       throw CLI::ValidationError("PATH", "expected an image archive, an OCI layout or `--docker`");
-    if (!audit.inputs.empty() && audit.running)
+    }
+    if (!audit.inputs.empty() && audit.running) {
       throw CLI::ValidationError("--running", "cannot be used with image names");
+    }
   });
   app.add_option("--require", audit.require, "Exit with status 1 if an image is below this level")
       ->check(one_of({"consistent", "matches", "recorded"}))
@@ -227,8 +232,9 @@ void add_blame(CLI::App& app, Options& options) {
       app.add_option("--impact", options.impact, "List the generated lines that depend on a source line")
           ->type_name("FILE:LINE");
   app.parse_complete_callback([line, impact] {
-    if (line->empty() && impact->empty())
+    if (line->empty() && impact->empty()) {
       throw CLI::ValidationError("PATH", "expected a generated file, as in `herdc blame core/web.sh:12`");
+    }
   });
   app.add_option("--format", options.format, "Output format; json is never truncated")
       ->check(one_of({"text", "json"}))
@@ -451,8 +457,9 @@ CLI::Validator one_of(const std::vector<std::string>& words) {
 
 void add_color(CLI::App& app, Options& options) {
   const auto set = [&options](const std::string& name) {
-    for (const auto& [word, color] : colors)
+    for (const auto& [word, color] : colors) {
       if (word == name) options.color = color;
+    }
   };
   app.add_option_function<std::string>("--color", set, "When to use color in diagnostics")
       ->check(one_of({"auto", "always", "never"}))
@@ -474,8 +481,9 @@ void add_choices(CLI::App& app, Options& options) {
   app.add_option("--env", options.choices.environment, "Environment to compile for")->type_name("NAME");
   const auto add = [&options](const std::string& word) {
     const auto equals = word.find('=');
-    if (equals == std::string::npos)
+    if (equals == std::string::npos) {
       throw CLI::ValidationError("--param", "expected NAME=VALUE, found `" + word + "`");
+    }
     options.choices.params.emplace_back(word.substr(0, equals), word.substr(equals + 1));
   };
   app.add_option_function<std::vector<std::string>>(

@@ -24,9 +24,10 @@ constexpr auto all_picture_formats =
 
 Result<std::string> draw_with_graphviz(const std::string& dot, std::string_view format,
                                        Environment& environment) {
-  if (!platform::is_installed("dot", environment.variable("PATH").value_or("")))
+  if (!platform::is_installed("dot", environment.variable("PATH").value_or(""))) {
     return Failure{fmt::format(
         "the format `{}` needs the program `dot`; install Graphviz, or use `--format mermaid`", format)};
+  }
   const platform::TemporaryDirectory directory;
   const auto input = directory.path() + "/graph.dot";
   if (const auto written = platform::create_file(input, dot); !written) return written.failure();
@@ -44,10 +45,12 @@ std::vector<std::string> picture_formats() {
 }
 
 const PictureFormat& select_picture_format(const Options& options) {
-  for (const auto& format : all_picture_formats)
+  for (const auto& format : all_picture_formats) {
     if (options.picture_format.empty() ? options.output.ends_with(format.extension)
-                                       : options.picture_format == format.name)
+                                       : options.picture_format == format.name) {
       return format;
+    }
+  }
   return all_picture_formats.front();
 }
 

@@ -60,8 +60,9 @@ std::optional<Project> open_project(const std::string& file, Environment& enviro
   const auto kind = project.files->status(project.entry).kind;
   if (kind == FileKind::directory) {
     const auto inner = join_path(project.entry, default_entry);
-    if (project.files->status(inner).kind != FileKind::missing)
+    if (project.files->status(inner).kind != FileKind::missing) {
       return open_project(file + (file.ends_with('/') ? "" : "/") + default_entry, environment);
+    }
     report_fatal(fmt::format("no `{}` found in `{}`", default_entry, file), environment);
     return std::nullopt;
   }
@@ -91,8 +92,9 @@ output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& 
     const auto kind = std::string(model::keyword_of(cluster.model, declaration)) + " ";
     facts.emitted_owners.emplace(kind + declaration.path, kind + declaration.name);
   }
-  for (const auto& [service, numbers] : cluster.model.ordinals)
+  for (const auto& [service, numbers] : cluster.model.ordinals) {
     for (const auto& [host, number] : numbers) facts.ordinals[service][host] = number;
+  }
   return facts;
 }
 
@@ -118,9 +120,11 @@ int save_lock(const Project& project, const sema::Lock& lock, const sema::Lock& 
               const Options& options, Environment& environment) {
   const auto path = path_in(project, pipeline::lock_file);
   const bool current = lock == previous;
-  if (!current)
-    if (const auto replaced = platform::replace_file(path, sema::write_lock(lock)); !replaced)
+  if (!current) {
+    if (const auto replaced = platform::replace_file(path, sema::write_lock(lock)); !replaced) {
       return report_fatal(replaced.failure().message, environment);
+    }
+  }
   if (!options.quiet) environment.out << (current ? path + " is up to date\n" : "wrote " + path + "\n");
   return exit_success;
 }
@@ -130,10 +134,12 @@ diagnostics::TextStyle text_style(const Options& options, const Environment& env
 }
 
 int exit_code_of(const CompiledProject& run) {
-  for (const auto& diagnostic : run.sink.sorted())
+  for (const auto& diagnostic : run.sink.sorted()) {
     if (diagnostic.code.number == catalog::cannot_read.code.number ||
-        diagnostic.code.number == catalog::unexplained.code.number)
+        diagnostic.code.number == catalog::unexplained.code.number) {
       return exit_fatal;
+    }
+  }
   return run.sink.has_errors() ? exit_findings : exit_success;
 }
 
@@ -154,13 +160,15 @@ tools::Finding finding_of(const CompiledProject& run, const diagnostics::Diagnos
             sources.end(span)};
   };
   tools::Finding result{d.code, fails, place(d.span), d.message, d.label, {}, d.hints, {}, ""};
-  for (const auto& note : d.notes)
+  for (const auto& note : d.notes) {
     result.notes.push_back({note.span.known() ? std::optional(place(note.span)) : std::nullopt, note.text});
-  for (const auto& fix : d.fixes)
+  }
+  for (const auto& fix : d.fixes) {
     if (const auto edits = run.resolve_fix(fix)) {
       auto& flat = result.fixes.emplace_back(tools::Finding::Fix{fix.title, fix.safe, {}});
       for (const auto& edit : *edits) flat.edits.push_back({place(edit.span), edit.text});
     }
+  }
   result.text = diagnostics::render_text(d, sources, {false, 80, run.root});
   return result;
 }

@@ -38,9 +38,10 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
     names.push_back(cluster.model[cluster.model.cluster].name);
     if (names.back() == wanted) return &cluster;
   }
-  if (wanted.empty())
+  if (wanted.empty()) {
     return Failure{
         fmt::format("the project has several clusters; select {} with `--cluster`", enumerate(names, "or"))};
+  }
   return Failure{
       fmt::format("unknown cluster `{}`; {}", wanted, suggest(wanted, names, "the clusters are").text)};
 }
@@ -76,8 +77,9 @@ Remote::Remote(const Options& options, Environment& environment)
     settings_.launch_options[engine].push_back(option);
   }
   // The scripts repeat this check, because only they can compare the values of secrets.
-  if (std::ranges::count(options_.skipped_checks, code_text(catalog::init_variable_changed.code)) > 0)
+  if (std::ranges::count(options_.skipped_checks, code_text(catalog::init_variable_changed.code)) > 0) {
     settings_.service_options.emplace_back("--allow-init-change");
+  }
   scope_.only = {options_.only.begin(), options_.only.end()};
   scope_.prune = options_.prune;
   scope_.changeable_volumes = {options.changeable_volumes.begin(), options.changeable_volumes.end()};
@@ -115,17 +117,20 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   }
   if (!options_.launch_host.empty()) {
     const auto hosts = hosts_of({options_.launch_host}, "--launch-host");
-    for (auto& launcher : cluster_.launchers)
+    for (auto& launcher : cluster_.launchers) {
       if (schema::traits_of(launcher.engine).uses_mesos) launcher.hosts.assign(hosts.begin(), hosts.end());
+    }
   }
   return status;
 }
 
 std::optional<deploy::HostReports> Remote::identify(const deploy::Names& dispensable) {
   auto reports = deploy::identify_hosts(hosts(), emit, dispensable);
-  for (const auto& host : cluster_.hosts)
-    if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0)
+  for (const auto& host : cluster_.hosts) {
+    if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0) {
       absent_.insert(host.name);
+    }
+  }
   return reports;
 }
 
@@ -133,8 +138,9 @@ Status Remote::open() {
   if (transport_) return success();
   const bool uses_ssh =
       std::ranges::any_of(cluster_.hosts, [](const auto& host) { return !host.ssh.is_local; });
-  if (uses_ssh && !platform::is_installed("ssh", environment_.variable("PATH").value_or("/usr/bin:/bin")))
+  if (uses_ssh && !platform::is_installed("ssh", environment_.variable("PATH").value_or("/usr/bin:/bin"))) {
     return Failure{"`ssh` was not found; install it with `apt-get install openssh-client`"};
+  }
   interrupts_.emplace();
   if (!options_.sudo_password_file.empty()) {
     const auto password = deploy::read_password(options_.sudo_password_file, "Sudo");

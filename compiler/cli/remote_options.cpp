@@ -67,8 +67,9 @@ void add_secret_options(CLI::App& app, RemoteOptions& remote) {
 /// Like every validator of CLI11, returns an error message, or "" if `word` is valid.
 std::string is_launch_option(const std::string& word) {
   std::vector<std::string> engines;
-  for (const auto& one : backend::all())
+  for (const auto& one : backend::all()) {
     if (one.engine != nullptr) engines.emplace_back(one.name);
+  }
   const bool is_valid =
       std::ranges::any_of(engines, [&](const auto& name) { return word.starts_with(name + "="); });
   return is_valid ? "" : "expected ENGINE=OPTION, where ENGINE is " + enumerate(engines, "or");

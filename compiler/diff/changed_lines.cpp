@@ -54,12 +54,14 @@ Lines split_lines(std::string_view text) {
 Lines outline(std::string_view text) {
   auto lines = split_lines(text);
   std::size_t depth = 0;
-  for (auto line = lines.rbegin(); line != lines.rend(); ++line)
+  for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     line->depth = depth = is_blank_or_comment(line->text) ? depth : depth_of(line->text);
+  }
   std::vector<std::size_t> subsection_name;  // stack of following lines, shallowest at the bottom
   for (auto i = lines.size(); i-- > 0; subsection_name.push_back(i)) {
-    while (!subsection_name.empty() && lines[subsection_name.back()].depth > lines[i].depth)
+    while (!subsection_name.empty() && lines[subsection_name.back()].depth > lines[i].depth) {
       subsection_name.pop_back();
+    }
     lines[i].end = subsection_name.empty() ? lines.size() : subsection_name.back();
   }
   return lines;
@@ -138,10 +140,12 @@ class Comparison {
   UnmatchedByText unmatched_by(const Siblings& old, const Siblings& now, const Matching& found,
                                std::string_view (*text_of)(const Lines&, std::size_t)) const {
     UnmatchedByText unmatched_by;
-    for (std::size_t i = 0; i < old.size(); ++i)
+    for (std::size_t i = 0; i < old.size(); ++i) {
       if (!found.is_matched[i]) unmatched_by[text_of(before_, old[i])].first.push_back(i);
-    for (std::size_t i = 0; i < now.size(); ++i)
+    }
+    for (std::size_t i = 0; i < now.size(); ++i) {
       if (found.of[i] == none) unmatched_by[text_of(after_, now[i])].second.push_back(i);
+    }
     return unmatched_by;
   }
 
@@ -153,12 +157,14 @@ class Comparison {
       found.of[after] = before;
       found.is_matched[before] = true;
     };
-    for (const auto text_of : {whole, first})
-      for (const auto& [text, both] : unmatched_by(old, now, found, text_of))
+    for (const auto text_of : {whole, first}) {
+      for (const auto& [text, both] : unmatched_by(old, now, found, text_of)) {
         for (std::size_t i = 0; i < std::min(both.first.size(), both.second.size()); ++i) {
           join(both.first[i], both.second[i]);
           found.is_unique[both.second[i]] = both.first.size() == 1 && both.second.size() == 1;
         }
+      }
+    }
     for (const auto& [text, both] : unmatched_by(old, now, found, contents)) {
       if (text.empty() || both.first.size() != 1 || both.second.size() != 1) continue;
       const auto before = both.first.front(), after = both.second.front();
@@ -171,8 +177,9 @@ class Comparison {
   static std::vector<LineChange> changes_of_order(const Matching& matching) {
     std::string before, after;
     for (std::size_t i = 0; i < matching.is_matched.size(); ++i) before += std::to_string(i) + "\n";
-    for (std::size_t i = 0; i < matching.of.size(); ++i)
+    for (std::size_t i = 0; i < matching.of.size(); ++i) {
       after += matching.is_unique[i] ? std::to_string(matching.of[i]) + "\n" : "\n";
+    }
     auto changes = line_changes(before, after);
     const auto old_end = matching.is_matched.size(), end = matching.of.size();
     changes.push_back({old_end, old_end, end, end});
@@ -185,8 +192,9 @@ class Comparison {
     std::size_t at = 0;
     for (const auto& change : changes_of_order(matching)) {
       for (; at < change.after; ++at) compare_inside(old[matching.of[at]], now[at], section);
-      for (auto i = change.before; i < change.before_end; ++i)
+      for (auto i = change.before; i < change.before_end; ++i) {
         if (!matching.is_matched[i]) add_whole('-', before_, old[i], section);
+      }
       for (; at < change.after_end; ++at) {
         const auto match = matching.of[at];
         if (match == none) {

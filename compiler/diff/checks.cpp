@@ -79,9 +79,10 @@ class EnsembleCheck {
   }
 
   void check_fixed_ports() const {
-    for (const auto& port : topology::changed_fixed_ports(before_, after_, name_))
+    for (const auto& port : topology::changed_fixed_ports(before_, after_, name_)) {
       context_.sink.report(catalog::fixed_port_changed, port.span, name_, port.before, port.after)
           .with_hint("members store this port with their data; keep the port, or declare a second ensemble");
+    }
   }
 
  private:
@@ -116,9 +117,10 @@ class EnsembleCheck {
   }
 
   std::string migration_hint(const MembershipChange& change) const {
-    if (change.count_renamed(context_.host_renames) == 0)
+    if (change.count_renamed(context_.host_renames) == 0) {
       return fmt::format("add {} in one deployment and remove {} in the next",
                          backend::describe_hosts(change.added), backend::describe_hosts(change.removed));
+    }
     // The old and the new member of a renamed host share an address, so they cannot run side by side.
     return fmt::format("a renamed host counts as a new member; keep the names of a quorum{}",
                        change.old_size() > 2 ? ", or rename one host per deployment" : "");
@@ -153,10 +155,12 @@ void check_health_ports(const PlanContext& context, ServiceView service) {
   const auto listens = [](const model::Declaration& declaration, std::int64_t port) {
     return model::find_port_by_number(declaration, schema::field::port::listen, port) != nullptr;
   };
-  for (const auto& [port, argument] : model::probed_ports(service))
-    if (listens(*old, port) && !listens(service, port))
+  for (const auto& [port, argument] : model::probed_ports(service)) {
+    if (listens(*old, port) && !listens(service, port)) {
       context.sink.report(catalog::stale_health_port, argument->span, service->name, port)
           .with_hint("use the new port in the health check");
+    }
+  }
 }
 
 /// Returns the values that a variable has on any host. Only the scripts know those of secrets.
@@ -170,13 +174,15 @@ std::set<std::string> values_of(const model::Model& model, model::AnyView variab
 void check_init_variables(const PlanContext& context, model::Workload workload) {
   const auto* old = topology::find_by_name(context.before.model, workload->kind, workload->name);
   if (old == nullptr || model::Workload(*old).mounts().empty() ||
-      model::job_of(context.after.model, *workload))
+      model::job_of(context.after.model, *workload)) {
     return;
+  }
   for (const auto& [name, declared] : model::init_variables(context.after.model, *workload)) {
     const model::AnyView was(topology::effective_env_value(context.before.model, *old, name)),
         now(topology::effective_env_value(context.after.model, *workload, name));
-    if (!now || (was && values_of(context.before.model, was) == values_of(context.after.model, now)))
+    if (!now || (was && values_of(context.before.model, was) == values_of(context.after.model, now))) {
       continue;
+    }
     context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)
         .with_note(declared, "the image reads it only when it initializes its data")
         .with_hint(topology::env_value(*workload, name) != nullptr
@@ -193,19 +199,22 @@ void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& 
   std::set<std::string> known;
   for (const auto& host : after.hosts) known.insert(host.name);
   std::vector<std::string> deleted;
-  for (const auto& host : before.hosts)
+  for (const auto& host : before.hosts) {
     if (before[host.machines].in_use && !host.is_retired && !known.contains(host.name) &&
-        !context.host_renames.contains(host.name))
+        !context.host_renames.contains(host.name)) {
       deleted.push_back(host.name);
+    }
+  }
   if (deleted.empty()) return;
   std::set<std::string> names(deleted.begin(), deleted.end());
   // A member of an ensemble must still be removed manually, so its host keeps its place in the plan.
   auto unattended = names;
-  for (auto& step : steps)
+  for (auto& step : steps) {
     if (names.contains(step.host) && !step.manual_steps.empty()) {
       unattended.erase(step.host);
       step.description = "`herdc deploy` cannot do this, because the host is no longer declared";
     }
+  }
   std::erase_if(steps, [&](const Step& step) {
     return step.kind->represents(schema::BlockType::machines)
                ? unattended.contains(step.host)
@@ -236,10 +245,12 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
     }
     check_health_ports(context, service);
   }
-  for (const auto workload : model::all<model::Workload>(after.model))
+  for (const auto workload : model::all<model::Workload>(after.model)) {
     if (scope.includes(workload->name)) check_init_variables(context, workload);
-  for (const auto& backend : backend::all())
+  }
+  for (const auto& backend : backend::all()) {
     for (const auto backend_check : backend.plan_checks) backend_check(context);
+  }
   drop_steps_on_deleted_hosts(context, steps);
   return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves)};
 }

@@ -36,8 +36,9 @@ void add_resources(model::Workload workload, Phrases& phrases) {
   if (workload.cpus()) phrases.push_back(count_phrase(workload.cpus()->to_text(), "cpu"));
   if (workload.memory()) phrases.push_back(model::to_text(*workload.memory()));
   Phrases ports;
-  for (const auto& [name, port] : workload.ports().in_written_order())
+  for (const auto& [name, port] : workload.ports().in_written_order()) {
     ports.push_back(port.listen() ? fmt::format("{} {}", name, *port.listen()) : name);
+  }
   if (!ports.empty()) phrases.push_back((ports.size() == 1 ? "port " : "ports ") + enumerate(ports));
 }
 
@@ -96,8 +97,9 @@ Phrases describe_new_declaration(const Revision& before, const Revision& after, 
   const auto* declaration = topology::find_by_name(after.model, type, step.name);
   if (declaration == nullptr || topology::find_by_name(before.model, type, step.name) != nullptr) return {};
   if (const auto app = model::as<model::AppView>(*declaration)) return describe_app(after.model, app);
-  if (const auto service = model::as<model::ServiceView>(*declaration))
+  if (const auto service = model::as<model::ServiceView>(*declaration)) {
     return describe_service(after, service);
+  }
   if (const auto job = model::as<model::JobView>(*declaration)) return describe_job(after.model, job);
   if (const auto image = model::as<model::ImageView>(*declaration)) return describe_image(after.model, image);
   return {};
@@ -108,11 +110,13 @@ std::set<std::string> changed_files(const artifact::Tree& before, const artifact
   for (const auto& [path, file] : before.artifacts) {
     const auto now = after.artifacts.find(path);
     if (now == after.artifacts.end() || now->second.bytes != file.bytes ||
-        now->second.executable != file.executable)
+        now->second.executable != file.executable) {
       changed.insert(path);
+    }
   }
-  for (const auto& [path, file] : after.artifacts)
+  for (const auto& [path, file] : after.artifacts) {
     if (!before.artifacts.contains(path)) changed.insert(path);
+  }
   return changed;
 }
 
@@ -189,11 +193,13 @@ class ResourceDiff {
 
  private:
   void compare_both() {
-    if (before_->name != after_->name)  // the host moved to another group
+    if (before_->name != after_->name) {  // the host moved to another group
       step_.changes.push_back(
           {after_->kind, before_->name, after_->name, explainer_.location(*after_), "", {}});
-    for (const auto& [old, now] : pair_properties(before_->properties, after_->properties))
+    }
+    for (const auto& [old, now] : pair_properties(before_->properties, after_->properties)) {
       compare(old.get(), now.get());
+    }
   }
 
   void compare(const Property* before, const Property* after) {
@@ -203,8 +209,9 @@ class ResourceDiff {
     auto old = before == nullptr ? "" : value_of(*before), now = after == nullptr ? "" : value_of(*after);
     if (either.may_be_unknown && (old.empty() || now.empty())) return;
     if (either.effect == Effect::move && explainer_.is_service_rename(old, now)) return;
-    if (old == now && either.lines == nullptr)  // distinguishes an empty value from a missing one
+    if (old == now && either.lines == nullptr) {  // distinguishes an empty value from a missing one
       (before != nullptr ? old : now) = "''";
+    }
     step_.action = std::min(step_.action, action_of(either.effect));
     auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
     if (!lines.empty() && is_secret_file(either.name, old, now)) lines = {redacted(lines.front())};
@@ -286,12 +293,15 @@ class UnattributedChanges {
                       std::vector<Step>& steps)
       : before_(before), after_(after), explainer_(explainer) {
     for (auto& step : steps) steps_[{step.kind, step.name}].push_back(&step);
-    for (const auto* revision : {&after, &before})
-      for (auto& owners = owners_[revision]; const auto& declaration : revision->model.declarations)
-        if (declaration.in_use)
+    for (const auto* revision : {&after, &before}) {
+      for (auto& owners = owners_[revision]; const auto& declaration : revision->model.declarations) {
+        if (declaration.in_use) {
           owners.emplace(
               fmt::format("{} {}", model::keyword_of(revision->model, declaration), declaration.path),
               &declaration);
+        }
+      }
+    }
   }
 
   void add(const std::string& path) {
@@ -300,8 +310,9 @@ class UnattributedChanges {
       return step->action != Action::keep || !step->changes.empty();
     };
     if (steps.empty() || std::any_of(steps.begin(), steps.end(), has_changes) ||
-        text_in(before_, path) == text_in(after_, path))
+        text_in(before_, path) == text_in(after_, path)) {
       return;
+    }
     const auto change = change_of(path);
     for (auto* step : steps) step->changes.push_back(change);
   }
@@ -310,8 +321,9 @@ class UnattributedChanges {
   /// comments and files that only one revision has, because both result from renaming something else.
   std::optional<Step> step_of_file(const std::string& path) const {
     const auto old = text_in(before_, path), now = text_in(after_, path);
-    if (old.empty() || now.empty() || !steps_for(path).empty() || only_comments_differ(old, now))
+    if (old.empty() || now.empty() || !steps_for(path).empty() || only_comments_differ(old, now)) {
       return std::nullopt;
+    }
     return Step{Action::keep, false, &file_kind, path, "", {change_of(path)}};
   }
 
@@ -333,8 +345,9 @@ class UnattributedChanges {
     std::vector<Step*> steps;
     for (const auto* kind : backend::resource_kinds()) {
       if (path == kind->shared_file) {
-        for (const auto& [key, own] : steps_)
+        for (const auto& [key, own] : steps_) {
           if (key.first == kind) steps.insert(steps.end(), own.begin(), own.end());
+        }
       } else if (owner != nullptr && std::ranges::count(kind->declared_by, owner->kind) > 0 &&
                  std::ranges::any_of(kind->directories,
                                      [&](auto prefix) { return path.starts_with(prefix); })) {
@@ -369,17 +382,20 @@ class UnattributedChanges {
 void add_files(const UnattributedChanges& unattributed, const std::set<std::string>& changed,
                std::vector<Step>& steps) {
   std::vector<Step> files;  // appending now would invalidate the pointers into `steps`
-  for (const auto& path : changed)
+  for (const auto& path : changed) {
     if (auto step = unattributed.step_of_file(path)) files.push_back(std::move(*step));
+  }
   steps.insert(steps.end(), files.begin(), files.end());
 }
 
 /// Returns the machine group of each host, from `first` if it has the host and otherwise from `second`.
 std::map<std::string, std::string> groups_of_hosts(const Revision& first, const Revision& second) {
   std::map<std::string, std::string> groups;
-  for (const auto* revision : {&first, &second})
-    for (const auto& host : revision->model.hosts)
+  for (const auto* revision : {&first, &second}) {
+    for (const auto& host : revision->model.hosts) {
       groups.emplace(host.name, revision->model[host.machines].name);
+    }
+  }
   return groups;
 }
 
@@ -441,8 +457,9 @@ std::vector<Step> compare(const Revision& before, const Revision& after) {
       }
 
       if (const auto note = notes.find(step.host);
-          step.kind->represents(schema::BlockType::machines) && note != notes.end())
+          step.kind->represents(schema::BlockType::machines) && note != notes.end()) {
         step.because += (step.because.empty() ? "" : "; ") + note->second;
+      }
       if (step.kind->complete_step != nullptr) step.kind->complete_step(transition, pair.first, step);
       step.description = join(describe_new_declaration(before, after, step), ", ");
       steps.push_back(std::move(step));
@@ -450,8 +467,9 @@ std::vector<Step> compare(const Revision& before, const Revision& after) {
   }
   UnattributedChanges unattributed(before, after, explainer, steps);
   for (const auto& path : changed) unattributed.add(path);
-  if (std::all_of(steps.begin(), steps.end(), [](const Step& step) { return step.action == Action::keep; }))
+  if (std::all_of(steps.begin(), steps.end(), [](const Step& step) { return step.action == Action::keep; })) {
     add_files(unattributed, changed, steps);
+  }
   std::sort(steps.begin(), steps.end(), [](const Step& a, const Step& b) {
     if (a.action != b.action) return a.action < b.action;
     if (a.kind != b.kind) return a.kind->name < b.kind->name;

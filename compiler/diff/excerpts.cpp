@@ -69,8 +69,9 @@ std::string single_line(std::string_view text) {
 }
 
 Excerpts excerpts(std::string_view before, std::string_view after) {
-  if (std::max(before.size(), after.size()) <= max_excerpt)
+  if (std::max(before.size(), after.size()) <= max_excerpt) {
     return {excerpt(before, 0, before.size()), excerpt(after, 0, after.size())};
+  }
   const auto same = common_prefix_length(before, after), begin = begin_of_excerpt(before, same);
   const auto rest = common_suffix_length(before.substr(same), after.substr(same));
   return {excerpt(before, begin, end_of_excerpt(before, begin, rest)),

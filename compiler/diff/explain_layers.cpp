@@ -41,8 +41,9 @@ const model::Value* removed_value(const model::RemovedField& removed, const Decl
 
 /// Returns a key that identifies a component in both revisions: its name, or its location in a library.
 std::string name_of_component(const Revision& revision, Span body) {
-  for (const auto& [name, span] : revision.names)
+  for (const auto& [name, span] : revision.names) {
     if (is_inside(body, span)) return name;
+  }
   return revision.sources.place(body);
 }
 
@@ -52,9 +53,11 @@ std::map<std::string_view, Span> contributing_changes(const Revision& revision,
   if (revision.changes.empty()) return {};
   const auto behind = revision.origins.transitive_inputs(spans);
   std::map<std::string_view, Span> heads;
-  for (const auto& change : revision.changes)
-    if (std::ranges::any_of(behind, [&](Span span) { return is_inside(span, change.body); }))
+  for (const auto& change : revision.changes) {
+    if (std::ranges::any_of(behind, [&](Span span) { return is_inside(span, change.body); })) {
       heads.emplace(revision.sources.text(change.body), change.head);
+    }
+  }
   return heads;
 }
 
@@ -65,15 +68,17 @@ struct DeclarationVersion {
 
   std::vector<schema::FieldId> fields_at(Span span) const {
     std::vector<schema::FieldId> found;
-    for (const auto& field : declaration.fields)
+    for (const auto& field : declaration.fields) {
       if (contains_span(model::AnyView(field.value), span)) found.push_back(field.field);
+    }
     return found;
   }
 
   std::vector<Span> field_spans(const std::vector<schema::FieldId>& fields) const {
     std::vector<Span> spans;
-    for (const auto field : fields)
+    for (const auto field : fields) {
       if (const auto* value = declaration.find(field)) spans.push_back(value->span);
+    }
     return spans;
   }
 
@@ -99,10 +104,12 @@ struct DeclarationVersion {
     std::vector keys{declaration.span};
     keys.insert(keys.end(), declaration.made_from.rbegin(), declaration.made_from.rend());
     std::vector<Revision::From> froms;
-    for (const auto key : keys)
+    for (const auto key : keys) {
       if (const auto from = revision.froms.find(key);
-          from != revision.froms.end() && causes.is_new(from->second.component))
+          from != revision.froms.end() && causes.is_new(from->second.component)) {
         froms.push_back(from->second);
+      }
+    }
     return froms;
   }
 };
@@ -112,9 +119,11 @@ struct DeclarationVersion {
 std::vector<Explainer::Reason> Explainer::explain_by_layers(const Step& step, const Location& at) const {
   if (step.kind == nullptr || step.kind->declared_by.empty() || !at.span.known()) return {};
   auto type = step.kind->declared_by.front();
-  if (step.kind->represents(schema::BlockType::service))
-    for (const auto& [service, block] : after_.model.runners)
+  if (step.kind->represents(schema::BlockType::service)) {
+    for (const auto& [service, block] : after_.model.runners) {
       if (after_.model[block].name == step.name) type = after_.model[block].kind;
+    }
+  }
   const auto* before = topology::find_by_name(before_.model, type, step.name);
   const auto* after = topology::find_by_name(after_.model, type, step.name);
   if (before == nullptr || after == nullptr) return {};
@@ -124,8 +133,9 @@ std::vector<Explainer::Reason> Explainer::explain_by_layers(const Step& step, co
   std::vector<Reason> found;
   if (old.has_own_component(old_spans, now) || now.has_own_component(spans, old)) {
     for (const auto& from : now.changed_froms(added_)) found.push_back(describe(after_, from));
-    if (found.empty())
+    if (found.empty()) {
       for (const auto& from : old.changed_froms(removed_)) found.push_back(describe(before_, from));
+    }
   }
   if (found.empty()) found = changed_inputs(old_spans, spans);
   if (!found.empty()) return found;
@@ -146,19 +156,22 @@ Explainer::Reason Explainer::describe(const Revision& revision, const Revision::
 Explainer::Removals Explainer::removals(const Revision& revision, const Revision& other,
                                         const DeclarationsByPath& of_other) const {
   std::set<std::tuple<std::string, schema::FieldId, std::string>> in_other;
-  for (const auto& removed : other.removed)
+  for (const auto& removed : other.removed) {
     in_other.emplace(removed.declaration, removed.field, removed.entry);
+  }
   Removals found;
   for (const auto& removed : revision.removed) {
     if (in_other.contains({removed.declaration, removed.field, removed.entry}) ||
-        !of_other.contains(removed.declaration))
+        !of_other.contains(removed.declaration)) {
       continue;
+    }
     const auto& declaration = other.model[of_other.at(removed.declaration)];
     const auto where = format_location(revision, removed.span);
     const auto summary = fmt::format("remove {} was {}", printable(revision.sources.text(removed.span)),
                                      &revision == &after_ ? "added" : "deleted");
-    if (const auto* value = removed_value(removed, declaration))
+    if (const auto* value = removed_value(removed, declaration)) {
       found[declaration.name].push_back({value, {where, summary, where}});
+    }
   }
   return found;
 }
@@ -170,10 +183,12 @@ std::vector<Explainer::Reason> Explainer::explain_by_removed_field(const std::st
 
   std::vector<Reason> reasons;
   if (!removals.contains(name)) return reasons;
-  for (const auto& removal : removals.at(name))
+  for (const auto& removal : removals.at(name)) {
     if (std::ranges::any_of(spans,
-                            [&](Span span) { return contains_span(model::AnyView(removal.value), span); }))
+                            [&](Span span) { return contains_span(model::AnyView(removal.value), span); })) {
       reasons.push_back(removal.reason);
+    }
+  }
   return reasons;
 }
 
@@ -181,10 +196,12 @@ std::string Explainer::explain_by_use(Span span, bool is_new) const {
   const auto &revision = is_new ? after_ : before_, &other = is_new ? before_ : after_;
   const auto& file = revision.sources[span.file].path;
   if (other.sources.find(file)) return "";
-  for (const auto& [path, use] : revision.uses)
-    if ((file == path || file.starts_with(path + "/")) && !other.uses.contains(path))
+  for (const auto& [path, use] : revision.uses) {
+    if ((file == path || file.starts_with(path + "/")) && !other.uses.contains(path)) {
       return fmt::format("{} was {}, {}", printable(revision.sources.text(use)), is_new ? "added" : "deleted",
                          format_location(revision, use));
+    }
+  }
   return "";
 }
 
@@ -193,10 +210,12 @@ std::string Explainer::explain_by_change_block(const std::vector<Span>& old,
   const auto before = contributing_changes(before_, old), after = contributing_changes(after_, now);
   for (const bool is_new : {true, false}) {
     const auto& revision = is_new ? after_ : before_;
-    for (const auto& [body, head] : is_new ? after : before)
-      if (!(is_new ? before : after).contains(body) && (is_new ? added_ : removed_).is_new(head))
+    for (const auto& [body, head] : is_new ? after : before) {
+      if (!(is_new ? before : after).contains(body) && (is_new ? added_ : removed_).is_new(head)) {
         return fmt::format("{} was {}, {}", printable(revision.sources.text(head)),
                            is_new ? "added" : "deleted", format_location(revision, head));
+      }
+    }
   }
   return "";
 }

@@ -19,17 +19,20 @@ namespace {
 /// Returns the declaration that lists the hosts of a resource, or null if there is none.
 const model::Declaration* host_list_owner(const model::Model& model, const backend::Resource& resource) {
   using schema::BlockType;
-  if (backend::kind_of(resource).represents(BlockType::service))
+  if (backend::kind_of(resource).represents(BlockType::service)) {
     return topology::find_by_name(model, BlockType::service, resource.name);
+  }
   const auto* group = topology::find_by_name(model, BlockType::machines, resource.name);
   return group != nullptr ? group : topology::find_by_name(model, BlockType::slaves, resource.name);
 }
 
 /// Returns the service or app that a resource represents, or null for other resources.
 const model::Declaration* workload_of(const model::Model& model, const backend::Resource& resource) {
-  for (const auto type : model::Workload::kinds)
-    if (backend::kind_of(resource).represents(type))
+  for (const auto type : model::Workload::kinds) {
+    if (backend::kind_of(resource).represents(type)) {
       return topology::find_by_name(model, type, resource.name);
+    }
+  }
   return nullptr;
 }
 
@@ -47,8 +50,9 @@ std::span<const Span> origins_of_line(const Revision& revision, const backend::P
 /// Returns the value of a property followed by its changed lines in one revision.
 std::string text_of(const backend::Property& property, const std::vector<ChangedLine>& lines, bool is_new) {
   auto text = property.value;
-  for (const auto& line : lines)
+  for (const auto& line : lines) {
     if (line.is_in(is_new)) text += "\n" + line.text;
+  }
   return text;
 }
 
@@ -60,20 +64,25 @@ constexpr HostFields host_list_fields = {schema::field::machines::hosts, schema:
 std::vector<Span> host_field_spans(const Revision& revision, const std::string& host,
                                    const HostFields& fields) {
   std::vector<Span> spans;
-  for (const auto& machine : revision.model.hosts)
-    if (machine.name == host)
-      for (const auto id : fields)
+  for (const auto& machine : revision.model.hosts) {
+    if (machine.name == host) {
+      for (const auto id : fields) {
         if (const auto* value = revision.model[machine.machines].find(id)) spans.push_back(value->span);
+      }
+    }
+  }
   return spans;
 }
 
 /// Returns the span of the project's declaration that uses a library image. It is unknown for a proxy's
 /// image.
 Span image_user_span(const model::Model& model, const std::string& image) {
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.kind == model::EdgeKind::builds && model[edge.to].kind == schema::BlockType::image &&
-        model[edge.to].name == image)
+        model[edge.to].name == image) {
       return model[edge.from].library ? image_user_span(model, model[edge.from].name) : model[edge.from].span;
+    }
+  }
   return {};
 }
 
@@ -86,8 +95,9 @@ std::set<std::string, NaturalLess> hosts_of(const model::Model& model, model::De
 template <class Set>
 std::vector<std::string> set_difference(const Set& names, const Set& others) {
   std::vector<std::string> result;
-  for (const auto& name : names)
+  for (const auto& name : names) {
     if (!others.contains(name)) result.push_back(name);
+  }
   return result;
 }
 
@@ -96,9 +106,11 @@ using ServiceNames = std::vector<std::string>;
 /// Returns the span of each start dependency, keyed by (dependent, dependency).
 std::map<std::pair<std::string, std::string>, Span> start_dependencies(const model::Model& model) {
   std::map<std::pair<std::string, std::string>, Span> dependencies;
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::BlockType::service)
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::BlockType::service) {
       dependencies.emplace(std::pair(model[edge.from].name, model[edge.to].name), edge.span);
+    }
+  }
   return dependencies;
 }
 
@@ -119,14 +131,18 @@ std::vector<OrderChange> order_changes(const model::Model& model, const ServiceN
                                        const model::Model& other_model, const ServiceNames& other,
                                        std::string_view service_text, std::string_view dependency_format) {
   std::vector<OrderChange> found;
-  for (const auto id : model.of_kind(schema::BlockType::service))
-    if (const auto& name = model[id].name; is_before(order, name, name) && !is_before(other, name, name))
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
+    if (const auto& name = model[id].name; is_before(order, name, name) && !is_before(other, name, name)) {
       found.push_back({fmt::format("{} {}", name, service_text), model[id].span});
+    }
+  }
   const auto known = start_dependencies(other_model);
-  for (const auto& [dependency, span] : start_dependencies(model))
-    if (!known.contains(dependency) && is_before(other, dependency.first, dependency.second))
+  for (const auto& [dependency, span] : start_dependencies(model)) {
+    if (!known.contains(dependency) && is_before(other, dependency.first, dependency.second)) {
       found.push_back(
           {fmt::format(fmt::runtime(dependency_format), dependency.first, dependency.second), span});
+    }
+  }
   return found;
 }
 
@@ -149,15 +165,17 @@ Explainer::Explainer(const Revision& before, const Revision& after)
 /// Uses the first changed line of a multi-line property, because each line may have its own origin.
 Explainer::Location Explainer::locate(const backend::Property* before, const backend::Property* after,
                                       const std::vector<ChangedLine>& lines) const {
-  for (const char sign : {'+', '-', '~'})
+  for (const char sign : {'+', '-', '~'}) {
     for (const auto& line : lines) {
       if (line.sign != sign) continue;
       const bool is_new = line.is_in(true);
       const auto& revision = is_new ? after_ : before_;
       if (const auto spans = origins_of_line(revision, is_new ? after : before, line.number(is_new));
-          !spans.empty())
+          !spans.empty()) {
         return {revision, spans.front()};
+      }
     }
+  }
   return after != nullptr ? Location{after_, after->origin} : Location{before_, before->origin};
 }
 
@@ -202,22 +220,27 @@ std::vector<Span> Explainer::origins_of(const backend::Property* property,
 
 std::string Explainer::explain(const Step& step, const backend::Property* before,
                                const backend::Property* after, const std::vector<ChangedLine>& lines) const {
-  if (before != nullptr && after != nullptr && after->name == backend::start_order_property)
+  if (before != nullptr && after != nullptr && after->name == backend::start_order_property) {
     return explain_start_order(before->value, after->value);
+  }
   const auto at = locate(before, after, lines);
   const auto old = origins_of(before, lines, false), now = origins_of(after, lines, true);
-  if (lines.empty() && &at.revision == &after_ && added_.is_new(at.span))
+  if (lines.empty() && &at.revision == &after_ && added_.is_new(at.span)) {
     return explain_other_inputs(old, now, at.span);
+  }
   auto found = removals_and_changed_inputs(step.name, old, now);
-  if (found.empty())
+  if (found.empty()) {
     if (auto change = explain_by_change_block(old, now); !change.empty()) return change;
+  }
   if (found.empty() && after != nullptr) found = explain_by_host(step.host);
   if (found.empty()) found = explain_by_layers(step, at);
   if (found.empty() && after != nullptr) return new_images_.describe_change(text_of(*after, lines, true));
   std::set<std::string> shown;  // locations that are already printed next to the lines
-  for (const auto& line : lines | std::views::take(max_traced_lines))
-    if (const auto spans = origins_of_line(after_, after, line.after); line.is_in(true) && !spans.empty())
+  for (const auto& line : lines | std::views::take(max_traced_lines)) {
+    if (const auto spans = origins_of_line(after_, after, line.after); line.is_in(true) && !spans.empty()) {
       shown.insert(format_location(after_, spans.front()));
+    }
+  }
   std::erase_if(found, [&](const Reason& reason) {
     return reason.location == location(before, after, lines) ||
            (reason.summary.empty() && shown.contains(reason.location));
@@ -229,15 +252,17 @@ std::string Explainer::explain_other_inputs(const std::vector<Span>& old, const 
                                             Span own_span) const {
   const auto where = format_location(after_, own_span);
   std::set<std::string> read_before;
-  for (const auto cause : removed_.find_changed(old))
+  for (const auto cause : removed_.find_changed(old)) {
     read_before.insert(removed_.in_other_names(reason_of(before_, cause).summary));
+  }
   auto found = changed_inputs({}, now);
   std::erase_if(found, [&](const Reason& one) {
     return one.location == where || one.is_cosmetic || one.summary.empty() ||
            !read_before.contains(one.summary);
   });
-  if (!found.empty() && !added_.differs_only_by_renames(own_span))
+  if (!found.empty() && !added_.differs_only_by_renames(own_span)) {
     found.push_back({where, "", where + " changed"});
+  }
   return format_reasons(found);
 }
 
@@ -273,21 +298,25 @@ std::vector<std::string> Explainer::format_lines(const backend::Property* before
 
 std::string Explainer::explain_presence(const backend::Resource& resource, bool is_new) const {
   const auto *old = host_list_owner(before_.model, resource), *now = host_list_owner(after_.model, resource);
-  if (!resource.host.empty() && old != nullptr && now != nullptr)
+  if (!resource.host.empty() && old != nullptr && now != nullptr) {
     return format_reasons(changed_inputs({hosts_span(*old)}, {hosts_span(*now)}));
+  }
   if ((is_new ? added_ : removed_).is_new(resource.place)) return explain_by_use(resource.place, is_new);
   const auto proxy =
       resource.name.substr(0, resource.name.rfind('-'));  // in case the service holds a proxy's `vip`
-  if (const auto found = explain_by_removed_field(proxy, {resource.place}, is_new); !found.empty())
+  if (const auto found = explain_by_removed_field(proxy, {resource.place}, is_new); !found.empty()) {
     return format_reasons(found);
+  }
   const auto* declaration = workload_of((is_new ? after_ : before_).model, resource);
   if (declaration == nullptr) return "";
   if (auto removal = explain_by_remove(declaration->path, is_new); !removal.empty()) return removal;
   // First try the inputs of the name, such as the collection of a `for`, then those of an enclosing `if`.
   const auto name = model::Workload(*declaration).name().span();
-  for (const auto span : {name, declaration->span})
-    if (const auto found = is_new ? changed_inputs({}, {span}) : changed_inputs({span}, {}); !found.empty())
+  for (const auto span : {name, declaration->span}) {
+    if (const auto found = is_new ? changed_inputs({}, {span}) : changed_inputs({span}, {}); !found.empty()) {
       return format_reasons(found);
+    }
+  }
   return "";
 }
 
@@ -296,10 +325,12 @@ std::vector<Explainer::Reason> Explainer::explain_by_host(const std::string& hos
   if (machine == after_.model.hosts.end() || has_same_hosts(after_.model[machine->machines].path)) return {};
   for (const auto& fields : {address_fields, host_list_fields}) {
     auto now = host_field_spans(after_, host, fields);
-    for (auto& span : now)
+    for (auto& span : now) {
       if (added_.is_new(span)) span = span.without_provenance();  // its inputs would add nothing
-    if (auto found = changed_inputs(host_field_spans(before_, host, fields), now); !found.empty())
+    }
+    if (auto found = changed_inputs(host_field_spans(before_, host, fields), now); !found.empty()) {
       return found;
+    }
   }
   return {};
 }
@@ -317,8 +348,9 @@ std::vector<Explainer::Reason> Explainer::changed_inputs(const std::vector<Span>
   const bool is_added = !changed.empty();
   const auto& revision = is_added ? after_ : before_;
   std::vector<Reason> reasons;
-  for (const auto cause : is_added ? changed : removed_.find_changed(old))
+  for (const auto cause : is_added ? changed : removed_.find_changed(old)) {
     reasons.push_back(reason_of(revision, cause));
+  }
   const auto is_cosmetic = [](const Reason& reason) { return reason.is_cosmetic; };
   if (!std::all_of(reasons.begin(), reasons.end(), is_cosmetic)) std::erase_if(reasons, is_cosmetic);
   return reasons;
@@ -344,9 +376,11 @@ std::string Explainer::format_reasons(const std::vector<Reason>& reasons) {
   constexpr std::size_t max_reasons = 3;
   std::set<std::string> seen;
   std::vector<std::string> distinct;
-  for (const auto& [where, summary, text, is_cosmetic] : reasons)
-    if (seen.insert(summary.empty() ? text : summary).second)
+  for (const auto& [where, summary, text, is_cosmetic] : reasons) {
+    if (seen.insert(summary.empty() ? text : summary).second) {
       distinct.push_back(summary.empty() ? text : fmt::format("{}, {}", summary, text));
+    }
+  }
   const auto more = distinct.size() > max_reasons ? distinct.size() - max_reasons : 0;
   distinct.resize(distinct.size() - more);
   return join(distinct, "; ") +
@@ -398,9 +432,10 @@ Explainer::Reason Explainer::describe(const Revision& revision, Span cause) cons
   }
   const auto where = format_location(revision, cause);
   if (name.empty()) return describe_line(revision, cause);
-  if (unmatched != nullptr)
+  if (unmatched != nullptr) {
     return {where, unmatched->path + (is_old ? " was removed" : " was added"),
             format_location(revision, unmatched->span)};
+  }
   return {where, hosts.empty() ? name + " changed" : hosts, where, is_cosmetic};
 }
 
@@ -443,10 +478,12 @@ std::string Explainer::describe_host_change(const std::string& path) const {
   if (!ids) return "";
   const auto old = hosts_of(before_.model, ids->first), now = hosts_of(after_.model, ids->second);
   std::vector<std::string> parts;
-  if (const auto gained = set_difference(now, old); !gained.empty())
+  if (const auto gained = set_difference(now, old); !gained.empty()) {
     parts.push_back("gained " + describe_host_range(gained));
-  if (const auto lost = set_difference(old, now); !lost.empty())
+  }
+  if (const auto lost = set_difference(old, now); !lost.empty()) {
     parts.push_back("lost " + describe_host_range(lost));
+  }
   return parts.empty() ? "" : fmt::format("{} {}", path, enumerate(parts));
 }
 
@@ -459,11 +496,13 @@ std::string Explainer::explain_start_order(const std::string& before, const std:
     reasons.push_back({where, found.text, where});
   };
   for (const auto& found :
-       order_changes(after_.model, now, before_.model, old, "now runs on this host", "{} starts after {}"))
+       order_changes(after_.model, now, before_.model, old, "now runs on this host", "{} starts after {}")) {
     add(after_, added_, found);
+  }
   for (const auto& found : order_changes(before_.model, old, after_.model, now, "no longer runs on this host",
-                                         "{} no longer starts after {}"))
+                                         "{} no longer starts after {}")) {
     add(before_, removed_, found);
+  }
   return format_reasons(reasons);
 }
 

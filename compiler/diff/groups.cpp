@@ -19,8 +19,9 @@ constexpr std::ptrdiff_t max_shown_lines = 8;
 
 std::string values_of(const Step& step) {
   auto values = step.description + "\n" + step.stops_first + "\n";
-  for (const auto& c : step.changes)
+  for (const auto& c : step.changes) {
     values += fmt::format("{}\n{}\n{}\n", c.before, c.after, join(c.lines, "\n"));
+  }
   return values;
 }
 
@@ -37,8 +38,9 @@ std::string exact_key(const Step& step) {
 std::string cause_key(const Step& step) {
   auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind->name);
   key += step.because + join(step.manual_steps, "\n") + step.location;
-  for (const auto& c : step.changes)
+  for (const auto& c : step.changes) {
     key += fmt::format("\n{}\n{}", c.name, c.because.empty() ? c.location : c.because);
+  }
   return key;
 }
 
@@ -100,23 +102,27 @@ void merge_entry(std::vector<ServiceAction>& entries, const ServiceAction& added
   const auto found = std::find_if(entries.rbegin(), entries.rend(), [&](const ServiceAction& entry) {
     return entry.matches(added) && same(entry);
   });
-  if (found == entries.rend())
+  if (found == entries.rend()) {
     entries.push_back(added);
-  else
+  } else {
     ((*found).*more).push_back((added.*more).front());
+  }
 }
 
 std::vector<ServiceAction> service_actions(const std::vector<Step>& steps) {
   std::vector<ServiceAction> per_service, joined;
-  for (const auto& step : steps)
-    if (step.kind->represents(schema::BlockType::service) && step.action != Action::keep)
+  for (const auto& step : steps) {
+    if (step.kind->represents(schema::BlockType::service) && step.action != Action::keep) {
       merge_entry(per_service,
                   {group_of(step, step.action), step.action, step.gated, {step.host}, {step.name}},
                   &ServiceAction::hosts,
                   [&](const ServiceAction& entry) { return entry.names.front() == step.name; });
-  for (const auto& entry : per_service)
+    }
+  }
+  for (const auto& entry : per_service) {
     merge_entry(joined, entry, &ServiceAction::names,
                 [&](const ServiceAction& other) { return other.hosts == entry.hosts; });
+  }
   return joined;
 }
 
@@ -139,8 +145,9 @@ std::vector<std::string> move_sentences(const std::vector<Move>& moves) {
   std::map<std::pair<std::string, std::string>, std::size_t> counts;
   for (const auto& move : moves) counts[{move.noun, enumerate(move.to)}] += move.names.size();
   std::vector<std::string> sentences;
-  for (const auto& [key, count] : counts)
+  for (const auto& [key, count] : counts) {
     sentences.push_back(fmt::format("{} will be moved to {}", count_noun(count, key.first), key.second));
+  }
   return sentences;
 }
 
@@ -157,8 +164,9 @@ std::vector<std::string> counted_sentences(const std::vector<Step>& steps) {
     if (kind->represents(schema::BlockType::service)) continue;
     for (int i = 0; i < static_cast<int>(Action::keep); ++i) {
       const auto action = static_cast<Action>(i);
-      if (const auto count = count_of(steps, kind, action); count > 0)
+      if (const auto count = count_of(steps, kind, action); count > 0) {
         sentences.push_back(fmt::format("{} {}", count_noun(count, kind->noun), future_passive(action)));
+      }
     }
   }
   return sentences;
@@ -185,10 +193,11 @@ std::string file_changes_sentence(const std::vector<Step>& steps) {
   std::vector<std::string> files, names;
   for (const auto& step : steps) {
     if (step.action != Action::keep || step.changes.empty()) continue;
-    if (is_file(step))
+    if (is_file(step)) {
       files.push_back(step.name);
-    else
+    } else {
       add_once(names, fmt::format("{} {}", step.kind->name, step.name));
+    }
   }
   if (files.empty() && names.empty()) return "";
   const bool is_one = files.size() == 1 && names.empty();
@@ -207,8 +216,9 @@ std::vector<std::string> differences(const Change& change, const Change& shown) 
   std::vector<std::string> lines;
   if (format_change(change) != format_change(shown)) lines.push_back(format_change(change));
   const auto shown_already = shown_lines(shown);
-  for (const auto& line : shown_lines(change))
+  for (const auto& line : shown_lines(change)) {
     if (std::ranges::count(shown_already, line) == 0) lines.push_back(printable(change.name + ": " + line));
+  }
   return lines;
 }
 
@@ -250,8 +260,9 @@ std::vector<StepGroup> group_steps(const std::vector<Step>& steps) {
     auto& group = groups[position->second];
     if (values_of(step) != values_of(*group.first)) group.others.push_back(&step);
     if (group.names.empty() || group.names.back() != step.name) group.names.push_back(step.name);
-    if (!step.host.empty() && hosts.emplace(position->second, step.host).second)
+    if (!step.host.empty() && hosts.emplace(position->second, step.host).second) {
       group.hosts.push_back(step.host);
+    }
     if (!step.location.empty()) add_once(group.locations, step.location);
   }
   return groups;
@@ -259,8 +270,9 @@ std::vector<StepGroup> group_steps(const std::vector<Step>& steps) {
 
 std::string action_label(const Step& step) {
   if (step.action == Action::keep && leaves_something_behind(step)) return "leave behind";
-  if (step.action == Action::keep && !step.changes.empty())
+  if (step.action == Action::keep && !step.changes.empty()) {
     return is_file(step) ? "keep (file)" : "keep (script)";
+  }
   const bool is_gated = step.gated && (step.action == Action::replace || step.action == Action::restart);
   return fmt::format("{}{}", to_text(step.action), is_gated ? " (gated)" : "");
 }
@@ -291,17 +303,21 @@ std::string values_note(const StepGroup& group) {
 std::vector<std::string> per_host_differences(const StepGroup& group) {
   std::vector<std::string> lines;
   if (group.names.size() > 1 || group.hosts.size() > max_listed_names) return lines;
-  for (const auto* step : group.others)
-    for (auto first = group.first->changes.begin(); const auto& change : step->changes)
-      for (const auto& text : differences(change, *first++))
+  for (const auto* step : group.others) {
+    for (auto first = group.first->changes.begin(); const auto& change : step->changes) {
+      for (const auto& text : differences(change, *first++)) {
         lines.push_back(fmt::format("on {}: {}", step->host, text));
+      }
+    }
+  }
   return lines;
 }
 
 std::string format_change(const Change& change) {
-  if (const auto more = count(change.lines, "+"), fewer = count(change.lines, "-"); more + fewer > 0)
+  if (const auto more = count(change.lines, "+"), fewer = count(change.lines, "-"); more + fewer > 0) {
     return fmt::format("{}: {} added, {} removed{}", change.name, more, fewer,
                        count(change.lines, "~") > 0 ? ", others reordered" : "");
+  }
   if (change.before.empty() && change.after.empty()) return fmt::format("{}: reordered", change.name);
   const auto values = excerpts(change.before, change.after);
   return fmt::format("{}: {} -> {}", printable(change.name), values.before, values.after);
@@ -311,8 +327,9 @@ std::vector<std::string> shown_lines(const Change& change) {
   const auto all = count(change.lines, "+-~");
   if (all <= max_shown_lines + 1) return change.lines;  // "and 1 more" would not save a line
   std::vector<std::string> lines;
-  for (std::ptrdiff_t shown = 0; shown < max_shown_lines; shown += lines.back().front() != ' ')
+  for (std::ptrdiff_t shown = 0; shown < max_shown_lines; shown += lines.back().front() != ' ') {
     lines.push_back(change.lines[lines.size()]);
+  }
   lines.push_back(fmt::format("and {} more", all - max_shown_lines));
   return lines;
 }
@@ -343,9 +360,10 @@ std::vector<std::string> counts_by_host(const std::vector<Step>& steps) {
   std::map<HostCounts, std::vector<std::string>> hosts;
   for (const auto& [host, count] : counts) hosts[count].push_back(host);
   std::vector<std::string> lines;
-  for (const auto& [count, names] : hosts)
+  for (const auto& [count, names] : hosts) {
     lines.push_back(fmt::format("{}{}: {}", names.size() > 1 ? "each of " : "",
                                 backend::describe_hosts(names), format_counts(count)));
+  }
   return lines;
 }
 

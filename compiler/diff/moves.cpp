@@ -25,13 +25,17 @@ struct Placement {
   explicit Placement(const model::Model& model) {
     for (const auto& launcher : topology::launchers_of(model)) {
       declared.insert(launcher.name);
-      for (const auto id : launcher.workloads)
+      for (const auto id : launcher.workloads) {
         schedulers[{model[id].kind, model[id].name}].push_back(launcher.name);
+      }
     }
-    for (const auto proxy : model::all<model::ProxyView>(model))
-      for (const auto& [label, route] : proxy.route())
-        for (const auto port : topology::ports_of(route))
+    for (const auto proxy : model::all<model::ProxyView>(model)) {
+      for (const auto& [label, route] : proxy.route()) {
+        for (const auto port : topology::ports_of(route)) {
           proxies[{model[port->owner].kind, model[port->owner].name}].insert(proxy->name);
+        }
+      }
+    }
   }
 
   std::set<std::string> declared;
@@ -83,16 +87,17 @@ class MoveFinder {
         app ? data_of(before_.model, model::AppView(old)) : data_of(before_.model, model::JobView(old));
     if (!added.empty()) move.stages.push_back(start_stage(now, enumerate(added)));
     if (app) move.stages.push_back("wait until healthy on " + enumerate(move.to));
-    if (const auto& proxies = new_.proxies[key]; !proxies.empty())
+    if (const auto& proxies = new_.proxies[key]; !proxies.empty()) {
       move.stages.push_back(fmt::format("shift the traffic of {} {}",
                                         proxies.size() == 1 ? "proxy" : "proxies",
                                         enumerate({proxies.begin(), proxies.end()})));
+    }
     for (const auto& scheduler : move.from) move.stages.push_back(stop_stage(scheduler, data));
 
     const auto on = app ? app.on().span() : model::JobView(now).on().span();
     const bool is_default = !now.find(app ? schema::field::app::on : schema::field::job::on);
     const auto span = is_default ? now.span : on;
-    if (backend::protects_data(scope_, now.name, data.volumes))
+    if (backend::protects_data(scope_, now.name, data.volumes)) {
       sink_
           .report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths),
                   enumerate(move.from))
@@ -101,6 +106,7 @@ class MoveFinder {
               "and copy it to {} before you shift the traffic",
               enumerate(move.to)))
           .with_hint(backend::data_change_hint(data.volumes));
+    }
     record(std::move(move), now.name, after_.sources.place(span));
     return true;
   }
@@ -123,12 +129,14 @@ class MoveFinder {
   }
 
   std::string stop_stage(const std::string& scheduler, const Data& data) const {
-    if (!new_.declared.contains(scheduler))
+    if (!new_.declared.contains(scheduler)) {
       return fmt::format(
           "manual step: stop on {0}, or keep the declaration of {0} until after this deployment", scheduler);
-    if (data.is_persistent)
+    }
+    if (data.is_persistent) {
       return fmt::format(
           "manual step: stop on {} with `launch.sh --prune --destroy=ID`, which deletes the data", scheduler);
+    }
     return "stop on " + scheduler;
   }
 
@@ -150,8 +158,9 @@ class MoveFinder {
 
 /// Returns the app or the job on a scheduler that a step belongs to.
 std::optional<Key> workload_of(const Step& step) {
-  for (const auto kind : {BlockType::app, BlockType::job})
+  for (const auto kind : {BlockType::app, BlockType::job}) {
     if (step.kind->represents(kind) && step.host.empty()) return Key{kind, step.name};
+  }
   return std::nullopt;
 }
 
@@ -163,11 +172,13 @@ std::vector<Move> extract_moves(const Revision& before, const Revision& after,
   if (!before.model.cluster.valid() || !after.model.cluster.valid()) return {};
   MoveFinder finder(before, after, scope, sink);
   std::set<Key> moved;
-  for (const auto& step : steps)
+  for (const auto& step : steps) {
     if (const auto key = workload_of(step);
         key && step.action == Action::remove && !moved.contains(*key) &&
-        topology::find_by_name(after.model, key->first, key->second) != nullptr && finder.add(*key))
+        topology::find_by_name(after.model, key->first, key->second) != nullptr && finder.add(*key)) {
       moved.insert(*key);
+    }
+  }
   std::erase_if(steps, [&](const Step& step) {
     const auto key = workload_of(step);
     return key && moved.contains(*key) &&
@@ -179,8 +190,9 @@ std::vector<Move> extract_moves(const Revision& before, const Revision& after,
 std::string format_move(const Move& move) {
   const auto route = fmt::format("from {} to {}", enumerate(move.from), enumerate(move.to));
   const auto names = backend::abbreviated_list(move.names);
-  if (move.names.size() > backend::max_listed_names)
+  if (move.names.size() > backend::max_listed_names) {
     return fmt::format("{} {}: {}", count_noun(move.names.size(), move.noun), route, names);
+  }
   return fmt::format("{}{} {} {}", move.noun, move.names.size() == 1 ? "" : "s", names, route);
 }
 

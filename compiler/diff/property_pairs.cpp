@@ -83,8 +83,9 @@ std::vector<LineChange> fewest_changes(const std::string& before, const std::str
   const auto old = split(before, "\n"), now = split(after, "\n");
   if (old.size() != now.size()) return shortest;
   std::vector<LineChange> in_place;
-  for (std::size_t i = 0; i < old.size(); ++i)
+  for (std::size_t i = 0; i < old.size(); ++i) {
     if (old[i] != now[i]) in_place.push_back({i, i + 1, i, i + 1});
+  }
   std::size_t rows = 0;
   for (const auto& [i, old_end, j, end] : shortest) rows += std::max(old_end - i, end - j);
   return in_place.size() < rows ? in_place : shortest;
@@ -94,14 +95,17 @@ std::vector<LineChange> fewest_changes(const std::string& before, const std::str
 void pair_lists(const List& before, const List& after, PropertyPairs& pairs) {
   ElementIds ids;
   const auto old = encode_as_lines(before, ids), now = encode_as_lines(after, ids);
-  for (auto [i, old_end, j, end] : fewest_changes(old, now))
-    for (; i < old_end || j < end; ++i, ++j)
-      if (i >= old_end)
+  for (auto [i, old_end, j, end] : fewest_changes(old, now)) {
+    for (; i < old_end || j < end; ++i, ++j) {
+      if (i >= old_end) {
         pairs.emplace_back(nullptr, collapse(after[j]));
-      else if (j >= end)
+      } else if (j >= end) {
         pairs.emplace_back(collapse(before[i]), nullptr);
-      else
+      } else {
         pair_elements(before[i], after[j], pairs);
+      }
+    }
+  }
 }
 
 Element first(const List& list) {
@@ -118,11 +122,13 @@ PropertyPairs pair_properties(const std::vector<Property>& before, const std::ve
   auto old = lists_of(before), now = lists_of(after);
   for (const auto& [name, list] : old) now.try_emplace(name);
   PropertyPairs pairs;
-  for (const auto& [name, list] : now)
-    if (name.empty())
+  for (const auto& [name, list] : now) {
+    if (name.empty()) {
       pair_elements(first(old[name]), first(list), pairs);
-    else
+    } else {
       pair_lists(old[name], list, pairs);
+    }
+  }
   std::stable_sort(pairs.begin(), pairs.end(),
                    [](const auto& a, const auto& b) { return natural_less(name_of(a), name_of(b)); });
   return pairs;

@@ -32,10 +32,12 @@ void add_group(const StepGroup& group, std::string& text) {
   if (!step.description.empty()) text += fmt::format("    {}\n", single_line(step.description));
   if (!step.because.empty()) text += fmt::format("    because {}\n", step.because);
   for (const auto& change : step.changes) add_change(change, text);
-  if (!step.stops_first.empty())
+  if (!step.stops_first.empty()) {
     text += fmt::format("    stops first, because {}\n", printable(step.stops_first));
-  for (const auto& manual_step : step.manual_steps)
+  }
+  for (const auto& manual_step : step.manual_steps) {
     text += fmt::format("    manual step: {}\n", printable(manual_step));
+  }
   if (!group.others.empty()) text += fmt::format("    ({})\n", values_note(group));
   for (const auto& other : per_host_differences(group)) text += fmt::format("    {}\n", other);
 }
@@ -99,8 +101,9 @@ void add_row(const StepGroup& group, std::string& text) {
   if (!step.because.empty()) cells.push_back(code_span(step.because));
   for (const auto& change : step.changes) cells.push_back(change_cell(change));
   if (!step.stops_first.empty()) cells.push_back("stops first, because " + code_span(step.stops_first));
-  for (const auto& manual_step : step.manual_steps)
+  for (const auto& manual_step : step.manual_steps) {
     cells.push_back("**manual step**: " + code_span(manual_step));
+  }
   if (!group.others.empty()) cells.push_back(values_note(group));
   for (const auto& other : per_host_differences(group)) cells.push_back(code_span(other));
   text += fmt::format("| **{}** | {} | {} | {} |\n", action_label(step), code_span(format_resources(group)),
@@ -157,8 +160,9 @@ json::Value step_value(const Step& step) {
                              {"kind", std::string(step.kind->name)},
                              {"name", step.name}};
   if (!step.host.empty()) object["host"] = step.host;
-  if (!step.location.empty())
+  if (!step.location.empty()) {
     object["place"] = step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
+  }
   if (!step.because.empty()) object["because"] = step.because;
   if (!step.description.empty()) object["contents"] = step.description;
   if (!step.stops_first.empty()) object["stops_first"] = step.stops_first;
@@ -168,8 +172,8 @@ json::Value step_value(const Step& step) {
 
 json::Value cluster_value(const ClusterPlan& cluster_plan) {
   json::Value::Array steps;
-  for (const auto& move : cluster_plan.moves)
-    for (const auto& name : move.names)
+  for (const auto& move : cluster_plan.moves) {
+    for (const auto& name : move.names) {
       steps.push_back(json::Value::Object{{"action", std::string("move")},
                                           {"changes", json::Value::Array{}},
                                           {"gated", false},
@@ -178,12 +182,16 @@ json::Value cluster_value(const ClusterPlan& cluster_plan) {
                                           {"from", json_strings(move.from)},
                                           {"to", json_strings(move.to)},
                                           {"stages", json_strings(move.stages)}});
+    }
+  }
   std::int64_t kept = 0;
-  for (const auto& step : cluster_plan.steps)
-    if (step.action == Action::keep && step.changes.empty())
+  for (const auto& step : cluster_plan.steps) {
+    if (step.action == Action::keep && step.changes.empty()) {
       ++kept;
-    else
+    } else {
       steps.push_back(step_value(step));
+    }
+  }
   return json::Value::Object{{"cluster", cluster_plan.cluster},
                              {"keep", kept},
                              {"steps", std::move(steps)},
@@ -203,8 +211,9 @@ json::Value finding_value(const Finding& finding) {
 std::string text(const Report& report) {
   std::string all;
   for (const auto& cluster_plan : report.cluster_plans) {
-    if (report.cluster_plans.size() > 1)
+    if (report.cluster_plans.size() > 1) {
       all += fmt::format("{}cluster {}\n\n", all.empty() ? "" : "\n", cluster_plan.cluster);
+    }
     all += cluster_text(cluster_plan);
   }
   return all;
@@ -214,8 +223,9 @@ std::string markdown(const Report& report) {
   std::string all;
   for (const auto& finding : report.findings) all += finding_markdown(finding);
   for (const auto& note : report.notes) all += fmt::format("- note: {}\n", code_span(note));
-  for (const auto& cluster_plan : report.cluster_plans)
+  for (const auto& cluster_plan : report.cluster_plans) {
     all += (all.empty() ? "" : "\n") + cluster_markdown(cluster_plan);
+  }
   return all;
 }
 

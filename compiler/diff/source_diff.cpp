@@ -36,10 +36,11 @@ std::vector<LineToken> tokenize_line(std::string_view line) {
         static_cast<std::size_t>(std::ranges::find_if_not(line, is_path_character) - line.begin());
     const auto word = line.substr(0, std::max<std::size_t>(name, in_string && line.front() == '\\' ? 2 : 1));
     line.remove_prefix(word.size());
-    if (word == (in_string ? "\"" : ")") && !open.empty())
+    if (word == (in_string ? "\"" : ")") && !open.empty()) {
       open.pop_back();
-    else if (word == "\"" || word == (in_string ? "\\(" : "("))
+    } else if (word == "\"" || word == (in_string ? "\\(" : "(")) {
       open += word.back();
+    }
     words.push_back({word, !in_string && !is_assignment(line)});
   }
   return words;
@@ -82,8 +83,9 @@ bool contains_fragment(std::string_view text, const Fragment& fragment, const Na
   auto words = apply_renames(fragment.line.substr(0, fragment.end), other);
   words.erase(0, apply_renames(fragment.line.substr(0, fragment.begin), other).size());
   const auto end = terminator_at(fragment.line, fragment.end);
-  for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1))
+  for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1)) {
     if (starts_item(text, at) && terminator_at(text, at + words.size()) == end) return true;
+  }
   return false;
 }
 
@@ -93,8 +95,9 @@ std::vector<Span> innermost(std::vector<Span> spans) {
     return std::tuple(a.file, a.begin, b.end) < std::tuple(b.file, b.begin, a.end);
   });
   std::vector<Span> kept;
-  for (auto span = spans.rbegin(); span != spans.rend(); ++span)
+  for (auto span = spans.rbegin(); span != spans.rend(); ++span) {
     if (kept.empty() || !is_inside(kept.back(), *span)) kept.push_back(*span);
+  }
   std::reverse(kept.begin(), kept.end());
   return kept;
 }
@@ -125,21 +128,25 @@ std::string_view context_file(const Revision& revision, const std::string& name,
 
 DeclarationsByPath declarations_by_path(const model::Model& model) {
   DeclarationsByPath declarations;
-  for (std::uint32_t i = 0; i < model.declarations.size(); ++i)
+  for (std::uint32_t i = 0; i < model.declarations.size(); ++i) {
     if (const model::DeclId id{i}; model[id].in_use) declarations.emplace(model[id].path, id);
+  }
   return declarations;
 }
 
 PathRenames path_renames(const model::Model& model, const DeclarationsByPath& own,
                          const model::Model& other_model, const DeclarationsByPath& other) {
   std::map<std::pair<schema::BlockType, std::string_view>, std::string_view> only_in_other;
-  for (const auto& [path, id] : other)
+  for (const auto& [path, id] : other) {
     if (!own.contains(path)) only_in_other[{other_model[id].kind, other_model[id].name}] = path;
+  }
   PathRenames paths;
-  for (const auto& [path, id] : own)
+  for (const auto& [path, id] : own) {
     if (const auto same = only_in_other.find({model[id].kind, model[id].name});
-        same != only_in_other.end() && !other.contains(path))
+        same != only_in_other.end() && !other.contains(path)) {
       paths.emplace(path, same->second);
+    }
+  }
   return paths;
 }
 
@@ -147,8 +154,9 @@ NameRenames name_renames(const PathRenames& paths) {
   NameRenames found;
   for (const auto& [path, other_path] : paths) {
     const auto own = tokenize_line(path), other = tokenize_line(other_path);
-    for (std::size_t i = 0; i < own.size() && own.size() == other.size(); ++i)
+    for (std::size_t i = 0; i < own.size() && own.size() == other.size(); ++i) {
       if (own[i].is_reference && own[i].text != other[i].text) found.emplace(own[i].text, other[i].text);
+    }
   }
   return found;
 }
@@ -168,16 +176,18 @@ std::vector<Span> SourceDiff::find_changed(std::span<const Span> spans) const {
   for (const auto span : spans) {
     const auto [known, is_first] = cache_.emplace(span, std::vector<Span>());
     if (is_first) {
-      for (const auto span : revision_.origins.transitive_inputs({&span, 1}))
+      for (const auto span : revision_.origins.transitive_inputs({&span, 1})) {
         if (is_new(span)) known->second.push_back(span);
+      }
       known->second = innermost(std::move(known->second));
     }
     found.insert(found.end(), known->second.begin(), known->second.end());
   }
   found = innermost(std::move(found));
   const auto is_known = [&](Span cause) { return !is_in_unshared_data_file(cause); };
-  if (std::any_of(found.begin(), found.end(), is_known))
+  if (std::any_of(found.begin(), found.end(), is_known)) {
     std::erase_if(found, [&](Span cause) { return !is_known(cause); });
+  }
   return found;
 }
 
@@ -188,15 +198,18 @@ bool SourceDiff::is_in_unshared_data_file(Span cause) const {
 
 SourceDiff::Versions& SourceDiff::versions(FileId file) const {
   const auto& path = revision_.sources[file].path;
-  if (!versions_.contains(file))
+  if (!versions_.contains(file)) {
     versions_.emplace(file, Versions{{revision_.sources, path}, {other_.sources, path}});
+  }
   return versions_.at(file);
 }
 
 SourceOutline::Heads SourceDiff::heads_in_other(SourceOutline::Heads heads) const {
-  for (auto& head : heads)
-    if (!renames_.empty() && head.find(' ') != std::string_view::npos)  // `KIND NAME`, as opposed to a key
+  for (auto& head : heads) {
+    if (!renames_.empty() && head.find(' ') != std::string_view::npos) {  // `KIND NAME`, as opposed to a key
       head = *other_heads_.insert(in_other_names(head)).first;
+    }
+  }
   return heads;
 }
 
@@ -260,9 +273,10 @@ void ImageDiff::add_digest_origins(std::string_view text, std::vector<Span>& spa
     const auto digest = text.substr(at, prefix.size() + 64);
     if (add_base(digest, spans)) continue;
     const auto found = revision_.sources[*lock].text.find(digest);
-    if (found != std::string::npos)
+    if (found != std::string::npos) {
       spans.push_back(
           {*lock, static_cast<std::uint32_t>(found), static_cast<std::uint32_t>(found + digest.size())});
+    }
   }
 }
 
@@ -287,9 +301,11 @@ void ImageDiff::add_changed_origins(std::string_view text, std::vector<Span>& sp
 }
 
 std::string ImageDiff::describe_change(std::string_view text) const {
-  for (const auto& [image, context] : revision_.images.contexts)
-    if (text.find(context.reference) != std::string_view::npos && !is_known(other_, context.reference))
+  for (const auto& [image, context] : revision_.images.contexts) {
+    if (text.find(context.reference) != std::string_view::npos && !is_known(other_, context.reference)) {
       return fmt::format("the image {} changed", revision_.model[image].name);
+    }
+  }
   return "";
 }
 

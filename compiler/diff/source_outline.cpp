@@ -22,8 +22,9 @@ std::string without_spacing(std::string_view line) {
     const char c = line[i];
     const bool is_space = !is_quoted && indentation_characters.find(c) != std::string_view::npos;
     if (!is_space && after_space && !text.empty() && is_identifier_character(text.back()) &&
-        is_identifier_character(c))
+        is_identifier_character(c)) {
       text += ' ';
+    }
     after_space = is_space;
     if (is_space) continue;
     text += c;
@@ -56,10 +57,11 @@ SourceOutline::SourceOutline(const SourceMap& sources, std::string_view path)
     const bool has_code = indent != std::string_view::npos && text[indent] != '#';
     while (has_code && open && indent_of(lines_[*open].text) >= indent) open = lines_[*open].parent;
     lines_[i] = {text, open, {}};
-    if (open)
+    if (open) {
       lines_[*open].children.push_back(i);
-    else
+    } else {
       add(i, top_);
+    }
     if (has_code) open = i;
   }
   std::ranges::sort(top_.lines);
@@ -83,8 +85,9 @@ bool SourceOutline::has_line(const Heads& block, const std::string& line) {
 
 const std::string& SourceOutline::text_of(const Heads& block) {
   if (const auto* found = find(block)) return found->text;
-  if (whole_text_.empty())
+  if (whole_text_.empty()) {
     for (const auto& line : lines_) whole_text_ += normalize(line.text) + '\n';
+  }
   return whole_text_;
 }
 

@@ -25,17 +25,19 @@ class ArchitectureCheck {
       const auto kind = model_[edge.from].kind;
       const bool is_scheduled = kind == BlockType::app || kind == BlockType::job;
       if (edge.kind != model::EdgeKind::builds || model_[edge.to].kind != BlockType::image ||
-          (!is_scheduled && kind != BlockType::service))
+          (!is_scheduled && kind != BlockType::service)) {
         continue;
+      }
       for (const auto& architecture : architectures_.of(edge.from)) {
         check_lineage(edge, architecture);
-        if (const auto& pulled = architectures_.of(edge.to).front(); is_scheduled && architecture != pulled)
+        if (const auto& pulled = architectures_.of(edge.to).front(); is_scheduled && architecture != pulled) {
           report(edge.span, model_[edge.to].name, architecture,
                  "schedulers pull only its build for " + pulled)
               .with_hint(
                   "restrict the apps and jobs that use it to one architecture with `placement`, or declare "
                   "an "
                   "image for each");
+        }
       }
     }
   }
@@ -44,8 +46,9 @@ class ArchitectureCheck {
     std::set<std::pair<std::string, std::string>> reported;
     for (const auto& use : images) {
       if (!use.is_needed || !use.user.valid() || !use.inspection || use.inspection->is_available ||
-          !reported.emplace(use.name.text(), use.platform).second)
+          !reported.emplace(use.name.text(), use.platform).second) {
         continue;
+      }
       report(use.span, use.name.text(), topology::platform_architecture(use.platform),
              use.inspection->evidence)
           .with_note(model_[use.user].span, "needed by this block")
@@ -55,9 +58,10 @@ class ArchitectureCheck {
 
   void check_installers() {
     const auto check = [&](auto group) {
-      if (const auto os = group.os(); os && group.architecture() == "arm64")
+      if (const auto os = group.os(); os && group.architecture() == "arm64") {
         report(os.span(), model_[*os].name, "arm64", "herdc installs only amd64 hosts")
             .with_hint("remove `os`, and install these hosts in another way");
+      }
     };
     std::ranges::for_each(model::all<model::MachinesView>(model_), check);
     std::ranges::for_each(model::all<model::SlavesView>(model_), check);
@@ -91,12 +95,16 @@ class ArchitectureCheck {
   /// Returns the platform of the image's result, which the first `FROM` of its target stage can override.
   std::string final_platform(model::ImageView image, const std::string& architecture) const {
     const auto options = model::build_options(image, architecture);
-    if (const auto named = image.dockerfile())
-      for (const auto id : named->files)
-        if (model_.files[id].path == named->path)
+    if (const auto named = image.dockerfile()) {
+      for (const auto id : named->files) {
+        if (model_.files[id].path == named->path) {
           if (const auto from = dockerfile::first_from(dockerfile::parse(model_.files[id].bytes), options);
-              !image.platform() && !from.platform.empty())
+              !image.platform() && !from.platform.empty()) {
             return from.platform;
+          }
+        }
+      }
+    }
     return options.platform;
   }
 

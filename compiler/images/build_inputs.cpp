@@ -21,17 +21,21 @@ namespace {
 std::vector<BuildFlag> build_flags(const model::Model& model, model::ImageView image, DiagnosticSink& sink) {
   std::vector<BuildFlag> flags;
   if (image.hermetic().is_true()) flags.push_back({"network", "--network=", "none", image.hermetic().span()});
-  if (const auto platform = image.platform())
+  if (const auto platform = image.platform()) {
     flags.push_back({"platform", "--platform=", *platform, platform.span()});
-  if (const auto target = image.target())  // The generated Dockerfile has lowercase stage names.
+  }
+  if (const auto target = image.target()) {  // The generated Dockerfile has lowercase stage names.
     flags.push_back({"target", "--target=", to_lower(*target), target.span()});
+  }
   for (const auto& [name, value] : image.build_args()) {
     const auto text = model::word(model, *value);
     // Build arguments are stored in the image's history.
-    if (const auto secret = dockerfile::find_secret(name, text, name))
+    if (const auto secret = dockerfile::find_secret(name, text, name)) {
       report_secret(*secret, value.span(), image->span, sink);
-    if (text.find('\0') != std::string::npos)
+    }
+    if (text.find('\0') != std::string::npos) {
       sink.report(catalog::nul_byte, value.span(), "this build argument");
+    }
     flags.push_back({"build_args " + name, fmt::format("--build-arg={}=", name), text, value.span()});
   }
   return flags;
@@ -39,8 +43,9 @@ std::vector<BuildFlag> build_flags(const model::Model& model, model::ImageView i
 
 void report_unknown_target(model::ImageView image, const dockerfile::Build& build, DiagnosticSink& sink) {
   std::vector<std::string> names;
-  for (const auto& stage : build.stages)
+  for (const auto& stage : build.stages) {
     if (!stage.name.empty()) names.push_back(fmt::format("`{}`", stage.name));
+  }
   sink.report(catalog::unknown_target, image.target().span(), image.dockerfile()->path, *image.target())
       .with_hint(names.empty() ? "name a stage with `FROM IMAGE AS NAME`, or remove `target`"
                                : "the Dockerfile defines " + enumerate(names));
@@ -48,12 +53,15 @@ void report_unknown_target(model::ImageView image, const dockerfile::Build& buil
 
 void check_hermetic(model::ImageView image, const dockerfile::File& file, FileId source,
                     DiagnosticSink& sink) {
-  for (const auto& instruction : file.instructions)
-    for (const auto& [text, range] : instruction.flags)
-      if (text == "--network=host")
+  for (const auto& instruction : file.instructions) {
+    for (const auto& [text, range] : instruction.flags) {
+      if (text == "--network=host") {
         sink.report(catalog::hermetic_network, span_in(source, range), text, image->name)
             .with_note(image.hermetic().span(), "declared hermetic here")
             .with_hint("remove this flag, or move the step to a parent image that is not hermetic");
+      }
+    }
+  }
 }
 
 }  // namespace
@@ -63,8 +71,9 @@ void add_build_inputs(const model::Model& model, model::DeclId id, Context& cont
   const auto mark = sink.mark();
   context.options = model::build_options(image, context.architectures.front());
   context.flags = build_flags(model, image, sink);
-  if (const auto source = model.source_contexts.find(id); source != model.source_contexts.end())
+  if (const auto source = model.source_contexts.find(id); source != model.source_contexts.end()) {
     context.source = source->second.get();
+  }
   if (const auto named = image.dockerfile()) {
     const auto& input = model.files[*std::ranges::find(named->files, named->path,
                                                        [&](auto file) { return model.files[file].path; })];

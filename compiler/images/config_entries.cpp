@@ -21,8 +21,9 @@ class EntryCollector {
     if (!check_fields() || !check_job_paths()) return std::nullopt;
     collect_entries();
     if (!check_directory_is_used()) return std::nullopt;
-    for (const auto& entry : result_.entries)
+    for (const auto& entry : result_.entries) {
       for (const auto content : entry.content.variants()) check_content(entry, content);
+    }
     return std::move(result_);
   }
 
@@ -35,8 +36,9 @@ class EntryCollector {
       return false;
     }
     const auto is_absolute = [](const auto& entry) { return entry.first.starts_with('/'); };
-    if (config_.to() || (config_.files().empty() && std::ranges::all_of(content.items(), is_absolute)))
+    if (config_.to() || (config_.files().empty() && std::ranges::all_of(content.items(), is_absolute))) {
       return true;
+    }
     sink_.report(catalog::missing_field, config_.span(), "this config", "`to`")
         .with_hint(
             "add `to = …`: the directory in the container for `files` and for relative paths in `content`");
@@ -48,24 +50,27 @@ class EntryCollector {
   bool check_job_paths() const {
     if (!model::scheduler_of(owner_).valid()) return true;
     bool is_valid = true;
-    for (const auto& [key, content] : config_.content())
+    for (const auto& [key, content] : config_.content()) {
       if (("/" + key + "/").find("/../") != std::string::npos) {
         sink_.report(catalog::config_file, content.key_span(), key, "its path contains `..`")
             .with_hint("write the absolute path of the file in the container");
         is_valid = false;
       }
+    }
     return is_valid;
   }
 
   void collect_entries() {
     const auto to = with_slash(config_.to().value_or(""));
     if (config_.to()) result_.directories.insert(*config_.to());
-    for (const auto named : config_.files())
+    for (const auto named : config_.files()) {
       collect_project_files(named, is_directory(named) ? *config_.to() : to + base_name(named->path));
+    }
     for (const auto& [target, named] : config_.mounts()) collect_project_files(named, target);
-    for (const auto& [key, content] : config_.content())
+    for (const auto& [key, content] : config_.content()) {
       result_.entries.push_back(
           {key.starts_with('/') ? key : to + key, key, content.key_span(), nullptr, content});
+    }
   }
 
   bool is_directory(model::Typed<model::Files> named) const {
@@ -97,12 +102,13 @@ class EntryCollector {
 
   void check_content(const ConfigEntry& entry, model::Typed<std::string> content) const {
     // Only the bytes count: a generated file such as `.env` cannot contain a declared secret.
-    if (const auto kind = dockerfile::secret_file_kind("", *content))
+    if (const auto kind = dockerfile::secret_file_kind("", *content)) {
       sink_
           .report(catalog::secret_file, entry.span, entry.subject, std::string(*kind),
                   "the generated directory")
           .with_note(owner_.span, "in this block")
           .with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");
+    }
   }
 
   const model::Model& model_;

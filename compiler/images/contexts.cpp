@@ -34,18 +34,22 @@ class ContextBuilder {
   Contexts run(const std::vector<DeclId>& order, const std::vector<ThirdPartyImage>& third_party,
                std::size_t max_size) {
     add_third_party(third_party);
-    for (const auto& edge : model_.edges)
-      if (edge.kind == model::EdgeKind::builds && model_[edge.from].kind == schema::BlockType::image)
+    for (const auto& edge : model_.edges) {
+      if (edge.kind == model::EdgeKind::builds && model_[edge.from].kind == schema::BlockType::image) {
         parents_[edge.from].push_back(edge.to);
-    for (const auto id : order)
+      }
+    }
+    for (const auto id : order) {
       if (model_[id].kind == schema::BlockType::image && result_.size <= max_size) add_image(id);
+    }
     return std::move(result_);
   }
 
   /// Checks each image on its own. Parents get placeholder references, so that their errors do not cascade.
   void check_all() {
-    for (const auto kind : {schema::BlockType::base, schema::BlockType::image})
+    for (const auto kind : {schema::BlockType::base, schema::BlockType::image}) {
       for (const auto id : model_.of_kind(kind)) result_.references[id] = model_[id].name;
+    }
     for (const auto id : valid_of_kind(model_, schema::BlockType::image)) {
       const auto context = context_of(id, architectures_.of(id), sink_);
       check_paths(model_[id], context);
@@ -57,21 +61,25 @@ class ContextBuilder {
   void add_third_party(const std::vector<ThirdPartyImage>& uses) {
     MissingPins missing;
     for (const auto& use : uses) {
-      if (!use.is_pinned())
+      if (!use.is_pinned()) {
         missing[use.base.valid() ? use.base : use.user].insert("image " + use.name.text());
+      }
       if (!use.base.valid()) continue;
       result_.references[use.base] = use.pinned_reference();
       const auto architecture = topology::platform_architecture(use.platform);
-      if (use.is_needed && std::ranges::count(architectures_.of(use.base), architecture) > 0)
+      if (use.is_needed && std::ranges::count(architectures_.of(use.base), architecture) > 0) {
         result_.host_bases[use.base].insert(architecture);
+      }
     }
-    for (const auto& use : uses)
+    for (const auto& use : uses) {
       if (missing.contains(use.base)) {
         result_.references[use.base] = unpinned_reference(use.name.text());
         result_.host_bases.erase(use.base);
       }
-    for (const auto& package : third_party_packages(model_))
+    }
+    for (const auto& package : third_party_packages(model_)) {
       if (package.pin(model_) == nullptr) missing[package.user].insert("package " + *package.source.name());
+    }
     result_.missing_pins = with_dependents(model_, std::move(missing));
   }
 
@@ -80,17 +88,20 @@ class ContextBuilder {
     auto context = context_of(id, architectures_.of(id), sink_);
     if (context.files.empty()) return;
     if (!result_.missing_pins.contains(id)) check_shared_dockerfile(id, context);
-    for (const auto parent : parents_[id])
+    for (const auto parent : parents_[id]) {
       if (result_.contexts.contains(parent)) context.parents.push_back(parent);
+    }
     check_paths(image, context);
     const auto rebuilds = model_.rebuilds.find(image.name);
     context.no_cache = rebuilds != model_.rebuilds.end();
     context.digest = digest_of(context, context.no_cache ? rebuilds->second : 0);
     context.reference = reference_of(image, context.digest);
-    for (const auto& architecture : context.architectures)
+    for (const auto& architecture : context.architectures) {
       if (const auto build = model_.builds.find(build_key(image.name, architecture));
-          build != model_.builds.end() && build->second.reference == context.reference)
+          build != model_.builds.end() && build->second.reference == context.reference) {
         context.builds[architecture] = build->second;
+      }
+    }
     result_.references[id] =
         result_.missing_pins.contains(id) ? unpinned_reference(image.name) : context.reference;
     for (const auto& file : context.files) result_.size += file.bytes.size();
@@ -113,12 +124,14 @@ class ContextBuilder {
   /// All architectures are built from one Dockerfile, whose pins must therefore not depend on them.
   void check_shared_dockerfile(DeclId id, const Context& context) {
     DiagnosticSink repeated;
-    for (const auto& other : std::span(context.architectures).subspan(1))
-      if (context_of(id, {other}, repeated).files.front().bytes != context.files.front().bytes)
+    for (const auto& other : std::span(context.architectures).subspan(1)) {
+      if (context_of(id, {other}, repeated).files.front().bytes != context.files.front().bytes) {
         sink_
             .report(catalog::wrong_architecture, model_[id].span, model_[id].name, other,
                     "its Dockerfile pins a package or an image for " + context.architectures.front())
             .with_hint("declare an image for each architecture, or run it on hosts of one architecture");
+      }
+    }
   }
 
   static std::string owner_of(const Declaration& image) { return "image " + image.path; }
@@ -130,12 +143,14 @@ class ContextBuilder {
     const auto recipe = image::recipe(model_, id, from->second, context.architectures.front(), sink);
     artifact::Lines lines(image.span);
     lines.add(banner);
-    for (const auto& instruction : recipe.instructions)
+    for (const auto& instruction : recipe.instructions) {
       lines.add(std::string(instruction.keyword) + " " + instruction.rest, instruction.origins);
+    }
     std::vector<Artifact> files = {lines.finish(std::string(default_dockerfile), owner_of(image), false)};
-    for (const auto& file : recipe.files)
+    for (const auto& file : recipe.files) {
       files.push_back(artifact::copy(file.path, owner_of(image), file.executable, sources_,
                                      model_.files[file.file].source, file.named));
+    }
     return files;
   }
 
@@ -148,18 +163,21 @@ class ContextBuilder {
                                                   : pin_reference(model_, reference.text, span, sink);
     };
     DockerfileContext surroundings{image.span, image.name, {}, context.options, resolve};
-    if (context.source != nullptr)
-      for (const auto& entry : context.source->entries)
+    if (context.source != nullptr) {
+      for (const auto& entry : context.source->entries) {
         if (entry.kind != FileKind::directory) surroundings.context[entry.path] = entry.root_evidence;
+      }
+    }
     std::vector<Artifact> files(1);
     for (const auto id : dockerfile->files) {
       const auto& file = model_.files[id];
-      if (file.path == dockerfile->path)
+      if (file.path == dockerfile->path) {
         files.front() = rewrite_user_dockerfile(sources_, file.source, surroundings, sink)
                             .finish(std::string(default_dockerfile), owner_of(image), false);
-      else if (context.source == nullptr)  // a file of the standard library
+      } else if (context.source == nullptr) {  // a file of the standard library
         files.push_back(artifact::copy(file.path.substr(dockerfile->path.rfind('/') + 1), owner_of(image),
                                        file.executable, sources_, file.source, dockerfile.span()));
+      }
     }
     return files;
   }
@@ -168,10 +186,12 @@ class ContextBuilder {
     std::set<std::string> seen;
     for (const auto& file : context.files) {
       auto problem = artifact::validate_path(file.path);
-      if (problem.empty() && !seen.insert(to_lower(file.path)).second)
+      if (problem.empty() && !seen.insert(to_lower(file.path)).second) {
         problem = "another file has the same name";
-      if (!problem.empty())
+      }
+      if (!problem.empty()) {
         sink_.report(catalog::bad_context_file, image.span, file.path, image.name, problem);
+      }
     }
   }
 
@@ -181,8 +201,9 @@ class ContextBuilder {
     std::map<std::string, const Artifact*> sorted;
     for (const auto& file : context.files) sorted[file.path] = &file;
     std::string canonical = "herd-context-1";
-    for (const auto& flag : context.flags)
+    for (const auto& flag : context.flags) {
       canonical += fmt::format("\n{}{} {}", flag.prefix, flag.value.size(), flag.value);
+    }
     if (rebuilds > 0) canonical += fmt::format("\nrebuild {}", rebuilds);
     for (const auto& [path, file] : sorted) {
       auto bytes = file->bytes;

@@ -44,12 +44,14 @@ std::optional<ProcessUser> find_user(const Model& model, model::Workload workloa
     references.push_back(reference.span());
     const auto image = model::as<model::ImageView>(model, reference);
     if (const auto user = image.user()) return ProcessUser{*user, user.span()};
-    if (image.dockerfile())
+    if (image.dockerfile()) {
       if (auto user = last_user(model, image)) return user;
+    }
     // A name would be as stable as the digest, but only the host can look it up.
     if (const auto* settings = model::settings_of(model, *reference);
-        settings && is_numeric_user(settings->user))
+        settings && is_numeric_user(settings->user)) {
       return ProcessUser{settings->user, model[*reference].span};
+    }
     reference = image.base();
   }
   return std::nullopt;

@@ -82,21 +82,24 @@ class InstructionChecker {
     if (keyword == "ADD" || keyword == "COPY") check_copy(step);
     if (keyword == "RUN") check_run(step);
     if (keyword == "ENV" || keyword == "ARG" || keyword == "LABEL") check_assignments(instruction);
-    if (keyword == "RUN" || keyword == "CMD" || keyword == "ENTRYPOINT" || keyword == "HEALTHCHECK")
+    if (keyword == "RUN" || keyword == "CMD" || keyword == "ENTRYPOINT" || keyword == "HEALTHCHECK") {
       check_command_for_secrets(instruction);
+    }
     if (keyword == "WORKDIR" && !step.operands.empty()) check_workdir(step.operands.front());
     if (keyword == "USER" && !step.operands.empty()) check_user(step.operands.front());
     for (const auto& script : dockerfile::scripts_of(instruction)) check_script(script);
-    for (const auto& heredoc : instruction.heredocs)
+    for (const auto& heredoc : instruction.heredocs) {
       check_secret("", heredoc.body.text, heredoc.marker, keyword);
+    }
   }
 
   void check_run(const Step& step) {
     states_.back().has_run = true;
     const auto* security = find_flag(*step.instruction, "--security=");
-    if (security != nullptr && security->text != "--security=sandbox")
+    if (security != nullptr && security->text != "--security=sandbox") {
       with_image(sink_.report(catalog::insecure_step, span(security->range)), image_)
           .with_hint("remove the flag; such a step can copy files from the host, or from its containers");
+    }
     for (const auto& source : step.operands) check_context_source(source);
   }
 
@@ -107,9 +110,10 @@ class InstructionChecker {
     auto findings = (script.runs ? states_.back().downloads : separate).run(words);
     if (script.runs && !urls_.empty() && dockerfile::verifies_download(words)) urls_.clear();
     std::erase_if(findings, [&](const Finding& finding) {
-      if (!script.runs)
+      if (!script.runs) {
         return finding.kind != Finding::Kind::piped_download &&
                finding.kind != Finding::Kind::unchecked_download;
+      }
       // Users cannot edit the standard library, whose package versions follow its pinned base.
       return in_stdlib_ && finding.kind == Finding::Kind::unpinned_package;
     });
@@ -138,16 +142,18 @@ class InstructionChecker {
   }
 
   void check_context_source(const Word& source) {
-    if (dockerfile::leaves_context(source.text))
+    if (dockerfile::leaves_context(source.text)) {
       with_image(sink_.report(catalog::source_not_in_context, span(source.range), source.text), image_)
           .with_hint("set the image's `context` to a directory that contains it, and start the path there");
-    else if (std::ranges::count(split(source.text, "/"), ".git") > 0)
+    } else if (std::ranges::count(split(source.text, "/"), ".git") > 0) {
       with_image(sink_.report(catalog::source_not_in_context, span(source.range), source.text), image_)
           .with_hint("`.git` is never part of a context; pass the version or the commit in `build_args`");
+    }
     std::erase_if(roots_, [&](const dockerfile::RootFileSystem& root) {
       if (std::ranges::none_of(root.files,
-                               [&](const auto& path) { return includes_file(source.text, path); }))
+                               [&](const auto& path) { return includes_file(source.text, path); })) {
         return false;
+      }
       report_root(root, span(source.range), image_, sink_);
       reported_.insert(&source);
       return true;
@@ -163,7 +169,7 @@ class InstructionChecker {
 
   /// Checks a target that is `FROM scratch`. Other such stages only hold files, as the context does.
   void check_scratch() {
-    for (const auto index : dockerfile::target_chain(build_))
+    for (const auto index : dockerfile::target_chain(build_)) {
       for (const auto& step : build_.stages[index].steps) {
         const auto& keyword = step.instruction->keyword;
         const auto* source = keyword == "COPY" || keyword == "ADD" ? imported_by(step) : nullptr;
@@ -171,21 +177,24 @@ class InstructionChecker {
         with_image(sink_.report(catalog::prebuilt_scratch, span(source->range), source->text), image_)
             .with_hint("build the files in an earlier stage, and copy them with `COPY --from=STAGE`");
       }
+    }
   }
 
   void check_assignments(const Instruction& instruction) {
     for (const auto& assignment : dockerfile::assignments(instruction)) {
-      if (instruction.keyword == "LABEL" && assignment.name.starts_with("org.herdc."))
+      if (instruction.keyword == "LABEL" && assignment.name.starts_with("org.herdc.")) {
         sink_.report(catalog::reserved_label, span(assignment.range), assignment.name)
             .with_hint("use a prefix other than `org.herdc.`");
+      }
       check_secret(assignment.name, assignment.value, assignment.range, instruction.keyword);
     }
   }
 
   void check_command_for_secrets(const Instruction& instruction) {
     auto command = join(dockerfile::texts_of(instruction.words), " ");
-    for (const auto* separator : {"\", \"", "\",\""})  // between the words of the exec form
+    for (const auto* separator : {"\", \"", "\",\""}) {  // between the words of the exec form
       command = replace_all(command, separator, " ");
+    }
     check_secret("", command, instruction.range, instruction.keyword);
   }
 
@@ -201,19 +210,21 @@ class InstructionChecker {
 
   void check_workdir(const Word& path) {
     if (path.text.empty() || path.text.starts_with('$')) return;
-    if (!path.text.starts_with('/'))
+    if (!path.text.starts_with('/')) {
       with_image(sink_.report(catalog::relative_workdir, span(path.range), path.text), image_)
           .with_hint("use an absolute path");
-    else if (is_kernel_directory("/" + dockerfile::path_in_context(path.text)))
+    } else if (is_kernel_directory("/" + dockerfile::path_in_context(path.text))) {
       sink_.report(catalog::kernel_directory, span(path.range), path.text);
+    }
   }
 
   // An argument without a value leaves the user or the group empty, which builders accept.
   void check_user(const Word& user) {
     static const Regex pattern(R"(([\w$][\w.@${}-]*)?(:[\w.@${}-]*)?)");
-    if (!pattern.matches(user.text))
+    if (!pattern.matches(user.text)) {
       sink_.report(catalog::dockerfile_user, span(user.range), user.text)
           .with_hint("write a name or a UID, optionally followed by a colon and a group: `USER 2181:2181`");
+    }
   }
 
   const dockerfile::Build& build_;
@@ -230,14 +241,17 @@ class InstructionChecker {
 }  // namespace
 
 bool includes_file(std::string source, const std::string& path) {
-  for (auto at = source.find("${"); at != std::string::npos; at = source.find("${", at))
+  for (auto at = source.find("${"); at != std::string::npos; at = source.find("${", at)) {
     source.replace(at, std::min(source.find('}', at), source.size() - 1) - at + 1, "*");
+  }
   auto pattern = dockerfile::path_in_context(source);
   pattern.erase(std::min(pattern.find("**"), pattern.size()));
-  if (pattern != dockerfile::path_in_context(source))
+  if (pattern != dockerfile::path_in_context(source)) {
     pattern += '*';  // `COPY --parents` searches recursively.
-  for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1))
+  }
+  for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1)) {
     if (dockerfile::matches_pattern(pattern, path.substr(0, slash))) return true;
+  }
   return pattern.empty() || dockerfile::matches_pattern(pattern, path);
 }
 

@@ -26,15 +26,17 @@ std::string health_command(const model::Model& model, const Contexts& images,
                            const model::Declaration& workload) {
   for (const auto id : model::image_lineage(model, workload)) {
     if (const auto* settings = model::settings_of(model, id);
-        settings != nullptr && !settings->health.empty())
+        settings != nullptr && !settings->health.empty()) {
       return join({settings->health.begin() + 1, settings->health.end()}, " ");
+    }
     const auto found = images.contexts.find(id);
     if (found == images.contexts.end()) continue;
     const auto& context = found->second;
     const auto chain =
         dockerfile::stage_chain(dockerfile::parse(context.files.front().bytes), context.options);
-    for (const auto& instruction : chain | std::views::reverse)
+    for (const auto& instruction : chain | std::views::reverse) {
       if (instruction.keyword == "HEALTHCHECK") return command_of(instruction);
+    }
   }
   return "";
 }

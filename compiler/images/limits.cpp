@@ -65,10 +65,11 @@ void check_limits(const model::Declaration& declaration, DiagnosticSink& sink) {
   check("timeout", service.health().timeout(), 1, day, "from 1 ms to a day");
   check("start_period", service.health().start_period(), 0, day, "up to a day");
   check("retries", service.health().retries(), 1, 1000, "from 1 to 1000");
-  if (const auto stop = workload.stop_timeout(); stop && stop->milliseconds % 1000 != 0)
+  if (const auto stop = workload.stop_timeout(); stop && stop->milliseconds % 1000 != 0) {
     sink.report(catalog::not_whole_seconds, stop.span(), "stop_timeout", stop->milliseconds)
         .with_fix(
             diagnostics::replacement_fix(stop.span(), fmt::format("{}s", stop->milliseconds / 1000 + 1)));
+  }
 }
 
 }  // namespace herdc::image

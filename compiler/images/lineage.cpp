@@ -29,8 +29,9 @@ bool is_in_value(Span span, const model::Value& value) {
   const auto is_in_part = [&](const auto& part) { return is_in_value(span, part.second); };
   if (is_inside(span, value.span)) return true;
   if (const auto* record = value.get<model::Record>()) return std::ranges::any_of(record->fields, is_in_part);
-  if (const auto* per_host = value.get<model::PerHost>())
+  if (const auto* per_host = value.get<model::PerHost>()) {
     return std::ranges::any_of(per_host->values, is_in_part);
+  }
   return std::ranges::any_of(view.as_map().items(), is_in_part) ||
          std::ranges::any_of(view.as_list().items(),
                              [&](const auto& item) { return is_in_value(span, item); });
@@ -85,9 +86,11 @@ class LineageTracer {
     if (!use.source.empty()) image.sources.insert(use.source);
     if (use.base.valid()) lineage_.names[use.base] = use.name.text();
     if (!third_party_spans_.emplace(use.span, use.name.text()).second) return;
-    for (const auto& [diagnostic, suppression] : suppressed_)
-      if (diagnostic.span == use.span)
+    for (const auto& [diagnostic, suppression] : suppressed_) {
+      if (diagnostic.span == use.span) {
         image.suppressed.push_back({diagnostic.message, diagnostic.span, suppression});
+      }
+    }
   }
 
   void add_image(model::DeclId id) {
@@ -96,19 +99,24 @@ class LineageTracer {
     image.target = view.target().value_or("");
     image.hermetic = view.hermetic().value_or(false);
     const auto* file = user_dockerfile(view);
-    if (file != nullptr)
+    if (file != nullptr) {
       add_references(id, *file, image);
-    else
+    } else {
       image.parents.push_back({Relation::base, lineage_.names.at(*view.base()), view.base().span()});
-    for (const auto& [diagnostic, suppression] : suppressed_)
-      if (is_about_image(diagnostic, *view, file != nullptr ? file->source : FileId{}))
+    }
+    for (const auto& [diagnostic, suppression] : suppressed_) {
+      if (is_about_image(diagnostic, *view, file != nullptr ? file->source : FileId{})) {
         image.suppressed.push_back({diagnostic.message, diagnostic.span, suppression});
+      }
+    }
   }
 
   const model::InputFile* user_dockerfile(model::ImageView image) const {
-    if (const auto named = image.dockerfile())
-      for (const auto id : named->files)
+    if (const auto named = image.dockerfile()) {
+      for (const auto id : named->files) {
         if (model_.files[id].path == named->path) return &model_.files[id];
+      }
+    }
     return nullptr;
   }
 
@@ -122,8 +130,9 @@ class LineageTracer {
       const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
                       static_cast<std::uint32_t>(reference.range.end)};
       if (const auto name = parent_name(id, reference);
-          !name.empty() && (name != "scratch" || relation == Relation::base))
+          !name.empty() && (name != "scratch" || relation == Relation::base)) {
         image.parents.push_back({relation, name, span});
+      }
     }
     sort_distinct(image.parents, [](const Parent& parent) { return std::tie(parent.relation, parent.name); });
   }
@@ -131,8 +140,9 @@ class LineageTracer {
   /// Returns `Parent::name`, or "" for a stage or an invalid reference.
   std::string parent_name(model::DeclId image, const dockerfile::Reference& reference) const {
     if (!dockerfile::is_image(reference)) return reference.is_stage ? "" : reference.text;
-    if (const auto declared = declared_image(model_, image, reference.text); declared.valid())
+    if (const auto declared = declared_image(model_, image, reference.text); declared.valid()) {
       return lineage_.names.at(declared);
+    }
     const auto name = dockerfile::parse_image_name(reference.text);
     return name ? name->text() : "";
   }
@@ -153,11 +163,14 @@ class LineageTracer {
                                   catalog::image_in_setting.code.number};
     for (const auto& [diagnostic, suppression] : suppressed_) {
       if (std::ranges::count(codes, diagnostic.code.number) == 0) continue;
-      for (const auto& declaration : model_.declarations)
+      for (const auto& declaration : model_.declarations) {
         if (declaration.in_use && declaration.kind != schema::BlockType::image &&
-            !is_of_other_instance(diagnostic, declaration) && is_in_declaration(diagnostic.span, declaration))
+            !is_of_other_instance(diagnostic, declaration) &&
+            is_in_declaration(diagnostic.span, declaration)) {
           lineage_.untraced[std::string(schema::info(declaration.kind).name) + " " + declaration.name]
               .push_back({diagnostic.message, diagnostic.span, suppression});
+        }
+      }
     }
     for (auto& [name, list] : lineage_.untraced) sort_suppressed(list);
   }
@@ -194,9 +207,10 @@ std::vector<Fact> facts_of(const Ancestry& image) {
     return facts;
   }
   facts.push_back({"digest", image.digest.empty() ? "not pinned" : image.digest});
-  for (const auto& [platform, verdict] : image.verdicts)
+  for (const auto& [platform, verdict] : image.verdicts) {
     facts.push_back(
         {platform == dockerfile::default_platform ? "verdict" : "verdict for " + platform, verdict});
+  }
   if (image.verdicts.empty()) facts.push_back({"verdict", "not recorded"});
   if (image.trusted) facts.push_back({"publisher", "trusted"});
   for (const auto& source : image.sources) facts.push_back({"source", source});

@@ -13,11 +13,13 @@ diagnostics::Diagnostic& report_missing_pin(const std::string& subject, Span spa
 MissingPins with_dependents(const model::Model& model, MissingPins pins) {
   if (pins.empty()) return pins;
   std::multimap<model::DeclId, model::DeclId> users;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.kind == model::EdgeKind::builds ||
         (edge.kind == model::EdgeKind::starts && (model[edge.from].kind == schema::BlockType::app ||
-                                                  model[edge.from].kind == schema::BlockType::job)))
+                                                  model[edge.from].kind == schema::BlockType::job))) {
       users.emplace(edge.to, edge.from);
+    }
+  }
   std::vector<model::DeclId> pending;
   for (const auto& [id, missing] : pins) pending.push_back(id);
   while (!pending.empty()) {
@@ -40,9 +42,11 @@ std::string unpinned_reference(std::string_view name) {
 std::vector<Blocked> blocked(const model::Model& model, const MissingPins& pins, schema::BlockType kind) {
   std::vector<Blocked> rows;
   if (pins.empty()) return rows;
-  for (const auto id : model.of_kind(kind))
-    if (const auto found = pins.find(id); found != pins.end())
+  for (const auto id : model.of_kind(kind)) {
+    if (const auto found = pins.find(id); found != pins.end()) {
       rows.push_back({model[id].name, found->second, model[id].span});
+    }
+  }
   return rows;
 }
 
@@ -51,10 +55,11 @@ void add_missing_pins(artifact::Lines& lines, const std::vector<Blocked>& rows) 
   lines.add("").add(
       "# Pins that are missing from herd.lock. The script refuses everything that is listed here.");
   lines.add("declare -A missing_pins=(");
-  for (const auto& row : rows)
+  for (const auto& row : rows) {
     lines.add(fmt::format("  [{}]={}", artifact::posix_word(row.name),
                           artifact::posix_word(fmt::format("{}", fmt::join(row.pins, ", ")))),
               row.span);
+  }
   lines.add(")");
 }
 

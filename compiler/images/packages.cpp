@@ -27,9 +27,11 @@ std::vector<ThirdPartyPackage> third_party_packages(const model::Model& model) {
     if (source && !source.key()) found.push_back({source, user, architecture});
   };
   const topology::Architectures architectures(model);
-  for (const auto id : model::valid_of_kind(model, schema::BlockType::image))
-    for (const auto step : model::ImageView(model[id]).steps())
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::image)) {
+    for (const auto step : model::ImageView(model[id]).steps()) {
       for (const auto& architecture : architectures.of(id)) add(step.package(), id, architecture);
+    }
+  }
   for (const auto id : model::valid_of_kind(model, schema::BlockType::slaves)) {
     const model::SlavesView pool(model[id]);
     const auto architecture = topology::architecture_of(*pool);
@@ -37,9 +39,11 @@ std::vector<ThirdPartyPackage> third_party_packages(const model::Model& model) {
     if (pool.package() || !pool.masters()) continue;
     // The pool installs the package of its masters, which may have another architecture.
     for (const auto* image :
-         model::image_ancestry(model, model::ServiceView(model[*pool.masters()]).image().raw()))
-      if (std::ranges::count(architectures.of(model.id_of(*image)), architecture) == 0)
+         model::image_ancestry(model, model::ServiceView(model[*pool.masters()]).image().raw())) {
+      if (std::ranges::count(architectures.of(model.id_of(*image)), architecture) == 0) {
         for (const auto step : model::ImageView(*image).steps()) add(step.package(), id, architecture);
+      }
+    }
   }
   return found;
 }
@@ -53,8 +57,9 @@ void check_package_pins(const model::Model& model, DiagnosticSink& sink) {
         report_missing_pin(fmt::format("package `{}`", *package.source.name()), package.source.span(), sink)
             .with_label("herd.lock has no checksum for it")
             .with_note(block.span, "in this block");
-    if (const auto users = users_of(model, package.user); block.library && !users.empty())
+    if (const auto users = users_of(model, package.user); block.library && !users.empty()) {
       diagnostic.with_note(model[users.begin()->first].span, "needed by this block");
+    }
     model::attach_owner(block, mark, sink);
   }
 }

@@ -50,22 +50,25 @@ class RecipeBuilder {
  private:
   void add(std::string_view keyword, std::string rest, std::vector<Span> origins) {
     const auto size = keyword.size() + 1 + rest.size();
-    if (size > max_dockerfile_line_bytes)
+    if (size > max_dockerfile_line_bytes) {
       sink_.report(catalog::dockerfile_line_too_long, origins[0], keyword, size)
           .with_label(fmt::format("the limit is {} bytes", max_dockerfile_line_bytes));
+    }
     recipe_.instructions.push_back({keyword, std::move(rest), std::move(origins)});
   }
 
   /// Quotes `text` for an instruction that expands `$`. `subject` names it in diagnostics.
   std::string word(std::string_view text, std::string_view subject, Span span) {
-    if (const auto problem = validate_dockerfile_word(text))
+    if (const auto problem = validate_dockerfile_word(text)) {
       sink_.report(catalog::bad_dockerfile_word, span, std::string(subject), *problem);
+    }
     return dockerfile_word(text);
   }
 
   void check_secret(std::string_view name, std::string_view text, Span span) {
-    if (const auto found = dockerfile::find_secret(name, text, "the command"))
+    if (const auto found = dockerfile::find_secret(name, text, "the command")) {
       report_secret(*found, span, image_->span, sink_);
+    }
   }
 
   void add_map(std::string_view keyword, model::MapView<model::AnyView> entries) {
@@ -79,19 +82,23 @@ class RecipeBuilder {
   void add_workdir() {
     const auto path = image_.workdir();
     if (!path) return;
-    if (is_kernel_directory(*path))
+    if (is_kernel_directory(*path)) {
       sink_.report(catalog::kernel_directory, path.span(), *path)
           .with_fix(diagnostics::removal_fix(path.span()));
+    }
     add("WORKDIR", word(*path, "the path", path.span()), {path.span()});
   }
 
   /// Checks a command and returns its exec form. An empty command is reported at `span`.
   std::string exec(Strings command, Span span) {
-    for (const auto argument : command)
-      if (argument->find('\0') != std::string::npos)
+    for (const auto argument : command) {
+      if (argument->find('\0') != std::string::npos) {
         sink_.report(catalog::nul_byte, argument.span(), "this argument");
-    for (std::size_t i = 0; i < command.size(); ++i)
+      }
+    }
+    for (std::size_t i = 0; i < command.size(); ++i) {
       check_secret(i == 0 ? "" : dockerfile::pending_option(*command[i - 1]), *command[i], command[i].span());
+    }
     if (command.empty()) sink_.report(catalog::empty_command, span);
     return exec_form(command.to_vector());
   }
@@ -124,8 +131,9 @@ class RecipeBuilder {
       if (steps[i].run()) add_run(steps[i].run());
       if (steps[i].copy()) add_copy(steps[i], i + 1);
     }
-    if (user && (!inherited || !steps.empty()))
+    if (user && (!inherited || !steps.empty())) {
       add("USER", word(*user, "the user", origin), {origin, user.span()});
+    }
   }
 
   void add_apt(Strings packages) {
@@ -136,11 +144,12 @@ class RecipeBuilder {
 
   void add_package(model::AptPackageView source) {
     const auto* pin = ThirdPartyPackage{source, {}, architecture_}.pin(model_);
-    if (pin == nullptr)  // the step fails even if the Dockerfile is built without images/build.sh
+    if (pin == nullptr) {  // the step fails even if the Dockerfile is built without images/build.sh
       return add(
           "RUN",
           fmt::format("echo {} && false", artifact::posix_word("run herdc lock to pin " + *source.name())),
           {source.span()});
+    }
     add("RUN",
         fmt::format("apt-get update && {0} ca-certificates curl"
                     " && curl --fail --silent --show-error --location --output /tmp/package.deb {1}"
@@ -176,8 +185,9 @@ class RecipeBuilder {
       recipe_.files.push_back({path, id, mode ? mode == "0755" : file.executable, copy.span()});
       evidence[file.path] = dockerfile::packed_root_evidence(file.bytes);
     }
-    for (const auto& root : dockerfile::root_file_systems(evidence))
+    for (const auto& root : dockerfile::root_file_systems(evidence)) {
       report_root(root, copy.span(), image_->span, sink_);
+    }
     const auto target = word(*step.to(), "the path", step.to().span());
     add("COPY", exec_form({single ? name : name + "/", target}), {copy.span(), step.to().span()});
   }

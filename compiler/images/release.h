@@ -10,8 +10,9 @@ namespace herdc::image {
 /// been reported, and the result is a placeholder that cannot be pulled.
 inline std::string deployed_reference(const Contexts& images, model::DeclId id) {
   if (const auto built = images.contexts.find(id);
-      built != images.contexts.end() && !images.missing_pins.contains(id))
+      built != images.contexts.end() && !images.missing_pins.contains(id)) {
     return built->second.release(built->second.architectures.front());
+  }
   const auto found = images.references.find(id);
   return found == images.references.end() ? "(unresolved)" : found->second;
 }

@@ -78,8 +78,9 @@ class RunOptionBuilder {
   void add_capabilities() {
     const auto added = workload_.capabilities().add();
     for (const auto name : workload_.capabilities().drop()) {
-      if (std::ranges::any_of(added, [&](auto other) { return other == *name; }))
+      if (std::ranges::any_of(added, [&](auto other) { return other == *name; })) {
         report(name.span(), fmt::format("capability `{}` is both added and dropped", *name));
+      }
       add("cap-drop", *name, name.span());
     }
     for (const auto name : added) add("cap-add", *name, name.span());
@@ -88,13 +89,15 @@ class RunOptionBuilder {
   void add_tmpfs(const std::string& path, model::TmpfsView tmpfs) {
     check_tmpfs_path(path, tmpfs.span());
     const auto size = tmpfs.size();
-    if (size && size->count < 4096)
+    if (size && size->count < 4096) {
       sink_.report(catalog::engine_limit, tmpfs.span(), "size", docker_size(*size),
                    "of at least 4k (0 means unlimited)");
+    }
     auto text = path + (size ? ":size=" + tmpfs_size(*size) : ":rw");
     const auto owner = data_owner(model_, workload_);
-    if (const auto colon = owner.find(':'); !owner.empty() && owner != "0:0")
+    if (const auto colon = owner.find(':'); !owner.empty() && owner != "0:0") {
       text += ",uid=" + owner.substr(0, colon) + ",gid=" + owner.substr(colon + 1);
+    }
     if (tmpfs.exec().is_true()) text += ",exec";
     add("tmpfs", std::move(text), tmpfs.span());
     options_.back().also = data_owner_origins(model_, workload_);
@@ -104,29 +107,32 @@ class RunOptionBuilder {
     if (path == "/") sink_.report(catalog::mount_over_root, span);
     if (is_kernel_directory(path)) sink_.report(catalog::kernel_directory, span, path);
     if (path.find(':') != std::string::npos) report(span, "a `tmpfs` path cannot contain `:`");
-    if (const auto mount = workload_.mounts()[path])
+    if (const auto mount = workload_.mounts()[path]) {
       report(span, fmt::format("`{}` is used as a mount point twice", path))
           .with_note(mount.span(), "also mounted here");
+    }
   }
 
   void add_sysctl(const std::string& name, model::AnyView value) {
-    if (workload_.network() == "host" && name.starts_with("net."))
+    if (workload_.network() == "host" && name.starts_with("net.")) {
       report(value.span(),
              fmt::format("the network parameter `{}` cannot be set with `network = \"host\"`", name))
           .with_hint("set it on the host in /etc/sysctl.d, or use the `bridge` network")
           .with_fix(diagnostics::removal_fix(value.span()));
+    }
     add("sysctl", name + "=" + value.text().value_or(""), value.span());
   }
 
   void check_log_option(const std::string& name, Span span) {
     const auto limit = name.starts_with("cache-") ? name.substr(6) : name;
-    if (workload_.log().driver() == "none")
+    if (workload_.log().driver() == "none") {
       report(span, "the logging driver `none` has no options").with_hint("remove the option");
-    else if (limit == "max-size" || limit == "max-file")
+    } else if (limit == "max-size" || limit == "max-file") {
       report(span, fmt::format("the log option `{}` is controlled by a field", name))
           .with_hint(fmt::format("set `{}` in `log` instead", limit == "max-size" ? "max_size" : "files"));
-    else if (name.find('=') != std::string::npos)
+    } else if (name.find('=') != std::string::npos) {
       report(span, "the name of a log option cannot contain `=`");
+    }
   }
 
   const model::Model& model_;
@@ -158,8 +164,9 @@ std::vector<RunOption> log_options(const model::Model& model, model::LogView log
       {"log-opt", prefix + "max-size=" + docker_size(log.max_size().value_or(log_size)), log.span()});
   options.push_back(
       {"log-opt", fmt::format("{}max-file={}", prefix, log.files().value_or(log_files)), log.span()});
-  for (const auto& [name, value] : log.options())
+  for (const auto& [name, value] : log.options()) {
     options.push_back({"log-opt", name + "=" + model::word(model, *value), value.span()});
+  }
   return options;
 }
 

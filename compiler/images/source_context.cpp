@@ -27,14 +27,17 @@ bool is_outside_link(const ContextEntry& link) {
 
 /// Returns whether a COPY or ADD takes `path` from the context.
 bool is_copied(const dockerfile::Build& build, const std::string& path) {
-  for (const auto& stage : build.stages)
+  for (const auto& stage : build.stages) {
     for (const auto& step : stage.steps) {
       const auto& instruction = *step.instruction;
-      if ((instruction.keyword != "COPY" && instruction.keyword != "ADD") || !instruction.sources.empty())
+      if ((instruction.keyword != "COPY" && instruction.keyword != "ADD") || !instruction.sources.empty()) {
         continue;
-      for (const auto& source : step.operands)
+      }
+      for (const auto& source : step.operands) {
         if (includes_file(source.text, path)) return true;
+      }
     }
+  }
   return false;
 }
 
@@ -53,8 +56,9 @@ Result<std::string> hash_file(const FileSystem& files, const std::string& path) 
 Result<std::vector<std::string>> context_records(const SourceContext& context, const FileSystem& project) {
   std::vector<std::string> records;
   for (const auto& entry : context.entries) {
-    if (entry.kind == FileKind::symlink)
+    if (entry.kind == FileKind::symlink) {
       records.push_back(fmt::format("link ./{}//{}", entry.path, entry.head));
+    }
     if (entry.executable) records.push_back("executable ./" + entry.path);
     if (entry.kind != FileKind::regular) continue;
     const auto hash = hash_file(project, join_path(context.directory, entry.path));
@@ -74,12 +78,13 @@ void check_source_context(model::ImageView image, const SourceContext& context,
   auto git_ignored = context.git_ignored;
   for (const auto& entry : context.entries) {
     const auto path = join_path(context.directory, entry.path);
-    if (entry.kind == FileKind::symlink && is_outside_link(entry))
+    if (entry.kind == FileKind::symlink && is_outside_link(entry)) {
       sink.report(catalog::link_leaves_context, span, path)
           .with_note(image->span, "in this block")
           .with_hint(fmt::format("links are copied as links; set `context` to a directory that contains the "
                                  "target, or exclude the link in `{}`",
                                  ignore_file));
+    }
     const auto kind =
         entry.kind == FileKind::regular ? dockerfile::secret_file_kind(path, entry.head) : std::nullopt;
     if (!kind || !is_copied(build, entry.path)) continue;
@@ -112,9 +117,11 @@ Status hash_checkout(const model::Model& model, const graph::DependencyGraph& gr
       hashed[context.source] = std::move(*records);
     }
     auto records = hashed[context.source];
-    for (const auto parent : context.parents)
-      if (const auto& digest = images.contexts.at(parent).checkout_digest; !digest.empty())
+    for (const auto parent : context.parents) {
+      if (const auto& digest = images.contexts.at(parent).checkout_digest; !digest.empty()) {
         records.push_back(fmt::format("image {} {}", model[parent].name, digest));
+      }
+    }
     if (records.empty() && context.source == nullptr) continue;
     std::ranges::sort(records);
     Sha256 hash;

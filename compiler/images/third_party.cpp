@@ -39,8 +39,9 @@ std::string canonical_repository(const std::string& repository) {
 
 bool is_trusted(const Model& model, const std::string& repository) {
   const auto cluster = model::as<model::ClusterView>(model[model.cluster]);
-  for (const auto publisher : cluster.trusted_publishers())
+  for (const auto publisher : cluster.trusted_publishers()) {
     if (is_published_by(repository, *publisher)) return true;
+  }
   // Everyone who can deploy can push to the cluster's registry, even if that is Docker Hub.
   if (cluster.registry() && is_published_by(repository, *cluster.registry())) return false;
   return std::ranges::any_of(default_publishers,
@@ -50,27 +51,33 @@ bool is_trusted(const Model& model, const std::string& repository) {
 class ThirdPartyFinder {
  public:
   explicit ThirdPartyFinder(const Model& model) : model_(model), architectures_(model) {
-    for (const auto& declaration : model.declarations)
+    for (const auto& declaration : model.declarations) {
       if (const auto base = model::as<model::BaseView>(declaration);
-          base.repository() && !base->is_inline && (base->in_use || !base->library))
+          base.repository() && !base->is_inline && (base->in_use || !base->library)) {
         declared_.emplace(canonical_repository(*base.repository()), base);
+      }
+    }
   }
 
   std::vector<ThirdPartyImage> run() && {
-    for (const auto id : model_.of_kind(schema::BlockType::image))
+    for (const auto id : model_.of_kind(schema::BlockType::image)) {
       for (const auto& architecture : architectures_.of(id)) add_dockerfile(id, architecture);
+    }
     for (const auto& edge : model_.edges) {
       const auto image = model::as<model::ImageView>(model_[edge.from]);
       if (edge.kind != model::EdgeKind::builds || model_[edge.to].kind != schema::BlockType::base ||
-          image.dockerfile())
+          image.dockerfile()) {
         continue;
+      }
       // A block such as `proxy` has no hosts of its own, unlike the service that runs it.
       const bool has_runner = schema::has_runner(model_[edge.from].kind);
-      for (const auto& architecture : architectures_.of(has_runner ? edge.to : edge.from))
+      for (const auto& architecture : architectures_.of(has_runner ? edge.to : edge.from)) {
         add_base(edge.to, edge.from, edge.span, image.platform().value_or("linux/" + architecture));
+      }
     }
-    for (const auto id : model_.of_kind(schema::BlockType::base))
+    for (const auto id : model_.of_kind(schema::BlockType::base)) {
       if (!used_.contains(id)) add_base(id, {}, model_[id].span, "linux/" + architectures_.of(id).front());
+    }
     return std::move(found_);
   }
 
@@ -82,17 +89,20 @@ class ThirdPartyFinder {
       const auto& file = model_.files[file_id];
       if (file.path != image.dockerfile()->path) continue;
       for (const auto& reference :
-           dockerfile::references(dockerfile::parse(file.bytes), model::build_options(image, architecture)))
-        if (dockerfile::is_image(reference))
+           dockerfile::references(dockerfile::parse(file.bytes), model::build_options(image, architecture))) {
+        if (dockerfile::is_image(reference)) {
           add_reference(id, reference, span_in(file.source, reference.range));
+        }
+      }
     }
   }
 
   void add_reference(DeclId image, const dockerfile::Reference& reference, Span span) {
     const auto count = found_.size();
     if (const auto declared = declared_image(model_, image, reference.text); declared.valid()) {
-      if (model_[declared].kind == schema::BlockType::base)
+      if (model_[declared].kind == schema::BlockType::base) {
         add_base(declared, image, span, reference.platform);
+      }
     } else if (const auto name = dockerfile::parse_image_name(reference.text)) {
       describe(add(*name, image, span, reference.platform));
     }
@@ -119,9 +129,11 @@ class ThirdPartyFinder {
     image.span = span;
     image.user = user;
     if (const auto known = model_.pins.verdicts.find(image.pinned_reference());
-        known != model_.pins.verdicts.end())
-      if (const auto row = known->second.find(image.platform); row != known->second.end())
+        known != model_.pins.verdicts.end()) {
+      if (const auto row = known->second.find(image.platform); row != known->second.end()) {
         image.inspection = row->second;
+      }
+    }
     return image;
   }
 
@@ -155,18 +167,21 @@ class ProvenanceCheck {
   void run() {
     if (image_.verdict() == "handcrafted") return report_handcrafted();
     const auto mark = sink_.mark();
-    if (!image_.is_pinned())
+    if (!image_.is_pinned()) {
       locate(report_missing_pin(fmt::format("image `{}`", name_), image_.span, sink_))
           .with_label(image_.digest.empty()
                           ? "herd.lock has no digest for it"
                           : "herd.lock has no verdict on its history for " + image_.platform);
-    if (image_.name.tag == "latest" && image_.name.digest.empty())
+    }
+    if (image_.name.tag == "latest" && image_.name.digest.empty()) {
       locate(sink_.report(catalog::latest_tag, image_.span, image_.name.repository))
           .with_hint("add a version tag; otherwise `herdc lock --update` can move to any later release");
+    }
     if (!image_.trusted && image_.source.empty()) report_without_source();
     if (!image_.trusted && image_.inspection && image_.inspection->is_available &&
-        image_.verdict() != "dockerfile")
+        image_.verdict() != "dockerfile") {
       report_other_builder();
+    }
     model::attach_owner(model_[owner()], mark, sink_);
   }
 
@@ -177,15 +192,18 @@ class ProvenanceCheck {
   /// Adds notes at the blocks in which the diagnostic can be suppressed.
   diagnostics::Diagnostic& locate(diagnostics::Diagnostic& diagnostic) const {
     const auto& block = model_[owner()];
-    if (!image_.base.valid())
+    if (!image_.base.valid()) {
       diagnostic.with_note(block.span, "in the Dockerfile of this image");
-    else if (!is_declared())
+    } else if (!is_declared()) {
       diagnostic.with_note(block.span, "in this block");
-    if (image_.described_by.valid())
+    }
+    if (image_.described_by.valid()) {
       diagnostic.with_note(model_[image_.described_by].span, "this base declares the repository");
+    }
     if (!block.library) return diagnostic;
-    if (const auto users = users_of(model_, owner()); !users.empty())
+    if (const auto users = users_of(model_, owner()); !users.empty()) {
       diagnostic.with_note(model_[users.begin()->first].span, "needed by this block");
+    }
     return diagnostic;
   }
 
@@ -253,8 +271,9 @@ void check_third_party(const Model& model, const std::vector<ThirdPartyImage>& i
     const bool is_declared = image.base.valid() && !model[image.base].is_inline;
     const bool differs_only_in_platform =
         reported != nullptr && reported->span == image.span && reported->verdict() == image.verdict();
-    if ((is_declared && !checked.emplace(image.base, image.platform).second) || differs_only_in_platform)
+    if ((is_declared && !checked.emplace(image.base, image.platform).second) || differs_only_in_platform) {
       continue;
+    }
     const auto mark = sink.mark();
     ProvenanceCheck(model, image, sink).run();
     if (sink.mark() != mark) reported = &image;
@@ -268,12 +287,13 @@ std::string base_digest(const Model& model, DeclId base) {
 
 DeclId declared_image(const Model& model, DeclId image, const std::string& name) {
   DeclId found;
-  for (const auto kind : {schema::BlockType::base, schema::BlockType::image})
+  for (const auto kind : {schema::BlockType::base, schema::BlockType::image}) {
     for (const auto id : model.of_kind(kind)) {
       if (id == image || model[id].is_inline) continue;
       if (model[id].path == name) return id;
       if (model[id].name == name && !model[id].library) found = id;
     }
+  }
   return found;
 }
 

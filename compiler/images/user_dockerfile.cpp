@@ -50,8 +50,9 @@ class DockerfileRewriter {
     for (const auto& reference : build_.references) replace_reference(reference);
     for (const auto& stage : build_.stages) {
       lowercase_name(stage);
-      for (const auto& step : stage.steps)
+      for (const auto& step : stage.steps) {
         for (const auto& heredoc : step.instruction->heredocs) close_gap(heredoc);
+      }
     }
     return generated_copy();
   }
@@ -85,12 +86,14 @@ class DockerfileRewriter {
   /// Reports a frontend other than Docker's, and returns false if there is one.
   bool check_frontend() {
     const auto& arguments = surroundings_.options.build_args;
-    if (const auto found = arguments.find("BUILDKIT_SYNTAX"); found != arguments.end())
+    if (const auto found = arguments.find("BUILDKIT_SYNTAX"); found != arguments.end()) {
       sink_.report(catalog::foreign_frontend, surroundings_.image, "BUILDKIT_SYNTAX=" + found->second)
           .with_hint("remove it from `build_args`; only a `# syntax=` line in the Dockerfile can be pinned");
+    }
     const auto frontend = std::ranges::find(build_.references, Reference::Kind::syntax, &Reference::kind);
-    if (frontend == build_.references.end() || frontend->text.empty() || is_docker_frontend(frontend->text))
+    if (frontend == build_.references.end() || frontend->text.empty() || is_docker_frontend(frontend->text)) {
       return true;
+    }
     sink_.report(catalog::foreign_frontend, span(frontend->range), frontend->text)
         .with_hint(
             "use `docker/dockerfile:1`; herdc cannot know what another frontend builds from this file");
@@ -99,15 +102,19 @@ class DockerfileRewriter {
 
   void check_syntax() {
     for (const auto& ambiguity : parsed_.ambiguities) report_ambiguity(ambiguity);
-    for (const auto& error : parsed_.errors.empty() ? build_.errors : parsed_.errors)
+    for (const auto& error : parsed_.errors.empty() ? build_.errors : parsed_.errors) {
       sink_.report(catalog::dockerfile_syntax, span(error.range), error.message).with_hint(error.hint);
-    if (parsed_.errors.empty() && build_.stages.empty())
+    }
+    if (parsed_.errors.empty() && build_.stages.empty()) {
       sink_.report(catalog::dockerfile_without_from, span({0, 0}));
-    for (const auto& instruction : parsed_.instructions)
-      if (instruction.keyword == "ONBUILD")
+    }
+    for (const auto& instruction : parsed_.instructions) {
+      if (instruction.keyword == "ONBUILD") {
         with_image(sink_.report(catalog::dockerfile_onbuild, span(instruction.keyword_range)),
                    surroundings_.image)
             .with_hint("move the instruction into the Dockerfiles of the derived images");
+      }
+    }
   }
 
   void report_ambiguity(const dockerfile::Ambiguity& ambiguity) {
@@ -125,8 +132,9 @@ class DockerfileRewriter {
 
   // Docker ignores the case of stage names, but after `AS Node`, buildah would pull an image for `FROM node`.
   void lowercase_name(const dockerfile::BuildStage& stage) {
-    if (!stage.name.empty() && stage.from->words.back().text != stage.name)
+    if (!stage.name.empty() && stage.from->words.back().text != stage.name) {
       replace(stage.from->words.back().range, stage.name);
+    }
   }
 
   void replace(dockerfile::Range range, const std::string& text) {
@@ -134,19 +142,21 @@ class DockerfileRewriter {
     // The range of a flag's value excludes the quotes around it, so it must not contain one of a pair.
     const bool is_split = old.find('\n') != old.npos || std::ranges::count(old, '"') % 2 == 1 ||
                           std::ranges::count(old, '\'') % 2 == 1;
-    if (is_split)
+    if (is_split) {
       report_ambiguity({"a reference that is interrupted by a line break or a quote", range,
                         "write the reference in one piece"});
-    else
+    } else {
       replacements_[range.begin] = {text, range};
+    }
   }
 
   // Builders that do not accept `<< EOF` would read the body as instructions, which have not been checked.
   void close_gap(const dockerfile::Heredoc& heredoc) {
-    if (written(heredoc.gap).find('\n') != std::string_view::npos)
+    if (written(heredoc.gap).find('\n') != std::string_view::npos) {
       report_ambiguity({"a line break after `<<`", heredoc.marker, "write `<<NAME` on one line"});
-    else if (heredoc.gap.end > heredoc.gap.begin)
+    } else if (heredoc.gap.end > heredoc.gap.begin) {
       replacements_[heredoc.gap.begin] = {"", heredoc.gap};
+    }
   }
 
   /// Returns one line of the file with the replacements applied.
@@ -167,8 +177,9 @@ class DockerfileRewriter {
     for (auto at = range.begin; at < range.end;) {
       const dockerfile::Range line{at, std::min(text_.find('\n', at), text_.size())};
       const auto emitted = rewritten(line);
-      if (emitted.size() > max_dockerfile_line_bytes)
+      if (emitted.size() > max_dockerfile_line_bytes) {
         sink_.report(catalog::dockerfile_line_too_long, span(line), "this instruction", emitted.size());
+      }
       lines.add(emitted, span(line));
       at = line.end + 1;
     }

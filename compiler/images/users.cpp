@@ -13,10 +13,11 @@ void add_users(const model::Model& model, DeclId image, std::set<DeclId>& seen, 
   if (!seen.insert(image).second) return;
   for (const auto& edge : model.edges) {
     if (edge.to != image || edge.kind != model::EdgeKind::builds || !model[edge.from].in_use) continue;
-    if (model[edge.from].library)
+    if (model[edge.from].library) {
       add_users(model, edge.from, seen, users);
-    else
+    } else {
       users.emplace(edge.from, edge.span);
+    }
   }
 }
 

@@ -28,8 +28,9 @@ using Rows = std::map<std::string, Row>;
 
 void add_map(artifact::Lines& lines, const std::string& comment, const std::string& name, const Rows& rows) {
   lines.add("").add("# " + comment).add("declare -A " + name + "=(");
-  for (const auto& [key, row] : rows)
+  for (const auto& [key, row] : rows) {
     lines.add(fmt::format("  [{}]={}", posix_word(key), posix_word(row.text)), row.origins);
+  }
   lines.add(")");
 }
 
@@ -92,15 +93,19 @@ void add_tables(artifact::Lines& lines, const Script& script, const model::Model
   add_map(lines, "The default of --wait, for the apps that need longer to start.", "default_waits",
           default_waits_of(model, script.engine));
   Rows templates, files = script.secret_files;
-  for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
-    for (const auto id : model::of_kind_on(model, kind, script.engine))
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
+    for (const auto id : model::of_kind_on(model, kind, script.engine)) {
       for (const auto value : model::possible_templates(model[id])) {
         if (!model::is_template(value)) continue;
         templates.emplace(model::assembled_name(*value.as_string()), Row{*value.as_string(), {value.span()}});
-        for (const auto secret : model::secrets_in(model, value))
-          if (secret.file())
+        for (const auto secret : model::secrets_in(model, value)) {
+          if (secret.file()) {
             files.emplace(secret->name, Row{*secret.file(), {value.span(), secret.file().span()}});
+          }
+        }
       }
+    }
+  }
   add_map(lines, "The paths of the secrets that are not read from $HERD_SECRETS.", "secret_files", files);
   add_map(lines, "The strings that contain secrets.", "secret_templates", templates);
 }
@@ -129,17 +134,20 @@ void generate(const Script& script, const model::Model& model, const image::Miss
   add_tables(lines, script, model);
   if (!script.logins.empty()) lines.append(runtime::login_table(model, script.logins));
   std::vector<image::Blocked> blocked;
-  for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
-    for (const auto id : model::of_kind_on(model, kind, script.engine))
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
+    for (const auto id : model::of_kind_on(model, kind, script.engine)) {
       if (pins.contains(id)) blocked.push_back({model[id].name, pins.at(id), model[id].span});
+    }
+  }
   image::add_missing_pins(lines, blocked);
   runtime::add_library(lines.add(""));
   lines.add("launch_main \"$@\"");
   tree.add(std::move(lines).finish(script.engine + "/launch.sh", "cluster " + cluster.name, true));
 
   std::vector parts{runtime::part("logins"), runtime::part("pins"), runtime::part("assemble")};
-  for (const auto& file : embedded::launcher_scripts)
+  for (const auto& file : embedded::launcher_scripts) {
     if (script.uses_http || file.path != "http.sh") parts.push_back(runtime::body(file));
+  }
   for (const auto& file : script.code) parts.push_back(runtime::body(file));
   tree.add(runtime::library(cluster.span, parts)
                .finish(script.engine + "/lib.sh", "cluster " + cluster.name, false));

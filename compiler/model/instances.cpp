@@ -65,13 +65,14 @@ class Instances {
   /// Adds the notes for the instance at `path`, or else for one that the message or a note names, or else
   /// for the first instance.
   void note(const Model& model, std::string_view path, Diagnostic& diagnostic) const {
-    if (const auto own = by_path_.find(path); own != by_path_.end() && !instances_.empty())
+    if (const auto own = by_path_.find(path); own != by_path_.end() && !instances_.empty()) {
       note_instances(blocks_of(model, own->second), diagnostic.span, diagnostic, instances_.size() - 1);
-    else if (const auto ids = named(diagnostic.message); !ids.empty())
+    } else if (const auto ids = named(diagnostic.message); !ids.empty()) {
       note_instances(blocks_of(model, std::ranges::max(ids)), diagnostic.span, diagnostic,
                      0);  // the innermost one
-    else if (!instances_.empty())
+    } else if (!instances_.empty()) {
       note_instances(blocks_of(model, noted(diagnostic)), diagnostic.span, diagnostic, instances_.size() - 1);
+    }
   }
 
  private:
@@ -87,9 +88,11 @@ class Instances {
     std::vector<DeclId> ids;
     for (const std::string_view word : quoted_names(message)) {
       look_up(by_name_, word, ids);
-      for (std::size_t end = 1; end <= word.size(); ++end)
-        if (end == word.size() || word[end] == '.' || word[end] == '[')
+      for (std::size_t end = 1; end <= word.size(); ++end) {
+        if (end == word.size() || word[end] == '.' || word[end] == '[') {
           look_up(by_path_, word.substr(0, end), ids);
+        }
+      }
     }
     return ids;
   }
@@ -112,8 +115,9 @@ std::map<Span, Instances> instances_of(const Model& model) {
   for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
     if (!model[id].in_use) continue;  // It belongs to another cluster.
     for (const auto body : model[id].made_from) all[body].add(id, model[id]);
-    for (auto owner = id; owner.valid(); owner = model[owner].owner)
+    for (auto owner = id; owner.valid(); owner = model[owner].owner) {
       for (const auto body : model[owner].made_from) all[body].add_inside(id, model[id]);
+    }
   }
   return all;
 }
@@ -125,9 +129,10 @@ void note_instances(const std::vector<InstanceInfo>& blocks, Span span, Diagnost
   for (const auto& block : blocks) {
     const bool changed = is_in_any(span, block.changes);
     if (!changed && !is_in_any(span, block.components)) continue;
-    if (!has_note_at(diagnostic, block.span))
+    if (!has_note_at(diagnostic, block.span)) {
       diagnostic.with_note(block.span, changed ? fmt::format("in {}, which this block modifies", block.title)
                                                : made_from_note(block.title, more));
+    }
     diagnostic.instance_names = {block.path, block.name};
     if (!changed) span = block.span;
   }
@@ -138,9 +143,11 @@ void name_instances(const Model& model, std::size_t mark, DiagnosticSink& sink) 
   const auto all = instances_of(model);
   for (auto& diagnostic : sink.take_since(mark)) {
     const auto owners = std::exchange(diagnostic.instance_names, {});
-    for (const auto& [body, instances] : all)
-      if (is_inside(diagnostic.span, body))
+    for (const auto& [body, instances] : all) {
+      if (is_inside(diagnostic.span, body)) {
         instances.note(model, owners.empty() ? "" : owners.front(), diagnostic);
+      }
+    }
     sink.add(std::move(diagnostic));
   }
 }

@@ -26,8 +26,9 @@ std::string_view to_text(EdgeKind kind) {
 }
 
 const Value* Declaration::find(schema::FieldId field) const {
-  for (const auto& entry : fields)
+  for (const auto& entry : fields) {
     if (entry.field == field) return &entry.value;
+  }
   return nullptr;
 }
 
@@ -47,8 +48,9 @@ DeclId Model::id_of(const Declaration& declaration) const {
 std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {
   if (!by_kind.empty()) return by_kind[static_cast<std::size_t>(kind)];
   std::vector<DeclId> found;
-  for (std::uint32_t i = 0; i < declarations.size(); ++i)
+  for (std::uint32_t i = 0; i < declarations.size(); ++i) {
     if (const auto& d = declarations[DeclId{i}]; d.kind == kind && d.in_use) found.push_back(DeclId{i});
+  }
   const auto by_name = [&](DeclId a, DeclId b) {
     return natural_less(declarations[a].name, declarations[b].name);
   };
@@ -60,8 +62,9 @@ std::vector<DeclId> Model::of_kind(schema::BlockType kind) const {
 void index_kinds(Model& model) {
   model.by_kind.clear();
   std::vector<std::vector<DeclId>> by_kind;
-  for (const auto& shape : schema::all_block_types())
+  for (const auto& shape : schema::all_block_types()) {
     by_kind.push_back(shape.is_kind ? model.of_kind(shape.shape) : std::vector<DeclId>{});
+  }
   model.by_kind = std::move(by_kind);
 }
 
@@ -77,19 +80,23 @@ Span field_span(const Declaration& d, schema::FieldId field) {
 std::vector<DeclId> valid_of_kind(const Model& model, schema::BlockType kind) {
   if (std::ranges::all_of(model.declarations, &Declaration::valid)) return model.of_kind(kind);
   std::multimap<DeclId, DeclId> users;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts ||
-        model[edge.to].kind == schema::BlockType::secret)
+        model[edge.to].kind == schema::BlockType::secret) {
       users.emplace(edge.to, edge.from);
+    }
+  }
   std::set<DeclId> invalid;
   std::vector<DeclId> stack;
-  for (std::uint32_t i = 0; i < model.declarations.size(); ++i)
+  for (std::uint32_t i = 0; i < model.declarations.size(); ++i) {
     if (!model[DeclId{i}].valid && invalid.insert(DeclId{i}).second) stack.push_back(DeclId{i});
+  }
   while (!stack.empty()) {
     const auto id = stack.back();
     stack.pop_back();
-    for (auto [user, last] = users.equal_range(id); user != last; ++user)
+    for (auto [user, last] = users.equal_range(id); user != last; ++user) {
       if (invalid.insert(user->second).second) stack.push_back(user->second);
+    }
   }
   auto found = model.of_kind(kind);
   std::erase_if(found, [&](DeclId id) { return invalid.contains(id); });

@@ -31,16 +31,19 @@ void add_replica(Model& model, DeclId original, std::int64_t number) {
   auto replica = *service;
   replica.name = replica_name(replica.name, number);
   replica.path = replica_name(replica.path, number);
-  for (auto& field : replica.fields)
-    if (field.field == schema::field::service::ports)
+  for (auto& field : replica.fields) {
+    if (field.field == schema::field::service::ports) {
       field.value = ports_of_replica(service.ports(), id, number - 1);
+    }
+  }
   model.declarations.push(std::move(replica));
   model.replicas[id] = original;
-  for (std::size_t i = 0, count = model.edges.size(); i < count; ++i)
+  for (std::size_t i = 0, count = model.edges.size(); i < count; ++i) {
     if (auto edge = model.edges[i]; edge.from == original) {
       edge.from = id;
       model.edges.push_back(edge);
     }
+  }
 }
 
 }  // namespace
@@ -50,9 +53,11 @@ std::string replica_name(const std::string& service, std::int64_t number) {
 }
 
 void expand_replicas(Model& model) {
-  for (const auto id : model.of_kind(schema::BlockType::service))
-    for (std::int64_t number = 2; number <= ServiceView(model[id]).replicas().value_or(1); ++number)
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
+    for (std::int64_t number = 2; number <= ServiceView(model[id]).replicas().value_or(1); ++number) {
       add_replica(model, id, number);
+    }
+  }
   if (model.replicas.empty()) return;
   sort_edges(model);
   index_kinds(model);

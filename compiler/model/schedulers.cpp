@@ -8,10 +8,12 @@ using schema::BlockType;
 
 std::string_view engine_of(const Declaration& declaration) {
   const auto role = as<Workload>(declaration).provides();
-  for (const auto& engine : schema::engines)
+  for (const auto& engine : schema::engines) {
     if (engine.scheduler == declaration.kind &&
-        (role == engine.name || schema::info(declaration.kind).name == engine.name))
+        (role == engine.name || schema::info(declaration.kind).name == engine.name)) {
       return engine.name;
+    }
+  }
   return "";
 }
 
@@ -28,16 +30,18 @@ std::vector<DeclId> schedulers_of(const Declaration& declaration) {
 }
 
 DeclId scheduler_on(const Model& model, const Declaration& declaration, std::string_view engine) {
-  for (const auto id : schedulers_of(declaration))
+  for (const auto id : schedulers_of(declaration)) {
     if (engine_of(model[id]) == engine) return id;
+  }
   return {};
 }
 
 bool runs_on(const Model& model, const Declaration& declaration, std::string_view engine) {
   if (scheduler_on(model, declaration, engine).valid()) return true;
   if (engine != schema::default_engine ||
-      (declaration.kind != BlockType::app && declaration.kind != BlockType::slaves))
+      (declaration.kind != BlockType::app && declaration.kind != BlockType::slaves)) {
     return false;
+  }
   return std::ranges::all_of(schedulers_of(declaration),
                              [&](DeclId id) { return engine_of(model[id]).empty(); });
 }
@@ -57,10 +61,12 @@ std::vector<DeclId> only_on(const Model& model, std::vector<DeclId> ids, std::st
 
 Map host_attributes(const Model& model, SlavesView pool, HostId host) {
   Map attributes;
-  for (const auto& [name, value] : pool.attributes())
+  for (const auto& [name, value] : pool.attributes()) {
     if (const auto own = value.at(host)) attributes.emplace(name, *own);
-  if (const auto& row = model.hosts[host]; !row.rack.empty())
+  }
+  if (const auto& row = model.hosts[host]; !row.rack.empty()) {
     attributes.emplace("rack", Value{row.rack, row.span});
+  }
   return attributes;
 }
 

@@ -7,8 +7,9 @@ namespace {
 
 template <class Units>
 std::string in_units(std::int64_t value, const Units& units) {
-  for (const auto& unit : units)
+  for (const auto& unit : units) {
     if (value != 0 && value % unit.factor == 0) return fmt::format("{}{}", value / unit.factor, unit.name);
+  }
   return fmt::format("0{}", units.back().name);
 }
 

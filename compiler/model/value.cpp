@@ -57,14 +57,16 @@ struct ScalarText {
 }  // namespace
 
 const Value* Record::find(schema::FieldId field) const {
-  for (const auto& [id, value] : fields)
+  for (const auto& [id, value] : fields) {
     if (id == field) return &value;
+  }
   return nullptr;
 }
 
 const Value* PerHost::find(HostId host) const {
-  for (const auto& [id, value] : values)
+  for (const auto& [id, value] : values) {
     if (id == host) return &value;
+  }
   return nullptr;
 }
 

@@ -104,10 +104,11 @@ class ViewIterator {
   ViewIterator(View parent, Base position) : parent_(parent), position_(position) {}
 
   value_type operator*() const {
-    if constexpr (is_map)
+    if constexpr (is_map) {
       return {position_->first, Element(parent_.child(&position_->second))};
-    else
+    } else {
       return Element(parent_.child(&*position_));
+    }
   }
   ViewIterator& operator++() {
     ++position_;
@@ -174,8 +175,9 @@ class MapView : public ContainerView<Map, Element> {
   /// Returns the entries in source order, lower layers first.
   std::vector<std::pair<std::string, Element>> in_written_order() const {
     std::vector<std::pair<std::string, Element>> result;
-    for (const auto* entry : model::in_written_order(this->items()))
+    for (const auto* entry : model::in_written_order(this->items())) {
       result.emplace_back(entry->first, Element(this->child(&entry->second)));
+    }
     return result;
   }
 };
@@ -197,8 +199,9 @@ class PerHostView : public View {
   std::vector<Element> variants() const {
     std::vector<Element> result;
     if (varies()) {
-      for (const auto& [host, value] : checked<PerHost>().values)
+      for (const auto& [host, value] : checked<PerHost>().values) {
         if (!value.is_none()) result.emplace_back(child(&value));
+      }
     } else if (exists()) {
       result.push_back(uniform());
     }

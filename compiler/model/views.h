@@ -37,8 +37,9 @@ KindView as(const Model& model, Typed<DeclId> reference) {
 template <class KindView>
 std::vector<KindView> all(const Model& model) {
   std::vector<KindView> views;
-  for (const auto kind : KindView::kinds)
+  for (const auto kind : KindView::kinds) {
     for (const auto id : model.of_kind(kind)) views.emplace_back(model[id]);
+  }
   return views;
 }
 

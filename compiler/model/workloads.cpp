@@ -38,15 +38,17 @@ std::optional<std::int64_t> loopback_port_in(std::string_view text) {
 
 const Map::value_type* find_port_by_number(const Declaration& service, schema::FieldId id,
                                            std::int64_t number) {
-  for (const auto& entry : as<ServiceView>(service).ports().items())
+  for (const auto& entry : as<ServiceView>(service).ports().items()) {
     if (Typed<std::int64_t>(PortView(entry.second)->find(id)) == number) return &entry;
+  }
   return nullptr;
 }
 
 std::vector<ProbedPort> probed_ports(const Declaration& service) {
   std::vector<ProbedPort> ports;
-  for (const auto word : as<ServiceView>(service).health().command())
+  for (const auto word : as<ServiceView>(service).health().command()) {
     if (const auto number = loopback_port_in(*word)) ports.push_back({*number, word.raw()});
+  }
   return ports;
 }
 
@@ -77,7 +79,7 @@ void mount_sockets_read_only(Model& model) {
     value = make_shared_value(std::move(contents), value.span);
     value.key = key;
   };
-  for (const auto id : valid_of_kind(model, schema::BlockType::service))
+  for (const auto id : valid_of_kind(model, schema::BlockType::service)) {
     for (auto& entry : model.declarations[id].fields) {
       if (entry.field != schema::field::service::mounts) continue;
       auto mounts = *entry.value.get<Map>();
@@ -85,12 +87,14 @@ void mount_sockets_read_only(Model& model) {
         const auto& volume = model[*MountView(&mount).volume()];
         if (volume_type(volume) != "socket") continue;
         auto record = *mount.get<Record>();
-        for (auto& [field, value] : record.fields)
+        for (auto& [field, value] : record.fields) {
           if (field == schema::field::mount::read_only) value = Value{true, volume.span};
+        }
         replace(mount, std::move(record));
       }
       replace(entry.value, std::move(mounts));
     }
+  }
 }
 
 std::int64_t batch_size_of(AnyView size, std::int64_t instances) {
@@ -112,30 +116,35 @@ void expand_batch_sizes(Model& model) {
     std::ranges::find(record.fields, schema::field::upgrade::minimum_health_capacity, [](const auto& entry) {
       return entry.first;
     })->second = capacity;
-    for (auto& entry : model.declarations[id].fields)
-      if (entry.field == schema::field::app::upgrade)
+    for (auto& entry : model.declarations[id].fields) {
+      if (entry.field == schema::field::app::upgrade) {
         entry.value = make_shared_value(record, entry.value.span);
+      }
+    }
   }
 }
 
 std::vector<std::vector<HostMount>> mounts_by_host(const Model& model) {
   std::vector<std::vector<HostMount>> result(model.hosts.size());
-  for (const auto service : all<ServiceView>(model))
+  for (const auto service : all<ServiceView>(model)) {
     for (const auto& [target, mount] : service.mounts()) {
       const auto path = as<VolumeView>(model, mount.volume()).host_path();
       const auto name = docker_volume_name(model, model[*mount.volume()]);
-      for (const auto host : service.on())
+      for (const auto host : service.on()) {
         result[host->index].push_back({model.id_of(service), *mount.volume(), path.at(*host).value_or(name),
                                        target, mount.read_only().is_true(), mount.span()});
+      }
     }
+  }
   return result;
 }
 
 std::vector<const Declaration*> image_ancestry(const Model& model, const Value* image) {
   std::vector<const Declaration*> images;
   for (auto next = as<ImageView>(model, Typed<DeclId>(image));
-       next && std::ranges::count(images, &*next) == 0; next = as<ImageView>(model, next.base()))
+       next && std::ranges::count(images, &*next) == 0; next = as<ImageView>(model, next.base())) {
     images.push_back(&*next);
+  }
   return images;
 }
 
@@ -163,15 +172,17 @@ std::map<std::string, Span> init_variables(const Model& model, const Declaration
   std::map<std::string, Span> names;
   for (const auto id : image_lineage(model, workload)) {
     const auto image = as<ImageView>(model[id]);
-    for (const auto name : image ? image.init_env() : as<BaseView>(model[id]).init_env())
+    for (const auto name : image ? image.init_env() : as<BaseView>(model[id]).init_env()) {
       names.emplace(*name, name.span());
+    }
   }
   return names;
 }
 
 Typed<bool> unauthenticated(const Model& model, const Declaration& workload) {
-  for (const auto id : image_lineage(model, workload))
+  for (const auto id : image_lineage(model, workload)) {
     if (const auto field = as<ImageView>(model[id]).unauthenticated(); field.exists()) return field;
+  }
   return {};
 }
 
@@ -192,8 +203,9 @@ const ImageSettings* settings_of(const Model& model, DeclId base) {
   if (!name) return nullptr;
   const auto known = model.pins.verdicts.find(name->repository + "@" + digest_for(model, *name));
   if (known == model.pins.verdicts.end()) return nullptr;
-  for (const auto& [platform, inspection] : known->second)
+  for (const auto& [platform, inspection] : known->second) {
     if (inspection.is_available && inspection.settings) return &*inspection.settings;
+  }
   return nullptr;
 }
 

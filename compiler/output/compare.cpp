@@ -43,15 +43,20 @@ class Comparer {
 
   Status run() {
     find_identical();
-    for (const auto& [path, file] : content_.files)
+    for (const auto& [path, file] : content_.files) {
       if (const auto status = classify(path, file, entry_at(path)); !status) return status;
+    }
     report_foreign();
-    for (const auto& [path, facts] : found_.manifest.files)
-      if (!content_.files.contains(path))
+    for (const auto& [path, facts] : found_.manifest.files) {
+      if (!content_.files.contains(path)) {
         if (const auto status = classify_obsolete(path); !status) return status;
-    for (const auto& [path, entry] : found_.snapshot.entries)
-      if (entry.kind == FileKind::directory || !content_.files.contains(path))
+      }
+    }
+    for (const auto& [path, entry] : found_.snapshot.entries) {
+      if (entry.kind == FileKind::directory || !content_.files.contains(path)) {
         classify_unmanaged(path, entry);
+      }
+    }
     return success();
   }
 
@@ -68,10 +73,12 @@ class Comparer {
   /// Finds the files that are already on disk with the right contents. Reading them dominates the run time.
   void find_identical() {
     std::vector<std::pair<const std::string*, const NewFile*>> candidates;
-    for (const auto& [path, file] : content_.files)
+    for (const auto& [path, file] : content_.files) {
       if (const auto* entry = entry_at(path);
-          entry != nullptr && entry->kind == FileKind::regular && entry->size == file.bytes.size())
+          entry != nullptr && entry->kind == FileKind::regular && entry->size == file.bytes.size()) {
         candidates.emplace_back(&path, &file);
+      }
+    }
     parallel_for_batches(candidates.size(), [&](std::size_t begin, std::size_t end) {
       FileReader reader(tree_);
       for (auto i = begin; i < end; ++i) {
@@ -79,8 +86,9 @@ class Comparer {
         if (const auto bytes = reader.read(*path); !bytes || *bytes != file->bytes) file = nullptr;
       }
     });
-    for (const auto& [path, file] : candidates)
+    for (const auto& [path, file] : candidates) {
       if (file != nullptr) identical_.insert(file);
+    }
   }
 
   /// Classifies a desired file. `entry` is the entry at its path, or null.
@@ -94,8 +102,9 @@ class Comparer {
   Status classify_missing(const std::string& path, const NewFile& file) {
     for (const auto& above : directories_above(path)) {
       const auto* entry = entry_at(above);
-      if (entry != nullptr && entry->kind != FileKind::directory && facts_of(above) == nullptr)
+      if (entry != nullptr && entry->kind != FileKind::directory && facts_of(above) == nullptr) {
         return in_the_way(above, path, file), success();
+      }
     }
     found_.changes.added.push_back(path);
     return success();
@@ -109,11 +118,12 @@ class Comparer {
       const bool ours = facts_of(below->first) != nullptr || found_.snapshot.own.contains(below->first);
       if (!ours) theirs.push_back(below->first);
     }
-    if (theirs.empty())
+    if (theirs.empty()) {
       found_.changes.added.push_back(path);
-    else
+    } else {
       foreign(and_more(tree_.display_path(theirs[0]), theirs.size() - 1),
               and_more(tree_.display_path(path), 0), path, file);
+    }
     return success();
   }
 
@@ -121,12 +131,14 @@ class Comparer {
     if (identical_.contains(&file)) return same_bytes(file, entry).push_back(path), success();
     const auto bytes = reader_.read(path);
     if (!bytes) return bytes.failure();
-    if (path == manifest_name && replace_all(*bytes, "\r\n", "\n") == file.bytes)
+    if (path == manifest_name && replace_all(*bytes, "\r\n", "\n") == file.bytes) {
       found_.changes.converted.insert(path);
-    if (path == manifest_name || may_replace(path, *bytes))
+    }
+    if (path == manifest_name || may_replace(path, *bytes)) {
       found_.changes.changed.push_back(path);
-    else
+    } else {
       report_occupied(path, file, entry);
+    }
     return success();
   }
 
@@ -164,18 +176,20 @@ class Comparer {
   }
 
   void report_occupied(const std::string& path, const NewFile& file, const Entry& entry) {
-    if (facts_of(path) != nullptr || path == manifest_name)
+    if (facts_of(path) != nullptr || path == manifest_name) {
       report_edited(path, entry, file.origin);
-    else
+    } else {
       in_the_way(path, path, file);
+    }
   }
 
   void report_edited(const std::string& path, const Entry& entry, Span origin) {
     const auto display_path = tree_.display_path(path);
     auto& diagnostic =
         sink_.report(catalog::generated_file_edited, {}, display_path, describe_modification(entry.kind));
-    if (origin.known())
+    if (origin.known()) {
       diagnostic.with_note(origin, "generated from here; edit this source to keep the change");
+    }
     diagnostic.with_hint(fmt::format("restore it: `git checkout -- {}`", display_path))
         .with_hint(fmt::format("or delete it, so that it is regenerated: `rm {}`", display_path));
   }
@@ -186,16 +200,18 @@ class Comparer {
   }
 
   void report_foreign() {
-    for (const auto& [path, files] : blocked_)
+    for (const auto& [path, files] : blocked_) {
       foreign(and_more(tree_.display_path(path), 0),
               and_more(tree_.display_path(files[0].path), files.size() - 1), files[0].path, *files[0].file);
+    }
   }
 
   void foreign(const std::string& theirs, const std::string& ours, const std::string& wanted,
                const NewFile& file) {
     auto& diagnostic = sink_.report(catalog::foreign_file_in_the_way, {}, theirs, ours);
-    if (file.origin.known())
+    if (file.origin.known()) {
       diagnostic.with_note(file.origin, fmt::format("`{}` is generated from here", wanted));
+    }
     diagnostic.with_hint("move or delete it; herdc only overwrites files that it generated");
   }
 

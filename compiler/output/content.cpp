@@ -18,9 +18,11 @@ Span origin_of(const artifact::Artifact& artifact) {
 std::string validate_entry(const std::string& path) {
   if (auto problem = artifact::validate_path(path); !problem.empty()) return problem;
   if (path.find(".herdc-") == std::string::npos) return "";
-  for (const auto& component : split(path, "/"))
-    if (component.starts_with(".herdc-"))
+  for (const auto& component : split(path, "/")) {
+    if (component.starts_with(".herdc-")) {
       return fmt::format("the name `{}` is reserved for herdc", component);
+    }
+  }
   return "";
 }
 
@@ -49,23 +51,28 @@ void validate(const artifact::Tree& tree, DiagnosticSink& sink) {
   const auto name_problem =
       tree.name.find('/') == std::string::npos ? validate_entry(tree.name) : "it contains a slash";
   if (!name_problem.empty()) sink.report(catalog::output_path, {}, tree.name, name_problem);
-  for (const auto& [path, artifact] : tree.artifacts)
-    if (const auto problem = validate_entry(path); !problem.empty())
+  for (const auto& [path, artifact] : tree.artifacts) {
+    if (const auto problem = validate_entry(path); !problem.empty()) {
       sink.report(catalog::output_path, origin_of(artifact), path, problem);
+    }
+  }
   const auto manifest = tree.artifacts.find(std::string(manifest_name));
-  if (manifest != tree.artifacts.end())
+  if (manifest != tree.artifacts.end()) {
     sink.report(catalog::output_path, origin_of(manifest->second), manifest_name,
                 "the name is reserved for the manifest");
+  }
   std::vector<std::string_view> paths{manifest_name};
   for (const auto& [path, artifact] : tree.artifacts) paths.push_back(path);
-  for (const auto& sentence : artifact::collisions(paths))
+  for (const auto& sentence : artifact::collisions(paths)) {
     sink.report(catalog::output_collision, {}, sentence);
+  }
 }
 
 void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& facts) {
   std::vector<NewFile*> files;
-  for (const auto& [path, artifact] : tree.artifacts)
+  for (const auto& [path, artifact] : tree.artifacts) {
     files.push_back(&(content.files[path] = {artifact.bytes, artifact.executable, "", origin_of(artifact)}));
+  }
   parallel_for_batches(files.size(), [&](std::size_t begin, std::size_t end) {
     for (auto i = begin; i < end; ++i) files[i]->sha256 = sha256(files[i]->bytes);
   });

@@ -39,8 +39,9 @@ std::string text_of(const json::Value* value) {
 
 std::map<std::string, std::string> strings_of(const json::Value* value) {
   std::map<std::string, std::string> result;
-  if (value != nullptr && value->object() != nullptr)
+  if (value != nullptr && value->object() != nullptr) {
     for (const auto& [key, text] : *value->object()) result[key] = text_of(&text);
+  }
   return result;
 }
 
@@ -57,11 +58,13 @@ bool is_number(const std::string& text) {
 std::string validate_entry(const Journal& journal) {
   for (const auto& [path, write] : journal.writes) {
     if (const auto why = generated_path_problem(path); !why.empty()) return why;
-    if (!is_number(write.staged) || write.sha256.empty())
+    if (!is_number(write.staged) || write.sha256.empty()) {
       return fmt::format("the entry of `{}` is incomplete", path);
+    }
   }
-  for (const auto& [path, digest] : journal.removals)
+  for (const auto& [path, digest] : journal.removals) {
     if (const auto why = generated_path_problem(path); !why.empty()) return why;
+  }
   for (const auto& [path, staged] : journal.directories) {
     if (const auto why = generated_path_problem(path); !why.empty()) return why;
     if (!is_number(staged)) return fmt::format("the entry of `{}` is incomplete", path);
@@ -71,8 +74,9 @@ std::string validate_entry(const Journal& journal) {
 
 std::string render_journal(const Journal& journal) {
   Object writes;
-  for (const auto& [path, write] : journal.writes)
+  for (const auto& [path, write] : journal.writes) {
     writes[path] = Object{{"staged", write.staged}, {"sha256", write.sha256}, {"was", write.was}};
+  }
   return json::write(Object{{"format", 1},
                             {"directories", object_of(journal.directories)},
                             {"removals", object_of(journal.removals)},
@@ -83,15 +87,18 @@ Result<Journal> parse_journal(std::string_view text) {
   const auto root = json::parse(text);
   if (!root) return root.failure();
   const auto* format = root->member("format");
-  if (format == nullptr || format->integer() == nullptr || *format->integer() != 1)
+  if (format == nullptr || format->integer() == nullptr || *format->integer() != 1) {
     return Failure{"unsupported journal format"};
+  }
   Journal journal;
   journal.directories = strings_of(root->member("directories"));
   journal.removals = strings_of(root->member("removals"));
-  if (const auto* writes = root->member("writes"); writes != nullptr && writes->object() != nullptr)
-    for (const auto& [path, write] : *writes->object())
+  if (const auto* writes = root->member("writes"); writes != nullptr && writes->object() != nullptr) {
+    for (const auto& [path, write] : *writes->object()) {
       journal.writes[path] = {text_of(write.member("staged")), text_of(write.member("sha256")),
                               text_of(write.member("was"))};
+    }
+  }
   if (const auto problem = validate_entry(journal); !problem.empty()) return Failure{printable(problem)};
   return journal;
 }
@@ -154,8 +161,9 @@ Status remove_directories(const Directory& parent, const std::string& name) {
   if (!directory) return directory.failure();
   const auto names = directory->names();
   if (!names) return names.failure();
-  for (const auto& below : *names)
+  for (const auto& below : *names) {
     if (const auto status = remove_directories(*directory, below); !status) return status;
+  }
   return parent.remove_directory(name);
 }
 
@@ -188,28 +196,36 @@ Status put_directory(const Directory& tree, const Directory& stage, const std::s
 
 /// Applies a journal. Idempotent, so that it can be repeated after a crash.
 Status apply(const Directory& tree, const Directory& stage, const Journal& journal, bool is_recovery) {
-  for (const auto& [path, digest] : journal.removals)
+  for (const auto& [path, digest] : journal.removals) {
     if (const auto status = remove_file(tree, path, digest); !status) return status;
-  for (const auto& [path, staged] : journal.directories)
+  }
+  for (const auto& [path, staged] : journal.directories) {
     if (const auto status = put_directory(tree, stage, path, staged, is_recovery); !status) return status;
-  for (const auto& [path, write] : journal.writes)
-    if (path != manifest_name)
+  }
+  for (const auto& [path, write] : journal.writes) {
+    if (path != manifest_name) {
       if (const auto status = put_file(tree, stage, path, write.staged); !status) return status;
+    }
+  }
   const auto manifest = journal.writes.find(std::string(manifest_name));
-  if (manifest != journal.writes.end())
-    if (const auto status = put_file(tree, stage, manifest->first, manifest->second.staged); !status)
+  if (manifest != journal.writes.end()) {
+    if (const auto status = put_file(tree, stage, manifest->first, manifest->second.staged); !status) {
       return status;
-  for (const auto& [path, digest] : journal.removals)
+    }
+  }
+  for (const auto& [path, digest] : journal.removals) {
     if (const auto status = remove_empty_directories(tree, path); !status) return status;
+  }
   return tree.sync_file_system();
 }
 
 Status finish(const Directory& tree, const std::string& stage_name, const Directory& stage,
               const Journal& journal, bool is_recovery) {
-  if (const auto status = apply(tree, stage, journal, is_recovery); !status)
+  if (const auto status = apply(tree, stage, journal, is_recovery); !status) {
     return Failure{fmt::format("{}; `{}` is partially written; the next build will complete it",
                                status.failure().message, tree.display_path()),
                    status.failure().error_number};
+  }
   auto status = stage.remove_file(journal_name);
   if (status) status = tree.remove_all(stage_name);
   if (status) return status;
@@ -247,9 +263,11 @@ class JournalBuilder {
   Result<Journal> stage_all() {
     const auto& changes = work_.comparison.changes;
     std::map<std::string, std::vector<StagedFile>> by_directory;
-    for (const auto* paths : {&changes.added, &changes.changed, &changes.modes})
-      for (const auto& path : *paths)
+    for (const auto* paths : {&changes.added, &changes.changed, &changes.modes}) {
+      for (const auto& path : *paths) {
         by_directory[parent_path(path)].push_back({base_name(path), &work_.content.files.at(path)});
+      }
+    }
     for (auto& [directory, files] : by_directory) {
       const auto created = outermost_new_directory(directory);
       const auto status =
@@ -268,10 +286,12 @@ class JournalBuilder {
     const auto& entries = work_.comparison.snapshot.entries;
     auto way = directories_above(directory);
     way.insert(directory);
-    for (const auto& path : way)
+    for (const auto& path : way) {
       if (const auto found = entries.find(path);
-          found == entries.end() || found->second.kind != FileKind::directory)
+          found == entries.end() || found->second.kind != FileKind::directory) {
         return path;
+      }
+    }
     return "";
   }
 
@@ -306,8 +326,9 @@ class JournalBuilder {
 
 /// Makes the journal durable. The rename is the commit point.
 Status commit(const Directory& stage, const Journal& journal) {
-  if (const auto status = stage.create_file(draft_name, render_journal(journal), 0600); !status)
+  if (const auto status = stage.create_file(draft_name, render_journal(journal), 0600); !status) {
     return status;
+  }
   if (const auto status = stage.sync_file_system(); !status) return status;
   if (const auto status = stage.rename_to(draft_name, stage, journal_name); !status) return status;
   return stage.sync();
@@ -367,9 +388,10 @@ Status recover_journal(const Directory& tree, const std::string& stage_name, Dia
   const auto text = stage->read(journal_name, max_journal_bytes);
   if (!text) return text.failure();
   const auto journal = parse_journal(*text);
-  if (!journal)
+  if (!journal) {
     return Failure{fmt::format("cannot complete an interrupted build: `{}`: {}",
                                stage->display_path(journal_name), journal.failure().message)};
+  }
   if (!untouched(tree, *journal, sink)) return success();
   return finish(tree, stage_name, *stage, *journal, true);
 }
@@ -387,8 +409,9 @@ Status write_by_journal(const WriteJob& work) {
 Status recover_journals(const Directory& tree, DiagnosticSink& sink) {
   const auto stale = stale_stages(tree);
   if (!stale) return stale.failure();
-  for (const auto& name : *stale)
+  for (const auto& name : *stale) {
     if (const auto status = recover_journal(tree, name, sink); !status) return status;
+  }
   return success();
 }
 

@@ -69,10 +69,11 @@ class Reader {
     return mode == "0755";
   }
   void path(const std::string& path) {
-    if (const auto why = generated_path_problem(path); !why.empty())
+    if (const auto why = generated_path_problem(path); !why.empty()) {
       keep(fmt::format("`{}` is not a valid output path: {}", printable(path), why));
-    else if (path == manifest_name)
+    } else if (path == manifest_name) {
       keep("it lists itself");
+    }
   }
   void keep(std::string text) {
     if (problem.empty()) problem = std::move(text);
@@ -92,8 +93,9 @@ void read_file(Reader& reader, const std::string& path, const json::Value& value
   reader.object(&value, "the entry");
   FileRecord file{reader.executable(value.member("mode"), "the mode"),
                   reader.digest(value.member("sha256"), "the digest"), owner};
-  if (!manifest.files.emplace(path, std::move(file)).second)
+  if (!manifest.files.emplace(path, std::move(file)).second) {
     reader.keep(fmt::format("`{}` is listed twice", printable(path)));
+  }
   reader.file = {};
 }
 
@@ -126,13 +128,17 @@ std::optional<Manifest> parse_as_json(std::string_view text, const std::string& 
   if (found > manifest_format) return later_format(*root, found, display_path, sink);
   Manifest manifest;
   manifest.facts.herdc_version = reader.text(root->member("herdc"), "the version of herdc");
-  for (const auto& [service, numbers] : reader.object(root->member("ordinals"), "`ordinals`"))
-    for (const auto& [host, number] : reader.object(&numbers, "an entry of `ordinals`"))
+  for (const auto& [service, numbers] : reader.object(root->member("ordinals"), "`ordinals`")) {
+    for (const auto& [host, number] : reader.object(&numbers, "an entry of `ordinals`")) {
       manifest.facts.ordinals[service][host] = reader.count(&number, "an ordinal");
+    }
+  }
   manifest.facts.entry = reader.text(root->member("entry"), "`entry`");
-  for (const auto& [owner, files] : reader.object(root->member("files"), "`files`"))
-    for (const auto& [path, file] : reader.object(&files, "a member of `files`"))
+  for (const auto& [owner, files] : reader.object(root->member("files"), "`files`")) {
+    for (const auto& [path, file] : reader.object(&files, "a member of `files`")) {
       read_file(reader, path, file, owner, manifest);
+    }
+  }
   if (!reader.problem.empty()) return unreadable(display_path, reader.problem, sink);
   return manifest;
 }
@@ -143,11 +149,12 @@ void add_side(Manifest& manifest, const Manifest& other) {
     auto& known = manifest.files.try_emplace(path, file).first->second;
     if (known.sha256 != file.sha256) known.sha256.clear();
   }
-  for (const auto& [service, numbers] : other.facts.ordinals)
+  for (const auto& [service, numbers] : other.facts.ordinals) {
     for (const auto& [host, number] : numbers) {
       auto& known = manifest.facts.ordinals[service];
       if (known.try_emplace(host, number).first->second != number) known.erase(host);
     }
+  }
 }
 
 void forget_digests(Manifest& manifest) {
@@ -167,10 +174,11 @@ std::optional<Manifest> parse_conflict(const ConflictSides& sides, const std::st
   // The lines that merged cleanly can make one side unreadable.
   const bool both = ours && theirs;
   auto manifest = std::move(ours ? *ours : *theirs);
-  if (both)
+  if (both) {
     add_side(manifest, *theirs);
-  else
+  } else {
     forget_digests(manifest);
+  }
   manifest.conflicted = true;
   return manifest;
 }
@@ -244,8 +252,9 @@ Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticS
   if (!entry) return entry.failure();
   if (!entry->exists()) return std::optional<Manifest>(Manifest{});
   const auto display_path = tree.display_path(name);
-  if (entry->kind != FileKind::regular)
+  if (entry->kind != FileKind::regular) {
     return std::optional<Manifest>(unreadable(display_path, "it is not a regular file", sink));
+  }
   const auto bytes = tree.read(name, max_bytes);
   if (bytes) {
     auto manifest = parse_manifest(*bytes, display_path, sink);

@@ -13,8 +13,9 @@ std::string generated_path_problem(std::string_view path) {
 
 std::set<std::string> directories_above(std::string_view path) {
   std::set<std::string> directories;
-  for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1))
+  for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1)) {
     directories.emplace(path.substr(0, slash));
+  }
   return directories;
 }
 

@@ -19,8 +19,9 @@ namespace {
 
 Status lock(const Directory& directory, int how, LockWait wait) {
   for (int attempt = 1;; ++attempt) {
-    if (platform::uninterrupted([&] { return ::flock(directory.fd(), how | LOCK_NB); }) == 0)
+    if (platform::uninterrupted([&] { return ::flock(directory.fd(), how | LOCK_NB); }) == 0) {
       return success();
+    }
     if (errno != EWOULDBLOCK) return platform::system_failure("lock the directory", directory.display_path());
     if (attempt >= wait.attempts) break;
     std::this_thread::sleep_for(std::chrono::milliseconds(wait.milliseconds));
@@ -34,12 +35,13 @@ Status lock(const Directory& directory, int how, LockWait wait) {
 /// Gives a clear message for a symbolic link, for which O_DIRECTORY reports only ENOTDIR.
 Result<Directory> open_output(const std::string& path) {
   struct stat st{};
-  if (::lstat(path.c_str(), &st) == 0 && S_ISLNK(st.st_mode))
+  if (::lstat(path.c_str(), &st) == 0 && S_ISLNK(st.st_mode)) {
     return Failure{
         fmt::format(
             "cannot write to `{}`: it is a symbolic link; pass the directory that it points to instead",
             path),
         ELOOP};
+  }
   return Directory::open(path);
 }
 
@@ -65,10 +67,11 @@ Status CreatedDirectories::create(const std::string& path) {
   directories.insert(path);
   for (const auto& directory : directories) {
     if (directory.empty()) continue;  // the root of an absolute path
-    if (::mkdir(directory.c_str(), 0755) == 0)
+    if (::mkdir(directory.c_str(), 0755) == 0) {
       paths_.push_back(directory);
-    else if (errno != EEXIST)
+    } else if (errno != EEXIST) {
       return platform::system_failure("create the directory", directory);
+    }
   }
   return success();
 }

@@ -49,9 +49,11 @@ bool matches_disk(const Fingerprint& fingerprint, const std::string& output_dire
   parallel_for_batches(paths.size(), [&](std::size_t begin, std::size_t end) {
     FileReader reader(*tree);
     Entry entry;
-    for (auto i = begin; i < end; ++i)
-      if (const auto bytes = reader.read(paths[i], &entry))
+    for (auto i = begin; i < end; ++i) {
+      if (const auto bytes = reader.read(paths[i], &entry)) {
         add_row(rows[i], paths[i], entry.mode, sha256(*bytes));
+      }
+    }
   });
   return sha256(join(rows, "")) == fingerprint.digest;
 }
@@ -75,8 +77,9 @@ class Verifier {
       : reader_(tree), manifest_(manifest), snapshot_(snapshot) {}
 
   Result<std::vector<Deviation>> run() {
-    for (const auto& [path, facts] : manifest_.files)
+    for (const auto& [path, facts] : manifest_.files) {
       if (const auto status = listed(path, facts); !status) return status.failure();
+    }
     for (const auto& [path, entry] : snapshot_.entries) other(path, entry);
     std::stable_sort(found_.begin(), found_.end(),
                      [](const auto& left, const auto& right) { return left.path < right.path; });
@@ -86,14 +89,17 @@ class Verifier {
  private:
   Status listed(const std::string& path, const FileRecord& facts) {
     const auto entry_at = snapshot_.entries.find(path);
-    if (entry_at == snapshot_.entries.end())
+    if (entry_at == snapshot_.entries.end()) {
       return found_.push_back({"missing", path, facts.owner}), success();
+    }
     const auto& entry = entry_at->second;
-    if (entry.kind != FileKind::regular)
+    if (entry.kind != FileKind::regular) {
       return found_.push_back({"changed", path, facts.owner, kind_problem(entry.kind)}), success();
+    }
     const bool executable = (entry.mode & 0100) != 0;
-    if (executable != facts.executable)
+    if (executable != facts.executable) {
       found_.push_back({"mode", path, facts.owner, executable ? "it is executable" : "it is not executable"});
+    }
     return bytes(path, entry, facts);
   }
 
@@ -102,8 +108,9 @@ class Verifier {
       const auto text = reader_.read(path);
       if (!text) return text.failure();
       if (sha256(*text) == facts.sha256) return success();
-      if (provenance(manifest_, path, *text) == Provenance::converted)
+      if (provenance(manifest_, path, *text) == Provenance::converted) {
         return found_.push_back({"converted", path}), success();
+      }
     }
     found_.push_back({"changed", path, facts.owner});
     return success();
@@ -127,10 +134,11 @@ Status check_text(const Directory& tree, const Manifest& manifest, std::vector<D
   if (!text) return text.failure();
   const auto expected = render(manifest);
   if (*text == expected) return success();
-  if (replace_all(*text, "\r\n", "\n") == expected)
+  if (replace_all(*text, "\r\n", "\n") == expected) {
     found.push_back({"converted", name});
-  else
+  } else {
     found.insert(found.begin(), {"changed", name, "", "it is not in the format that herdc writes"});
+  }
   return success();
 }
 
@@ -151,9 +159,10 @@ Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink
   if (!manifest) return manifest.failure();
   if (!*manifest) return std::optional<Verification>();
   const auto files = (*manifest)->files.size() + 1;
-  if ((*manifest)->conflicted)
+  if ((*manifest)->conflicted) {
     return std::optional(Verification{
         files, {{"conflict", std::string(manifest_name), "", "`herdc build` resolves this merge conflict"}}});
+  }
   const auto snapshot = take_snapshot(tree, own_directories(**manifest, {}));
   if (!snapshot) return snapshot.failure();
   auto found = Verifier(tree, **manifest, *snapshot).run();

@@ -15,10 +15,11 @@ Result<std::optional<Directory>> open_tree(const Directory& output, const std::s
   const auto entry = output.entry(name);
   if (!entry) return entry.failure();
   if (!entry->exists()) return std::optional<Directory>();
-  if (entry->kind != FileKind::directory)
+  if (entry->kind != FileKind::directory) {
     return Failure{
         fmt::format("cannot write to `{}`: {}", output.display_path(name),
                     entry->kind == FileKind::symlink ? "it is a symbolic link" : "it is not a directory")};
+  }
   auto tree = output.open_below(name);
   if (!tree) return tree.failure();
   return std::optional<Directory>(std::move(*tree));
@@ -39,16 +40,18 @@ Result<Report> write_locked(const Directory& output, const std::string& name, co
   const auto refused = [&] { return sink.errors() > errors; };
   auto tree = open_tree(output, name);
   if (!tree) return tree.failure();
-  if (*tree)
+  if (*tree) {
     if (const auto status = recover_journals(**tree, sink); !status) return status.failure();
+  }
   if (refused()) return Report{};
   auto comparison = compare_with(*tree, content, sink);
   if (!comparison) return comparison.failure();
   Report report;
   report.wrote = !refused() && !comparison->changes.nothing();
   const WriteJob work{output, name, *tree ? &**tree : nullptr, *comparison, content};
-  if (report.wrote)
+  if (report.wrote) {
     if (const auto status = write_by_journal(work); !status) return status.failure();
+  }
   report.changes = std::move(comparison->changes);
   return report;
 }
@@ -75,9 +78,11 @@ Result<Report> plan_locked(const Directory& output, const std::string& name, con
   if (!comparison) return comparison.failure();
   Report report{std::move(comparison->changes)};
   if (sink.errors() > errors) return report;
-  for (const auto& path : report.changes.foreign)
-    if (is_unexpected(path.substr(0, path.size() - path.ends_with('/')), comparison->snapshot))
+  for (const auto& path : report.changes.foreign) {
+    if (is_unexpected(path.substr(0, path.size() - path.ends_with('/')), comparison->snapshot)) {
       report.unexpected.push_back(path);
+    }
+  }
   return report;
 }
 

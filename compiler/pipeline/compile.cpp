@@ -80,9 +80,10 @@ void check(model::Model& model, const Inputs& inputs, DiagnosticSink& sink) {
     for (const auto& target : backend::all()) topology::run_rules(target.rules, model, inputs.selected, sink);
   });
   // Never emit a model that has a gap for which no error was reported.
-  if (const auto span = sink.unexplained())
+  if (const auto span = sink.unexplained()) {
     sink.report(catalog::unexplained, *span)
         .with_hint("nothing was written; please report this bug with the source lines shown");
+  }
 }
 
 /// Builds the dependency graph. Returns false if it has a cycle or exceeds the edge limit.
@@ -98,11 +99,12 @@ bool build_graph(Cluster& cluster, const Inputs& inputs, DiagnosticSink& sink) {
 /// Generates the files of `cluster`. After an error, only runs the checks of the generators.
 void emit(Cluster& cluster, const SourceMap& sources, const Inputs& inputs, DiagnosticSink& sink) {
   const auto& model = cluster.model;
-  if (sink.has_errors())
+  if (sink.has_errors()) {
     return with_instance_notes(model, sink, [&] {
       image::check(model, sources, sink);
       backend::check(model, sink);
     });
+  }
   const auto limit = inputs.limits.output;
   auto& images = cluster.images;
   with_instance_notes(model, sink, [&] {
@@ -110,9 +112,10 @@ void emit(Cluster& cluster, const SourceMap& sources, const Inputs& inputs, Diag
   });
   if (!sink.has_errors()) images.lineage = image::trace_lineage(model, cluster.third_party, sink);
   with_instance_notes(model, sink, [&] {
-    if (images.size <= limit)
+    if (images.size <= limit) {
       cluster.tree = backend::emit(
           {model, cluster.graph, images, sources, backend::engines(), cluster.tree.name, limit}, sink);
+    }
   });
   check_output_limit(cluster, inputs.limits, sink);
 }
@@ -122,9 +125,11 @@ void drop_outdated_builds(Compilation& c) {
   auto& trees = c.lowered.lock.builds;
   for (const auto& cluster : c.clusters) {
     if (trees.erase(cluster.tree.name) == 0) continue;
-    for (const auto& [id, context] : cluster.images.contexts)
-      for (const auto& [architecture, build] : context.builds)
+    for (const auto& [id, context] : cluster.images.contexts) {
+      for (const auto& [architecture, build] : context.builds) {
         trees[cluster.tree.name][image::build_key(cluster.model[id].name, architecture)] = build;
+      }
+    }
   }
 }
 
@@ -139,9 +144,11 @@ std::string dump_graphs(const Compilation& c) {
 
 std::string dump_artifacts(const Compilation& c) {
   std::string text;
-  for (const auto& cluster : c.clusters)
-    for (const auto& line : split(artifact::dump(cluster.tree, c.sources), "\n"))
+  for (const auto& cluster : c.clusters) {
+    for (const auto& line : split(artifact::dump(cluster.tree, c.sources), "\n")) {
       if (!line.empty()) text += path_prefix(c, cluster) + line + "\n";
+    }
+  }
   return text;
 }
 
@@ -191,12 +198,13 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     if (last <= Phase::graph || !acyclic || !cluster.model.cluster.valid()) continue;
 
     cluster.third_party = image::third_party_images(cluster.model);
-    if (c.lock.usable)
+    if (c.lock.usable) {
       with_instance_notes(cluster.model, sink, [&] {
         image::check_third_party(cluster.model, cluster.third_party, sink);
         image::check_architectures(cluster.model, cluster.third_party, sink);
         image::check_package_pins(cluster.model, sink);
       });
+    }
     emit(cluster, c.sources, inputs, sink);
     ended("emit");
   }
@@ -253,8 +261,9 @@ std::string_view version() {
 const FileSystem& standard_library() {
   static const MemoryFileSystem files = [] {
     MemoryFileSystem library;
-    for (const auto& file : embedded::standard_library)
+    for (const auto& file : embedded::standard_library) {
       library.add(std::string(file.path), std::string(file.bytes), file.executable);
+    }
     return library;
   }();
   return files;

@@ -41,17 +41,20 @@ std::string ignored_by(std::span<const Backend> backends, const model::Model& mo
   });
   for (const auto& backend : backends) {
     if (!is_shared || !is_field_of(backend)) continue;
-    if (backend.needs_block && model.of_kind(*backend.needs_block).empty())
+    if (backend.needs_block && model.of_kind(*backend.needs_block).empty()) {
       return fmt::format("a cluster without a `{}` block", schema::info(*backend.needs_block).name);
-    if (backend.provisions_agents && provisioner != backends.end() && !is_field_of(*provisioner))
+    }
+    if (backend.provisions_agents && provisioner != backends.end() && !is_field_of(*provisioner)) {
       return fmt::format("the {} backend", provisioner->name);
+    }
   }
   bool is_honoured = false;
   for (const auto& backend : backends) {
-    if (is_field_of(backend))
+    if (is_field_of(backend)) {
       is_honoured = true;
-    else if (backend.claims != nullptr && backend.claims(model, declaration) && !is_shared)
+    } else if (backend.claims != nullptr && backend.claims(model, declaration) && !is_shared) {
       return fmt::format("the {} backend", backend.name);
+    }
   }
   return is_honoured ? "" : "every backend";
 }
@@ -65,23 +68,26 @@ std::span<const Backend> all() {
 const Engines& engines() {
   static const auto by_name = [] {
     Engines result;
-    for (const auto& backend : all())
+    for (const auto& backend : all()) {
       if (backend.engine != nullptr) result.emplace(backend.name, *backend.engine);
+    }
     return result;
   }();
   return by_name;
 }
 
 void expand(model::Model& model, ProvenanceGraph* provenance) {
-  for (const auto& backend : all())
+  for (const auto& backend : all()) {
     if (backend.expand != nullptr) backend.expand(model, engines(), provenance);
+  }
 }
 
 NodePorts assign_node_ports(const model::Model& model, const std::string& tree, LockedPorts& locked,
                             DiagnosticSink& sink) {
   NodePorts ports;
-  for (const auto& backend : all())
+  for (const auto& backend : all()) {
     if (backend.assign_ports != nullptr) ports.merge(backend.assign_ports(model, tree, locked, sink));
+  }
   return ports;
 }
 
@@ -98,8 +104,9 @@ artifact::Tree emit(const Input& input, DiagnosticSink& sink) {
 void check(const model::Model& model, DiagnosticSink& sink) {
   if (!model.cluster.valid()) return;
   report_unsupported_fields(all(), model, sink);
-  for (const auto& backend : all())
+  for (const auto& backend : all()) {
     if (backend.check != nullptr) backend.check(model, engines(), sink);
+  }
 }
 
 void report_ignored_fields(std::span<const Backend> backends, const model::Model& model,
@@ -107,31 +114,35 @@ void report_ignored_fields(std::span<const Backend> backends, const model::Model
   for (const auto& declaration : model.declarations) {
     // The support tables of the engines cover apps and jobs.
     if (!declaration.in_use || declaration.kind == schema::BlockType::app ||
-        declaration.kind == schema::BlockType::job)
+        declaration.kind == schema::BlockType::job) {
       continue;
+    }
     for (const auto& entry : declaration.fields) {
       const auto& field = schema::info(entry.field);
       if (entry.is_default || field.is(schema::compiled)) continue;
-      if (const auto who = ignored_by(backends, model, declaration, entry.field); !who.empty())
+      if (const auto who = ignored_by(backends, model, declaration, entry.field); !who.empty()) {
         sink.report(catalog::not_honoured, entry.value.span, who, field.name, declaration.name)
             .with_hint("remove the field; it has no effect on the generated files")
             .with_fix(diagnostics::removal_fix(entry.value.span));
+      }
     }
   }
 }
 
 State state(const Input& input, const TreeDiff& compared) {
   State resources;
-  for (const auto& backend : all())
+  for (const auto& backend : all()) {
     if (backend.state != nullptr) backend.state(input, compared, resources);
+  }
   return resources;
 }
 
 const std::vector<const ResourceKind*>& resource_kinds() {
   static const auto kinds = [] {
     std::vector<const ResourceKind*> result;
-    for (const auto& backend : all())
+    for (const auto& backend : all()) {
       for (const auto& kind : backend.resource_kinds) result.push_back(&kind);
+    }
     std::ranges::stable_sort(result, {}, &ResourceKind::summary_rank);
     return result;
   }();

@@ -36,9 +36,11 @@ void suggest_code(const Diagnostic& intended, Diagnostic& diagnostic) {
 
 /// Drops the diagnostics that the suppression was meant for, because the hint already mentions them.
 void drop_intended(const Diagnostic& intended, Span region, DiagnosticSink& sink) {
-  for (auto& diagnostic : sink.take_since(0))
-    if (diagnostic.code.number != intended.code.number || !is_about(diagnostic, region))
+  for (auto& diagnostic : sink.take_since(0)) {
+    if (diagnostic.code.number != intended.code.number || !is_about(diagnostic, region)) {
       sink.add(std::move(diagnostic));
+    }
+  }
 }
 
 /// Extends the span of a code to its `allow` statement, or to the whole line if the statement is alone on it.
@@ -46,14 +48,16 @@ Span statement_span(Span code, const SourceMap& sources) {
   const std::string_view text = sources[code.file].text;
   auto begin = text.rfind("allow", code.begin);
   auto end = static_cast<std::size_t>(code.end);
-  for (bool quoted = false; end < text.size() && (quoted || text.find_first_of("\n,}#", end) != end); ++end)
+  for (bool quoted = false; end < text.size() && (quoted || text.find_first_of("\n,}#", end) != end); ++end) {
     quoted ^= text[end] == '"' && text[end - 1] != '\\';
+  }
   const auto line = begin == 0 ? std::string_view::npos : text.find_last_not_of(" \t", begin - 1);
   const bool alone = line == std::string_view::npos || text[line] == '\n';
-  if (alone && end < text.size() && text[end] == '\n')
+  if (alone && end < text.size() && text[end] == '\n') {
     begin = line == std::string_view::npos ? 0 : line + 1, ++end;
-  else if (end < text.size() && text[end] == ',')
+  } else if (end < text.size() && text[end] == ',') {
     ++end;
+  }
   return {code.file, static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end)};
 }
 
@@ -61,8 +65,9 @@ void report_unused_suppression(const Suppression& suppression, const std::vector
                                const SourceMap& sources, DiagnosticSink& sink) {
   auto& diagnostic =
       sink.report(catalog::unused_allow, suppression.place, diagnostics::code_text(suppression.code));
-  if (const auto intended = intended_diagnostic(suppression.region, reported))
+  if (const auto intended = intended_diagnostic(suppression.region, reported)) {
     suggest_code(*intended, diagnostic);
+  }
   diagnostic.with_hint("remove it, so that it does not hide future warnings")
       .with_fix({"remove it", false, {{statement_span(suppression.place, sources), ""}}});
 }
@@ -70,10 +75,11 @@ void report_unused_suppression(const Suppression& suppression, const std::vector
 }  // namespace
 
 void report_expired_suppressions(DiagnosticSink& sink) {
-  for (const auto& suppression : sink.expired_suppressions())
+  for (const auto& suppression : sink.expired_suppressions()) {
     sink.report(catalog::expired_allow, suppression.place, diagnostics::code_text(suppression.code),
                 suppression.until)
         .with_hint("fix the underlying problem, or extend the `until` date");
+  }
 }
 
 void report_unknown_codes(const SourceMap& sources, DiagnosticSink& sink) {
@@ -82,11 +88,12 @@ void report_unknown_codes(const SourceMap& sources, DiagnosticSink& sink) {
     const auto intended = intended_diagnostic(suppression.region, sink.sorted());
     if (intended) drop_intended(*intended, suppression.region, sink);
     auto& diagnostic = sink.report(catalog::unknown_code, suppression.place, sources.text(suppression.place));
-    if (intended)
+    if (intended) {
       suggest_code(*intended, diagnostic);
-    else
+    } else {
       diagnostic.with_hint("use the code shown in brackets in the diagnostic, such as HERD4110")
           .with_fix(diagnostics::removal_fix(suppression.place));
+    }
   }
 }
 
@@ -98,15 +105,18 @@ void report_unused_suppressions(const SourceMap& sources, DiagnosticSink& sink) 
   const auto reported = sink.sorted();
   // An opt-in rule may not have run, environments are compared later, and the suppression of a missing pin
   // must survive `herdc lock`. The standard library also has components that the project does not use.
-  for (const auto& suppression : sink.unused_suppressions())
+  for (const auto& suppression : sink.unused_suppressions()) {
     if (!diagnostics::is_optional(suppression.code) && !allows_this(suppression) &&
         !sources[suppression.place.file].path.starts_with(standard_prefix) &&
         suppression.code.number != catalog::missing_pin.code.number &&
-        suppression.code.number != catalog::environments_conflict.code.number)
+        suppression.code.number != catalog::environments_conflict.code.number) {
       report_unused_suppression(suppression, reported, sources, sink);
+    }
+  }
   // Only now is it known whether `allow HERD4102` is used.
-  for (const auto& suppression : sink.unused_suppressions())
+  for (const auto& suppression : sink.unused_suppressions()) {
     if (allows_this(suppression)) report_unused_suppression(suppression, reported, sources, sink);
+  }
 }
 
 }  // namespace herdc::pipeline

@@ -11,8 +11,9 @@ namespace {
 std::string_view normalized(const tools::Line& line) {
   auto text = line.text;
   const auto number = text.find_first_not_of("0123456789");
-  if (number != 0 && number != std::string_view::npos && text.substr(number).starts_with(". "))
+  if (number != 0 && number != std::string_view::npos && text.substr(number).starts_with(". ")) {
     text.remove_prefix(number);
+  }
   if (line.file.path.ends_with(".json") && text.ends_with(',')) text.remove_suffix(1);
   return text;
 }

@@ -76,16 +76,20 @@ class Finder {
   void body(const ast::Body& body) { items(body.items); }
   void items(const std::vector<ast::Item>& items) {
     for (const auto& item : items) {
-      if (!std::holds_alternative<ast::Remove>(item.node) && !std::holds_alternative<ast::Use>(item.node))
+      if (!std::holds_alternative<ast::Remove>(item.node) && !std::holds_alternative<ast::Use>(item.node)) {
         found_.push_back({item.span, {""}, {}, true});
+      }
       std::visit([&](const auto& node) { visit(node); }, item.node);
     }
   }
   void declare(const std::vector<ast::Item>& items) {
-    for (const auto& item : items)
-      if (const auto* block = std::get_if<ast::Block>(&item.node); block != nullptr && block->label)
-        if (const auto* name = std::get_if<ast::Name>(&block->label->value))
+    for (const auto& item : items) {
+      if (const auto* block = std::get_if<ast::Block>(&item.node); block != nullptr && block->label) {
+        if (const auto* name = std::get_if<ast::Name>(&block->label->value)) {
           declared_.emplace(name->text, Declared{block->kind.text, name->span});
+        }
+      }
+    }
   }
 
  private:
@@ -148,11 +152,13 @@ class Finder {
   void walk(const ast::Not& node, Span) { expr(*node.operand); }
   void walk(const ast::Negate& node, Span) { expr(*node.operand); }
   void walk(const ast::Access& access, Span span) {
-    if (auto others = other_images(sources_.text(span)); !others.empty())
+    if (auto others = other_images(sources_.text(span)); !others.empty()) {
       found_.push_back({span, std::move(others), {}, true});
+    }
     expr(*access.object);
-    for (const auto& step : access.steps)
+    for (const auto& step : access.steps) {
       if (const auto* index = std::get_if<ast::Box<ast::Expr>>(&step.value)) expr(**index);
+    }
   }
   void walk(const ast::NameRef& node, Span span) { named_[node.name].push_back(span); }
   template <class T>
@@ -161,8 +167,9 @@ class Finder {
   std::vector<std::string> others_like(const std::string& name, const std::string& kind) const {
     std::vector<std::string> others;
     if (kind == "volume") return others;  // sharing a volume also changes its current user
-    for (const auto& [other, declared] : declared_)
+    for (const auto& [other, declared] : declared_) {
       if (other != name && declared.kind == kind) others.push_back(other);
+    }
     return others;
   }
 
@@ -189,10 +196,11 @@ std::vector<Edit> edits_of_yaml(FileId file, const SourceMap& sources) {
     while (word.ends_with(' ')) word.remove_suffix(1);
     if (word.starts_with('{') || word.empty() || text.rfind('#', at) + 1 > text.rfind('\n', at) + 1) continue;
     const Span span{file, std::uint32_t(begin), std::uint32_t(begin + word.size())};
-    if (word == "true" || word == "false")
+    if (word == "true" || word == "false") {
       found.push_back({span, {word == "true" ? "false" : "true"}});
-    else
+    } else {
       found.push_back({span, other_texts(word)});
+    }
   }
   return found;
 }

@@ -40,17 +40,20 @@ struct Compiled {
 
   std::set<SourceLine> places(std::size_t tree, const tools::Line& line) const {
     std::set<SourceLine> found;
-    for (const auto span : indexes[tree].places_of(line))
-      if (const auto& file = c.sources[span.file]; !file.path.starts_with("std:"))
+    for (const auto span : indexes[tree].places_of(line)) {
+      if (const auto& file = c.sources[span.file]; !file.path.starts_with("std:")) {
         found.emplace(file.path, is_whole(span, file) ? whole_file : c.sources.start(span).line);
+      }
+    }
     return found;
   }
 
   /// Counts the uses of images without a digest. A project may suppress their errors.
   std::ptrdiff_t unpinned_images() const {
     std::ptrdiff_t count = 0;
-    for (const auto& cluster : c.clusters)
+    for (const auto& cluster : c.clusters) {
       count += std::ranges::count(cluster.third_party, "", &image::ThirdPartyImage::digest);
+    }
     return count;
   }
 
@@ -70,8 +73,9 @@ class Soundness {
       : files_(std::move(files)), choices_(std::move(choices)), before_(files_, choices_) {}
 
   int run() {
-    if (before_.sink.has_errors())
+    if (before_.sink.has_errors()) {
       stop(diagnostics::render_text(before_.sink.sorted(), before_.c.sources, {}));
+    }
     if (!matches_plain_build()) stop("recording provenance changed the output");
     for (const auto& edit : edits()) try_all(edit);
     report();
@@ -97,21 +101,25 @@ class Soundness {
 
   std::vector<Edit> edits() const {
     auto all = edits_of(before_.c.program, before_.c.sources);
-    for (std::uint32_t i = 0; i < before_.c.sources.size(); ++i)
-      if (before_.c.sources[FileId{i}].path.ends_with(".yml"))
+    for (std::uint32_t i = 0; i < before_.c.sources.size(); ++i) {
+      if (before_.c.sources[FileId{i}].path.ends_with(".yml")) {
         for (auto& edit : edits_of_yaml(FileId{i}, before_.c.sources)) all.push_back(std::move(edit));
+      }
+    }
     return all;
   }
 
   void try_all(const Edit& edit) {
     ++edits_;
     std::size_t compiled = 0;
-    for (const auto& other : edit.others)
+    for (const auto& other : edit.others) {
       if (compiled < edits_per_span) compiled += try_one(edit, other) ? 1 : 0;
-    if (compiled == 0)
+    }
+    if (compiled == 0) {
       ++never_;
-    else
+    } else {
       tried_places_.merge(places_of(edit.span));
+    }
   }
 
   /// Returns the lines that `span` covers.
@@ -128,8 +136,9 @@ class Soundness {
     auto places = edit.also;
     places.push_back(edit.span);
     std::sort(places.rbegin(), places.rend());  // back to front keeps the offsets valid
-    for (const auto place : places)
+    for (const auto place : places) {
       files[before_.c.sources[place.file].path].bytes.replace(place.begin, place.end - place.begin, other);
+    }
     return files;
   }
 
@@ -144,8 +153,9 @@ class Soundness {
                         text.substr(0, text.find('\n')), other.empty() ? "(deleted)" : other);
     const auto& old_trees = before_.c.clusters;
     const auto& new_trees = after.c.clusters;
-    for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree)
+    for (std::size_t tree = 0; tree < std::min(old_trees.size(), new_trees.size()); ++tree) {
       compare(tree, old_trees[tree].tree, new_trees[tree].tree, edit.removes ? nullptr : &after, places);
+    }
     return true;
   }
 
@@ -168,22 +178,27 @@ class Soundness {
       // A list cannot blame a declaration that was filtered out of it. Its old line has been checked above.
       const bool has_fewer = after->c.clusters[tree].model.declarations.size() <
                              before_.c.clusters[tree].model.declarations.size();
-      for (const auto& line : changes.added)
-        if (!has_fewer || !is_shortened(line, changes.removed))
+      for (const auto& line : changes.added) {
+        if (!has_fewer || !is_shortened(line, changes.removed)) {
           demand(*after, tree, line, equivalent_lines(line, new_lines, old_lines), places, '+');
+        }
+      }
     }
     if (after == nullptr) return;
-    for (const auto& [path, file] : new_tree.artifacts)
-      if (!old_tree.artifacts.contains(path) && !is_shared(file))
+    for (const auto& [path, file] : new_tree.artifacts) {
+      if (!old_tree.artifacts.contains(path) && !is_shared(file)) {
         for (const auto& line : tools::lines_of(file)) demand(*after, tree, line, {line}, places, '+');
+      }
+    }
   }
 
   /// Returns whether deleting characters from one of `removed` results in `line`.
   static bool is_shortened(const tools::Line& line, const std::vector<tools::Line>& removed) {
     return std::ranges::any_of(removed, [&](const tools::Line& old) {
       std::size_t matched = 0;
-      for (const char c : old.text)
+      for (const char c : old.text) {
         if (matched < line.text.size() && c == line.text[matched]) ++matched;
+      }
       return matched == line.text.size();
     });
   }
@@ -204,12 +219,14 @@ class Soundness {
               const std::vector<tools::Line>& others, const std::set<SourceLine>& places, char mark) {
     if (blames(compiled, tree, line, places)) return;
     if (std::any_of(others.begin(), others.end(),
-                    [&](const auto& other) { return blames(compiled, tree, other, places); }))
+                    [&](const auto& other) { return blames(compiled, tree, other, places); })) {
       return;
+    }
     auto& violation = violations_[fmt::format("{} {}", line.file.path, line.text.substr(0, 90))];
-    if (violation.empty())
+    if (violation.empty()) {
       violation = fmt::format("{}{}:{} {}\n      {}, and it blames {}", mark, line.file.path, line.number + 1,
                               line.text, what_, in_words(compiled.places(tree, line)));
+    }
   }
 
   static std::string in_words(const std::set<SourceLine>& places) {
@@ -220,8 +237,9 @@ class Soundness {
 
   void report() const {
     std::size_t shown = 0;
-    for (const auto& [line, violation] : violations_)
+    for (const auto& [line, violation] : violations_) {
       if (++shown <= 40) std::cout << violation << '\n';
+    }
     std::cout << fmt::format(
         "{} spans, {} edits compiled, {} spans without a valid edit; {} lines with missing origins\n", edits_,
         tried_, never_, violations_.size());
@@ -232,8 +250,8 @@ class Soundness {
     std::vector<std::size_t> counts;
     double needed = 0, blamed = 0;
     const auto& trees = before_.c.clusters;
-    for (std::size_t tree = 0; tree < trees.size(); ++tree)
-      for (const auto& [path, file] : trees[tree].tree.artifacts)
+    for (std::size_t tree = 0; tree < trees.size(); ++tree) {
+      for (const auto& [path, file] : trees[tree].tree.artifacts) {
         for (const auto& line : tools::lines_of(file)) {
           const auto places = before_.places(tree, line);
           counts.push_back(places.size());
@@ -243,6 +261,8 @@ class Soundness {
             needed += found != needed_.end() && found->second.contains(place) ? 1 : 0;
           }
         }
+      }
+    }
     std::sort(counts.begin(), counts.end());
     double sum = 0;
     for (const auto count : counts) sum += static_cast<double>(count);
@@ -268,8 +288,9 @@ int check(const std::string& repository, const std::string& directory) {
   files.try_emplace(std::string(pipeline::lock_file),
                     MemoryFileSystem::File{standard_lock(repository), false});
   int failed = 0;
-  for (auto& choices : all_choices_of(files.at("cluster.herd").bytes))
+  for (auto& choices : all_choices_of(files.at("cluster.herd").bytes)) {
     failed += Soundness(files, std::move(choices)).run();
+  }
   return failed == 0 ? 0 : 1;
 }
 

@@ -34,8 +34,9 @@ class Numbers {
   void add(std::uint32_t under, std::uint32_t count) { added_[under] += count; }
   std::uint32_t now(std::uint32_t line) const {
     std::uint32_t number = line;
-    for (const auto& [under, count] : added_)
+    for (const auto& [under, count] : added_) {
       if (under < line) number += count;
+    }
     return number;
   }
 
@@ -97,8 +98,9 @@ class Writer {
       write(path, ++number, result);
     }
     // A span after the final newline is on a line that does not exist.
-    for (const auto& [line, list] : found->second)
+    for (const auto& [line, list] : found->second) {
       if (line > number) write(path, line, result);
+    }
     write(path, 0, result);
     return result;
   }
@@ -113,11 +115,13 @@ class Writer {
       const auto mark = line > 0 ? carets(d->span, sources_) : "# " + place_of(d->span, path) + ":";
       result += fmt::format("{} {}: {}\n", mark, code, printable(d->message));
       if (!d->label.empty()) result += fmt::format("#   label: {}\n", printable(d->label));
-      for (const auto& part : d->parts)
+      for (const auto& part : d->parts) {
         result += fmt::format("#   where: {} = {}\n", printable(part.text), printable(part.value));
-      for (const auto& note : d->notes)
+      }
+      for (const auto& note : d->notes) {
         result += fmt::format("#   note: {}{}\n", note.span.known() ? place_of(note.span, path) + ": " : "",
                               printable(note.text));
+      }
       for (const auto& hint : d->hints) result += fmt::format("#   help: {}\n", printable(hint));
     }
   }

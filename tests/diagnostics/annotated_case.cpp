@@ -44,8 +44,9 @@ std::optional<diagnostics::Code> code_of(const Case& the_case) {
 bool reports_its_code(const Case& the_case, const std::vector<diagnostics::Diagnostic>& list) {
   const auto code = code_of(the_case);
   if (!code) return true;
-  for (const auto& d : list)
+  for (const auto& d : list) {
     if (d.code.number == code->number) return true;
+  }
   std::cout << fmt::format("{} does not report {}\n", the_case.path, diagnostics::code_text(*code));
   return false;
 }
@@ -74,11 +75,12 @@ int check(const std::string& repository, const std::string& path) {
   const auto now = annotated(texts, std::string(entry), list, compilation.sources);
 
   std::string difference;
-  for (const auto& [name, text] : now)
+  for (const auto& [name, text] : now) {
     if (text != the_case.files.at(name).bytes) {
       difference += unified_diff(the_case.path_of(name), the_case.files.at(name).bytes, text);
       if (update_wanted()) write_file(the_case.path_of(name), text, the_case.files.at(name).executable);
     }
+  }
   bool good = reports_its_code(the_case, list);
   if (!difference.empty() && update_wanted()) std::cout << fmt::format("rewritten: {}\n", path);
   if (!difference.empty() && !update_wanted()) {

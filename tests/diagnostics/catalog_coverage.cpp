@@ -20,9 +20,11 @@ using diagnostics::Code;
 /// Parses lines of the form "HERDnnnn REASON", skipping `#` comments.
 std::map<std::string, std::string> rows(const std::string& path) {
   std::map<std::string, std::string> result;
-  for (const auto& line : split_lines(read_file(path)))
-    if (!line.empty() && line[0] != '#')
+  for (const auto& line : split_lines(read_file(path))) {
+    if (!line.empty() && line[0] != '#') {
       result[line.substr(0, line.find(' '))] = line.substr(line.find(' ') + 1);
+    }
+  }
   return result;
 }
 
@@ -33,11 +35,14 @@ bool is_word(char c) {
 class Coverage {
  public:
   explicit Coverage(std::string repository) : repository_(std::move(repository)) {
-    for (const auto& [path, file] : read_tree(repository_ + "/compiler"))
+    for (const auto& [path, file] : read_tree(repository_ + "/compiler")) {
       if (path.ends_with(".cpp") || path.ends_with(".h")) compiler_ += file.bytes;
-    for (const auto& entry : fs::directory_iterator(repository_ + "/tests/diagnostics"))
-      if (const auto name = entry.path().filename().string(); name.starts_with("HERD"))
+    }
+    for (const auto& entry : fs::directory_iterator(repository_ + "/tests/diagnostics")) {
+      if (const auto name = entry.path().filename().string(); name.starts_with("HERD")) {
         annotated_.insert(name.substr(0, 8));
+      }
+    }
     elsewhere_ = rows(repository_ + "/tests/diagnostics/tested_elsewhere.txt");
   }
 
@@ -70,34 +75,39 @@ class Coverage {
 
   void check_use(const Code& code, const std::string& text) {
     const auto name = fmt::format("catalog::{}", code.name);
-    for (auto at = compiler_.find(name); at != std::string::npos; at = compiler_.find(name, at + 1))
+    for (auto at = compiler_.find(name); at != std::string::npos; at = compiler_.find(name, at + 1)) {
       if (!is_word(compiler_[at + name.size()])) return;
+    }
     fail(fmt::format("{} is never reported: compiler/ does not mention {}", text, name));
   }
 
   void check_test(const std::string& code) {
     const auto elsewhere = elsewhere_.find(code);
     if (annotated_.contains(code)) {
-      if (elsewhere != elsewhere_.end())
+      if (elsewhere != elsewhere_.end()) {
         fail(fmt::format("{} has an annotated test: remove it from tested_elsewhere.txt", code));
+      }
       return;
     }
-    if (elsewhere == elsewhere_.end())
+    if (elsewhere == elsewhere_.end()) {
       return fail(fmt::format("{0} has no test: write tests/diagnostics/{0}_<what>.herd", code));
+    }
     const auto file = elsewhere->second.substr(0, elsewhere->second.find_first_of(": "));
     if (file == "-") return;  // exempt, with a reason
     // Unit tests use the number without the HERD prefix.
     if (!fs::exists(repository_ + "/" + file) ||
-        read_file(repository_ + "/" + file).find(code.substr(4)) == std::string::npos)
+        read_file(repository_ + "/" + file).find(code.substr(4)) == std::string::npos) {
       fail(fmt::format("tested_elsewhere.txt: {} does not mention {}", file, code));
+    }
   }
 
   void check_pages() {
     for (const auto& entry : fs::directory_iterator(repository_ + "/docs/diagnostics")) {
       const auto name = entry.path().filename().string();
       if (!name.ends_with(".md") || !name.starts_with("HERD")) continue;
-      if (!is_code(name.substr(0, name.size() - 3)))
+      if (!is_code(name.substr(0, name.size() - 3))) {
         fail(fmt::format("docs/diagnostics/{} is about a code that the catalog does not have", name));
+      }
     }
   }
 

@@ -31,11 +31,15 @@ bool compiles(const std::string& repository, const fs::path& directory, const se
 
 int check(const std::string& repository) {
   int failed = 0;
-  for (const std::string folder : {"/examples", "/tests/golden", "/tests/integration"})
-    for (const auto& entry : fs::recursive_directory_iterator(repository + folder))
-      if (entry.path().filename() == "cluster.herd")
-        for (const auto& choices : all_choices_of(read_file(entry.path().string())))
+  for (const std::string folder : {"/examples", "/tests/golden", "/tests/integration"}) {
+    for (const auto& entry : fs::recursive_directory_iterator(repository + folder)) {
+      if (entry.path().filename() == "cluster.herd") {
+        for (const auto& choices : all_choices_of(read_file(entry.path().string()))) {
           failed += compiles(repository, entry.path().parent_path(), choices) ? 0 : 1;
+        }
+      }
+    }
+  }
   return failed == 0 ? 0 : 1;
 }
 

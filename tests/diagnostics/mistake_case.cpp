@@ -37,8 +37,9 @@ ErrorCase parse_case(const std::string& text) {
   error_case.expected = end == std::string::npos ? "" : text.substr(end + 2);
   char last = '+';
   for (const auto& line : split_lines(error_case.head)) {
-    if (line.empty() || (line[0] != '-' && line[0] != '+'))
+    if (line.empty() || (line[0] != '-' && line[0] != '+')) {
       stop(fmt::format("this line of the edit begins with neither - nor +: {}", line));
+    }
     if (error_case.edits.empty() || (line[0] == '-' && last == '+')) error_case.edits.emplace_back();
     (line[0] == '-' ? error_case.edits.back().before : error_case.edits.back().after) +=
         line.substr(1) + "\n";
@@ -51,8 +52,9 @@ std::string applied(std::string text, const std::vector<Edit>& edits) {
   text.insert(0, "\n");
   for (const auto& [before, after] : edits) {
     const auto at = text.find("\n" + before);
-    if (at == std::string::npos || text.find("\n" + before, at + 1) != std::string::npos)
+    if (at == std::string::npos || text.find("\n" + before, at + 1) != std::string::npos) {
       stop(fmt::format("these lines do not occur exactly once in mistakes/cluster.herd:\n{}", before));
+    }
     text.replace(at + 1, before.size(), after);
   }
   return text.substr(1);

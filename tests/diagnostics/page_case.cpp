@@ -22,18 +22,22 @@ constexpr std::string_view entry = "cluster.herd";
 /// Returns the code blocks whose info string is `words`.
 std::vector<std::string> blocks(const std::string& page, std::string_view words) {
   std::vector<std::string> found;
-  for (const auto& fence : fences(page))
+  for (const auto& fence : fences(page)) {
     if (fence.words == words) found.push_back(fence.text);
+  }
   return found;
 }
 
 /// Returns the data files for the `which` examples, by path.
 std::map<std::string, std::string> data_files(const std::string& page, std::string_view which) {
   std::map<std::string, std::string> found;
-  for (const auto& fence : fences(page))
-    for (const auto* format : {"yaml", "json"})
-      if (const auto head = fmt::format("{} {} ", format, which); fence.words.starts_with(head))
+  for (const auto& fence : fences(page)) {
+    for (const auto* format : {"yaml", "json"}) {
+      if (const auto head = fmt::format("{} {} ", format, which); fence.words.starts_with(head)) {
         found[fence.words.substr(head.size())] = fence.text;
+      }
+    }
+  }
   return found;
 }
 
@@ -48,28 +52,34 @@ class Page {
     const auto bad = blocks(text_, "herd bad");
     const auto fixed = blocks(text_, "herd fixed");
     const bool listed = is_listed();
-    if (!text_.starts_with(fmt::format("# {}: ", name_)))
+    if (!text_.starts_with(fmt::format("# {}: ", name_))) {
       fail(fmt::format("the page does not begin with `# {}: `", name_));
-    if (listed && !(bad.empty() && fixed.empty()))
+    }
+    if (listed && !(bad.empty() && fixed.empty())) {
       fail("it has examples: remove it from pages_without_example.txt");
-    if (!listed && (bad.empty() || fixed.empty()))
+    }
+    if (!listed && (bad.empty() || fixed.empty())) {
       fail("it lacks a block ```herd bad or ```herd fixed (or a row in pages_without_example.txt)");
-    for (const auto& example : bad)
+    }
+    for (const auto& example : bad) {
       compile(example, "bad", fmt::format("reports only {}", name_), [&](const auto& list) {
         return !list.empty() && std::all_of(list.begin(), list.end(),
                                             [&](const auto& d) { return d.code.number == code->number; });
       });
-    for (const auto& example : fixed)
+    }
+    for (const auto& example : fixed) {
       compile(example, "fixed", "compiles without diagnostics",
               [](const auto& list) { return list.empty(); });
+    }
     return failed_ ? 1 : 0;
   }
 
  private:
   bool is_listed() const {
     for (const auto& line :
-         split_lines(read_file(repository_ + "/tests/diagnostics/pages_without_example.txt")))
+         split_lines(read_file(repository_ + "/tests/diagnostics/pages_without_example.txt"))) {
       if (line.starts_with(name_ + " ")) return true;
+    }
     return false;
   }
 

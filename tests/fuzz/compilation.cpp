@@ -33,10 +33,12 @@ MemoryFileSystem project_of(std::string_view input) {
   project.add(std::string(pipeline::lock_file), default_lock());
   const auto parts = split(input, "\n--- ");
   project.add("cluster.herd", parts.front());
-  for (std::size_t i = 1; i < parts.size(); ++i)
+  for (std::size_t i = 1; i < parts.size(); ++i) {
     if (const auto end = parts[i].find('\n');
-        end != std::string::npos && is_plain_path(parts[i].substr(0, end)))
+        end != std::string::npos && is_plain_path(parts[i].substr(0, end))) {
       project.add(parts[i].substr(0, end), parts[i].substr(end + 1));
+    }
+  }
   return project;
 }
 

@@ -13,9 +13,10 @@ using namespace herdc::dockerfile;
 /// Checks the `range` of each item, which becomes the span of a diagnostic.
 template <class Items>
 void check_ranges(const Items& items, std::string_view input) {
-  for (const auto& item : items)
+  for (const auto& item : items) {
     HERDC_ASSERT(item.range.begin <= item.range.end && item.range.end <= input.size(),
                  "a range must be inside the file");
+  }
 }
 
 void check_instruction(const Instruction& instruction, Stage& stage, std::string_view input) {
@@ -23,14 +24,16 @@ void check_instruction(const Instruction& instruction, Stage& stage, std::string
   check_ranges(instruction.words, input);
   check_ranges(instruction.sources, input);
   const auto& keyword = instruction.keyword;
-  if (keyword == "ENV" || keyword == "ARG" || keyword == "LABEL")
+  if (keyword == "ENV" || keyword == "ARG" || keyword == "LABEL") {
     check_ranges(assignments(instruction), input);
+  }
   if (keyword == "ADD" || keyword == "COPY") check_ranges(written_sources(instruction), input);
   if (keyword != "RUN") return;
   std::vector<std::string> words;
   for (const auto& word : run_words(instruction)) words.push_back(word.text);
-  for (const auto& finding : stage.run(words))
+  for (const auto& finding : stage.run(words)) {
     HERDC_ASSERT(finding.word < words.size(), "a finding must name a word");
+  }
 }
 
 /// Checks that references can be replaced from left to right, and that normalizing a name is idempotent.

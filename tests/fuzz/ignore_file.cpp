@@ -33,8 +33,9 @@ void ignore_file(std::string_view input) {
   const auto patterns = IgnoreFile::parse(input);
   if (!patterns) return;
   // A pattern is a path that nearly matches it, so mutations reach both outcomes.
-  for (const auto& line : split(input, "\n"))
+  for (const auto& line : split(input, "\n")) {
     walk(*patterns, trim(line, "!"), input.find('!') != std::string_view::npos);
+  }
 }
 
 }  // namespace herdc::fuzz

@@ -28,11 +28,13 @@ void import(std::string_view input) {
     check_syntax(draft);
   };
   const auto document = importer::Input::parse(input, "");
-  if (!document)
+  if (!document) {
     return convert([&](auto& draft) {
-      if (const auto projects = importer::read_census(draft, {{"h1", std::string(input)}}, "servers"))
+      if (const auto projects = importer::read_census(draft, {{"h1", std::string(input)}}, "servers")) {
         importer::add_compose_projects(draft, *projects, settings);
+      }
     });
+  }
   convert([&](auto& draft) { importer::add_compose_projects(draft, {{*document, "servers"}}, settings); });
   convert([&](auto& draft) { (void)importer::add_marathon_apps(draft, {*document}); });
   convert([&](auto& draft) { (void)importer::add_inventory(draft, *document); });

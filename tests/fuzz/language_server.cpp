@@ -30,11 +30,12 @@ std::string session(std::string text) {
       framed(fmt::format(R"({{"method": "textDocument/didOpen", "params": {{{}, "text": {}}}}}}})", document,
                          json::write_line(text)));
   for (const auto* method : {"codeAction", "completion", "definition", "documentSymbol", "formatting",
-                             "hover", "references", "rename", "signatureHelp"})
+                             "hover", "references", "rename", "signatureHelp"}) {
     messages +=
         framed(fmt::format(R"({{"id": 1, "method": "textDocument/{0}", "params": {{{1}}}, "position": {2},
         "range": {{"start": {2}, "end": {2}}}, "context": {{}}, "newName": "renamed"}}}})",
                            method, document, position));
+  }
   return messages;
 }
 

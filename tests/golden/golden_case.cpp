@@ -42,18 +42,22 @@ std::vector<EmbeddedScript> embedded_scripts(const std::string& repository) {
     if (!body.empty()) scripts.push_back({fmt::format("<<< embedded: {} >>>", path), std::string(body)});
   };
   // Backends drop the first line of a script, which is a shellcheck directive.
-  for (const auto& [path, file] : read_tree(repository + "/compiler"))
-    if (path.find("/scripts/") != std::string::npos)
+  for (const auto& [path, file] : read_tree(repository + "/compiler")) {
+    if (path.find("/scripts/") != std::string::npos) {
       add("compiler/" + path, std::string_view(file.bytes).substr(file.bytes.find('\n') + 1));
-  for (const auto& [path, file] : read_tree(repository + "/stdlib"))
+    }
+  }
+  for (const auto& [path, file] : read_tree(repository + "/stdlib")) {
     if (!path.ends_with(".herd") && !path.ends_with("Dockerfile")) add("stdlib/" + path, file.bytes);
+  }
   std::ranges::stable_sort(scripts, std::greater{}, [](const auto& script) { return script.body.size(); });
   return scripts;
 }
 
 std::string fold(std::string bytes, const std::vector<EmbeddedScript>& scripts) {
-  for (const auto& [marker, body] : scripts)
+  for (const auto& [marker, body] : scripts) {
     if (const auto at = bytes.find(body); at != std::string::npos) bytes.replace(at, body.size(), marker);
+  }
   return bytes;
 }
 
@@ -61,11 +65,13 @@ std::string fold(std::string bytes, const std::vector<EmbeddedScript>& scripts) 
 /// and comments.
 std::string embedded_parts(const std::string& folded) {
   std::string parts;
-  for (const auto& line : split_lines(folded))
-    if (line.starts_with("<<< embedded: "))
+  for (const auto& line : split_lines(folded)) {
+    if (line.starts_with("<<< embedded: ")) {
       parts += " " + split(line, " ")[2];
-    else if (!line.empty() && !line.starts_with('#'))
+    } else if (!line.empty() && !line.starts_with('#')) {
       return "";
+    }
+  }
   return parts;
 }
 
@@ -90,8 +96,9 @@ class Golden {
     compare_text("expected.diagnostics", diagnostics::render_text(sink.sorted(), c.sources, {}),
                  !sink.sorted().empty());
     for (const auto phase :
-         {pipeline::Phase::ast, pipeline::Phase::program, pipeline::Phase::model, pipeline::Phase::graph})
+         {pipeline::Phase::ast, pipeline::Phase::program, pipeline::Phase::model, pipeline::Phase::graph}) {
       compare_text("expected." + name_of(phase), pipeline::print(c, phase), false);
+    }
     if (!differs_) return 0;
     if (update_wanted()) {
       std::cout << fmt::format("rewritten: {}\n", directory_);
@@ -102,16 +109,19 @@ class Golden {
 
  private:
   static std::string name_of(pipeline::Phase phase) {
-    for (const auto& name : pipeline::phase_names())
+    for (const auto& name : pipeline::phase_names()) {
       if (pipeline::find_phase(name) == phase) return name;
+    }
     return "";
   }
 
   /// Looks up a generated file by the path that `--print=artifacts` shows.
   static const artifact::Artifact& artifact_at(const pipeline::Compilation& c, const std::string& path) {
-    for (const auto& cluster : c.clusters)
-      if (const auto prefix = pipeline::path_prefix(c, cluster); path.starts_with(prefix))
+    for (const auto& cluster : c.clusters) {
+      if (const auto prefix = pipeline::path_prefix(c, cluster); path.starts_with(prefix)) {
         return cluster.tree.artifacts.at(path.substr(prefix.size()));
+      }
+    }
     stop("no cluster generates " + path);
   }
 
@@ -124,8 +134,9 @@ class Golden {
       places[line.substr(0, line.find(':'))].push_back(line.substr(arrow + 4));
     }
     std::string text;
-    for (const auto& [path, of_lines] : places)
+    for (const auto& [path, of_lines] : places) {
       text += provenance(path, of_lines, split_lines(artifact_at(c, path).bytes));
+    }
     return text;
   }
 
@@ -144,8 +155,9 @@ class Golden {
     const auto most = std::max_element(uses.begin(), uses.end(),
                                        [](const auto& l, const auto& r) { return l.second < r.second; });
     std::string text = fmt::format("{} <- {}\n", path, most->first);
-    for (std::size_t i = 0; i < places.size(); ++i)
+    for (std::size_t i = 0; i < places.size(); ++i) {
       if (places[i] != most->first) text += fmt::format("| {} <- {}\n", printable(lines[i]), places[i]);
+    }
     return text;
   }
 
@@ -171,14 +183,17 @@ class Golden {
       if (found == expected.end()) {
         differ(fmt::format("{} is new\n", below));
       } else {
-        if (found->second.bytes != bytes)
+        if (found->second.bytes != bytes) {
           differ(unified_diff("expected/" + below, found->second.bytes, bytes));
-        if (found->second.executable != artifact.executable)
+        }
+        if (found->second.executable != artifact.executable) {
           differ(fmt::format("{} is now {}executable\n", below, artifact.executable ? "" : "not "));
+        }
         expected.erase(found);
       }
-      if (update_wanted())
+      if (update_wanted()) {
         write_file(fmt::format("{}/expected/{}", directory_, below), bytes, artifact.executable);
+      }
     }
   }
 

@@ -38,9 +38,10 @@ Tree make_tree(std::string_view version, int files) {
   add(tree, two ? "marathon" : "marathon/web.json", "{}\n");
   if (two) add(tree, "haproxy/web.cfg", "defaults\n");
   if (!two) add(tree, "old/only.sh", "echo old\n", true);
-  for (int i = 0; i < files; ++i)
+  for (int i = 0; i < files; ++i) {
     add(tree, fmt::format("many/{:02}/file-{:05}", i % 100, i),
         fmt::format("file {}\n{}\n", i, std::string(1500, 'x')));
+  }
   if (version == "edit") add(tree, "zz-last", "edited\n");
   return tree;
 }
@@ -70,10 +71,11 @@ int main(int argc, char** argv) {
   std::set<std::string_view> flags;
   for (int i = 3; i < argc; ++i) {
     const std::string_view argument = argv[i];
-    if (argument.starts_with("--"))
+    if (argument.starts_with("--")) {
       flags.insert(argument);
-    else
+    } else {
       files = std::atoi(argv[i]);
+    }
   }
   const herdc::output::ManifestFacts facts{"0.1.0", "cluster.herd", {{"zookeeper", {{"factual01", 1}}}}};
   const auto tree = make_tree(argv[2], files);

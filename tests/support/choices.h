@@ -27,8 +27,9 @@ inline sema::BuildConfig choices_of(const std::string& line) {
 inline std::vector<sema::BuildConfig> all_choices_of(const std::string& text) {
   std::vector<sema::BuildConfig> choices;
   std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line) && line.starts_with("# herdc ");)
+  for (std::string line; std::getline(lines, line) && line.starts_with("# herdc ");) {
     choices.push_back(choices_of(line));
+  }
   return choices.empty() ? std::vector<sema::BuildConfig>(1) : choices;
 }
 

@@ -9,12 +9,13 @@ std::vector<Fence> fences(std::string_view page) {
   std::vector<Fence> found;
   bool inside = false;
   for (const auto& line : split_lines(page)) {
-    if (inside && line == mark)
+    if (inside && line == mark) {
       inside = false;
-    else if (inside)
+    } else if (inside) {
       found.back().text += line + "\n";
-    else if (line.starts_with(mark))
+    } else if (line.starts_with(mark)) {
       inside = true, found.push_back({line.substr(mark.size()), ""});
+    }
   }
   return found;
 }

@@ -23,8 +23,9 @@ Document sample_document() {
 /// Returns the start offsets of the origins of each line.
 std::vector<std::vector<std::uint32_t>> origin_offsets(const Artifact& file) {
   std::vector<std::vector<std::uint32_t>> lines(file.origins.size());
-  for (std::size_t line = 0; line < lines.size(); ++line)
+  for (std::size_t line = 0; line < lines.size(); ++line) {
     for (const auto origin : file.origins[line]) lines[line].push_back(origin.begin);
+  }
   return lines;
 }
 
@@ -36,8 +37,9 @@ TEST_CASE("a JSON value on one line has the origins of its members") {
   CHECK(file.bytes == R"({"env": {}, "ports": [{"name": "no", "number": 80}], "user": "www-data"})"
                       "\n");
   const auto origins = origin_offsets(file).front();
-  for (const auto& line : origin_offsets(expanded))
+  for (const auto& line : origin_offsets(expanded)) {
     for (const auto offset : line) CHECK(std::ranges::count(origins, offset) > 0);
+  }
 }
 
 TEST_CASE("JSON has sorted keys and the origins of each line") {

@@ -12,16 +12,18 @@ Decimal decimal(std::string_view text) {
 
 TEST_CASE("a decimal is read and written exactly") {
   for (const std::string text : {"0", "1", "0.5", "0.1", "0.000001", "-3.25", "-0.000001", "123456.789012",
-                                 "9223372036854.775807", "-9223372036854.775808"})
+                                 "9223372036854.775807", "-9223372036854.775808"}) {
     CHECK(decimal(text).to_text() == text);
+  }
   CHECK(decimal("2.50").to_text() == "2.5");
   CHECK(decimal("-0").to_text() == "0");
 }
 
 TEST_CASE("malformed decimals are rejected") {
   for (const auto* text : {"", "-", ".", ".5", "1.", "1.2.3", "1e3", "+1", " 1", "1 ", "0x10", "--1", "1,5",
-                           "0.0000001", "9223372036854.775808", "99999999999999999999", "1.-5"})
+                           "0.0000001", "9223372036854.775808", "99999999999999999999", "1.-5"}) {
     CHECK_FALSE(Decimal::parse(text));
+  }
 }
 
 TEST_CASE("arithmetic is exact or fails") {

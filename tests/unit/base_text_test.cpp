@@ -11,11 +11,12 @@ namespace {
 TEST_CASE("natural order is total and compares digits by value") {
   const std::vector<std::string> sorted = {"",      "a",      "a1",   "a2",   "a10",   "a10b",
                                            "a10b2", "a10b11", "a100", "ops9", "ops10", "ops100"};
-  for (std::size_t i = 0; i < sorted.size(); ++i)
+  for (std::size_t i = 0; i < sorted.size(); ++i) {
     for (std::size_t j = 0; j < sorted.size(); ++j) {
       CAPTURE(sorted[i], sorted[j]);
       CHECK(natural_less(sorted[i], sorted[j]) == (i < j));
     }
+  }
   // Numerically equal strings still have a consistent order.
   CHECK(natural_less("a1", "a01") != natural_less("a01", "a1"));
   CHECK_FALSE(natural_less("a01", "a01"));
@@ -30,11 +31,12 @@ TEST_CASE("printable escapes terminal control characters") {
   CHECK(printable("\u0085") == "\\u{85}");
   const auto invalid = printable("\xff\xc3");
   CHECK_FALSE(utf8::first_invalid(invalid));
-  for (int byte = 0; byte < 256; ++byte)
+  for (int byte = 0; byte < 256; ++byte) {
     for (const char c : printable(std::string(3, static_cast<char>(byte)))) {
       const auto shown = static_cast<unsigned char>(c);
       CHECK((shown >= 0x20 && shown != 0x7F));
     }
+  }
 }
 
 TEST_CASE("split, join and enumerate") {
@@ -76,8 +78,9 @@ TEST_CASE("a sibling name is not treated as a typo") {
                                                                                    {"pg-rw", "pg-ro"},
                                                                                    {"cert-a", "cert-b"},
                                                                                    {"pga", "pgb"},
-                                                                                   {"data1", "data2"}})
+                                                                                   {"data1", "data2"}}) {
     CHECK_FALSE(is_sure(one, other));
+  }
 }
 
 TEST_CASE("shortening does not split a character") {
@@ -103,8 +106,9 @@ TEST_CASE("a regular expression matches the whole string in linear time") {
 
 TEST_CASE("UTF-8 is decoded strictly") {
   for (const std::string good :
-       {"", "a", "é", "漢", "🐑", "\u007f", "\u0080", "\u07ff", "\u0800", "\uffff", "\U0010ffff"})
+       {"", "a", "é", "漢", "🐑", "\u007f", "\u0080", "\u07ff", "\u0800", "\uffff", "\U0010ffff"}) {
     CHECK_FALSE(utf8::first_invalid(good));
+  }
   const std::vector<std::string> bad = {"\x80",
                                         "\xbf",
                                         "\xc0\x80",

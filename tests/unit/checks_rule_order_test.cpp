@@ -14,8 +14,9 @@ namespace {
 
 std::vector<topology::Rule> every_rule() {
   std::vector<topology::Rule> rules(checks::rules().begin(), checks::rules().end());
-  for (const auto& target : backend::all())
+  for (const auto& target : backend::all()) {
     rules.insert(rules.end(), target.rules.begin(), target.rules.end());
+  }
   return rules;
 }
 
@@ -41,8 +42,9 @@ std::optional<Compilation> compile_for_rules(const std::string& source) {
   files.add("herd.lock", read_source("examples/factual/herd.lock"));
   DiagnosticSink sink;
   auto compilation = compile({files, standard_library(), "cluster.herd"}, Phase::graph, sink);
-  for (const auto& diagnostic : sink.sorted())
+  for (const auto& diagnostic : sink.sorted()) {
     if (is_error(diagnostic.code.severity) && diagnostic.code.number / 100 != 41) return std::nullopt;
+  }
   return compilation;
 }
 

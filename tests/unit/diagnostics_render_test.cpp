@@ -64,8 +64,9 @@ TEST_CASE("take_since removes the diagnostics after a mark") {
 
 TEST_CASE("control characters in the input are escaped") {
   std::string evil;
-  for (int byte = 0; byte < 256; ++byte)
+  for (int byte = 0; byte < 256; ++byte) {
     if (byte != '\n') evil += static_cast<char>(byte);
+  }
   evil += "\u202e\u2066\u009b";
   Shown shown("let a = \"" + evil + "\"\n", "evil\x1b]0;name\x07.herd");
   shown.sink.report(catalog::unknown_name, shown.span(8, 40), evil)
@@ -160,8 +161,9 @@ TEST_CASE("diagnostics are sorted and deduplicated") {
 TEST_CASE("codes") {
   CHECK(find_code("HERD3001")->name == "unknown_field");
   CHECK(find_code("herd3001")->number == 3001);
-  for (const auto* text : {"", "HERD", "HERD300", "HERD30011", "3001", "HERD9999", "HERD3001x", "HERD-001"})
+  for (const auto* text : {"", "HERD", "HERD300", "HERD30011", "3001", "HERD9999", "HERD3001x", "HERD-001"}) {
     CHECK_FALSE(find_code(text));
+  }
   int last = 0;
   for (const auto& code : all_codes()) {
     CHECK(code.number > last);

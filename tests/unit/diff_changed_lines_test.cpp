@@ -7,8 +7,9 @@ namespace {
 /// Formats each line as `section| sign text`.
 std::vector<std::string> changes(std::string_view before, std::string_view after) {
   std::vector<std::string> texts;
-  for (const auto& line : without_comments(changed_lines(before, after)))
+  for (const auto& line : without_comments(changed_lines(before, after))) {
     texts.push_back(line.section + "| " + line.sign + line.text);
+  }
   return texts;
 }
 using Texts = std::vector<std::string>;

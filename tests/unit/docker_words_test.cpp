@@ -21,8 +21,9 @@ std::string bash(const std::string& script) {
   std::string output;
   std::FILE* pipe = popen(("exec bash " + path).c_str(), "r");
   std::array<char, 4096> buffer;
-  while (const auto size = std::fread(buffer.data(), 1, buffer.size(), pipe))
+  while (const auto size = std::fread(buffer.data(), 1, buffer.size(), pipe)) {
     output.append(buffer.data(), size);
+  }
   pclose(pipe);
   std::remove(path.c_str());
   return output;

@@ -38,16 +38,18 @@ TEST_CASE("invalid expressions cannot be expanded") {
   std::string nested;
   for (int i = 0; i < 100'000; ++i) nested += "${U:-";
   for (const auto& word :
-       Strings{"${", "${}", "${V", "${V:0:1}", "${U:?}", "${E:?}", "'a", "\"a", "${V/a}", nested})
+       Strings{"${", "${}", "${V", "${V:0:1}", "${U:?}", "${E:?}", "'a", "\"a", "${V/a}", nested}) {
     CHECK_FALSE(expanded(word).ok());
+  }
 }
 
 Strings images_of(std::string_view text, const BuildOptions& options = {}) {
   const auto file = parse(text);
   CHECK(file.errors.empty());
   Strings names;
-  for (const auto& reference : references(file, options))
+  for (const auto& reference : references(file, options)) {
     if (is_image(reference)) names.push_back(reference.text);
+  }
   return names;
 }
 
@@ -68,8 +70,9 @@ TEST_CASE("a reference has the platform of its stage, and is used if the target 
       "FROM --platform=$BUILDPLATFORM a AS tools\nFROM b AS base-amd64\nFROM c AS base-arm64\n"
       "FROM base-$TARGETARCH AS app\nCOPY --from=tools x y\nFROM d AS test\n");
   Strings found;
-  for (const auto& reference : references(file, {{}, "App", "linux/arm64"}))
+  for (const auto& reference : references(file, {{}, "App", "linux/arm64"})) {
     if (reference.is_used) found.push_back(reference.text + " " + reference.platform);
+  }
   CHECK(found == Strings{"a linux/amd64", "c linux/arm64", "base-arm64 linux/arm64", "tools linux/arm64"});
 }
 
@@ -97,8 +100,9 @@ TEST_CASE("the chain of a target has the instructions of its ancestors") {
       parse("ARG X\nFROM a AS base\nUSER 1\nFROM b\nUSER 2\nFROM base AS app\nUSER 3\nFROM c\n");
   const auto arguments = [&](const std::string& target) {
     Strings found;
-    for (const auto& instruction : stage_chain(file, {{}, target, ""}))
+    for (const auto& instruction : stage_chain(file, {{}, target, ""})) {
       found.push_back(instruction.words[0].text);
+    }
     return found;
   };
   CHECK(arguments("app") == Strings{"a", "1", "base", "3"});
@@ -112,8 +116,9 @@ TEST_CASE("the operands of a step are expanded") {
       "RUN --mount=src=d,target=/d --mount=type=cache,target=/e --mount=target=/f true\n");
   const auto build = resolve_stages(file, {});
   Strings found;
-  for (const auto& step : build.stages.at(0).steps)
+  for (const auto& step : build.stages.at(0).steps) {
     for (const auto& operand : step.operands) found.push_back(operand.text);
+  }
   CHECK(found == Strings{"app-1.jar", "${HOME}/x", "a b", "c", "d", "."});
 }
 

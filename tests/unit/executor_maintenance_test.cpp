@@ -29,9 +29,11 @@ struct DeployedShop : Shop {
 /// Formats the steps of one kind: "h1:a,b h2:".
 std::string steps_of(const Plan& plan, Step::Kind kind) {
   std::vector<std::string> texts;
-  for (const auto& stage : plan.stages)
-    for (const auto& step : stage)
+  for (const auto& stage : plan.stages) {
+    for (const auto& step : stage) {
       if (step.kind == kind) texts.push_back(step.host + ":" + join(step.arguments, ","));
+    }
+  }
   return join(texts, " ");
 }
 
@@ -126,8 +128,9 @@ TEST_CASE("a drained host stays drained") {
 TEST_CASE("the new container starts first only if no other can take the requests") {
   const auto surges = [](Shop& shop) {
     shop.restart_web();
-    for (const auto& stage : shop.plan().stages)
+    for (const auto& stage : shop.plan().stages) {
       if (stage.front().name == "web") return stage.front().surges;
+    }
     return false;
   };
   Shop three(3), one(1), local(3), stateful(1);

@@ -14,13 +14,15 @@ std::string batches_of(const Shop& shop) {
   auto plan = shop.plan();
   REQUIRE(join(plan.refusals, "\n") == "");
   std::vector<std::string> texts;
-  for (auto& stage : plan.stages)
-    while (!std::ranges::all_of(stage, &Step::is_done))
+  for (auto& stage : plan.stages) {
+    while (!std::ranges::all_of(stage, &Step::is_done)) {
       for (const auto& batch : next_round(shop.cluster, stage, false)) {
         std::vector<std::string> hosts;
         for (auto* step : batch) hosts.push_back(step->host), step->is_done = true;
         texts.push_back(batch.front()->action + " " + batch.front()->name + "@" + join(hosts, ","));
       }
+    }
+  }
   return join(texts, "; ");
 }
 
@@ -132,9 +134,10 @@ TEST_CASE("a missing or failed report refuses the deployment") {
 TEST_CASE("an ensemble loses a member only with --prune") {
   Shop shop;
   shop.service("web").is_gated = true;
-  for (const auto* host : {"h1", "h2"})
+  for (const auto* host : {"h1", "h2"}) {
     shop.report(host,
                 {.kind = Kind::members, .resource = "web", .action = Action::update, .leaving = {"h9"}});
+  }
   CHECK_THAT(refusals_of(shop), ContainsSubstring("--prune"));
   shop.scope.prune = true;
   CHECK(batches_of(shop) == "change the members web@h1");
@@ -222,8 +225,9 @@ TEST_CASE("host patterns select as in Ansible") {
   CHECK(selected("ops[1:2]") == "h2 h3");
   CHECK(selected("ops[-1],ops[0]") == "h1 h4");
   CHECK(selected("~h(1|3)") == "h1 h3");
-  for (const auto* pattern : {"a*", "app1", "far_away", "!h?"})
+  for (const auto* pattern : {"a*", "app1", "far_away", "!h?"}) {
     CHECK(selected(pattern) == "app1.example.org");
+  }
   CHECK_THAT(selected("x*"), ContainsSubstring("selects no host"));
   CHECK_THAT(selected("all:!h9"), ContainsSubstring("unknown host"));
 }

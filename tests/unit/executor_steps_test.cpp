@@ -17,12 +17,14 @@ struct FakeRollout : Transport {
   Result<platform::ProgramResult> run(const Deployment::Host& host, const Command& command) override {
     const std::lock_guard lock(mutex);
     const auto& call = calls.emplace_back(command.words.at(5) + "@" + host.name);
-    if (call.starts_with("routes@") && (dead_routes || (proxy_starts && hosts_of("routes") != host.name)))
+    if (call.starts_with("routes@") && (dead_routes || (proxy_starts && hosts_of("routes") != host.name))) {
       return platform::ProgramResult{
           0, fmt::format(R"({{"kind": "routes", "notes": [{}]}})", dead_routes ? dead_routes() : ""), ""};
-    if (call.starts_with("probe@") && join(command.words, " ").find("launcher:") != std::string::npos)
+    }
+    if (call.starts_with("probe@") && join(command.words, " ").find("launcher:") != std::string::npos) {
       return platform::ProgramResult{
           status_of(call), R"({"kind": "app", "resource": "api", "id": "api", "scheduler": "nomad"})", ""};
+    }
     const auto* restarts = call == crashed && std::ranges::count(calls, call) >= crash_at ? "1" : "";
     return platform::ProgramResult{
         status_of(call),

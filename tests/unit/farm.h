@@ -96,11 +96,12 @@ struct Farm {
   }
   void set(DeclId id, schema::FieldId field, Value value) {
     auto& fields = model.declarations[id].fields;
-    for (auto& entry : fields)
+    for (auto& entry : fields) {
       if (entry.field == field) {
         entry.value = std::move(value);
         return;
       }
+    }
     fields.push_back({field, std::move(value)});
   }
 
@@ -140,8 +141,9 @@ struct Farm {
                                         std::string_view path) {
     const auto context = contexts.contexts.find(image);
     if (context == contexts.contexts.end()) return nullptr;
-    for (const auto& file : context->second.files)
+    for (const auto& file : context->second.files) {
       if (file.path == path) return &file;
+    }
     return nullptr;
   }
   /// Returns the codes of the reported diagnostics, in order.

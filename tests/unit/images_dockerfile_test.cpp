@@ -16,8 +16,9 @@ const std::string digest = "@sha256:" + std::string(64, '0');
 
 std::vector<std::string> outside(std::string_view text) {
   std::vector<std::string> names;
-  for (const auto& reference : references(parse(text), {}))
+  for (const auto& reference : references(parse(text), {})) {
     if (!reference.is_stage) names.push_back(reference.text);
+  }
   return names;
 }
 
@@ -169,15 +170,19 @@ TEST_CASE("other unsafe steps are found") {
 
 TEST_CASE("names and values that look like secrets") {
   for (const auto* name :
-       {"PASSWORD", "db_password", "GITHUB_TOKEN", "API_KEY", "private_key", "DB_PASS", "MySecret"})
+       {"PASSWORD", "db_password", "GITHUB_TOKEN", "API_KEY", "private_key", "DB_PASS", "MySecret"}) {
     CHECK(looks_like_secret(name, "x"));
-  for (const auto* name : {"PASSWORD_FILE", "TOKEN_TTL", "COMPASS", "KEYBOARD", "PWD", "MAX_TOKENS", "A"})
+  }
+  for (const auto* name : {"PASSWORD_FILE", "TOKEN_TTL", "COMPASS", "KEYBOARD", "PWD", "MAX_TOKENS", "A"}) {
     CHECK_FALSE(looks_like_secret(name, "x"));
-  for (const auto* value : {"", "$X", "/run/secrets/x", "true"})
+  }
+  for (const auto* value : {"", "$X", "/run/secrets/x", "true"}) {
     CHECK_FALSE(looks_like_secret("PASSWORD", value));
+  }
   for (const auto* name :
-       {"TOKEN_LIFETIME", "TOKEN_AUDIENCE", "PASSWORD_HASHER", "SECRETS_BACKEND", "PASSWORD_HINT"})
+       {"TOKEN_LIFETIME", "TOKEN_AUDIENCE", "PASSWORD_HASHER", "SECRETS_BACKEND", "PASSWORD_HINT"}) {
     CHECK_FALSE(looks_like_secret(name, "x"));
+  }
   CHECK_FALSE(looks_like_secret("AWS_ACCESS_KEY_ID", "AKIAIOSFODNN7EXAMPLE"));
   CHECK(looks_like_secret("STRIPE_KEY", "sk_live_1"));
   CHECK(looks_like_secret("BASIC_AUTH", "admin:word"));
@@ -185,13 +190,15 @@ TEST_CASE("names and values that look like secrets") {
   using Variable = std::pair<const char*, const char*>;
   for (const auto& [name, value] : {Variable{"RABBITMQ_ERLANG_COOKIE", "SWQOKODSQALRPCLNMEQG"},
                                     Variable{"DATABASE_DSN", "app:hunter2@tcp(ops1:3306)/app"},
-                                    Variable{"PGCONN", "host=ops1 password=hunter2"}})
+                                    Variable{"PGCONN", "host=ops1 password=hunter2"}}) {
     CHECK(find_secret(name, value, ""));
+  }
   for (const auto& [name, value] :
        {Variable{"PGCONN", "host=ops1 password=$PASSWORD"}, Variable{"DATABASE_DSN", "tcp(ops1:3306)/app"},
         Variable{"DATABASE_DSN", "app:<password>@tcp(ops1:3306)/app"},
-        Variable{"ETCD_INITIAL_CLUSTER_TOKEN", "platform-1"}, Variable{"FASTCGI_PASS", "127.0.0.1:9000"}})
+        Variable{"ETCD_INITIAL_CLUSTER_TOKEN", "platform-1"}, Variable{"FASTCGI_PASS", "127.0.0.1:9000"}}) {
     CHECK_FALSE(find_secret(name, value, ""));
+  }
 }
 
 TEST_CASE("settings that only mention a secret word are not secrets") {
@@ -209,8 +216,9 @@ TEST_CASE("settings that only mention a secret word are not secrets") {
                                     {"PASSWORDLESS_LOGIN", "email"},
                                     {"PASS_THROUGH", "all"},
                                     {"CORS_ALLOW_CREDENTIALS", "include"},
-                                    {"CA", "-----BEGIN CERTIFICATE-----"}})
+                                    {"CA", "-----BEGIN CERTIFICATE-----"}}) {
     CHECK_FALSE(looks_like_secret(name, value));
+  }
   for (const auto& [name, value] : {Setting{"PGPASSWORD", "abc"},
                                     {"PASSWORD_ADMIN", "abc"},
                                     {"DB_PASSWORD_RO", "changeme"},
@@ -222,8 +230,9 @@ TEST_CASE("settings that only mention a secret word are not secrets") {
                                     {"LDAP_BINDPW", "abc"},
                                     {"NEO4J_AUTH", "neo4j/abc"},
                                     {"NO_REPLY_PASSWORD", "abc"},
-                                    {"TLS", "-----BEGIN RSA PRIVATE KEY-----"}})
+                                    {"TLS", "-----BEGIN RSA PRIVATE KEY-----"}}) {
     CHECK(looks_like_secret(name, value));
+  }
 }
 
 TEST_CASE("secrets are found inside commands, URLs and JSON") {
@@ -235,8 +244,9 @@ TEST_CASE("secrets are found inside commands, URLs and JSON") {
   for (const auto* text :
        {"run --password=$PASSWORD", "run --password \"$(cat /run/secrets/x)\"", "PASSWORD=\"\" run",
         "adduser --disabled-password app", "login --password-stdin registry", "psql --password --quiet",
-        "sed 's/password=.*/x/' conf", "echo \"password=\" > conf", "echo password=\"", "a==b"})
+        "sed 's/password=.*/x/' conf", "echo \"password=\" > conf", "echo password=\"", "a==b"}) {
     CHECK_FALSE(find_embedded_secret(text));
+  }
 }
 
 TEST_CASE("a script is split into words, and a newline ends a command") {

@@ -24,16 +24,18 @@ struct Project {
     files.add("cluster.herd",
               "cluster demo { domain = \"example.com\", targets { mesos = \"1.11\" } }\n" + text);
     files.add("key.asc", "a key");
-    for (const std::string module : {"haproxy", "bind", "kea"})
+    for (const std::string module : {"haproxy", "bind", "kea"}) {
       standard.add(module + "/" + module + ".herd",
                    "base image { repository = \"docker.io/library/haproxy\", tag = \"2.6\" }\n");
+    }
     const auto program = load("cluster.herd", files, standard, sources, sink);
     const BuildConfig config;
     lowered = Session(program, config, lock, files, standard, sources, sink, limits).lower();
   }
   bool exceeds_limit() const {
-    for (const auto& d : sink.sorted())
+    for (const auto& d : sink.sorted()) {
       if (d.code.number == catalog::limit_exceeded.code.number) return true;
+    }
     return false;
   }
   std::string messages() const { return diagnostics::render_text(sink.sorted(), sources, {}); }
@@ -130,10 +132,12 @@ TEST_CASE("a service starts after the services that it reads, directly or indire
   CHECK_FALSE(project.sink.has_errors());
   std::string starts;
   const auto& model = project.lowered.project_model();
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts)
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::starts) {
       starts += model[edge.from].path + " " + model[edge.to].path +
                 (edge.through.valid() ? " by " + model[edge.through].path : "") + "\n";
+    }
+  }
   // Mounting a volume inherits its start order, even if the service also reads the volume with `unordered`.
   CHECK(starts ==
         "by-image store by tools\nby-let store\nby-mount store by data\nby-output relay\n"
@@ -190,8 +194,9 @@ TEST_CASE("each limit is exact and is reported once") {
   });
   check_limit(&Limits::depth, [&](const Limits& limits) {
     std::string lets;
-    for (int i = 0; i < 40; ++i)
+    for (int i = 0; i < 40; ++i) {
       lets += "let v" + std::to_string(i) + " = v" + std::to_string(i + 1) + " + 1\n";
+    }
     return Project(lets + "let v40 = 1\nvolume data { host_path = \"/srv/\\(v0)\" }\n", limits);
   });
 }
@@ -270,11 +275,12 @@ TEST_CASE("every default of the schema has the type of its field") {
   INFO(project.messages());
   CHECK_FALSE(project.sink.has_errors());
   const auto text = dump(project.lowered.project_model());
-  for (const auto& field : schema::all_fields())
+  for (const auto& field : schema::all_fields()) {
     if (!field.fallback.empty()) {
       CAPTURE(field.name);
       CHECK(text.find(field.name) != std::string::npos);
     }
+  }
 }
 
 }  // namespace

@@ -24,8 +24,9 @@ struct Pool : Farm {
   }
   /// Returns the contents of the flag's file, or "-" if there is none.
   std::string file(const std::string& name, Value flag) {
-    for (const auto& setting : agents({{name, std::move(flag)}}).settings)
+    for (const auto& setting : agents({{name, std::move(flag)}}).settings) {
       if (setting.file == name) return setting.text;
+    }
     return "-";
   }
   /// Returns the diagnostic codes for a value.
@@ -118,10 +119,12 @@ TEST_CASE("a resource must have the same type in all roles") {
 
 TEST_CASE("flag limits are checked at their boundaries") {
   Pool pool;
-  for (const auto* good : {"0", "1", "0.1"})
+  for (const auto* good : {"0", "1", "0.1"}) {
     CHECK(pool.codes_of("gc_disk_headroom", value(*Decimal::parse(good))) == fine);
-  for (const auto* invalid : {"-0.1", "1.000001"})
+  }
+  for (const auto* invalid : {"-0.1", "1.000001"}) {
     CHECK(pool.codes_of("gc_disk_headroom", value(*Decimal::parse(invalid))) == std::vector<int>{6204});
+  }
   CHECK(pool.codes_of("registration_backoff_factor", value(Duration{60'000})) == fine);
   CHECK(pool.codes_of("registration_backoff_factor", text("61secs")) == std::vector<int>{6204});
   CHECK(pool.codes_of("gc_delay", value(Duration{9'100'000'000'000})) == fine);

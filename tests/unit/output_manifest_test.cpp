@@ -75,8 +75,9 @@ TEST_CASE("no path of a manifest leads out of the tree") {
 
 TEST_CASE("every member of a manifest is validated") {
   const auto whole = render(small());
-  for (std::size_t length = 0; length + 2 < whole.size(); ++length)
+  for (std::size_t length = 0; length + 2 < whole.size(); ++length) {
     if (refusal(whole.substr(0, length)).substr(0, 8) != "HERD7024") FAIL("accepted when cut at " << length);
+  }
 
   CHECK(refusal(with_file("a", entry("0777", digest))).find("neither 0644 nor 0755") != std::string::npos);
   CHECK(refusal(with_file("a", entry("0644", digest) + R"(}, "p": {"a": )" + entry("0644", digest)))
@@ -102,7 +103,7 @@ TEST_CASE("a newer manifest is distinguished from an invalid one") {
 
 TEST_CASE("any flipped bit invalidates or changes a manifest") {
   const auto whole = render(small());
-  for (std::size_t i = 0; i < whole.size(); ++i)
+  for (std::size_t i = 0; i < whole.size(); ++i) {
     for (int bit = 0; bit < 8; ++bit) {
       const auto line = whole.substr(whole.rfind('\n', i) + 1, 16);
       if (line.find(": {}") != line.npos || line.find("\"format\"") != line.npos) continue;  // only layout
@@ -113,6 +114,7 @@ TEST_CASE("any flipped bit invalidates or changes a manifest") {
       const bool only_layout = text[i] == ' ' || text[i] == '\n' || whole[i] == ' ' || whole[i] == '\n';
       if (manifest && render(*manifest) == whole && !only_layout) FAIL("byte " << i << ", bit " << bit);
     }
+  }
 }
 
 TEST_CASE("a conflicted manifest lists the files of both sides") {

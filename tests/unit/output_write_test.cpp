@@ -54,9 +54,10 @@ class Writing {
     CHECK_FALSE(report.wrote);
     CHECK(listing() == before);
     std::vector<std::string> found;
-    for (const auto& d : sink_.sorted())
+    for (const auto& d : sink_.sorted()) {
       found.push_back(diagnostics::code_text(d.code) + " " +
                       replace_all(d.message, output().string() + "/", ""));
+    }
     sink_ = DiagnosticSink{};
     return found;
   }

@@ -57,8 +57,9 @@ TEST_CASE("a field of an unclaimed declaration must be honoured by any backend")
 }
 
 TEST_CASE("resource kinds have unique names") {
-  for (const auto* kind : resource_kinds())
+  for (const auto* kind : resource_kinds()) {
     CHECK(&kind_of(Resource{std::string(kind->name), "", "", {}, false, {}}) == kind);
+  }
 }
 
 }  // namespace

@@ -10,19 +10,22 @@ namespace herdc::deploy {
 struct Shop {
   explicit Shop(int host_count = 3) {
     std::vector<std::string> all;
-    for (int i = 1; i <= host_count; ++i)
+    for (int i = 1; i <= host_count; ++i) {
       cluster.hosts.push_back({all.emplace_back("h" + std::to_string(i)), "ops"});
+    }
     cluster.services = {{.name = "db", .hosts = {"h1"}, .volumes = {"rows"}, .keeps_data = true},
                         {.name = "migrate", .hosts = {"h1"}, .job = model::JobMode::once, .before = {"web"}},
                         {.name = "edge", .hosts = {"h1"}, .is_proxy = true},
                         {.name = "web", .hosts = all, .routes = {{"edge", "edge/www/"}}}};
     cluster.backends = {{{"edge", "www"}, {"web"}}};
     scope.hosts = {all.begin(), all.end()};
-    for (const auto& host : all)
+    for (const auto& host : all) {
       reports[host].lines = {{Report::Kind::setup},
                              {.kind = Report::Kind::files, .linked = {"db", "migrate", "edge", "web"}}};
-    for (const auto& service : cluster.services)
+    }
+    for (const auto& service : cluster.services) {
       for (const auto& host : service.hosts) report(host, service.name, Report::Action::keep);
+    }
   }
 
   Report& report(const std::string& host, Report line) {

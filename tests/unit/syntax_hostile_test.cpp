@@ -80,10 +80,12 @@ TEST_CASE("nesting of 100,000 is one diagnostic") {
     INFO(shape.name);
     CHECK(codes_on_small_stack(shape.nested(100'000)) == Codes{1012});
   }
-  for (const std::string open : {"[", "{", "(", "a {", "a = \"\\(", "a = [", "a = if b then ", "a = -"})
+  for (const std::string open : {"[", "{", "(", "a {", "a = \"\\(", "a = [", "a = if b then ", "a = -"}) {
     CHECK(codes_on_small_stack(repeat(open, 100'000)).size() == 1);
-  for (const std::string open : {"service a {", "service a {\n", "service ab {\n  on = [\n", "env {\r\n"})
+  }
+  for (const std::string open : {"service a {", "service a {\n", "service ab {\n  on = [\n", "env {\r\n"}) {
     CHECK(codes_on_small_stack(repeat(open, 100'000)) == Codes{1012});
+  }
 }
 
 TEST_CASE("mixed nesting counts all kinds") {
@@ -120,8 +122,9 @@ TEST_CASE("invalid bytes and control characters") {
   CHECK(codes_on_small_stack("\xEF\xBB\xBF").empty());
   CHECK(codes_on_small_stack(std::string(1, '\0')) == Codes{1002});
   for (const std::string bytes :
-       {"\xC0\xAF", "\xED\xA0\x80", "\xF4\x90\x80\x80", "\xE2", "a = \"\xFF\"", "# \x80"})
+       {"\xC0\xAF", "\xED\xA0\x80", "\xF4\x90\x80\x80", "\xE2", "a = \"\xFF\"", "# \x80"}) {
     CHECK(codes_on_small_stack(bytes) == Codes{1001});
+  }
   CHECK(ParsedSource("a = 1\nb = \"\xFF\"").messages().find("byte 0xFF at offset 11") != std::string::npos);
   CHECK(codes_on_small_stack("a = \"\xE2\x80\xAE\" # \xE2\x81\xA6") == Codes{1003, 1003});
   CHECK(codes_on_small_stack("a = \"\x1b[31m\"") == Codes{1002});

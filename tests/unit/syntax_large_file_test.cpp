@@ -5,9 +5,10 @@ namespace {
 
 std::string many_apps() {
   std::string text;
-  for (int i = 0; i < 3000; ++i)
+  for (int i = 0; i < 3000; ++i) {
     text += "app web-" + std::to_string(i) +
             " {  # one of many\n  cpus = 0.25\n  args = [\n\"at the margin\", \"\\(name)\"\n]\n}\n";
+  }
   return text;
 }
 

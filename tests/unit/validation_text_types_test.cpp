@@ -33,17 +33,21 @@ TEST_CASE("capabilities, kernel parameters and owners") {
     return validate_string_type(type, text).empty();
   };
   for (const auto* name : {"ALL", "NET_ADMIN", "SYS_TIME"}) CHECK(fits(Scalar::capability, name));
-  for (const auto* name : {"", "net_admin", "CAP_KILL", "BPF", "KILL "})
+  for (const auto* name : {"", "net_admin", "CAP_KILL", "BPF", "KILL "}) {
     CHECK_FALSE(fits(Scalar::capability, name));
+  }
   for (const auto* name :
-       {"net.core.somaxconn", "kernel.sem", "fs.mqueue.msg_max", "net.ipv4.conf.eth0/1.rp_filter"})
+       {"net.core.somaxconn", "kernel.sem", "fs.mqueue.msg_max", "net.ipv4.conf.eth0/1.rp_filter"}) {
     CHECK(fits(Scalar::sysctl_name, name));
+  }
   for (const auto* name :
-       {"", "vm.swappiness", "kernel.core_pattern", "net.a=b", "net..a", "net.", "net.a b"})
+       {"", "vm.swappiness", "kernel.core_pattern", "net.a=b", "net..a", "net.", "net.a b"}) {
     CHECK_FALSE(fits(Scalar::sysctl_name, name));
+  }
   CHECK(fits(Scalar::owner, "2181:0"));
-  for (const auto* owner : {"", "1", "root:root", "1:2:3", "1:-2", "65536:1"})
+  for (const auto* owner : {"", "1", "root:root", "1:2:3", "1:-2", "65536:1"}) {
     CHECK_FALSE(fits(Scalar::owner, owner));
+  }
 }
 
 TEST_CASE("invalid host patterns") {

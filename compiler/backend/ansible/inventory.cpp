@@ -39,11 +39,13 @@ Document inventory_group(const backend::Input& input, model::DeclId id) {
   auto& shared = group.object_at("vars", declaration.span);
   shared.put("herd_group", Document::string(declaration.name, declaration.span));
   if (const auto architecture = topology::architecture_field(declaration);
-      architecture && architecture != topology::default_architecture)
+      architecture && architecture != topology::default_architecture) {
     shared.put("herd_bundle_suffix", Document::string("@" + *architecture, architecture.span()));
+  }
   if (const auto user = ssh.user()) shared.put("ansible_user", Document::string(*user, user.span()));
-  if (const auto jump = ssh.jump_host())
+  if (const auto jump = ssh.jump_host()) {
     shared.put("ansible_ssh_common_args", Document::string("-o ProxyJump=" + *jump, jump.span()));
+  }
   // Ansible names a shared connection after the address, which may lead to another machine behind another
   // jump host. The digest keeps the path within the length limit of a socket.
   const auto route =
@@ -79,7 +81,7 @@ Document inventory(const backend::Input& input) {
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
   auto& all = root.object_at(cluster_group, span);
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
     for (const auto id : model.of_kind(kind)) {
       all.object_at("children", span).put(group_name(model[id].name, taken), inventory_group(input, id));
       const auto hosts = model.hosts_of(id);
@@ -90,6 +92,7 @@ Document inventory(const backend::Input& input) {
       lock_host.extra_origins = {model[id].span};
       for (const auto host : hosts) lock_host.extra_origins.push_back(model.hosts[host].span);
     }
+  }
   // These hosts are never connected to. A local connection would let other playbooks change this machine.
   for (const auto& launcher : topology::launchers_of(model)) {
     if (!launcher.is_local) continue;
@@ -99,8 +102,9 @@ Document inventory(const backend::Input& input) {
         .object_at(schedulers_group, own)
         .object_at("hosts", own)
         .object_at(name, own);
-    if (all.find("vars") == nullptr)
+    if (all.find("vars") == nullptr) {
       all.object_at("vars", span).put("herd_lock_host", Document::string(name, own));
+    }
   }
   return root;
 }

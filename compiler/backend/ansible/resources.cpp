@@ -71,14 +71,16 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
       .flag("gate", service.has_builtin_gate)
       .flag("keeps_data", service.keeps_data)
       .move_to(resources);
-  for (const auto& route : service.routes)
+  for (const auto& route : service.routes) {
     Resource("route", service.name, route.origins).text("prefix", route.server_prefix).move_to(resources);
+  }
   const auto members = fmt::format("core/{}-members.sh", service.name);
-  if (pins.empty() && std::ranges::count(service.files, members) > 0)
+  if (pins.empty() && std::ranges::count(service.files, members) > 0) {
     Resource("members", service.name, service.origins)
         .list("hosts", hosts)
         .list("command", {members})
         .move_to(resources);
+  }
 }
 
 void add_launcher(const Deployment& deployment, const Deployment::Launcher& launcher, Document& resources) {
@@ -113,9 +115,12 @@ Document describe_service(const backend::Input& input, const Deployment::Service
   auto& after = root.put("after", Document::array(span));
   after.on_one_line = true;
   after.extra_origins = service.origins;
-  if (const auto direct = input.graph.starts_after.find(service.id); direct != input.graph.starts_after.end())
-    for (const auto id : direct->second)
+  if (const auto direct = input.graph.starts_after.find(service.id);
+      direct != input.graph.starts_after.end()) {
+    for (const auto id : direct->second) {
       after.add(Document::string(input.model[id].name, input.model[id].span));
+    }
+  }
   auto& resources = root.put("resources", Document::array(span));
   resources.extra_origins = service.origins;
   add_service(service, pins, resources);
@@ -129,33 +134,39 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   root.put("identity", Document::string(deployment.identity, span));
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
-  for (const auto& declaration : model.declarations)
+  for (const auto& declaration : model.declarations) {
     if (const auto pins = missing_pins(deployment, declaration.name);
-        !pins.empty() && deployment.find_service(declaration.name) == nullptr)
+        !pins.empty() && deployment.find_service(declaration.name) == nullptr) {
       unpinned.put(declaration.name, Document::string(pins, declaration.span));
+    }
+  }
 
   auto& resources = root.put("resources", Document::array(span));
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-    for (const auto id : model.of_kind(kind))
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+    for (const auto id : model.of_kind(kind)) {
       Resource("setup", model[id].name, {model[id].span})
           .text("group", model[id].name)
           .list("files", backend::group_paths(model[id].name))
           .list("command", {fmt::format("machines/{}/prepare.sh", model[id].name)})
           .move_to(resources);
-  for (const auto id : model.of_kind(schema::BlockType::slaves))
+    }
+  }
+  for (const auto id : model.of_kind(schema::BlockType::slaves)) {
     Resource("agent", model[id].name, {model[id].span})
         .text("group", model[id].name)
         .list("command", {fmt::format("slaves/{}/provision.sh", model[id].name)})
         .text("claim", "agent:" + model[id].name)
         .text("unpinned", missing_pins(deployment, model[id].name))
         .move_to(resources);
-  for (const auto& delivery : deployment.agent_secrets)
+  }
+  for (const auto& delivery : deployment.agent_secrets) {
     Resource("secrets", delivery.pool, delivery.origins)
         .text("group", delivery.hosts.empty() ? delivery.pool : "")
         .list("hosts", delivery.hosts)
         .list("secrets", delivery.secrets)
         .text("unpinned", missing_pins(deployment, delivery.pool))
         .move_to(resources);
+  }
   for (const auto& launcher : deployment.launchers) add_launcher(deployment, launcher, resources);
   return root;
 }

@@ -29,22 +29,26 @@ struct PrivateEntry {
 inline std::vector<PrivateEntry> private_entries(const model::Model& model, model::DeclId id,
                                                  DiagnosticSink& sink) {
   const auto check_agent_secret = [&](model::SecretView secret, Span use) {
-    if (secret.marathon())
+    if (secret.marathon()) {
       sink.report(catalog::secret_of_marathon, use, secret->path)
           .with_note(secret->span, "the secret is declared here")
           .with_hint("agents need a secret with `from_env`, `vault`, `command` or `file`");
+    }
   };
   const model::SlavesView pool(model[id]);
   std::vector<PrivateEntry> entries;
-  for (const auto secret : pool.secrets())
+  for (const auto secret : pool.secrets()) {
     check_agent_secret(model::as<model::SecretView>(model, secret), secret.span());
+  }
   for (const auto& [name, value] : pool.env()) {
-    if (const auto secret = model::as<model::SecretView>(model, value.as<model::DeclId>()))
+    if (const auto secret = model::as<model::SecretView>(model, value.as<model::DeclId>())) {
       check_agent_secret(secret, value.span());
-    else if (const auto text = value ? model::word(model, *value) : ""; text.find('\0') != std::string::npos)
+    } else if (const auto text = value ? model::word(model, *value) : "";
+               text.find('\0') != std::string::npos) {
       sink.report(catalog::bad_flag_value, value.span(), name, "it contains a NUL byte");
-    else if (value)
+    } else if (value) {
       entries.push_back({"", name, "", text, {}, {value.span(), value.key_span()}});
+    }
   }
   for (const auto& delivery : topology::secret_deliveries(model)) {
     if (delivery.pool != id) continue;
@@ -70,8 +74,9 @@ inline void add_private_entries(artifact::Lines& lines, const std::vector<Privat
   lines.add("private_entries=(");
   for (const auto& entry : entries) {
     std::string row = " ";
-    for (const auto& word : {entry.app, entry.variable, entry.secret, entry.text, join(entry.hosts, " ")})
+    for (const auto& word : {entry.app, entry.variable, entry.secret, entry.text, join(entry.hosts, " ")}) {
       row += " " + artifact::ShellWord::literal(word).text();
+    }
     lines.add(row, entry.origins);
   }
   lines.add(")");

@@ -32,12 +32,14 @@ image::MissingPins skipped_declarations(const Input& input) {
   auto pins = input.images.missing_pins;
   if (pins.empty()) return pins;
   const auto inherit = [&](model::DeclId id, model::DeclId needed) {
-    if (const auto found = pins.find(needed); found != pins.end())
+    if (const auto found = pins.find(needed); found != pins.end()) {
       pins[id].insert(found->second.begin(), found->second.end());
+    }
   };
   std::multimap<model::DeclId, model::DeclId> needs;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.kind == model::EdgeKind::starts) needs.emplace(edge.from, edge.to);
+  }
   const auto inherit_from_needs = [&](model::DeclId id) {
     for (auto [need, end] = needs.equal_range(id); need != end; ++need) inherit(id, need->second);
   };
@@ -74,27 +76,33 @@ class DeploymentBuilder {
  public:
   DeploymentBuilder(const Input& input, const artifact::Tree& tree)
       : input_(input), model_(input.model), tree_(tree) {
-    for (const auto& [path, file] : tree.artifacts)
-      if (!file.owner.starts_with("app ") && !is_list_entry(path))
+    for (const auto& [path, file] : tree.artifacts) {
+      if (!file.owner.starts_with("app ") && !is_list_entry(path)) {
         paths_by_owner_[file.owner].push_back(path);
+      }
+    }
   }
 
   Deployment build() && {
     result_.name = tree_.name;
     result_.identity = identity_of(model_);
     result_.has_registry = bool(model::ClusterView(model_[model_.cluster]).registry());
-    for (const auto kind : {BlockType::machines, BlockType::slaves})
-      for (const auto group : model_.of_kind(kind))
+    for (const auto kind : {BlockType::machines, BlockType::slaves}) {
+      for (const auto group : model_.of_kind(kind)) {
         for (const auto host : model_.hosts_of(group)) add_host(host);
+      }
+    }
     for (const auto host : model_.retired_hosts) add_host(host);
     for (const auto id : input_.graph.start_order) add_service(id);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
-    for (const auto secret : model::all<model::SecretView>(model_))
+    for (const auto secret : model::all<model::SecretView>(model_)) {
       if (const auto file = secret.file()) result_.secret_paths.insert(*file);
-    for (const auto& [id, pins] : skipped_declarations(input_))
+    }
+    for (const auto& [id, pins] : skipped_declarations(input_)) {
       result_.unpinned[model_[id].name] = fmt::format("{}", fmt::join(pins, ", "));
+    }
     return std::move(result_);
   }
 
@@ -113,13 +121,16 @@ class DeploymentBuilder {
       host.os = {model_[*os].name, build == nullptr ? "" : build->id, topology::publisher_name(model_, *os),
                  *pxe_.port()};
     }
-    for (const auto& launcher : launchers_)
-      if (pool && host.scheduler.empty() && topology::has_pool(model_, launcher, model_.id_of(group)))
+    for (const auto& launcher : launchers_) {
+      if (pool && host.scheduler.empty() && topology::has_pool(model_, launcher, model_.id_of(group))) {
         host.scheduler = launcher.name;
+      }
+    }
     if (pool || !source.public_address.empty() || topology::is_public_address(source.address)) return;
-    for (const auto proxy : model::all<model::ProxyView>(model_))
+    for (const auto proxy : model::all<model::ProxyView>(model_)) {
       host.has_private_proxy |=
           proxy.network() == "bridge" && !proxy.vip() && std::ranges::count(proxy.on().to_vector(), id) > 0;
+    }
   }
 
   void add_service(DeclId id) {
@@ -135,26 +146,29 @@ class DeploymentBuilder {
           model::as<model::ProxyView>(model_[block->second]).vip().address().value_or("");
       owners.insert(service.is_proxy ? "proxy " + model_[block->second].path : "service " + service.name);
     }
-    for (const auto& owner : owners)
+    for (const auto& owner : owners) {
       std::ranges::copy(paths_by_owner_[owner], std::back_inserter(service.files));
+    }
     service.origins = origins_of(view, service);
     service.secrets = secrets_of(view, service.origins);
     add_passwords(id, service.secrets, service.origins);
     for (const auto image : {view.image(), view.rolling_update().image()}) {
       if (!image) continue;
       const auto built = model::as<model::ImageView>(model_[*image]);
-      if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end())
+      if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end()) {
         for (const auto& architecture : topology::host_architectures(model_, id)) {
           const auto* build = found->second.build_for(architecture);
           service.images.push_back({built->name, found->second.reference, architecture,
                                     build == nullptr ? "" : build->id, found->second.release(architecture)});
         }
+      }
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
     service.overlap_obstacle = topology::overlap_obstacle(model_, view);
-    if (const auto original = model_.replicas.find(id); original != model_.replicas.end())
+    if (const auto original = model_.replicas.find(id); original != model_.replicas.end()) {
       service.replica_of = model_[original->second].name;
+    }
     service.adopts = bool(view.adopts());
     service.lacks_limit = !view.memory() || !view.cpus();
     service.is_gated = bool(view.rolling_update());
@@ -165,23 +179,27 @@ class DeploymentBuilder {
 
     using enum model::Replication::Mode;
     const auto replication = model::replication_of(model_, *view).mode;
-    for (const auto& [path, mount] : view.mounts())
+    for (const auto& [path, mount] : view.mounts()) {
       if (const model::VolumeView volume(model_[*mount.volume()]);
-          !mount.read_only().is_true() && model::is_data_volume(*volume))
+          !mount.read_only().is_true() && model::is_data_volume(*volume)) {
         service.volumes.insert(volume->name);
+      }
+    }
     service.is_replicated = service.is_ensemble || replication == replicated;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
                          !writable_volumes(view).empty();
 
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);
-    if (job && !job.schedule())
-      for (const auto& edge : model_.edges)
+    if (job && !job.schedule()) {
+      for (const auto& edge : model_.edges) {
         if (edge.to == id && edge.kind == model::EdgeKind::starts) {
           service.before.push_back(model_[edge.from].name);
           service.origins.insert(service.origins.end(),
                                  {edge.span, model::ServiceView(model_[edge.from]).name().span()});
         }
+      }
+    }
   }
 
   /// Returns the origins of a service's position, hosts, files and flags.
@@ -198,11 +216,14 @@ class DeploymentBuilder {
                            model::job_of(model_, view).schedule().span()};
     std::ranges::copy(input_.graph.order_origins_for(service.id), std::back_inserter(origins));
     for (const auto host : view.on()) origins.push_back(model_.hosts[*host].span);
-    for (const auto& [path, mount] : view.mounts())
+    for (const auto& [path, mount] : view.mounts()) {
       origins.insert(origins.end(), {mount.span(), mount.read_only().span()});
-    for (const auto& path : service.files)
-      if (const auto& lines = tree_.artifacts.at(path).origins; lines.size() > 0)
+    }
+    for (const auto& path : service.files) {
+      if (const auto& lines = tree_.artifacts.at(path).origins; lines.size() > 0) {
         std::ranges::copy(lines[0], std::back_inserter(origins));
+      }
+    }
     return origins;
   }
 
@@ -216,9 +237,11 @@ class DeploymentBuilder {
       entry.hosts.insert(model_.hosts[host].name);
       entry.origins.push_back(model_.hosts[host].span);
     }
-    if (delivery.app)  // a secret in the scheduler's store could be replaced with a delivered one
-      for (const auto& [name, value] : delivery.app.env())
+    if (delivery.app) {  // a secret in the scheduler's store could be replaced with a delivered one
+      for (const auto& [name, value] : delivery.app.env()) {
         if (value.as<DeclId>()) entry.origins.push_back(value.span());
+      }
+    }
     for (const auto& use : delivery.uses) add_secret(use.secret, use.span, entry.secrets, entry.origins);
   }
 
@@ -226,55 +249,68 @@ class DeploymentBuilder {
     auto& launcher = result_.launchers.emplace_back(Deployment::Launcher{
         source.name, std::string(source.engine), source.hosts, source.is_local, source.arguments});
     launcher.origins = source.origins;
-    if (!source.scheduler.valid())
+    if (!source.scheduler.valid()) {
       launcher.origins.insert(launcher.origins.begin(), model_[model_.cluster].span);
+    }
     std::ranges::copy(topology::provides_origins(model_), std::back_inserter(launcher.origins));
     // Any app or job could be moved to this scheduler.
     for (const auto app : model::all<model::AppView>(model_)) launcher.origins.push_back(app.on().span());
     for (const auto job : model::all<model::JobView>(model_)) launcher.origins.push_back(job.on().span());
     const auto add = [&](auto view) {
       launcher.origins.insert(launcher.origins.end(), {view->span, view.name().span()});
-      for (const auto& [target, mount] : view.mounts())
-        for (const auto path : model::VolumeView(model_[*mount.volume()]).host_path().variants())
+      for (const auto& [target, mount] : view.mounts()) {
+        for (const auto path : model::VolumeView(model_[*mount.volume()]).host_path().variants()) {
           result_.task_paths.insert(*path);
+        }
+      }
       launcher.workloads[view->name] = {view->kind == BlockType::job, writable_volumes(view),
                                         schema::traits_of(source.engine).uses_mesos
                                             ? Deployment::Names{}
                                             : secrets_of(view, launcher.origins)};
-      if (schema::traits_of(source.engine).has_own_nodes)  // other schedulers pull through their agents
+      if (schema::traits_of(source.engine).has_own_nodes) {  // other schedulers pull through their agents
         add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets, launcher.origins);
+      }
       // The password of a scheduler that is a service is already on the launcher's host.
       if (schema::traits_of(source.engine).scheduler != BlockType::app) return;
-      if (const auto password = topology::api_password(model_, source.scheduler, launcher.origins))
+      if (const auto password = topology::api_password(model_, source.scheduler, launcher.origins)) {
         add_secret(password, password->span, launcher.workloads[view->name].secrets, launcher.origins);
+      }
     };
-    for (const auto id : source.workloads)
-      if (model_[id].kind == BlockType::app)
+    for (const auto id : source.workloads) {
+      if (model_[id].kind == BlockType::app) {
         add(model::AppView(model_[id]));
-      else
+      } else {
         add(model::JobView(model_[id]));
+      }
+    }
     const std::set own(source.workloads.begin(), source.workloads.end());
-    for (const auto& edge : model_.edges)
-      if (edge.kind == model::EdgeKind::starts && own.contains(edge.from))
+    for (const auto& edge : model_.edges) {
+      if (edge.kind == model::EdgeKind::starts && own.contains(edge.from)) {
         launcher.workloads[model_[edge.from].name].after.insert(model_[edge.to].name);
+      }
+    }
   }
 
   template <class View>
   Deployment::Names writable_volumes(View user) const {
     Deployment::Names names;
-    for (const auto& [path, mount] : user.mounts())
+    for (const auto& [path, mount] : user.mounts()) {
       if (!mount.read_only().is_true()) names.insert(model_[*mount.volume()].name);
+    }
     return names;
   }
 
   template <class View>
   Deployment::Names secrets_of(View user, std::vector<Span>& origins) {
     Deployment::Names names;
-    for (const auto secret : user.secrets())
+    for (const auto secret : user.secrets()) {
       add_secret(model::SecretView(model_[*secret]), secret.span(), names, origins);
-    for (const auto value : model::possible_templates(*user))
-      for (const auto secret : model::secrets_in(model_, value))
+    }
+    for (const auto value : model::possible_templates(*user)) {
+      for (const auto secret : model::secrets_in(model_, value)) {
         add_secret(secret, value.span(), names, origins);
+      }
+    }
     return names;
   }
 
@@ -289,14 +325,16 @@ class DeploymentBuilder {
 
   /// Adds the passwords of the registries that a workload's images come from.
   void add_passwords(DeclId workload, Deployment::Names& names, std::vector<Span>& origins) {
-    for (const auto& [registry, login] : topology::logins_of(model_, workload))
+    for (const auto& [registry, login] : topology::logins_of(model_, workload)) {
       add_secret(topology::password_of(model_, login), login.password().span(), names, origins);
+    }
   }
 
   void add_routes(model::ProxyView proxy) {
     for (const auto& [label, route] : proxy.route()) {
-      for (const auto& pattern : topology::patterns_of(label, route))
+      for (const auto& pattern : topology::patterns_of(label, route)) {
         add_urls(proxy, pattern, topology::is_http(label, route));
+      }
       add_backend(proxy, label, route);
       if (route.only()) continue;  // no other server could take the requests of a leader
       for (const auto& target : topology::targets_of(route)) {
@@ -322,9 +360,11 @@ class DeploymentBuilder {
     if (!topology::servers_of(route).empty()) return;
     auto& targets = result_.backends[{proxy->name, topology::backend_name(label)}];
     if (route.maintenance().enabled().is_true()) return;  // its servers may be down
-    for (const auto port : topology::ports_of(route))
-      if (const auto app = model::as<model::AppView>(model_[port->owner]); !app || *app.instances() > 0)
+    for (const auto port : topology::ports_of(route)) {
+      if (const auto app = model::as<model::AppView>(model_[port->owner]); !app || *app.instances() > 0) {
         targets.insert(model_[port->owner].name);
+      }
+    }
   }
 
   /// A pattern without a host name has one URL for each address of the proxy.
@@ -364,8 +404,9 @@ bool Deployment::Service::runs_on(const std::string& host) const {
 
 bool Deployment::is_retired(const std::string& host) const {
   // The retired hosts are at the end of the list.
-  for (auto one = hosts.rbegin(); one != hosts.rend() && one->is_retired; ++one)
+  for (auto one = hosts.rbegin(); one != hosts.rend() && one->is_retired; ++one) {
     if (one->name == host) return true;
+  }
   return false;
 }
 
@@ -417,15 +458,18 @@ std::set<std::string> release_paths(const Deployment& deployment, const Deployme
     if (tree.artifacts.contains(path)) paths.insert(path);
     const auto directory = path + "/";
     for (auto file = tree.artifacts.lower_bound(directory);
-         file != tree.artifacts.end() && file->first.starts_with(directory); ++file)
+         file != tree.artifacts.end() && file->first.starts_with(directory); ++file) {
       paths.insert(file->first);
+    }
   };
   if (host.is_retired) return {"core/lib.sh", "core/project.conf", retirement_script};
   std::ranges::for_each(group_paths(host.group), add);
-  for (const auto& launcher : deployment.launchers)
+  for (const auto& launcher : deployment.launchers) {
     if (std::ranges::count(launcher.hosts, host.name) > 0) add(launcher.engine);
-  for (const auto& service : deployment.services)
+  }
+  for (const auto& service : deployment.services) {
     if (service.runs_on(host.name)) std::ranges::for_each(service_paths(service), add);
+  }
   return paths;
 }
 

@@ -29,9 +29,11 @@ class SupportCheck {
 
  private:
   void check_fields(const model::Declaration& declaration) {
-    for (const auto& entry : declaration.fields)
-      if (!entry.is_default && !model::runs_on(model_, declaration, schema::info(entry.field).name))
+    for (const auto& entry : declaration.fields) {
+      if (!entry.is_default && !model::runs_on(model_, declaration, schema::info(entry.field).name)) {
         check_field(entry.field, entry.value);
+      }
+    }
   }
 
   void check_field(schema::FieldId id, const model::Value& value) {
@@ -48,20 +50,25 @@ class SupportCheck {
   }
 
   void check_value(const model::Value& value) {
-    if (value.has_secrets && !engine_.assembles_secrets)
+    if (value.has_secrets && !engine_.assembles_secrets) {
       sink_.report(catalog::unsupported_by_engine, value.span, workload_->path, title_, "\\(SECRET)")
           .with_hint("store the whole string as a secret, or choose another scheduler with `on`");
-    else if (value.has_secrets)
+    } else if (value.has_secrets) {
       for (const auto secret : model::secrets_in(model_, model::View(value))) check_fields(*secret);
-    if (const auto* list = value.get<model::List>())
+    }
+    if (const auto* list = value.get<model::List>()) {
       for (const auto& item : *list) check_value(item);
-    if (const auto* map = value.get<model::Map>())
+    }
+    if (const auto* map = value.get<model::Map>()) {
       for (const auto& [key, item] : *map) check_value(item);
-    if (const auto* record = value.get<model::Record>())
+    }
+    if (const auto* record = value.get<model::Record>()) {
       for (const auto& [id, member] : record->fields) check_field(id, member);
+    }
     if (const auto* id = value.get<model::DeclId>();
-        id != nullptr && (model_[*id].kind == BlockType::volume || model_[*id].kind == BlockType::secret))
+        id != nullptr && (model_[*id].kind == BlockType::volume || model_[*id].kind == BlockType::secret)) {
       check_fields(model_[*id]);
+    }
   }
 
   const Engine& engine_;
@@ -76,8 +83,9 @@ class SupportCheck {
 
 FieldSupport support_of(const Engine& engine, schema::FieldId id) {
   if (const auto found = std::ranges::find(engine.support, id, &FieldSupport::field);
-      found != engine.support.end())
+      found != engine.support.end()) {
     return *found;
+  }
   const auto& field = schema::info(id);
   const bool must_be_listed = (field.owner == BlockType::app || field.owner == BlockType::job) &&
                               !field.is(schema::compiled) && id != schema::field::job::on;
@@ -89,9 +97,11 @@ void report_unsupported_fields(std::span<const Backend> backends, const model::M
   for (const auto& backend : backends) {
     if (backend.engine == nullptr) continue;
     SupportCheck check(backend, model, sink);
-    for (const auto kind : {BlockType::app, BlockType::job})
-      for (const auto id : model::of_kind_on(model, kind, backend.name))
+    for (const auto kind : {BlockType::app, BlockType::job}) {
+      for (const auto id : model::of_kind_on(model, kind, backend.name)) {
         if (model[id].valid) check.run(model[id]);
+      }
+    }
   }
 }
 

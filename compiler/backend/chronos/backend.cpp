@@ -91,8 +91,9 @@ void add_launcher(const backend::Input& input, const std::vector<DeclId>& order,
                           .scheduler_columns =
                               "ID in Marathon, index of the API port, secret for the API, and the name, "
                               "secret and URLs of Marathon"};
-  for (const auto app : model::all<model::AppView>(model))
+  for (const auto app : model::all<model::AppView>(model)) {
     if (is_chronos(*app)) script.schedulers.push_back(scheduler_row(script, model, app));
+  }
   for (const auto id : order) {
     const model::JobView job(model[id]);
     const model::AppView app(model[model::scheduler_of(*job)]);
@@ -119,8 +120,9 @@ void flatten(const Document& value, const std::string& name, std::vector<backend
   } else if (const auto* members = value.as_object()) {
     for (const auto& [member, inner] : *members) flatten(inner, below(member), properties);
   } else if (const auto* items = value.as_array()) {
-    for (std::size_t i = 0; i < items->size(); ++i)
+    for (std::size_t i = 0; i < items->size(); ++i) {
       flatten((*items)[i], below(std::to_string(i)), properties);
+    }
   } else if (!value.as_bool()) {  // the Boolean fields are constant, or follow from `command`
     add(name, value.as_string() ? *value.as_string() : value.as_number()->digits);
   }
@@ -156,17 +158,19 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   const auto& model = input.model;
   auto parents = parents_by_job(model);
   const auto order = launch_order(model, parents);
-  for (const auto id : order)
+  for (const auto id : order) {
     tree.add(print_json(build_job(model, input.images, id, parents[id], sink))
                  .finish(path_of(model[id]), "job " + model[id].path, false));
+  }
   if (!order.empty() || topology::keeps_launcher(model, "chronos")) add_launcher(input, order, tree);
 }
 
 void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   const image::Contexts not_built;
   auto parents = parents_by_job(model);
-  for (const auto id : claimed(model, model::valid_of_kind(model, BlockType::job)))
+  for (const auto id : claimed(model, model::valid_of_kind(model, BlockType::job))) {
     build_job(model, not_built, id, parents[id], sink);
+  }
 }
 
 void check_shared_state(const model::Model& model, DiagnosticSink& sink) {
@@ -179,10 +183,11 @@ void check_shared_state(const model::Model& model, DiagnosticSink& sink) {
     const auto servers = setting("CHRONOS_ZK");
     if (!is_chronos(*app) || !servers) continue;
     const auto path = setting("SETTING_zk_path").value_or("/chronos/state");
-    if (const auto [first, is_new] = users.try_emplace({*servers, path}, &*app); !is_new)
+    if (const auto [first, is_new] = users.try_emplace({*servers, path}, &*app); !is_new) {
       sink.report(catalog::shared_chronos_state, app->span, first->second->path, app->path, path)
           .with_note(first->second->span, "the other Chronos is declared here")
           .with_hint("give the new one its own path, such as `settings { zk_path = \"/chronos/other\" }`");
+    }
   }
 }
 

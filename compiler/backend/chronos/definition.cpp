@@ -142,10 +142,11 @@ class JobBuilder {
               "set `schedule` or `after`; a job that runs once during a deployment needs a host in `on`");
     } else {
       // It compares the parents' total numbers of successes (`JobGraph.getExecutableChildren`).
-      if (parents.size() > 1)
+      if (parents.size() > 1) {
         sink_.report(catalog::several_parents, std::next(parents.begin())->second->span, job_->path)
             .with_note(job_->span, "the job is declared here")
             .with_hint("form a chain, in which each job has one parent");
+      }
       auto& list = document_.put("parents", Document::array(parents.begin()->second->span));
       for (const auto& [name, edge] : parents) {
         auto parent = Document::string(name, edge->span);
@@ -168,17 +169,20 @@ class JobBuilder {
               "Chronos repeats a job at one fixed period; declare several jobs, or run the job on a host");
       return;
     }
-    if (embedded::chronos_data[0].bytes.find("\n" + zone + "\n") != std::string_view::npos)
+    if (embedded::chronos_data[0].bytes.find("\n" + zone + "\n") != std::string_view::npos) {
       sink_.report(catalog::outdated_time_zone, job_.time_zone().span(), zone)
           .with_note(job_->span, "the job is declared here")
           .with_hint(
               "its rules date from 2016; use UTC or another zone with the same offsets, or run the job on a "
               "host");
-    if (model::mode_of(job_) == model::JobMode::scheduled && parse_cron(*job_.schedule())->minutes.size() > 1)
+    }
+    if (model::mode_of(job_) == model::JobMode::scheduled &&
+        parse_cron(*job_.schedule())->minutes.size() > 1) {
       sink_.report(catalog::overlapping_runs, span, job_->path)
           .with_label("a run that lasts longer than this period is affected")
           .with_note(job_->span, "the job is declared here")
           .with_hint("make the program take a lock, or run the job on a host");
+    }
     document_.put("schedule", Document::string(*interval, span));
     document_.put("scheduleTimeZone", Document::string(zone, job_.time_zone().span()));
   }
@@ -188,20 +192,23 @@ class JobBuilder {
     image::check_limits(service_, sink_);
     const auto memory = job_.memory();
     const auto cpus = job_.cpus();
-    if (memory->count % mebibyte != 0)
+    if (memory->count % mebibyte != 0) {
       refuse(memory.span(), "a fraction of a MiB in `memory`", "use a whole number of MiB");
-    if (cpus->millionths() % 1000 != 0)
+    }
+    if (cpus->millionths() % 1000 != 0) {
       refuse(cpus.span(), "a fourth decimal in `cpus`",
              "use at most three decimals, because Mesos rounds to them");
+    }
     const auto pools = model::all_on<model::SlavesView>(model_, "marathon");
     if (!pools.empty() && std::ranges::none_of(pools, [&](model::SlavesView pool) {
           return *cpus <= pool.cpus().value_or(*cpus) &&
                  *memory <= topology::offered_memory(pool).value_or(*memory);
-        }))
+        })) {
       sink_
           .report(catalog::larger_than_agents, job_->span, job_->name,
                   fmt::format("it requests {} CPUs and {} of memory", cpus->to_text(), to_text(*memory)))
           .with_hint("lower `cpus` or `memory`, or add a pool of larger hosts");
+    }
     document_.put("mem", Document::integer(memory->count / mebibyte, memory.span()));
     document_.put("cpus", Document::number(*cpus, cpus.span()));
   }
@@ -222,9 +229,10 @@ class JobBuilder {
     } else if (!values.empty()) {
       command = word(values.front());
       // Chronos downloads a command that starts with "http" or "ftp".
-      if (values.size() > 1 || command.empty() || command.starts_with("http") || command.starts_with("ftp"))
+      if (values.size() > 1 || command.empty() || command.starts_with("http") || command.starts_with("ftp")) {
         refuse(job_.args().span(), "`args` without `entrypoint`",
                "also set `entrypoint` to the program that the image runs; the image then needs /bin/sh");
+      }
     }
     for (const auto value : values) origins.push_back(value.span());
     document_.put("shell", Document::boolean(needs_shell(), job_->span)).extra_origins = origins;
@@ -234,14 +242,16 @@ class JobBuilder {
 
   void put_env() {
     auto& list = document_.put("environmentVariables", Document::array(job_.env().span()));
-    for (const auto& [name, value] : job_.env())
-      if (value.as<model::DeclId>())
+    for (const auto& [name, value] : job_.env()) {
+      if (value.as<model::DeclId>()) {
         refuse(value.span(), "a secret", "Chronos shows every variable in its API; run the job on a host");
-      else if (std::ranges::count(reserved_variables, name) > 0)
+      } else if (std::ranges::count(reserved_variables, name) > 0) {
         refuse(value.key_span(), fmt::format("setting `{}`", name),
                "use another name; Chronos sets this variable");
-      else
+      } else {
         list.add(named_value("name", {name, word(value), value.span()}));
+      }
+    }
   }
 
   Document network() {
@@ -256,20 +266,23 @@ class JobBuilder {
     const auto add = [&](const char* name, model::Typed<std::string> value) {
       if (value) options.push_back({name, *value, value.span()});
     };
-    if (const auto program = job_.entrypoint().front(); job_.entrypoint() && !needs_shell())
+    if (const auto program = job_.entrypoint().front(); job_.entrypoint() && !needs_shell()) {
       options.push_back({"entrypoint",
                          program ? word(program) : "",
                          program.span(),
                          {job_.entrypoint().span(), job_.args().span()}});
+    }
     add("user", job_.user());
     add("workdir", job_.workdir());
     add("stop-signal", job_.stop_signal());
     options.push_back({"pids-limit", std::to_string(*job_.pids()), job_.pids().span()});
-    if (const auto swap = job_.swap())
+    if (const auto swap = job_.swap()) {
       options.push_back(
           {"memory-swap", image::memory_with_swap(service_), swap.span(), {job_.memory().span()}});
-    for (const auto& [name, value] : job_.labels())
+    }
+    for (const auto& [name, value] : job_.labels()) {
       options.push_back({"label", name + "=" + word(value), value.span()});
+    }
     if (job_.log()) std::ranges::move(image::log_options(model_, job_.log()), std::back_inserter(options));
     auto list = Document::array(job_->span);
     for (const auto& option : options) list.add(named_value("key", option));
@@ -287,8 +300,9 @@ class JobBuilder {
             "mount a volume that has only a `host_path`, and create it with `slaves { directories = […] }`");
         continue;
       }
-      if ((*path + target).find(':') != std::string::npos)
+      if ((*path + target).find(':') != std::string::npos) {
         refuse(mount.span(), "a mount with `:` in a path", "rename the directory");
+      }
       auto entry = Document::object(mount.span());
       entry.on_one_line = true;
       entry.put("containerPath", Document::string(target, mount.key_span()));
@@ -315,9 +329,11 @@ const backend::Engine engine = {.support = supported_fields};
 
 std::map<model::DeclId, Parents> parents_by_job(const model::Model& model) {
   std::map<model::DeclId, Parents> parents;
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::BlockType::job)
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::starts && model[edge.from].kind == schema::BlockType::job) {
       parents[edge.from].emplace(model[edge.to].name, &edge);
+    }
+  }
   return parents;
 }
 

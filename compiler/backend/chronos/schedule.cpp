@@ -30,13 +30,15 @@ Failure uneven() {
 
 Result<std::string> within_week(const std::set<int>& weekdays, const std::set<int>& times, bool is_utc) {
   std::set<int> points;
-  for (const int weekday : weekdays)
+  for (const int weekday : weekdays) {
     for (const int time : times) points.insert((weekday - 1) * day + time);
+  }
   const auto step = even_step(points, week);
   if (!step) return uneven();
   // Chronos adds days and months in the job's time zone, but hours as elapsed time.
-  if (!is_utc && *step > hour && *step < day)
+  if (!is_utc && *step > hour && *step < day) {
     return Failure{"outside UTC, these times would shift whenever daylight saving time starts or ends"};
+  }
   return interval(1, *points.begin(),
                   *step % day == 0    ? fmt::format("P{}D", *step / day)
                   : *step % hour == 0 ? fmt::format("PT{}H", *step / hour)
@@ -47,9 +49,11 @@ Result<std::string> within_year(const std::set<int>& months, int date, int time)
   constexpr std::array lengths = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
   const auto step = even_step(months, 12);
   if (!step) return uneven();
-  for (const int month : months)
-    if (date > lengths.at(static_cast<std::size_t>(month - 1)))
+  for (const int month : months) {
+    if (date > lengths.at(static_cast<std::size_t>(month - 1))) {
       return Failure{fmt::format("some of these months have no day {}", date)};
+    }
+  }
   return interval(*months.begin(), (date - 1) * day + time, fmt::format("P{}M", *step));
 }
 
@@ -57,16 +61,19 @@ Result<std::string> within_year(const std::set<int>& months, int date, int time)
 
 Result<std::string> repeating_interval(const CronSchedule& schedule, bool is_utc) {
   std::set<int> times;
-  for (const int hours : schedule.hours)
+  for (const int hours : schedule.hours) {
     for (const int minutes : schedule.minutes) times.insert(hours * hour + minutes);
+  }
   const bool every_date = schedule.days.size() == 31, every_weekday = schedule.weekdays.size() == 7;
   const bool every_month = schedule.months.size() == 12;
-  if (schedule.either_day)
+  if (schedule.either_day) {
     return every_month && (every_date || every_weekday) ? within_week({1, 2, 3, 4, 5, 6, 7}, times, is_utc)
                                                         : Result<std::string>(uneven());
+  }
   if (every_month && every_date) return within_week(schedule.weekdays, times, is_utc);
-  if (every_weekday && schedule.days.size() == 1 && times.size() == 1)
+  if (every_weekday && schedule.days.size() == 1 && times.size() == 1) {
     return within_year(schedule.months, *schedule.days.begin(), *times.begin());
+  }
   return uneven();
 }
 

@@ -89,7 +89,7 @@ class KeaBuilder {
       server.extra_origins = {on.span(), host.span, pxe_ ? pxe_->span : Span{}};
       if (pxe_) server.put("client-classes", boot_classes(boot_server(i)));
     }
-    for (const auto& network : networks_)
+    for (const auto& network : networks_) {
       for (const auto& pool : pools(model_, block_, network)) {
         const auto range = network.block.dynamic();
         auto entry = Document::string(
@@ -100,6 +100,7 @@ class KeaBuilder {
         server.span = range.span();
         server.object_at("pools", range.span()).put(cidr(network), std::move(entry));
       }
+    }
     return document;
   }
 
@@ -112,11 +113,12 @@ class KeaBuilder {
     constexpr std::int64_t infinite = 0xffffffff;  // RFC 2131, section 3.3
     const auto time = block_.lease_time();
     const auto seconds = time->milliseconds / 1000;
-    if (time->milliseconds % 1000 != 0 || seconds < 10 || seconds >= infinite)
+    if (time->milliseconds % 1000 != 0 || seconds < 10 || seconds >= infinite) {
       sink_
           .report(catalog::out_of_range, time.span(), "lease_time", "whole seconds from 10s to 136 years",
                   model::to_text(*time))
           .with_hint("use a value such as `1h`");
+    }
     return Document::integer(seconds, time.span());
   }
 
@@ -160,8 +162,9 @@ class KeaBuilder {
     entry.put("subnet", Document::string(cidr(network), span));
     entry.put("option-data", options(network.block));
     auto& reservations = entry.put("reservations", Document::array(span));
-    for (const auto& [address, host] : reserved_)
+    for (const auto& [address, host] : reserved_) {
       if (network.contains(address)) append(reservations, reservation(host));
+    }
     add_raw_keys(network.block, entry, sink_);
     return entry;
   }
@@ -180,9 +183,11 @@ class KeaBuilder {
     } else {
       add_option(result, "domain-name-servers", network.upstream_dns());
     }
-    if (model_.cluster.valid())
-      if (const auto name = model::ClusterView(model_[model_.cluster]).domain())
+    if (model_.cluster.valid()) {
+      if (const auto name = model::ClusterView(model_[model_.cluster]).domain()) {
         add_option(result, "domain-name", {*name}, {name.span()});
+      }
+    }
     add_option(result, "ntp-servers", network.ntp());
     return result;
   }
@@ -198,9 +203,11 @@ class KeaBuilder {
       const auto declared = group.firmware().at(id);
       auto& classes = entry.put("client-classes", Document::array(group.os().span()));
       classes.extra_origins = {pxe_->span};
-      for (const auto& firmware : firmwares)
-        if (!declared || declared == firmware.name)
+      for (const auto& firmware : firmwares) {
+        if (!declared || declared == firmware.name) {
           classes.add(Document::string(fmt::format("herd-{}", firmware.name), declared.span()));
+        }
+      }
     };
     add_classes(model::as<model::MachinesView>(model_[host.machines]));
     add_classes(model::as<model::SlavesView>(model_[host.machines]));
@@ -243,9 +250,11 @@ class KeaBuilder {
   /// Returns the hosts of this cluster that have a MAC address, by their IP address.
   std::map<std::uint32_t, HostId> reserved_hosts() const {
     std::map<std::uint32_t, HostId> result;
-    for (HostId id{0}; id.index < model_.hosts.size(); ++id.index)
-      if (const auto& host = model_.hosts[id]; !host.mac.empty() && model_[host.machines].in_use)
+    for (HostId id{0}; id.index < model_.hosts.size(); ++id.index) {
+      if (const auto& host = model_.hosts[id]; !host.mac.empty() && model_[host.machines].in_use) {
         result.emplace(topology::address_number(host.address), id);
+      }
+    }
     return result;
   }
 
@@ -260,10 +269,11 @@ class KeaBuilder {
 }  // namespace
 
 void add_service(Model& model, const backend::Engines&, ProvenanceGraph* provenance) {
-  if (const auto block = topology::server_block<DhcpView>(model))
+  if (const auto block = topology::server_block<DhcpView>(model)) {
     topology::add_server_service(model, model.id_of(*block),
                                  {.ports = {{"dhcp", 67, "udp"}}, .files = {shared_path, servers_path}},
                                  provenance);
+  }
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {

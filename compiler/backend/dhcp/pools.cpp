@@ -26,14 +26,19 @@ struct Allocation {
 /// Returns the pools of all servers, followed by the addresses of all hosts.
 std::vector<Allocation> allocations(const model::Model& model) {
   std::vector<Allocation> result;
-  if (const auto block = topology::server_block<model::DhcpView>(model))
-    for (const auto& network : topology::networks(model))
-      for (const auto& pool : pools(model, block, network))
+  if (const auto block = topology::server_block<model::DhcpView>(model)) {
+    for (const auto& network : topology::networks(model)) {
+      for (const auto& pool : pools(model, block, network)) {
         result.push_back(
             {pool.first, pool.last, &model.hosts[pool.server], true, network.block.dynamic().span()});
-  for (const auto& host : model.hosts)
-    if (!host.address.empty() && host.address.find(':') == std::string::npos)
+      }
+    }
+  }
+  for (const auto& host : model.hosts) {
+    if (!host.address.empty() && host.address.find(':') == std::string::npos) {
       result.push_back({address_number(host.address), address_number(host.address), &host, false, host.span});
+    }
+  }
   return result;
 }
 
@@ -56,8 +61,9 @@ std::vector<Pool> pools(const model::Model& model, model::DhcpView block, const 
   std::vector<Pool> result;
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const auto begin = first + size * i / servers.size(), end = first + size * (i + 1) / servers.size();
-    if (begin < end)
+    if (begin < end) {
       result.push_back({servers[i], static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end - 1)});
+    }
   }
   return result;
 }
@@ -88,17 +94,19 @@ void check_lost_leases(const backend::PlanContext& context) {
   const auto block = topology::server_block<model::DhcpView>(after);
   const auto has_range = [](const topology::Network& network) { return network.block.dynamic().exists(); };
   if (!block || std::ranges::none_of(topology::networks(before), has_range) ||
-      std::ranges::none_of(topology::networks(after), has_range))
+      std::ranges::none_of(topology::networks(after), has_range)) {
     return;
+  }
   for (const auto& host : topology::kept_hosts(before, after, block->name)) {
     const auto &old = before.hosts[host.before], &now = after.hosts[host.after];
     const bool is_replaced = !old.mac.empty() && !now.mac.empty() && old.mac != now.mac;
-    if (is_replaced || install_generation(before, host.before) < install_generation(after, host.after))
+    if (is_replaced || install_generation(before, host.before) < install_generation(after, host.after)) {
       context.sink.report(catalog::leases_lost, now.span, now.name)
           .with_hint(fmt::format(
               "stop `{0}` on that host at least `lease_time` before the new system starts it, or restore "
               "/var/lib/herd/data/{0}",
               block->name));
+    }
   }
 }
 

@@ -101,8 +101,9 @@ class RawKeys {
   /// Returns false if `key` is managed. An unknown key is kept, because its diagnostic can be suppressed.
   bool check_key(const std::string& key, Span span, const std::string& object, std::string_view own_keys) {
     if (has_word(common_keys, key) || has_word(own_keys, key)) return true;
-    for (const auto& [keys, hint] : managed_keys)
+    for (const auto& [keys, hint] : managed_keys) {
       if (has_word(keys, key)) return report_managed(span, key, hint), false;
+    }
     const auto known = split(fmt::format("{} {}", common_keys, own_keys), " ");
     sink_.report(catalog::unknown_kea_key, span, key, object)
         .about(owner_.span)
@@ -114,8 +115,9 @@ class RawKeys {
 
   bool check_shape(const std::string& key, AnyView value) {
     const auto is_map = [](AnyView item) { return item.as_map().exists(); };
-    if (!has_word(lists_of_maps, key) || (value.as_list() && std::ranges::all_of(value.as_list(), is_map)))
+    if (!has_word(lists_of_maps, key) || (value.as_list() && std::ranges::all_of(value.as_list(), is_map))) {
       return true;
+    }
     sink_.report(catalog::invalid_kea_value, value.span(), key, "a list of maps")
         .with_hint(fmt::format("write `{} = [{{ … }}]`", key));
     return false;
@@ -136,10 +138,12 @@ class RawKeys {
       auto object = Document::object(span);
       // In `option-data`, the option's name tells whether `data` is a secret.
       const auto name = members["name"].as_string();
-      for (const auto& [inner, member] : members)
-        if (member)
+      for (const auto& [inner, member] : members) {
+        if (member) {
           object.put(inner, convert(inner == "data" && name ? *name : inner, member))
               .extra_origins.push_back(member.key_span());
+        }
+      }
       return object;
     }
     sink_.report(catalog::invalid_kea_value, span, key, "a string, a number, a bool, a list or a map")
@@ -171,38 +175,47 @@ class RawKeys {
     for (const auto& option : *options.as_array()) {
       if (option.find("space") != nullptr && option.string_at("space") != "dhcp4") continue;
       const auto* number = option.find("code");
-      for (const auto& [name, code, hint] : generated_options)
+      for (const auto& [name, code, hint] : generated_options) {
         if ((option.string_at("name") == name || (number != nullptr && integer_of(*number) == code)) &&
-            has_option(name))
+            has_option(name)) {
           report_managed(option.span, name, hint);
+        }
+      }
     }
   }
 
   void check_reservations(const Document& reservations) {
     std::set<std::string> taken;
     const auto keys = {"hw-address", "ip-address"};
-    for (const auto& generated : target_.array_at("reservations"))
+    for (const auto& generated : target_.array_at("reservations")) {
       for (const auto* key : keys) taken.insert(generated.string_at(key));
-    for (const auto& reservation : *reservations.as_array())
-      for (const auto* key : keys)
+    }
+    for (const auto& reservation : *reservations.as_array()) {
+      for (const auto* key : keys) {
         if (const auto& value = reservation.string_at(key); taken.contains(to_lower(value))) {
           report_managed(reservation.find(key)->span, value, "a declared host already has this address");
           break;
         }
+      }
+    }
   }
 
   void check_classes(const Document& classes) {
-    for (const auto& entry : *classes.as_array())
-      if (const auto& name = entry.string_at("name"); name.starts_with("herd-"))
+    for (const auto& entry : *classes.as_array()) {
+      if (const auto& name = entry.string_at("name"); name.starts_with("herd-")) {
         report_managed(entry.find("name")->span, name, "choose a name that does not start with `herd-`");
+      }
+    }
   }
 
   void check_libraries(const Document& libraries) {
-    for (const auto& entry : *libraries.as_array())
-      if (const auto& path = entry.string_at("library"); !has_word(safe_libraries, base_name(path)))
+    for (const auto& entry : *libraries.as_array()) {
+      if (const auto& path = entry.string_at("library"); !has_word(safe_libraries, base_name(path))) {
         sink_.report(catalog::kea_hook_library, entry.span, path)
             .about(owner_.span)
             .with_hint("remove it, or review what it runs and suppress this error");
+      }
+    }
   }
 
   static void merge(Document& object, const std::string& key, Document value) {

@@ -38,9 +38,10 @@ artifact::Lines zone_lines(const Model& model, DnsView block, const Zone& zone, 
                                          qualified_name(first, *domain), *domain, serial.value_or(1), ttl)),
             {block.on().span(), first.span, domain.span(), block.ttl().span(),
              serial ? serial.span() : block->span});
-  for (const auto id : block.on())
+  for (const auto id : block.on()) {
     lines.add(record_line("@", fmt::format("NS    {}.", qualified_name(model.hosts[*id], *domain))),
               {block.on().span(), model.hosts[*id].span, domain.span()});
+  }
   zone.write(lines);
   return lines;
 }
@@ -72,9 +73,10 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   const auto raw = raw_lines(block, sink);
   const auto ttl = ttl_seconds(block.ttl(), sink);
   // A serial has 32 bits, and needs room to grow.
-  if (const auto serial = block.minimum_serial(); serial && (*serial < 1 || *serial > 4'000'000'000))
+  if (const auto serial = block.minimum_serial(); serial && (*serial < 1 || *serial > 4'000'000'000)) {
     sink.report(catalog::out_of_range, serial.span(), "minimum_serial", "from 1 to 4000000000",
                 std::to_string(*serial));
+  }
   const auto forward = forward_zone(model, block, sink);
   const auto reverse = reverse_zones(model);
   const auto files = zone_files(model, reverse);
@@ -82,8 +84,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   for (const auto& file : files) {
     const bool is_forward = &file == &files.front();
     auto lines = zone_lines(model, block, is_forward ? forward : reverse.at(file.name).zone, ttl);
-    if (is_forward)
+    if (is_forward) {
       for (const auto& line : raw.zone) lines.add(line.text, line.span);
+    }
     // Every line moves to another file when the name of the zone changes.
     add(artifact::Lines(block->span).append(lines, file.origins), file.path());
   }

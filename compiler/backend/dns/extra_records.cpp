@@ -36,19 +36,23 @@ class EntryBuilder {
     if (!check_name(name_, NameSyntax::any, entry_.key_span(), sink_)) return;
     for (const auto address : entry_.a()) add("A", *address, 4, {address.span(), entry_.a().span()});
     for (const auto address : entry_.aaaa()) add_ipv6(address);
-    for (const auto text : entry_.txt())
+    for (const auto text : entry_.txt()) {
       add("TXT", quote_txt(*text), text->size() + text->size() / 255 + 1, {text.span(), entry_.txt().span()});
+    }
     for (const auto mx : entry_.mx()) add_target("MX", {mx.priority()}, mx.target(), entry_.mx().span());
-    for (const auto srv : entry_.srv())
+    for (const auto srv : entry_.srv()) {
       add_target("SRV", {srv.priority(), srv.weight(), srv.port()}, srv.target(), entry_.srv().span());
+    }
     if (entry_.cname()) add_target("CNAME", {}, entry_.cname(), {});
     check_combination();
     const auto ttl = entry_.ttl() ? std::optional(ttl_seconds(entry_.ttl(), sink_)) : std::nullopt;
-    for (auto& [type, records] : records_)
-      if (sink_.mark() == errors)
+    for (auto& [type, records] : records_) {
+      if (sink_.mark() == errors) {
         zone_.add({name_, type, std::move(records), Definer::record, fmt::format("record `{}`", label_),
                    entry_.key_span(), ttl},
                   sink_);
+      }
+    }
   }
 
  private:
@@ -62,9 +66,10 @@ class EntryBuilder {
   }
 
   void add_ipv6(String address) {
-    if (!is_ipv6_address(*address))
+    if (!is_ipv6_address(*address)) {
       report(address.span(), fmt::format("`{}` is not an IPv6 address", printable(*address)),
              "write an address such as \"2001:db8::1\"");
+    }
     add("AAAA", *address, 16, {address.span(), entry_.aaaa().span()});
   }
 
@@ -74,33 +79,36 @@ class EntryBuilder {
     std::string data;
     std::vector origins{target.span(), list};
     for (const auto number : numbers) {
-      if (*number < 0 || *number > 65535)
+      if (*number < 0 || *number > 65535) {
         report(number.span(), fmt::format("{} is out of range", *number), "use a number from 0 to 65535");
+      }
       data += fmt::format("{} ", *number);
       origins.push_back(number.span());
     }
     const auto name = absolute_name(*target, zone_.origin());
     // The target "." declares that there is no such service (RFC 2782, RFC 7505).
-    if (name.starts_with('*'))
+    if (name.starts_with('*')) {
       report(target.span(), "a target cannot be a wildcard", "name a single host");
-    else if (*target != "." || type == "CNAME")
+    } else if (*target != "." || type == "CNAME") {
       check_name(name, type == "CNAME" ? NameSyntax::any : NameSyntax::host, target.span(), sink_);
+    }
     add(type, data + name + ".", 2 * numbers.size() + name.size() + 2, std::move(origins));
   }
 
   void check_combination() {
     const auto cname = entry_.cname();
-    if (!is_in_domain(name_, zone_.origin()))
+    if (!is_in_domain(name_, zone_.origin())) {
       report(entry_.key_span(), fmt::format("the name is outside of `{}`", zone_.origin()),
              "remove the final dot, or add the record to the zone that contains the name");
-    else if (records_.empty())
+    } else if (records_.empty()) {
       report(entry_.key_span(), "it has no data", "set `a`, `aaaa`, `cname`, `txt`, `mx` or `srv`");
-    else if (cname && records_.size() > 1)
+    } else if (cname && records_.size() > 1) {
       report(cname.span(), "`cname` excludes all other records", "remove either `cname` or the other fields");
-    else if (cname && name_ == zone_.origin())
+    } else if (cname && name_ == zone_.origin()) {
       report(cname.span(), "the domain itself cannot be an alias", "list the addresses in `a` instead");
-    else if (cname && absolute_name(*cname, zone_.origin()) == name_)
+    } else if (cname && absolute_name(*cname, zone_.origin()) == name_) {
       report(cname.span(), "it is an alias of itself", "end a name outside the cluster's domain with a dot");
+    }
   }
 
   const std::string& label_;

@@ -38,10 +38,13 @@ void check_line(model::DnsView block, const RawLine& line, Syntax syntax, Diagno
 std::vector<RawLine> split_and_check(model::DnsView block, model::ListView<model::Typed<std::string>> source,
                                      Syntax syntax, DiagnosticSink& sink) {
   std::vector<RawLine> lines;
-  for (const auto item : source)
-    for (auto& text : split(*item, "\n"))
-      if (!trim(text).empty())
+  for (const auto item : source) {
+    for (auto& text : split(*item, "\n")) {
+      if (!trim(text).empty()) {
         check_line(block, lines.emplace_back(RawLine{std::move(text), item.span()}), syntax, sink);
+      }
+    }
+  }
   return lines;
 }
 

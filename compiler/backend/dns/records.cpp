@@ -22,10 +22,13 @@ using model::ProxyView;
 /// Returns the hosts of the cluster that have an address.
 std::vector<const model::Host*> addressed_hosts(const Model& model) {
   std::vector<const model::Host*> hosts;
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-    for (const auto group : model.of_kind(kind))
-      for (const auto id : model.hosts_of(group))
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+    for (const auto group : model.of_kind(kind)) {
+      for (const auto id : model.hosts_of(group)) {
         if (!model.hosts[id].address.empty()) hosts.push_back(&model.hosts[id]);
+      }
+    }
+  }
   return hosts;
 }
 
@@ -43,7 +46,7 @@ class ForwardZoneBuilder {
       : model_(model), sink_(sink), zone_(*model::ClusterView(model[model.cluster]).domain()) {}
 
   Zone build(model::DnsView block) && {
-    for (const auto* host : addressed_hosts(model_))
+    for (const auto* host : addressed_hosts(model_)) {
       zone_.add({qualified_name(*host, zone_.origin()),
                  "A",
                  {{host->address, 4, {host->span}}},
@@ -51,6 +54,7 @@ class ForwardZoneBuilder {
                  fmt::format("host `{}`", host->name),
                  host->span},
                 sink_);
+    }
     add_extra_records(block, zone_, sink_);
     const auto proxies = model::all<ProxyView>(model_);
     for (const auto proxy : proxies) add_routes(proxy);
@@ -68,27 +72,32 @@ class ForwardZoneBuilder {
     if (const auto vip = model::as<ProxyView>(declaration).vip().address()) return {{*vip, 4, {vip.span()}}};
     std::vector<Record> records;
     const auto hosts = model::host_list(declaration);
-    for (const auto id : hosts)
-      if (const auto& host = model_.hosts[*id]; !host.address.empty())
+    for (const auto id : hosts) {
+      if (const auto& host = model_.hosts[*id]; !host.address.empty()) {
         records.push_back({host.address, 4, {hosts.span(), id.span(), host.span}});
+      }
+    }
     return records;
   }
 
   void add_routes(ProxyView proxy) {
     const auto addresses = addresses_of(proxy);
-    for (const auto& [name, span] : topology::host_names(proxy))
+    for (const auto& [name, span] : topology::host_names(proxy)) {
       zone_.add({name, "A", addresses, Definer::route, fmt::format("a route of `{}`", proxy->path), span},
                 sink_);
-    for (const auto& [label, route] : proxy.route())
+    }
+    for (const auto& [label, route] : proxy.route()) {
       for (const auto port : topology::ports_of(route)) routes_to_[port->owner].push_back(route.key_span());
+    }
     if (proxy.vip().is_set()) address_holders_.insert(proxy->name + "-address");
   }
 
   void add_service(model::ServiceView service) {
     const auto id = model_.id_of(service);
     if (model_.jobs.contains(id) || address_holders_.contains(service->name) ||
-        topology::is_publisher(model_, id))
+        topology::is_publisher(model_, id)) {
       return;
+    }
     const auto runner = model_.runners.find(id);
     const auto& block = runner == model_.runners.end() ? *service : model_[runner->second];
     const auto span = model::field_span(block, *schema::find_field(block.kind, "name"));
@@ -96,10 +105,11 @@ class ForwardZoneBuilder {
     auto addresses = addresses_of(block);
     add_origins(addresses, routes_to_[id]);
     zone_.add({in_zone(service->name), "A", std::move(addresses), Definer::service, title, span}, sink_);
-    for (const auto& [name, port] : service.ports())
+    for (const auto& [name, port] : service.ports()) {
       zone_.add({in_zone(fmt::format("_{}._{}.{}", name, *port.protocol(), service->name)), "SRV",
                  locations_of(service, port), Definer::service, title, span},
                 sink_);
+    }
   }
 
   /// Returns a record for each host on which `port` is reachable under the host's name.
@@ -121,11 +131,15 @@ class ForwardZoneBuilder {
 
   /// Names the apps that `proxy` serves on a port of their own. Any host name selects such a route.
   void add_apps(ProxyView proxy) {
-    for (const auto& [label, route] : proxy.route())
-      for (const auto& pattern : topology::patterns_of(label, route))
-        for (const auto port : topology::ports_of(route))
-          if (const auto app = model::as<model::AppView>(model_[port->owner]); app && pattern.port != 0)
+    for (const auto& [label, route] : proxy.route()) {
+      for (const auto& pattern : topology::patterns_of(label, route)) {
+        for (const auto port : topology::ports_of(route)) {
+          if (const auto app = model::as<model::AppView>(model_[port->owner]); app && pattern.port != 0) {
             add_app(proxy, app, port, pattern);
+          }
+        }
+      }
+    }
   }
 
   void add_app(ProxyView proxy, model::AppView app, model::PortView port,
@@ -183,11 +197,14 @@ ReverseZones reverse_zones(const Model& model) {
     auto& zone = zones.try_emplace(origin, empty).first->second.zone;
     zone.add({reverse_name(address, 4), "PTR", {record}, Definer::host, "", span}, ignored);
   };
-  for (const auto* host : addressed_hosts(model))
+  for (const auto* host : addressed_hosts(model)) {
     add(host->address, qualified_name(*host, *domain), host->span, {});
-  for (const auto proxy : model::all<ProxyView>(model))
-    if (const auto vip = proxy.vip().address())
+  }
+  for (const auto proxy : model::all<ProxyView>(model)) {
+    if (const auto vip = proxy.vip().address()) {
       add(*vip, proxy->name + "." + *domain, vip.span(), proxy.name().span());
+    }
+  }
   return zones;
 }
 

@@ -16,8 +16,9 @@ std::string label_problem(std::string_view label, NameSyntax syntax) {
   const bool is_host = syntax == NameSyntax::host;
   for (const char c : label) {
     if (c == '_' && is_host) return "the name of a host cannot contain `_`";
-    if (!is_lower(c) && !is_digit(c) && c != '-' && c != '_')
+    if (!is_lower(c) && !is_digit(c) && c != '-' && c != '_') {
       return "it may contain only letters, digits, `-`, `_` and `.`";
+    }
   }
   return label.starts_with('-') || label.ends_with('-') ? "a label starts or ends with `-`" : "";
 }
@@ -42,8 +43,10 @@ bool is_subset(const RecordSet& part, const RecordSet& whole) {
 /// Returns whether `later` can be dropped in favor of `first` without a diagnostic.
 bool yields_silently(const RecordSet& later, const RecordSet& first) {
   // Routes are usually named after their service, and the name of an app is only a convenience.
-  if (later.definer == Definer::app || (later.definer == Definer::service && first.definer == Definer::route))
+  if (later.definer == Definer::app ||
+      (later.definer == Definer::service && first.definer == Definer::route)) {
     return true;
+  }
   // The name still leads to the right place, as for a service `db` on a host `db`.
   return is_subset(first, later) && (later.definer != Definer::record || is_subset(later, first));
 }
@@ -65,8 +68,9 @@ bool is_in_domain(std::string_view name, std::string_view domain) {
 
 bool check_name(const std::string& name, NameSyntax syntax, Span span, DiagnosticSink& sink) {
   std::string problem = name.size() > 253 ? "it is longer than 253 characters" : "";
-  for (const auto& label : split(std::string_view(name).substr(name.starts_with("*.") ? 2 : 0), "."))
+  for (const auto& label : split(std::string_view(name).substr(name.starts_with("*.") ? 2 : 0), ".")) {
     if (problem.empty()) problem = label_problem(label, syntax);
+  }
   if (problem.empty()) return true;
   sink.report(catalog::invalid_dns_name, span, name, problem)
       .with_hint("use labels of up to 63 letters, digits and inner dashes, separated by dots");
@@ -76,10 +80,11 @@ bool check_name(const std::string& name, NameSyntax syntax, Span span, Diagnosti
 std::int64_t ttl_seconds(model::Typed<model::Duration> ttl, DiagnosticSink& sink) {
   constexpr std::int64_t longest = 0x7fff'ffff;  // RFC 2181, section 8
   const auto seconds = ttl->milliseconds / 1000;
-  if (ttl->milliseconds % 1000 != 0 || seconds < 0 || seconds > longest)
+  if (ttl->milliseconds % 1000 != 0 || seconds < 0 || seconds > longest) {
     sink.report(catalog::out_of_range, ttl.span(), "ttl",
                 fmt::format("a whole number of seconds up to {}", longest), model::to_text(*ttl))
         .with_hint("use a duration such as 30s or 5min");
+  }
   return seconds;
 }
 
@@ -88,10 +93,11 @@ std::string quote_txt(std::string_view bytes) {
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     if (i > 0 && i % 255 == 0) text += "\" \"";
     const auto byte = static_cast<unsigned char>(bytes[i]);
-    if (byte < ' ' || byte > '~' || byte == '"' || byte == '\\')
+    if (byte < ' ' || byte > '~' || byte == '"' || byte == '\\') {
       text += fmt::format("\\{:03}", byte);
-    else
+    } else {
       text += bytes[i];
+    }
   }
   return text + '"';
 }
@@ -109,17 +115,19 @@ void Zone::add(RecordSet set, DiagnosticSink& sink) {
   if (set.records.empty() || !is_in_domain(set.name, origin_)) return;
   const bool names_host = set.type == "A" || set.type == "AAAA" || set.type == "MX";
   if (!check_name(set.name, names_host ? NameSyntax::host : NameSyntax::any, set.span, sink)) return;
-  if (const auto found = names_.find(relative(set.name)); found != names_.end())
+  if (const auto found = names_.find(relative(set.name)); found != names_.end()) {
     for (const auto& first : found->second) {
       if (first.type != set.type && first.type != "CNAME" && set.type != "CNAME") continue;
       if (!yields_silently(set, first)) report_collision(set, first, sink);
       return;
     }
-  if (fits_in_message(set))
+  }
+  if (fits_in_message(set)) {
     names_[relative(set.name)].push_back(std::move(set));
-  else if (sink.find(catalog::dns_answer_too_large.code, set.span) == nullptr)
+  } else if (sink.find(catalog::dns_answer_too_large.code, set.span) == nullptr) {
     sink.report(catalog::dns_answer_too_large, set.span, set.type, set.name)
         .with_hint("an answer has at most 64KiB; suppress this error to leave these records out");
+  }
 }
 
 const std::vector<RecordSet>* Zone::lookup(const std::string& name) const {

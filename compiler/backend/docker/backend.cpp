@@ -37,11 +37,13 @@ class Emitter {
     add_images();
     add_services();
     for (const auto id : groups(model_)) add_machines(id);
-    if (!model_.retired_hosts.empty())
+    if (!model_.retired_hosts.empty()) {
       put(retirement_script(addresses(model_.retired_hosts), identity_), backend::retirement_script,
           cluster_owner());
-    if (!groups(model_).empty() || !model_.retired_hosts.empty())
+    }
+    if (!groups(model_).empty() || !model_.retired_hosts.empty()) {
       put(deploy_script(cluster_->span), backend::host_script, cluster_owner());
+    }
   }
 
  private:
@@ -52,10 +54,11 @@ class Emitter {
 
   /// Adds a script that is named after a declaration, or reports that the name is taken.
   void put_named(const artifact::Lines& lines, const std::string& path, const std::string& owner, Span span) {
-    if (const auto taken = tree_.artifacts.find(path); taken != tree_.artifacts.end())
+    if (const auto taken = tree_.artifacts.find(path); taken != tree_.artifacts.end()) {
       sink_.report(catalog::script_name_taken, span, path, taken->second.owner);
-    else
+    } else {
       put(lines, path, owner);
+    }
   }
 
   std::string cluster_owner() const { return "cluster " + cluster_->name; }
@@ -75,9 +78,11 @@ class Emitter {
       put(base_entry(images_.references.at(id), architectures, origins), "images/bases.d/" + file + ".conf",
           owner_of(id), false);
     }
-    for (const auto id : graph_.build_order)
-      if (const auto found = images_.contexts.find(id); found != images_.contexts.end())
+    for (const auto id : graph_.build_order) {
+      if (const auto found = images_.contexts.find(id); found != images_.contexts.end()) {
         add_image(id, found->second);
+      }
+    }
     put(images_library(cluster_->span), "images/lib.sh", cluster_owner(), false);
     put(project_settings(model_, identity_), "images/project.conf", cluster_owner(), false);
     put(build_script(*cluster_, cluster_.registry().value_or(""), cluster_.registry().span()),
@@ -91,13 +96,15 @@ class Emitter {
       image.parents.push_back(model_[parent].name);
       std::ranges::copy(image_origins(parent), std::back_inserter(image.origins));
     }
-    for (const auto group : groups(model_))
+    for (const auto group : groups(model_)) {
       if (const auto os = topology::os_of(model_[group]); os == id) {
         image.is_host_image = true;
         image.origins.insert(image.origins.end(), {os.span(), model_[group].span});
       }
-    if (const auto pins = images_.missing_pins.find(id); pins != images_.missing_pins.end())
+    }
+    if (const auto pins = images_.missing_pins.find(id); pins != images_.missing_pins.end()) {
       image.missing_pins = pins->second;
+    }
     put(image_entry(image), "images/build.d/" + image.directory + ".conf", owner_of(id), false);
     for (auto file : context.files) {
       file.path = "images/" + image.directory + "/" + file.path;
@@ -113,14 +120,19 @@ class Emitter {
     const auto& order_origins = graph_.order_origins_for(id);
     spans.insert(spans.end(), order_origins.begin(), order_origins.end());
     for (const auto kind :
-         {schema::BlockType::machines, schema::BlockType::slaves, schema::BlockType::kubernetes})
-      for (const auto group : model_.of_kind(kind))
+         {schema::BlockType::machines, schema::BlockType::slaves, schema::BlockType::kubernetes}) {
+      for (const auto group : model_.of_kind(kind)) {
         spans.push_back(topology::architecture_field(model_[group]).span());
+      }
+    }
     // A library image is built before the first image on top of it, which exists only if it has a user.
-    if (model_[id].library)
-      for (const auto& edge : model_.edges)
-        if (edge.to == id && edge.kind == model::EdgeKind::builds && model_[edge.from].library)
+    if (model_[id].library) {
+      for (const auto& edge : model_.edges) {
+        if (edge.to == id && edge.kind == model::EdgeKind::builds && model_[edge.from].library) {
           std::ranges::copy(image::origins_of_only_user(model_, edge.from), std::back_inserter(spans));
+        }
+      }
+    }
     return spans;
   }
 
@@ -141,10 +153,12 @@ class Emitter {
       const auto job = model::job_of(model_, service);
       put_named(job ? job_script(container, job_settings(job, images_)) : service_script(container),
                 "core/" + service.name + ".sh", owner, service.span);
-      if (container.gate && !container.gate->members.empty())
+      if (container.gate && !container.gate->members.empty()) {
         put_named(members_script(container), "core/" + service.name + "-members.sh", owner, service.span);
-      for (const auto& file : container.copies)
+      }
+      for (const auto& file : container.copies) {
         tree_.add(artifact::copy(file.path, owner, file.executable, sources_, file.source, file.named));
+      }
       for (auto file : container.contents) {
         file.owner = owner;
         tree_.add(std::move(file));
@@ -154,8 +168,9 @@ class Emitter {
 
   std::vector<HostAddress> addresses(const std::vector<model::HostId>& hosts) const {
     std::vector<HostAddress> rows;
-    for (const auto id : hosts)
+    for (const auto id : hosts) {
       rows.push_back({model_.hosts[id].name, model_.hosts[id].address, model_.hosts[id].span});
+    }
     return rows;
   }
 
@@ -172,13 +187,15 @@ class Emitter {
       put(boot_unit(group), directory + script.boot_unit, owner, false);
     }
     // A group without services also gets the script, which reports leftover containers.
-    if (!group.services.empty() || machines.kind == schema::BlockType::machines)
+    if (!group.services.empty() || machines.kind == schema::BlockType::machines) {
       put_named(group_script(group), "core/" + machines.name + "-up.sh", owner, machines.span);
+    }
     for (const auto& service : group.services) {
       put(group_entry(service), fmt::format("core/{}-up.d/{}.conf", machines.name, service.name),
           service.owner, false);
-      if (!service.disks.empty())
+      if (!service.disks.empty()) {
         put(boot_unit_entry(service), directory + "boot.d/" + service.name + ".conf", service.owner, false);
+      }
     }
     put(prepare_script(script, identity_), directory + "prepare.sh", owner);
     put(prepare_library(machines.span), directory + "lib.sh", owner, false);
@@ -199,9 +216,11 @@ class Emitter {
     result.architecture_span = topology::architecture_field(model_[id]).span();
     result.agent = agent_restriction(model_, id);
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
-    for (const auto group : groups(model_))
-      for (const auto& host : addresses(model_.hosts_of(group)))
+    for (const auto group : groups(model_)) {
+      for (const auto& host : addresses(model_.hosts_of(group))) {
         if (!host.address.empty()) result.machines.push_back(host);
+      }
+    }
     return result;
   }
 
@@ -224,8 +243,9 @@ class Emitter {
       if (const auto job = model::job_of(model_, view)) row.origins.push_back(job.schedule().span());
       const auto& order_origins = graph_.order_origins_for(service);
       row.origins.insert(row.origins.end(), order_origins.begin(), order_origins.end());
-      for (const auto host : model_.hosts_of(service))
+      for (const auto host : model_.hosts_of(service)) {
         if (model_.hosts[host].machines == id) row.hosts.push_back(model_.hosts[host].name);
+      }
       if (row.hosts.empty()) continue;
       row.origins.insert(row.origins.end(), {group.span, view.config().span()});
       row.disks = disks_of(id, view);
@@ -249,10 +269,11 @@ class Emitter {
         const model::ServiceView view(model_[id]);
         origins.insert(origins.end(), {view->span, view.name().span(), view.on().span()});
         if (std::ranges::any_of(model_.hosts_of(id),
-                                [&](auto host) { return model_.hosts[host].machines == machines; }))
+                                [&](auto host) { return model_.hosts[host].machines == machines; })) {
           names.insert(view->name);
-        else
+        } else {
           pending.push_back(id);
+        }
       }
     }
     return names;
@@ -263,12 +284,14 @@ class Emitter {
     std::vector<GroupServices::Disk> disks;
     for (const auto& [target, mount] : service.mounts()) {
       const auto path = model::as<model::VolumeView>(model_, mount.volume()).host_path();
-      for (const auto host : model_.hosts_of(machines))
+      for (const auto host : model_.hosts_of(machines)) {
         if (const auto own = path.at(host);
-            own && std::ranges::count(disks, *own, &GroupServices::Disk::path) == 0)
+            own && std::ranges::count(disks, *own, &GroupServices::Disk::path) == 0) {
           disks.push_back({*own,
                            {path.span(), mount.span(), service.on().span(), service->span,
                             service.name().span(), model_[machines].span}});
+        }
+      }
     }
     return disks;
   }
@@ -308,8 +331,9 @@ void expand(model::Model& model, const backend::Engines&, ProvenanceGraph*) {
 void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   check_port_conflicts(model, sink);
   check_vault_files(model, sink);
-  for (const auto id : model::valid_of_kind(model, schema::BlockType::service))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::service)) {
     build_container(model, {}, id, sink);
+  }
 }
 
 }  // namespace herdc::docker

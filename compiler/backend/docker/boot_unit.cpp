@@ -54,8 +54,9 @@ artifact::Lines boot_unit(const GroupServices& group) {
 artifact::Lines boot_unit_entry(const GroupServices::Service& service) {
   artifact::Lines lines(service.origins.front());
   lines.add(image::banner, service.disks.front().origins).add("[Unit]", service.disks.front().origins);
-  for (const auto& [path, origins] : service.disks)
+  for (const auto& [path, origins] : service.disks) {
     lines.add("RequiresMountsFor=" + unit_word(path), origins);
+  }
   return lines;
 }
 

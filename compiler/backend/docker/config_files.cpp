@@ -26,11 +26,13 @@ artifact::Artifact content_file(std::string path, model::Typed<std::string> cont
   const auto& lines = content.raw()->lines;
   const auto count = static_cast<std::size_t>(std::ranges::count(*content, '\n')) +
                      (content->empty() || content->ends_with('\n') ? 0 : 1);
-  for (std::size_t line = 0; line < count; ++line)
-    if (lines != nullptr)
+  for (std::size_t line = 0; line < count; ++line) {
+    if (lines != nullptr) {
       file.origins.add(std::array{lines->at(line), content.span().without_provenance(), hosts});
-    else
+    } else {
       file.origins.add(std::array{content.span(), hosts});
+    }
+  }
   return file;
 }
 
@@ -62,10 +64,11 @@ class ConfigBuilder {
           directories_, [&](const std::string& path) { return entry.target.starts_with(with_slash(path)); });
       mounts.insert(outermost == directories_.end() ? entry.target : *outermost);
     }
-    if (mounts.size() == 1 && directories_.contains(*mounts.begin()))
+    if (mounts.size() == 1 && directories_.contains(*mounts.begin())) {
       result_.directory = *mounts.begin();
-    else
+    } else {
       result_.mounts.assign(mounts.begin(), mounts.end());
+    }
   }
 
   /// Reserves `name`. Returns the reason if it conflicts with an earlier name, and "" otherwise.
@@ -74,11 +77,14 @@ class ConfigBuilder {
     const auto lower = to_lower(name);
     if (names_.contains(lower)) return "another file has the same name";
     if (const auto next = names_.lower_bound(lower + "/");
-        next != names_.end() && next->starts_with(lower + "/"))
+        next != names_.end() && next->starts_with(lower + "/")) {
       return "a directory has the same name";
-    for (auto slash = lower.find('/'); slash != std::string::npos; slash = lower.find('/', slash + 1))
-      if (names_.contains(lower.substr(0, slash)))
+    }
+    for (auto slash = lower.find('/'); slash != std::string::npos; slash = lower.find('/', slash + 1)) {
+      if (names_.contains(lower.substr(0, slash))) {
         return fmt::format("`{}` is a file", name.substr(0, slash));
+      }
+    }
     names_.insert(lower);
     return "";
   }
@@ -89,22 +95,26 @@ class ConfigBuilder {
                                   entry.content.varies() ? per_host_part : "/", name);
     auto problem = artifact::validate_path(name);
     if (problem.empty()) problem = reserve_name(name);
-    if (entry.content.varies())
-      for (const auto host : builder_.hosts())
+    if (entry.content.varies()) {
+      for (const auto host : builder_.hosts()) {
         if (problem.empty()) problem = artifact::validate_path(builder_.model().hosts[host].name);
+      }
+    }
     if (!problem.empty()) {
       sink_.report(catalog::config_file, entry.span, entry.subject, problem);
       return;
     }
     result_.files.push_back(path);
     add_template(builder_, entry.content, name, builder_.container.assembled_files);
-    if (entry.source != nullptr)
+    if (entry.source != nullptr) {
       builder_.container.copies.push_back({path, entry.source->executable, entry.source->source, entry.span});
-    else if (!entry.content.varies())
+    } else if (!entry.content.varies()) {
       add_content(path, entry, entry.content.uniform());
-    else
-      for (const auto host : builder_.hosts())
+    } else {
+      for (const auto host : builder_.hosts()) {
         add_content(path_on_host(path, builder_.model().hosts[host].name), entry, entry.content.at(host));
+      }
+    }
   }
 
   void add_content(const std::string& path, const ConfigEntry& entry, model::Typed<std::string> content) {

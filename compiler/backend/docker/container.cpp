@@ -57,12 +57,14 @@ ShellWord ContainerBuilder::word(model::View value, const std::string& column, s
 
 void ContainerBuilder::check_argument(std::string_view value, std::string_view subject, Span span,
                                       std::size_t overhead) {
-  if (value.find('\0') != std::string_view::npos)
+  if (value.find('\0') != std::string_view::npos) {
     sink_.report(catalog::nul_byte, span, subject)
         .with_fix({"remove the NUL byte", false, {{span, "", "\\u{0}"}}});
-  if (value.size() + overhead > artifact::max_argument_bytes)
+  }
+  if (value.size() + overhead > artifact::max_argument_bytes) {
     sink_.report(catalog::argument_too_long, span, subject, value.size())
         .with_label(fmt::format("the limit here is {} bytes", artifact::max_argument_bytes - overhead));
+  }
 }
 
 namespace {
@@ -74,8 +76,9 @@ std::vector<std::string> former_hosts_of(const model::Model& model, const Contai
   std::vector<std::string> hosts;
   const auto ordinals = model.ordinals.find(container.service);
   if (ordinals == model.ordinals.end()) return hosts;
-  for (const auto& [host, ordinal] : ordinals->second)
+  for (const auto& [host, ordinal] : ordinals->second) {
     if (std::ranges::count(container.rows, host, &Row::host) == 0) hosts.push_back(host);
+  }
   return hosts;
 }
 
@@ -87,9 +90,11 @@ std::pair<std::string, RecordedBuilds> resolve_image(const ContainerBuilder& bui
   if (const auto context = images.contexts.find(id); context != images.contexts.end()) {
     const auto needed =
         topology::host_architectures(builder.model(), builder.model().id_of(builder.service()));
-    for (const auto& architecture : needed)
-      if (const auto* build = context->second.build_for(architecture))
+    for (const auto& architecture : needed) {
+      if (const auto* build = context->second.build_for(architecture)) {
         builds[needed.size() == 1 ? "" : architecture] = *build;
+      }
+    }
   }
   const auto reference = images.references.find(id);
   return {reference == images.references.end() ? "" : reference->second, std::move(builds)};
@@ -105,8 +110,9 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.service = service->name;
   std::tie(container.image, container.builds) = resolve_image(builder, images, *service.image());
   if (const auto pins = images.missing_pins.find(builder.model().id_of(service));
-      pins != images.missing_pins.end())
+      pins != images.missing_pins.end()) {
     container.missing_pins = pins->second;
+  }
   container.span = service->span;
   container.image_span = service.image().span();
   container.hosts_span = service.on().span();
@@ -115,8 +121,9 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.ready_span = service.ready().span();
   // The service of a proxy has no `ready`, because its image has a health check.
   if (service.ready()) container.settle_seconds = service.ready()->milliseconds / 1000;
-  if (!model::job_of(builder.model(), service))
+  if (!model::job_of(builder.model(), service)) {
     container.init_variables = model::init_variables(builder.model(), service);
+  }
   container.former_hosts = former_hosts_of(builder.model(), container);
 }
 
@@ -124,25 +131,29 @@ void add_adoption(ContainerBuilder& builder) {
   static const Regex grammar("([a-z0-9][a-z0-9_-]*/)?[A-Za-z0-9_][A-Za-z0-9_.-]*");
   const auto own = builder.service().adopts();
   if (!own) return;
-  if (!grammar.matches(*own))
+  if (!grammar.matches(*own)) {
     builder.sink().report(catalog::bad_text, own.span(), *own, "a container",
                           "write its name, or PROJECT/SERVICE for one of Docker Compose");
+  }
   builder.container.adopts.push_back(
       {ShellWord::literal(*own + " " + builder.service()->name), {own.span()}});
   const auto project = own->substr(0, own->find('/') + 1);
-  for (const auto other : model::all<model::ServiceView>(builder.model()))
+  for (const auto other : model::all<model::ServiceView>(builder.model())) {
     if (const auto name = other.adopts();
-        name && !project.empty() && name->starts_with(project) && *name != *own)
+        name && !project.empty() && name->starts_with(project) && *name != *own) {
       builder.container.adopts.push_back(
           {ShellWord::literal(*name + " " + other->name), {name.span(), own.span(), other->span}});
+    }
+  }
 }
 
 void check_workdir(const ContainerBuilder& builder) {
   const auto path = builder.service().workdir();
-  if (path && image::is_kernel_directory(*path))
+  if (path && image::is_kernel_directory(*path)) {
     builder.sink()
         .report(catalog::kernel_directory, path.span(), *path)
         .with_fix(diagnostics::removal_fix(path.span()));
+  }
 }
 
 void add_run_options(ContainerBuilder& builder, const std::vector<image::RunOption>& options) {
@@ -167,8 +178,9 @@ void add_runtime_flags(ContainerBuilder& builder) {
   }
   add_scalar("cpus", service.cpus());
   add_scalar("pids-limit", service.pids());
-  if (const auto timeout = service.stop_timeout())
+  if (const auto timeout = service.stop_timeout()) {
     builder.flag("stop-timeout", std::to_string(timeout->milliseconds / 1000), {timeout.span()});
+  }
   add_scalar("stop-signal", service.stop_signal());
   add_scalar("user", service.user());
   add_scalar("workdir", service.workdir());
@@ -185,9 +197,11 @@ model::Map implicit_variables(const ContainerBuilder& builder) {
   for (const auto host : builder.hosts()) names.values.emplace_back(host, model::Value{host, hosts_span});
   model::Map variables{
       {std::string(hostname_variable), model::make_shared_value(std::move(names), hosts_span)}};
-  for (const auto& [name, port] : builder.service().ports())
-    if (port.listen())
+  for (const auto& [name, port] : builder.service().ports()) {
+    if (port.listen()) {
       variables.emplace("PORT_" + to_upper(replace_all(name, "-", "_")), *port.listen().raw());
+    }
+  }
   return variables;
 }
 
@@ -196,11 +210,12 @@ void add_env(ContainerBuilder& builder) {
   const auto reads = model::as<model::ImageView>(builder.model(), service.image()).reads();
   auto variables = service.env().items();
   auto implicit = implicit_variables(builder);
-  for (const auto name : reads)
+  for (const auto name : reads) {
     if (const auto found = implicit.find(*name); found != implicit.end()) {
       found->second.key = name.span();
       variables.insert(*found);
     }
+  }
   std::size_t dotted = 0;
   for (const auto& [key, value] : variables) {
     if (add_secret_variable(builder, key, model::AnyView(value))) continue;
@@ -214,8 +229,9 @@ void add_env(ContainerBuilder& builder) {
   }
   // The image and its `reads` decide whether the host table has a column for HOSTNAME.
   if (service.env().contains(hostname_variable)) return;
-  for (auto& row : builder.container.rows)
+  for (auto& row : builder.container.rows) {
     row.origins.insert(row.origins.end(), {service.image().span(), reads ? reads.span() : Span{}});
+  }
 }
 
 void add_labels(ContainerBuilder& builder) {
@@ -246,11 +262,12 @@ void add_network_check(ContainerBuilder& builder, model::HealthView health) {
                                  : suggest(*health.port(), names, "the TCP ports are"));
     return;
   }
-  if (protocol == "HTTP" && port.speaks().value_or("http") != "http")
+  if (protocol == "HTTP" && port.speaks().value_or("http") != "http") {
     builder.sink()
         .report(catalog::out_of_range, health.span(), "protocol",
                 fmt::format("\"TCP\" for a port that speaks {}", *port.speaks()), "\"HTTP\"")
         .with_note(port.speaks().span(), "the protocol of the port is set here");
+  }
   builder.flag("no-healthcheck", "true", {health.span()});
   builder.flag(
       "label",
@@ -282,13 +299,15 @@ void add_command(ContainerBuilder& builder) {
   const auto word = [&](model::AnyView value) {
     return builder.word(value, fmt::format("arg_{}", ++number), "this argument", 16);
   };
-  if (entrypoint && entrypoint.empty())
+  if (entrypoint && entrypoint.empty()) {
     builder.sink()
         .report(catalog::empty_command, entrypoint.span())
         .with_fix(diagnostics::removal_fix(entrypoint.span()));
+  }
   if (const auto program = entrypoint.front()) builder.flag("entrypoint", word(program), {program.span()});
-  for (std::size_t i = 1; i < entrypoint.size(); ++i)
+  for (std::size_t i = 1; i < entrypoint.size(); ++i) {
     builder.container.args.push_back({word(entrypoint[i]), {entrypoint[i].span()}});
+  }
   auto& container = builder.container;
   for (const auto arg : builder.service().args()) {
     add_template(builder, arg, std::to_string(container.args.size()), container.assembled_args);
@@ -299,8 +318,9 @@ void add_command(ContainerBuilder& builder) {
 void add_rolling_update(ContainerBuilder& builder, const image::Contexts& images) {
   const auto words = [&](model::ListView<model::AnyView> list, const char* column = "gate") {
     std::vector<Word> result;
-    for (const auto value : list)
+    for (const auto value : list) {
       result.push_back({builder.word(value, column, "this argument", 16), {value.span()}});
+    }
     return result;
   };
   builder.container.leader_check = words(builder.service().leader_check().command(), "leader_check");
@@ -323,12 +343,15 @@ bool uses_column(const Row& row, const ShellWord& word) {
 void attribute_columns_to_hosts(Container& container) {
   if (container.rows.empty()) return;
   const auto& row = container.rows.front();
-  for (auto& flag : container.flags)
+  for (auto& flag : container.flags) {
     if (uses_column(row, flag.value)) flag.origins.push_back(container.hosts_span);
-  for (auto& word : container.args)
+  }
+  for (auto& word : container.args) {
     if (uses_column(row, word.text)) word.origins.push_back(container.hosts_span);
-  for (auto& directory : container.directories)
+  }
+  for (auto& directory : container.directories) {
     if (uses_column(row, directory.path)) directory.origins.push_back(container.hosts_span);
+  }
 }
 
 }  // namespace

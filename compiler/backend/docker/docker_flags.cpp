@@ -98,10 +98,11 @@ bool add_docker_flag(ContainerBuilder& builder, model::Typed<std::string> flag) 
   } else if (!has_value && !lists_flag(switch_flags, name)) {
     refuse("it has no value", fmt::format("write the flag and its value as one string: \"{}=VALUE\"", head));
   } else {
-    if (!lists_flag(isolated_flags, name) && !lists_flag(switch_flags, name))
+    if (!lists_flag(isolated_flags, name) && !lists_flag(switch_flags, name)) {
       builder.sink()
           .report(catalog::weakened_isolation, flag.span(), fmt::format("the flag `{}`", head))
           .with_hint("`herdc explain HERD4179` lists the flags that need no suppression");
+    }
     builder.flag(name, has_value ? flag->substr(equals + 1) : "true", {flag.span()});
     return true;
   }
@@ -113,8 +114,9 @@ bool add_docker_flag(ContainerBuilder& builder, model::Typed<std::string> flag) 
 void add_docker_flags(ContainerBuilder& builder) {
   // In `["--volume", "/a:/b"]`, the second string belongs to the error in the first.
   bool may_be_value = false;
-  for (const auto flag : builder.service().docker_flags())
+  for (const auto flag : builder.service().docker_flags()) {
     may_be_value = !(may_be_value && !flag->starts_with('-')) && !add_docker_flag(builder, flag);
+  }
 }
 
 }  // namespace herdc::docker

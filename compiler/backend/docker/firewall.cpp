@@ -17,13 +17,17 @@ std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
   for (const auto network : port.allow_from()) {
     clients.push_back({ShellWord::literal(*network), {network.span(), port.span()}});
     if (*network != topology::cluster_clients) continue;
-    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
-      for (const auto group : model.of_kind(kind))
-        for (const auto id : model::host_list(model[group]))
-          if (const auto& host = model.hosts[*id]; !host.address.empty())
+    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+      for (const auto group : model.of_kind(kind)) {
+        for (const auto id : model::host_list(model[group])) {
+          if (const auto& host = model.hosts[*id]; !host.address.empty()) {
             clients.push_back({ShellWord::literal(host.address + "/32"),
                                {network.span(), port.span(), host.span, id.span(),
                                 model::field_span(model[group], *schema::find_field(kind, "address"))}});
+          }
+        }
+      }
+    }
   }
   return clients;
 }

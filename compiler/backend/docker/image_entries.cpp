@@ -42,8 +42,9 @@ void add_source(Assignments& assignments, const model::SourceContext& source, co
   if (!dockerfile.starts_with(standard_prefix)) assignments.add("source_dockerfile", dockerfile);
   assignments.add("ignore_digest", sha256(replace_all(source.ignore_text, "\r", "")));
   std::vector<Words> rows;
-  for (const auto& rule : dockerfile::IgnoreFile::parse(source.ignore_text)->rules())
+  for (const auto& rule : dockerfile::IgnoreFile::parse(source.ignore_text)->rules()) {
     rows.push_back({rule.exception ? "keep" : "ignore", rule.paths, rule.exception ? rule.directories : ""});
+  }
   assignments.add_array("ignore_rules", rows);
 }
 
@@ -51,16 +52,18 @@ Words assignments_of(const ImageBuild& image) {
   const auto& context = *image.context;
   std::vector<Words> flags, features;
   for (const auto& flag : context.flags) flags.push_back({flag.prefix + flag.value});
-  for (const auto& feature : context.features)
+  for (const auto& feature : context.features) {
     features.push_back({feature.name, std::string(feature.docker.empty() ? "0" : feature.docker),
                         std::string(feature.buildah.empty() ? "none" : feature.buildah)});
+  }
   Assignments assignments;
   assignments.add_array("image_flags", flags);
   assignments.add_array("features", features);
   if (image.is_host_image) assignments.add("is_host_image", "yes");
   if (context.source != nullptr) add_source(assignments, *context.source, image.fields.dockerfile()->path);
-  if (context.architectures != Words{topology::default_architecture})
+  if (context.architectures != Words{topology::default_architecture}) {
     assignments.add_array("architectures", {context.architectures});
+  }
   return assignments.lines;
 }
 
@@ -71,17 +74,20 @@ artifact::Lines image_entry(const ImageBuild& image) {
   const auto name = shell_line({image.directory});
   auto lines = entry_head(image.origins.front(), "The directory and the reference of an image.");
   lines.add(fmt::format("images+=({})", shell_line({image.directory + " " + context.reference})));
-  if (!image.parents.empty())
+  if (!image.parents.empty()) {
     lines.add(fmt::format("comes_after[{}]={}", name, shell_line({join(image.parents, " ")})));
+  }
   if (!context.builds.empty()) lines.add("# The image ID, registry digest and checkout digest in herd.lock.");
-  for (const auto& [architecture, build] : context.builds)
+  for (const auto& [architecture, build] : context.builds) {
     lines.add(fmt::format("recorded[{}]={},{},{}",
                           shell_line({image::build_key(image.directory, architecture)}), build.id,
                           build.digest, build.context));
+  }
   if (context.no_cache) lines.add(fmt::format("rebuild+=({})", name));
-  if (!image.missing_pins.empty())
+  if (!image.missing_pins.empty()) {
     lines.add(fmt::format("missing_pins[{}]={}", name,
                           shell_line({fmt::format("{}", fmt::join(image.missing_pins, ", "))})));
+  }
   if (const auto assignments = assignments_of(image); !assignments.empty()) {
     lines.add("").add(fmt::format("options_of_{}() {{ # see `select_image` in lib.sh", name));
     for (const auto& line : assignments) lines.add("  " + line);
@@ -97,8 +103,9 @@ artifact::Lines image_entry(const ImageBuild& image) {
 artifact::Lines base_entry(const std::string& reference, const std::set<std::string>& architectures,
                            const std::vector<Span>& origins) {
   auto lines = entry_head(origins.front(), "The architecture and the reference of a third-party image.");
-  for (const auto& architecture : architectures)
+  for (const auto& architecture : architectures) {
     lines.add(fmt::format("bases+=({})", shell_line({architecture + " " + reference})));
+  }
   return artifact::Lines(origins.front()).append(lines, origins);
 }
 

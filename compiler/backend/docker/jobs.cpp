@@ -45,11 +45,13 @@ std::string recipe_digest(const image::Contexts& images, model::DeclId id) {
   const auto& context = found->second;
   std::map<std::string, std::string> inputs;
   for (const auto& flag : context.flags) inputs[flag.prefix] = flag.value;
-  for (const auto& file : context.files)
+  for (const auto& file : context.files) {
     inputs[file.path] = (file.executable ? "x" : "-") + replace_all(file.bytes, image::banner, "");
+  }
   auto& dockerfile = inputs[std::string(image::default_dockerfile)];
-  for (const auto parent : context.parents)
+  for (const auto parent : context.parents) {
     dockerfile = replace_all(dockerfile, images.contexts.at(parent).reference, recipe_digest(images, parent));
+  }
   std::string canonical;
   for (const auto& [name, bytes] : inputs) canonical += fmt::format("{} {}\n", name, sha256(bytes));
   return sha256(canonical);
@@ -96,18 +98,21 @@ artifact::Lines job_settings(model::JobView job, const image::Contexts& images) 
   const auto mode = model::mode_of(job);
   artifact::Lines lines(job->span);
   lines.add(fmt::format("job={}", to_text(mode)), job.schedule().span());
-  if (mode == model::JobMode::once)  // `herdc blame` attributes a line with a reference to the image
+  if (mode == model::JobMode::once) {  // `herdc blame` attributes a line with a reference to the image
     lines.add(fmt::format("image_source={} # of {}", quoted(image_source(images, *job.image())),
                           artifact::comment_text(images.references.at(*job.image()))),
               job.image().span());
+  }
   if (mode == model::JobMode::scheduled) {
     std::vector<std::string> events;
-    for (const auto& event : on_calendar(*parse_cron(*job.schedule()), job.time_zone().value_or("UTC")))
+    for (const auto& event : on_calendar(*parse_cron(*job.schedule()), job.time_zone().value_or("UTC"))) {
       events.push_back(quoted(event));
+    }
     lines.add("calendar=(" + join(events, " ") + ")", {job.schedule().span(), job.time_zone().span()});
   }
-  if (const auto timeout = job.timeout())
+  if (const auto timeout = job.timeout()) {
     lines.add(fmt::format("timeout_seconds={}", timeout->milliseconds / 1000), timeout.span());
+  }
   return lines;
 }
 
@@ -120,14 +125,18 @@ backend::Resource job_resource(backend::Resource container, model::JobView job,
   const auto context = images.contexts.find(*job.image());
   const auto source = recipe_digest(images, *job.image()) +
                       (context == images.contexts.end() ? "" : context->second.checkout_digest);
-  for (auto& property : properties)
-    if (property.effect != Effect::none)
+  for (auto& property : properties) {
+    if (property.effect != Effect::none) {
       property.effect = is_part_of_definition(property) ? Effect::replace : Effect::update_in_place;
-  if (model::mode_of(job) == model::JobMode::once)
+    }
+  }
+  if (model::mode_of(job) == model::JobMode::once) {
     properties.push_back({"image source", sha256(source).substr(0, 12), Effect::replace, job.image().span()});
+  }
   const auto add = [&](std::string name, model::View field, std::string value) {
-    if (field)
+    if (field) {
       properties.push_back({std::move(name), std::move(value), Effect::update_in_place, field.span()});
+    }
   };
   add("schedule", job.schedule(), job.schedule().value_or(""));
   add("time_zone", job.time_zone(), job.time_zone().value_or(""));
@@ -139,10 +148,11 @@ void complete_job_step(const backend::Transition& transition, const backend::Res
   using backend::Action;
   if (step.action != Action::add && step.action != Action::replace) return;
   const auto& model = transition.after.model;
-  if (model::runs_once(model, *topology::find_by_name(model, schema::BlockType::service, step.name)))
+  if (model::runs_once(model, *topology::find_by_name(model, schema::BlockType::service, step.name))) {
     step.action = Action::run;
-  else if (step.action == Action::replace)
+  } else if (step.action == Action::replace) {
     step.action = Action::update_in_place;
+  }
 }
 
 }  // namespace herdc::docker

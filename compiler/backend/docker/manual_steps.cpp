@@ -42,8 +42,9 @@ std::string_view rolling_update_note(const topology::MembershipChange& members) 
 void add_quorum_resize_steps(const topology::MembershipChange& members, backend::Step& step) {
   const auto& changed = members.removed.empty() ? members.added : members.removed;
   const bool involves_others = members.new_size() + members.removed.size() > changed.size();
-  if (!involves_others || members.loses_quorum() || std::ranges::find(changed, step.host) == changed.end())
+  if (!involves_others || members.loses_quorum() || std::ranges::find(changed, step.host) == changed.end()) {
     return;
+  }
   const auto add = [&](std::string_view script, const std::vector<std::string>& hosts,
                        std::string_view note) {
     if (!hosts.empty()) add_script_run(script, enumerate(hosts) + std::string(note), step);
@@ -56,17 +57,21 @@ void add_quorum_resize_steps(const topology::MembershipChange& members, backend:
 
 std::set<std::int64_t> declared_port_numbers(model::ServiceView service) {
   std::set<std::int64_t> numbers;
-  for (const auto& [name, port] : service.ports())
-    for (const auto number : {port.listen(), port.host_port()})
+  for (const auto& [name, port] : service.ports()) {
+    for (const auto number : {port.listen(), port.host_port()}) {
       if (number) numbers.insert(*number);
+    }
+  }
   return numbers;
 }
 
 /// Returns whether an argument of the gate contains `HOST:port`.
 bool gate_connects_to(const model::Model& model, model::ServiceView service, std::int64_t port) {
-  for (const auto& argument : service.rolling_update().gate().items())
-    for (const auto& server : split(model::word(model, argument), ","))
+  for (const auto& argument : service.rolling_update().gate().items()) {
+    for (const auto& server : split(model::word(model, argument), ",")) {
       if (server.ends_with(fmt::format(":{}", port))) return true;
+    }
+  }
   return false;
 }
 
@@ -78,12 +83,14 @@ void add_gate_bypass(const backend::Transition& transition, model::ServiceView s
   // No order of deployment can change a fixed port (HERD7043).
   if (old == nullptr || !topology::changed_fixed_ports(before, after, step.name).empty()) return;
   const auto old_ports = declared_port_numbers(model::ServiceView(*old));
-  for (const auto port : declared_port_numbers(service))
-    if (!old_ports.contains(port) && gate_connects_to(after, service, port))
+  for (const auto port : declared_port_numbers(service)) {
+    if (!old_ports.contains(port) && gate_connects_to(after, service, port)) {
       step.manual_steps.push_back(fmt::format(
           "core/{}.sh --force on one host at a time, waiting until each is healthy: the gate connects to "
           "port {}, on which a member listens only after it is replaced",
           step.name, port));
+    }
+  }
 }
 
 /// Handles a change to a `directory PATH` property, whose value is "OWNER MODE [NOTES]".
@@ -96,10 +103,11 @@ void add_ownership_change(const backend::Change& change, backend::Step& step) {
   std::vector<std::string> commands;
   if (before[0] != after[0]) commands.push_back(fmt::format("chown -R {} {}", after[0], path));
   if (before[1] != after[1]) commands.push_back(fmt::format("chmod {} {}", after[1], path));
-  if (!commands.empty())
+  if (!commands.empty()) {
     step.manual_steps.push_back(
         join(commands, " && ") +
         " on each host while the service is stopped: the scripts do not change existing directories");
+  }
 }
 
 void complete_service_step(const backend::Transition& transition, const backend::Resource*,
@@ -107,12 +115,14 @@ void complete_service_step(const backend::Transition& transition, const backend:
   const auto &before = transition.before.model, &after = transition.after.model;
   if (const auto* service = topology::find_by_name(after, schema::BlockType::service, step.name)) {
     const auto ensemble = topology::ensemble_of(after, *service);
-    if (ensemble && ensemble->has_gate && !ensemble->quorum_env.empty())
+    if (ensemble && ensemble->has_gate && !ensemble->quorum_env.empty()) {
       add_quorum_resize_steps(topology::membership_change(before, after, step.name, transition.host_renames),
                               step);
+    }
     add_gate_bypass(transition, model::ServiceView(*service), step);
-    if (!step.gated && (step.action == backend::Action::replace || step.action == backend::Action::restart))
+    if (!step.gated && (step.action == backend::Action::replace || step.action == backend::Action::restart)) {
       step.stops_first = topology::overlap_obstacle(after, model::ServiceView(*service));
+    }
   }
   for (const auto& change : step.changes) add_ownership_change(change, step);
 }
@@ -120,11 +130,13 @@ void complete_service_step(const backend::Transition& transition, const backend:
 /// prepare.sh installs the boot unit of the host's current group but does not know that of its old group.
 void complete_machine_step(const backend::Transition& transition, const backend::Resource*,
                            backend::Step& step) {
-  for (const auto& change : step.changes)
-    if (change.after == backend::left_behind && change.name.starts_with(boot_unit_prefix))
+  for (const auto& change : step.changes) {
+    if (change.after == backend::left_behind && change.name.starts_with(boot_unit_prefix)) {
       step.manual_steps.push_back(
           fmt::format("systemctl disable herd-{}-{} on each host: it otherwise runs at every boot",
                       transition.before.tree.name, change.name.substr(boot_unit_prefix.size())));
+    }
+  }
 }
 
 /// Lists the scripts that reconfigure a running ensemble, in the order of docs/how-to/zookeeper.md.

@@ -33,8 +33,9 @@ void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, S
 /// Adds the names of the agents for a scheduler that runs health checks itself.
 void add_agent_entries(ContainerBuilder& builder, std::set<model::HostId>& added) {
   const auto& model = builder.model();
-  if (const auto check = topology::first_own_check(model, model[builder.id()]); check.known())
+  if (const auto check = topology::first_own_check(model, model[builder.id()]); check.known()) {
     for (const auto pool : topology::mesos_pools(model)) add_host_entries_of(builder, pool, check, added);
+  }
 }
 
 /// Lets the container resolve, without DNS, the hosts of its own service and of everything that it depends
@@ -45,11 +46,14 @@ void add_host_entries(ContainerBuilder& builder) {
   std::set<model::HostId> added;
   add_host_entries_of(builder, builder.id(), builder.container.hosts_span, added);
   // Services come first: hosts are usually reached through a service, which is then the better origin.
-  for (const auto kind : {schema::BlockType::service, schema::BlockType::machines})
-    for (const auto& edge : builder.model().edges)
+  for (const auto kind : {schema::BlockType::service, schema::BlockType::machines}) {
+    for (const auto& edge : builder.model().edges) {
       if (edge.from == builder.id() && builder.model()[edge.to].kind == kind &&
-          !builder.model().jobs.contains(edge.to))
+          !builder.model().jobs.contains(edge.to)) {
         add_host_entries_of(builder, edge.to, edge.span, added);
+      }
+    }
+  }
   add_agent_entries(builder, added);
   // A different order would count as a different container definition.
   std::sort(flags.begin() + first, flags.end(), [](const Flag& left, const Flag& right) {
@@ -64,9 +68,11 @@ void add_remote_names(ContainerBuilder& builder) {
     if (!required) continue;
     const auto hosts = model.hosts_of(model.id_of(target));
     std::vector<std::string> except;
-    if (topology::shares_network(model, builder.service(), target))
-      for (const auto host : builder.hosts())
+    if (topology::shares_network(model, builder.service(), target)) {
+      for (const auto host : builder.hosts()) {
         if (std::ranges::count(hosts, host) > 0) except.push_back(model.hosts[host].address);
+      }
+    }
     if (except.size() == builder.hosts().size()) continue;
     for (const auto id : target.on()) {
       const auto& host = model.hosts[*id];
@@ -74,9 +80,10 @@ void add_remote_names(ContainerBuilder& builder) {
                                 target->span, target.on().span(), builder.container.hosts_span};
       auto& names = builder.container.remote_names;
       names.push_back({{"add-host", ShellWord::literal(target->name + ":" + host.address), origins}, except});
-      if (*id == hosts.front())
+      if (*id == hosts.front()) {
         names.push_back(
             {{"label", ShellWord::literal(link_label(target->name) + host.address), origins}, except});
+      }
     }
   }
 }
@@ -121,14 +128,17 @@ void add_networks(ContainerBuilder& builder) {
   auto& container = builder.container;
   const auto joined = topology::networks_of(service);
   container.is_on_cluster_network = std::ranges::count(joined, topology::default_network) > 0;
-  for (const auto list : {service.networks(), service.aliases()})
-    if (list && joined.empty())
+  for (const auto list : {service.networks(), service.aliases()}) {
+    if (list && joined.empty()) {
       return void(builder.sink()
                       .report(catalog::engine_rule, list.span(), "the container joins no Docker network")
                       .with_hint("`networks` and `aliases` need the `bridge` mode and at least one network"));
+    }
+  }
   std::set<std::string> seen;
-  for (const auto name : service.networks())
+  for (const auto name : service.networks()) {
     if (seen.insert(*name).second) add_network(builder, name);
+  }
   if (!container.networks.empty()) {
     std::vector<std::string> names(container.is_on_cluster_network ? 1 : 0,
                                    std::string(topology::default_network));
@@ -140,12 +150,15 @@ void add_networks(ContainerBuilder& builder) {
     builder.flag("label", "org.herdc.networks=" + join(names, ","), std::move(origins));
     container.network_span = service.networks().span();
   }
-  for (const auto alias : service.aliases())
-    if (check_docker_name(builder, alias))
+  for (const auto alias : service.aliases()) {
+    if (check_docker_name(builder, alias)) {
       container.aliases.push_back({ShellWord::literal(*alias), {alias.span()}});
-  if (!container.aliases.empty())
+    }
+  }
+  if (!container.aliases.empty()) {
     builder.flag("label", "org.herdc.aliases=" + join(service.aliases().to_vector(), ","),
                  {service.aliases().span()});
+  }
 }
 
 bool has_only_internal_networks(const ContainerBuilder& builder) {
@@ -176,29 +189,36 @@ bool check_port(const ContainerBuilder& builder, PortView port) {
     return false;
   };
   if (topology::is_private(port)) {
-    if (builder.service().network() == "host")
+    if (builder.service().network() == "host") {
       return report(port.publish(), "with host networking, the process opens the port directly on the host",
                     "use the `bridge` network, or restrict the port with `allow_from`");
+    }
     for (const auto& [name, field] : {std::pair<const char*, model::View>("host_port", port.host_port()),
                                       std::pair<const char*, model::View>("address", port.address()),
-                                      std::pair<const char*, model::View>("allow_from", port.allow_from())})
-      if (field)
+                                      std::pair<const char*, model::View>("allow_from", port.allow_from())}) {
+      if (field) {
         return report(field, fmt::format("`{}` applies only to a published port", name),
                       fmt::format("remove either `{}` or `publish = false`", name));
+      }
+    }
   }
-  if (!topology::is_private(port) && has_only_internal_networks(builder))
+  if (!topology::is_private(port) && has_only_internal_networks(builder)) {
     return report(port, "Docker publishes no port of a container whose networks are all internal",
                   "set `publish = false`, or add \"default\" to `networks`");
-  if (port.allow_from() && port.allow_from().empty())
+  }
+  if (port.allow_from() && port.allow_from().empty()) {
     return report(port.allow_from(), "`allow_from` is an empty list",
                   "list the allowed networks, or set `publish = false` instead");
+  }
   if (!port.last()) return true;
-  if (*port.last() <= *port.listen())
+  if (*port.last() <= *port.listen()) {
     return report(port.last(),
                   fmt::format("the range ends at {}, but starts at {}", *port.last(), *port.listen()),
                   "the last port of a range must be greater than the first");
-  if (port.host_port().value_or(1) + *port.last() - *port.listen() > highest_port)
+  }
+  if (port.host_port().value_or(1) + *port.last() - *port.listen() > highest_port) {
     return report(port.host_port(), "the range on the host would end after port 65535", "lower `host_port`");
+  }
   return true;
 }
 
@@ -231,15 +251,18 @@ void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
   if (!check_port(builder, port)) return;
   // The flag only documents the port. As part of the definition, it replaces a container that is still on the
   // default bridge.
-  if (topology::is_private(port))
+  if (topology::is_private(port)) {
     return builder.flag("expose", fmt::format("{}/{}", port_numbers(port, *port.listen()), *port.protocol()),
                         {port.span()});
-  if (builder.container.ready_port.empty() && is_open_to_peers(builder, port))
+  }
+  if (builder.container.ready_port.empty() && is_open_to_peers(builder, port)) {
     builder.container.ready_port = std::to_string(published_number(port));
+  }
   if (network == "bridge") return publish(builder, port, number);
   const bool remapped = published_number(port) != *port.listen();
-  if (!remapped && !port.address())
+  if (!remapped && !port.address()) {
     return add_restriction(builder, port, ShellWord::literal(model::everywhere));
+  }
   builder.sink()
       .report(catalog::ports_need_bridge, port.span(), network,
               fmt::format("cannot {}: the process opens port {} directly on the host",
@@ -250,19 +273,22 @@ void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
 
 /// Reports the port fields that only Marathon reads.
 void check_app_only_fields(DiagnosticSink& sink, const std::string& name, PortView port) {
-  if (port.service())
+  if (port.service()) {
     sink.report(catalog::port_of_app, port.service().span(), name, "a service port")
         .with_hint("use `host_port` to choose the port on the host")
         .with_fix(diagnostics::replacement_fix(port.service().key_span(), "host_port"));
-  if (port.labels())
+  }
+  if (port.labels()) {
     sink.report(catalog::port_of_app, port.labels().key_span(), name, "labels")
         .with_hint("remove them, or move them to the service's `labels`");
+  }
 }
 
 void report_missing_listen(DiagnosticSink& sink, const std::string& name, PortView port) {
   auto& diagnostic = sink.report(catalog::port_without_number, port.span(), name);
-  if (port.host_port())
+  if (port.host_port()) {
     diagnostic.with_fix(diagnostics::replacement_fix(port.span(), std::to_string(*port.host_port())));
+  }
 }
 
 /// The host ports that services have published so far.
@@ -274,12 +300,13 @@ class PortClaims {
 
   void add_service(model::DeclId id) {
     const model::ServiceView service(model_[id]);
-    for (const auto& [name, port] : service.ports())
+    for (const auto& [name, port] : service.ports()) {
       for (const auto host : service.on()) {
         const auto taken = model::taken_port(model_, service, *port.raw(), *host);
         // Report a conflict once, not on every host.
         if (!taken || taken->last < taken->number || !add(*host, {&*service, *taken, port.span()})) break;
       }
+    }
   }
 
  private:
@@ -305,10 +332,11 @@ class PortClaims {
       const auto& earlier = at->second;
       if (!model::ports_conflict(earlier.port, claim.port)) continue;
       // A component's default port is usually right, so point at the other one.
-      if (claim.is_local() || !earlier.is_local())
+      if (claim.is_local() || !earlier.is_local()) {
         report(host, claim, earlier);
-      else
+      } else {
         report(host, earlier, claim);
+      }
       return false;
     }
     claims_.emplace(std::pair(host, claim.port.number), claim);
@@ -329,8 +357,9 @@ class PortClaims {
             .with_note(at_services ? there.service->span : there.span, "also published by " + title(there))
             .with_hint(is_proxy(here) ? "give one of them a different `port` (`tls.port` for HTTPS)"
                                       : "give one of them a different `host_port`");
-    if (here.service->span == there.service->span && !is_proxy(here) && port.protocol == "tcp")
+    if (here.service->span == there.service->span && !is_proxy(here) && port.protocol == "tcp") {
       diagnostic.with_hint(fmt::format("if one of them is a UDP port, write `\"{}/udp\"`", port.number));
+    }
   }
 
   const model::Model& model_;
@@ -357,20 +386,22 @@ std::string port_numbers(PortView port, std::int64_t first, std::string_view sep
 
 void add_networking(ContainerBuilder& builder) {
   const auto network = builder.service().network();
-  if (network == "bridge")
+  if (network == "bridge") {
     add_host_entries(builder);
-  else
+  } else {
     builder.flag("network", *network, {network.span()});
+  }
   add_networks(builder);
   add_remote_names(builder);
   std::size_t number = 0;
   for (const auto& [name, port] : builder.service().ports()) {
     ++number;
     check_app_only_fields(builder.sink(), name, port);
-    if (port.listen())
+    if (port.listen()) {
       add_port(builder, port, number);
-    else
+    } else {
       report_missing_listen(builder.sink(), name, port);
+    }
   }
 }
 

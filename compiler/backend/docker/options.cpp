@@ -22,10 +22,11 @@ bool is_memory_or_disk(const std::string& path) {
 }
 
 void check_device_path(const ContainerBuilder& builder, model::Typed<std::string> path) {
-  if (path && path->find(':') != std::string::npos)
+  if (path && path->find(':') != std::string::npos) {
     builder.sink()
         .report(catalog::engine_rule, path.span(), "the path of a device cannot contain `:`")
         .with_hint("use another name of the device, such as a link in /dev/serial/by-id");
+  }
 }
 
 void add_devices(ContainerBuilder& builder) {
@@ -34,9 +35,10 @@ void add_devices(ContainerBuilder& builder) {
     check_device_path(builder, device.to());
     for (const auto path : device.host_path().variants()) {
       check_device_path(builder, path);
-      if (is_memory_or_disk(*path))
+      if (is_memory_or_disk(*path)) {
         builder.sink().report(catalog::weakened_isolation, path.span(),
                               fmt::format("the device `{}`", *path));
+      }
     }
     const auto format = [&](const model::Value& value) {
       const auto path = model::word(builder.model(), value);
@@ -53,19 +55,22 @@ void add_gpus(ContainerBuilder& builder) {
   const auto gpus = builder.service().gpus();
   if (!gpus) return;
   const auto count = gpus.count();
-  if (count && count.as_string() != "all" && count.as<std::int64_t>().value_or(0) < 1)
+  if (count && count.as_string() != "all" && count.as<std::int64_t>().value_or(0) < 1) {
     builder.sink().report(catalog::out_of_range, count.span(), "gpus", "a positive integer or \"all\"",
                           fmt::format("`{}`", model::word(builder.model(), *count)));
-  if (gpus.ids() && (count || gpus.ids().empty()))
+  }
+  if (gpus.ids() && (count || gpus.ids().empty())) {
     builder.sink()
         .report(catalog::engine_rule, gpus.ids().span(),
                 count ? "`count` and `ids` are mutually exclusive" : "the list of GPUs is empty")
         .with_hint("select the GPUs either by number or by ID");
+  }
   std::vector<std::string> ids;
   for (const auto id : gpus.ids()) ids.push_back(model::word(builder.model(), *id));
   auto text = ids.empty() ? count.text().value_or("all") : csv_field("device=" + join(ids, ","));
-  if (!gpus.capabilities().empty())
+  if (!gpus.capabilities().empty()) {
     text += "," + csv_field("capabilities=" + join(gpus.capabilities().to_vector(), ","));
+  }
   builder.flag("gpus", text, {gpus.span()});
 }
 
@@ -82,10 +87,12 @@ void add_hostname(ContainerBuilder& builder) {
   constexpr std::size_t longest = 64;  // HOST_NAME_MAX; with a longer name, the container fails to start
   const auto hostname = builder.service().hostname();
   if (!hostname) return;
-  for (const auto name : hostname.variants())
-    if (name->size() > longest)
+  for (const auto name : hostname.variants()) {
+    if (name->size() > longest) {
       builder.sink().report(catalog::out_of_range, name.span(), "hostname", "at most 64 characters long",
                             std::to_string(name->size()));
+    }
+  }
   builder.flag("hostname", builder.word(hostname, "container_hostname", "`hostname`", 16), {hostname.span()});
 }
 
@@ -108,16 +115,19 @@ bool resolves_in_cluster(const ContainerBuilder& builder, const std::string& nam
 void add_extra_hosts(ContainerBuilder& builder) {
   std::size_t number = 0;
   for (const auto& [name, address] : builder.service().extra_hosts()) {
-    for (const auto own : address.variants())
-      if (!is_host_entry_address(*own))
+    for (const auto own : address.variants()) {
+      if (!is_host_entry_address(*own)) {
         builder.sink().report(catalog::bad_text, own.span(), *own, "an IPv4 address",
                               "write an address such as 10.0.0.1, or \"host-gateway\" for the host");
+      }
+    }
     // With two entries for one name, programs would use either address.
-    if (resolves_in_cluster(builder, name))
+    if (resolves_in_cluster(builder, name)) {
       builder.sink()
           .report(catalog::engine_rule, address.key_span(),
                   fmt::format("`{}` already resolves to a host or a service of the cluster", name))
           .with_hint("remove the entry, or use another name");
+    }
     const auto text = builder.word(address, fmt::format("extra_host_{}", ++number), "the address", 16);
     builder.flag("add-host", ShellWord::literal(name + ":") + text, {address.span()});
     builder.flag("label", ShellWord::literal(link_label(name)) + text, {address.span()});
@@ -126,9 +136,10 @@ void add_extra_hosts(ContainerBuilder& builder) {
 
 void add_dns(ContainerBuilder& builder) {
   std::size_t number = 0;
-  for (const auto server : builder.service().dns())
+  for (const auto server : builder.service().dns()) {
     builder.flag("dns", builder.word(server, fmt::format("dns_{}", ++number), "the address", 16),
                  {server.span()});
+  }
 }
 
 }  // namespace

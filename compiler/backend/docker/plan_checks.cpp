@@ -79,9 +79,11 @@ std::string empty_directory(const std::string& directory) {
 bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
   const auto& old_name = context.service_renames.old_name(mount.service());
   const HostMount* old_mount = nullptr;
-  for (const auto& other : mount.old)
-    if (mount.before.model[other.service].name == old_name && other.container == mount.now.container)
+  for (const auto& other : mount.old) {
+    if (mount.before.model[other.service].name == old_name && other.container == mount.now.container) {
       old_mount = &other;
+    }
+  }
   if (old_mount == nullptr || old_mount->path == mount.now.path) return false;
   const std::set volumes = {mount.before.model[old_mount->volume].name};
   if (!protects_data(context.scope, mount.service(), volumes)) return false;
@@ -130,8 +132,9 @@ class UnmountCheck {
       if (service == services.end() || is_mounted(old_mount, service->second, now_[host.index])) continue;
       const std::set volumes = {before_.model[old_mount.volume].name};
       if (!protects_data(scope_, service->first, volumes)) continue;
-      if (!reported_.emplace(service->second, old_mount.container).second)
+      if (!reported_.emplace(service->second, old_mount.container).second) {
         continue;  // report once for all hosts
+      }
       sink_
           .report(catalog::data_left_behind, after_.model[service->second].span, service->first,
                   empty_directory(old_mount.container), fmt::format("in `{}`", old_mount.path))
@@ -164,8 +167,9 @@ bool replicates_data(const model::Model& model, model::ServiceView service, cons
   const auto ensemble = topology::ensemble_of(model, service);
   if (ensemble && (ensemble->quorum_env.empty() || hosts.loses_quorum())) return true;
   if (model::replication_of(model, *service).mode == model::Replication::Mode::replicated &&
-      !hosts.kept.empty())
+      !hosts.kept.empty()) {
     return true;
+  }
   return service.rolling_update() && hosts.kept.size() > hosts.removed.size();
 }
 
@@ -195,16 +199,20 @@ std::vector<DirectoryMove> moved_directories(const backend::Revision& before, co
                                              const MembershipChange& hosts) {
   std::map<std::string, HostMount> old_mounts;  // by mount point
   std::set<std::string> taken;
-  for (const auto& mounted : mounts_on(mounts.old, hosts.removed.front()))
-    if (before.model[mounted.service].name == service.old_name)
+  for (const auto& mounted : mounts_on(mounts.old, hosts.removed.front())) {
+    if (before.model[mounted.service].name == service.old_name) {
       old_mounts.emplace(mounted.container, mounted);
+    }
+  }
   for (const auto& mounted : mounts_on(mounts.old, hosts.added.front())) taken.insert(mounted.path);
   std::vector<DirectoryMove> directories;
-  for (const auto& mounted : mounts_on(mounts.now, hosts.added.front()))
+  for (const auto& mounted : mounts_on(mounts.now, hosts.added.front())) {
     if (const auto old = old_mounts.find(mounted.container);
         after.model[mounted.service].name == service.now && old != old_mounts.end() &&
-        !taken.contains(mounted.path))
+        !taken.contains(mounted.path)) {
       directories.push_back({old->second.path, mounted.path, before.model[old->second.volume].name});
+    }
+  }
   return directories;
 }
 
@@ -216,8 +224,9 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
     const auto& old_name = context.service_renames.old_name(service->name);
     const auto hosts =
         topology::membership_change(before.model, after.model, service->name, context.host_renames, old_name);
-    if (hosts.added.empty() || hosts.removed.empty() || replicates_data(after.model, service, hosts))
+    if (hosts.added.empty() || hosts.removed.empty() || replicates_data(after.model, service, hosts)) {
       continue;
+    }
     const auto directories = moved_directories(before, after, mounts, {service->name, old_name}, hosts);
     std::set<std::string> volumes;
     std::vector<std::string> empty, copies;
@@ -242,14 +251,16 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
 void check_abandoned_volumes(const backend::PlanContext& context, const DataMountsDiff& mounts) {
   const auto &before = context.before.model, &after = context.after.model;
   std::map<std::string, std::set<model::DeclId>> writers;  // by volume
-  for (const auto& [host, own] : mounts.now)
+  for (const auto& [host, own] : mounts.now) {
     for (const auto& mounted : own) writers[after[mounted.volume].name].insert(mounted.service);
+  }
   const auto needs_data = [&](model::ServiceView service, const HostMount& old) {
     using enum model::Replication::Mode;
     const auto mode = model::replication_of(after, *service).mode;
     if (topology::find_by_name(before, schema::BlockType::service,
-                               context.service_renames.old_name(service->name)) == nullptr)
+                               context.service_renames.old_name(service->name)) == nullptr) {
       return true;
+    }
     return service->name == before[old.service].name && mode != stateless && mode != replicated &&
            !service.rolling_update() && !topology::ensemble_of(after, service);
   };
@@ -295,16 +306,18 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
   }
   warning.with_hint(
       "keep the old name; if it is the same host, claim it with `herdc deploy --take-over HOST`");
-  for (const auto& service : hosts.ensembles)
+  for (const auto& service : hosts.ensembles) {
     warning.with_hint(fmt::format(
         "on the same host, `{0}` also finds the old member ID on disk: remove its container, directories and "
         "marker files there, then run `core/{0}.sh --init-volume`; the other members restore the data",
         service));
-  for (const auto& service : hosts.logs)
+  }
+  for (const auto& service : hosts.logs) {
     warning.with_hint(
         fmt::format("if a different host took over the address, `{}` loses its replicated log because too "
                     "few replicas remain",
                     service));
+  }
 }
 
 /// Records the ensembles of which the host in `rename` is a member under both of its names.
@@ -317,11 +330,13 @@ void add_affected_ensembles(const backend::Transition& transition, const topolog
     const auto members = topology::membership_change(before, after, service->name);
     if (members.count_renamed(rename) == 0) continue;
     // The excluded cases are errors: HERD7041 and HERD7042.
-    if (ensemble->changes_members_live && !members.loses_state(transition.host_renames))
+    if (ensemble->changes_members_live && !members.loses_state(transition.host_renames)) {
       hosts.ensembles.insert(service->name);
+    }
     if (!ensemble->quorum_env.empty() && members.loses_quorum() &&
-        !topology::membership_change(before, after, service->name, transition.host_renames).loses_quorum())
+        !topology::membership_change(before, after, service->name, transition.host_renames).loses_quorum()) {
       hosts.logs.insert(service->name);
+    }
   }
 }
 
@@ -334,9 +349,11 @@ void check_data_changes(const backend::PlanContext& context) {
   std::set<model::DeclId> misplaced;  // report once for all hosts
   std::set<std::pair<model::DeclId, std::string>> moved;
   UnmountCheck unmounted(context);
-  for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i)
-    if (const auto known = old.find(after.model.hosts[model::HostId{i}].name); known != old.end())
+  for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i) {
+    if (const auto known = old.find(after.model.hosts[model::HostId{i}].name); known != old.end()) {
       unmounted.check(model::HostId{i}, known->second);
+    }
+  }
   const auto new_mounts = data_mounts_by_host(after.model);
   check_host_moves(context, {old, new_mounts});
   for (const auto& [host, mounts] : new_mounts) {
@@ -350,8 +367,9 @@ void check_data_changes(const backend::PlanContext& context) {
     }
   }
   // The checks above explain the common cases better, and one cause gets one error.
-  if (sink.find(catalog::data_left_behind.code) == nullptr)
+  if (sink.find(catalog::data_left_behind.code) == nullptr) {
     check_abandoned_volumes(context, {old, new_mounts});
+  }
 }
 
 void check_host_renames(const backend::PlanContext& context) {
@@ -371,9 +389,10 @@ void check_host_renames(const backend::PlanContext& context) {
 
 void check_recorded_builds(const backend::PlanContext& context) {
   for (const auto& [id, image] : context.after.images.contexts) {
-    if (std::ranges::all_of(image.builds,
-                            [&](const auto& entry) { return entry.second.context == image.checkout_digest; }))
+    if (std::ranges::all_of(
+            image.builds, [&](const auto& entry) { return entry.second.context == image.checkout_digest; })) {
       continue;
+    }
     const auto& declaration = context.after.model[id];
     context.sink
         .report(catalog::image_out_of_date, declaration.span, declaration.name,

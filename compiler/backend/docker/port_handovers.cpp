@@ -23,11 +23,15 @@ struct BoundPort {
 /// Returns the host ports of all services, keyed by host name.
 std::map<std::string, std::vector<BoundPort>> bound_ports_by_host(const model::Model& model) {
   std::map<std::string, std::vector<BoundPort>> bound;
-  for (const auto id : model.of_kind(schema::BlockType::service))
-    for (const auto& [name, entry] : model::ServiceView(model[id]).ports().items())
-      for (const auto host : model.hosts_of(id))
-        if (auto port = model::taken_port(model, model[id], entry, host))
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
+    for (const auto& [name, entry] : model::ServiceView(model[id]).ports().items()) {
+      for (const auto host : model.hosts_of(id)) {
+        if (auto port = model::taken_port(model, model[id], entry, host)) {
           bound[model.hosts[host].name].push_back({model[id].name, std::move(*port)});
+        }
+      }
+    }
+  }
   return bound;
 }
 
@@ -39,12 +43,15 @@ struct Handover {
 
 std::vector<Handover> handovers(const std::vector<BoundPort>& old, const std::vector<BoundPort>& now) {
   std::vector<Handover> all;
-  for (const auto& before : old)
-    for (const auto& after : now)
-      if (before.service != after.service && model::ports_conflict(before.port, after.port))
+  for (const auto& before : old) {
+    for (const auto& after : now) {
+      if (before.service != after.service && model::ports_conflict(before.port, after.port)) {
         all.push_back(
             {after.service, before.service,
              fmt::format("{}/{}", std::max(before.port.number, after.port.number), after.port.protocol)});
+      }
+    }
+  }
   return all;
 }
 
@@ -71,8 +78,9 @@ struct ServicePlacement {
   explicit ServicePlacement(const backend::Revision& revision) {
     for (const auto id : revision.graph.start_order) {
       start_positions.emplace(revision.model[id].name, start_positions.size());
-      for (const auto host : revision.model.hosts_of(id))
+      for (const auto host : revision.model.hosts_of(id)) {
         by_host[revision.model.hosts[host].name].insert(revision.model[id].name);
+      }
     }
   }
 };
@@ -105,11 +113,13 @@ class HandoverGroup {
   NameList commands() const {
     NameList commands;
     std::set<std::string> owners;
-    for (const auto& one : handovers_)
-      if (on_host_.contains(one.owner))
+    for (const auto& one : handovers_) {
+      if (on_host_.contains(one.owner)) {
         owners.insert(one.owner);
-      else if (const auto command = removal_command(one.owner); !contains(commands, command))
+      } else if (const auto command = removal_command(one.owner); !contains(commands, command)) {
         commands.push_back(command);
+      }
+    }
     auto waiting = in_start_order();
     while (!waiting.empty()) {
       auto next = std::find_if(waiting.begin(), waiting.end(),
@@ -141,9 +151,11 @@ class HandoverGroup {
 
   NameList in_start_order() const {
     std::set<std::string> services;
-    for (const auto& one : handovers_)
-      for (const auto& name : {one.receiver, one.owner})
+    for (const auto& one : handovers_) {
+      for (const auto& name : {one.receiver, one.owner}) {
         if (on_host_.contains(name)) services.insert(name);
+      }
+    }
     NameList sorted(services.begin(), services.end());
     std::sort(sorted.begin(), sorted.end(),
               [&](const auto& a, const auto& b) { return start_positions_.at(a) < start_positions_.at(b); });
@@ -154,8 +166,9 @@ class HandoverGroup {
   std::set<std::string> blocking_owners(const std::string& service,
                                         const std::set<std::string>& owners) const {
     std::set<std::string> found;
-    for (const auto& one : handovers_)
+    for (const auto& one : handovers_) {
       if (one.receiver == service && owners.contains(one.owner)) found.insert(one.owner);
+    }
     return found;
   }
 
@@ -203,10 +216,11 @@ void check_port_handovers(const backend::PlanContext& context) {
     const bool is_renamed = !old.start_positions.contains(receiver) && !now.start_positions.contains(owner);
     auto& found =
         context.sink.report(catalog::port_still_in_use, service.span, receiver, owner, conflict.port);
-    for (const auto& [commands, hosts] : conflict.hosts)
+    for (const auto& [commands, hosts] : conflict.hosts) {
       found.with_hint(fmt::format("{}on {}{}: {}", is_renamed ? "keep the old name; or, " : "",
                                   hosts.size() > 1 ? "each of " : "", backend::describe_hosts(hosts),
                                   join(commands, ", then ")));
+    }
   }
 }
 

@@ -21,11 +21,12 @@ using runtime::literals;
 void add_rows(artifact::Lines& lines, const std::vector<Row>& rows) {
   std::vector<std::string> qualified;
   std::vector<Span> origins;
-  for (const auto& row : rows)
+  for (const auto& row : rows) {
     if (row.host.find('.') != std::string::npos) {
       qualified.push_back(row.host);
       origins.insert(origins.end(), row.origins.begin(), row.origins.end());
     }
+  }
   if (!qualified.empty()) lines.add("qualified_hosts=" + literals(qualified), origins);
   lines.add("at_host() {").add("  case $1 in");
   for (const auto& row : rows) {
@@ -64,25 +65,33 @@ void add_names(artifact::Lines& lines, const Container& container) {
   lines.add("image=" + literal(container.image), container.image_span);
   add_builds(lines, "recorded", container.builds, {container.image_span});
   lines.add("hosts=" + literals(hosts), container.hosts_span);
-  if (!container.former_hosts.empty())
+  if (!container.former_hosts.empty()) {
     lines.add("former_hosts=" + literals(container.former_hosts),
               {container.hosts_span, container.cluster_span});
-  if (!container.ready_port.empty())
+  }
+  if (!container.ready_port.empty()) {
     lines.add("ready_port=" + container.ready_port, {container.ports_span, container.network_span});
-  if (container.is_on_cluster_network)
+  }
+  if (container.is_on_cluster_network) {
     lines.add("cluster_network=" + literal(network_name(container)),
               {container.cluster_span, container.network_span});
+  }
   for (const auto& [name, words] :
-       {std::pair("networks", &container.networks), std::pair("aliases", &container.aliases)})
+       {std::pair("networks", &container.networks), std::pair("aliases", &container.aliases)}) {
     for (const auto& word : *words) lines.add(fmt::format("{}+=({})", name, word.text.text()), word.origins);
-  for (const auto& word : container.adopts)
+  }
+  for (const auto& word : container.adopts) {
     lines.add(fmt::format("adopts+=({})", word.text.text()), word.origins);
-  if (container.settle_seconds != default_settle_seconds)
+  }
+  if (container.settle_seconds != default_settle_seconds) {
     lines.add(fmt::format("settle_seconds={}", container.settle_seconds), container.ready_span);
-  for (const auto& [name, span] : container.init_variables)
+  }
+  for (const auto& [name, span] : container.init_variables) {
     lines.add("init_env+=" + literals({name}), {span, container.image_span});
-  if (!container.missing_pins.empty())
+  }
+  if (!container.missing_pins.empty()) {
     image::add_missing_pins(lines, {{container.service, container.missing_pins, container.image_span}});
+  }
 }
 
 void add_configuration(artifact::Lines& lines, const ReloadedFiles& configuration) {
@@ -94,10 +103,11 @@ void add_configuration(artifact::Lines& lines, const ReloadedFiles& configuratio
   auto origins = configuration.file_origins;
   origins.insert(origins.begin(), configuration.span);
   lines.add("config_files=" + literals(configuration.files), origins);
-  if (configuration.mounts.empty())
+  if (configuration.mounts.empty()) {
     add("config_directory", literal(configuration.directory));
-  else
+  } else {
     add("config_mounts", literals(configuration.mounts));
+  }
   if (!configuration.validate.empty()) add("config_validate", literals(configuration.validate));
   if (!configuration.verify.empty()) add("config_verify", literals(configuration.verify));
   if (!configuration.signal.empty()) add("config_reload", literal(configuration.signal));
@@ -118,8 +128,9 @@ void add_secrets(artifact::Lines& lines, const std::vector<Secret>& secrets) {
   lines.add("", origins).add("# Secrets that the container reads as /run/secrets/NAME.", origins);
   lines.add("secret_names=" + literals(names), origins);
   lines.add("secret_files=(", origins);
-  for (const auto& secret : secrets)
+  for (const auto& secret : secrets) {
     lines.add("  " + secret.path.text() + source_comment(secret), secret.origins);
+  }
   lines.add(")", origins);
 }
 
@@ -133,17 +144,20 @@ void add_secret_variable(artifact::Lines& lines, const Container& container, con
         origins);
   };
   const auto& first = variable.secrets.front();
-  if (std::ranges::all_of(variable.secrets, [&](const auto& other) { return other.name == first.name; }))
+  if (std::ranges::all_of(variable.secrets, [&](const auto& other) { return other.name == first.name; })) {
     return add(first, "", {});
-  for (std::size_t i = 0; i < container.rows.size(); ++i)
+  }
+  for (std::size_t i = 0; i < container.rows.size(); ++i) {
     add(variable.secrets[i], "[[ $address != " + literal(container.rows[i].address) + " ]] || ",
         container.rows[i].origins);
+  }
 }
 
 void add_secret_variables(artifact::Lines& lines, const Container& container) {
   std::vector<Span> origins;
-  for (const auto& variable : container.secret_variables)
+  for (const auto& variable : container.secret_variables) {
     origins.push_back(variable.secrets[0].origins.back());
+  }
   for (const auto& part : container.secret_parts) origins.push_back(part.origins.front());
   lines.add("  secret_env=() secret_env_files=()", origins);
   for (const auto& variable : container.secret_variables) add_secret_variable(lines, container, variable);
@@ -153,9 +167,11 @@ void add_secret_variables(artifact::Lines& lines, const Container& container) {
 void add_templates(artifact::Lines& lines, const Container& container) {
   for (const auto& [name, templates] : {std::pair{"env", &container.assembled_env},
                                         {"args", &container.assembled_args},
-                                        {"files", &container.assembled_files}})
-    for (const auto& word : *templates)
+                                        {"files", &container.assembled_files}}) {
+    for (const auto& word : *templates) {
       lines.add(fmt::format("assembled_{}+=({}) # contains a secret", name, word.text.text()), word.origins);
+    }
+  }
 }
 
 void add_program(artifact::Lines& lines, std::string_view name, const std::vector<Word>& words, Span span) {
@@ -212,8 +228,9 @@ void add_flags(artifact::Lines& lines, const Container& container) {
 
 void add_restrictions(artifact::Lines& lines, const std::vector<Restriction>& restrictions) {
   std::vector<Span> origins;
-  for (const auto& restriction : restrictions)
+  for (const auto& restriction : restrictions) {
     origins.insert(origins.end(), restriction.target.origins.begin(), restriction.target.origins.end());
+  }
   lines.add("", origins).add("# Restricted ports, each with the networks that may connect to it.", origins);
   lines.add("restrictions() {", origins).add("  local -a clients", origins);
   for (const auto& [port, target, clients] : restrictions) {
@@ -230,14 +247,16 @@ void add_container(artifact::Lines& lines, const Container& container) {
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
   add_templates(lines, container);
   if (container.gate && !container.gate->words.empty()) add_gate(lines, *container.gate);
-  if (const auto& check = container.leader_check; !check.empty())
+  if (const auto& check = container.leader_check; !check.empty()) {
     add_program(lines, "leader_check", check, check.front().origins.front());
+  }
   add_table(lines, container);
   add_directories(lines, container);
   if (!container.restrictions.empty()) add_restrictions(lines, container.restrictions);
   lines.add("").add("# Arguments for `docker create`.").add("definition() {");
-  if (!container.secret_variables.empty() || !container.secret_parts.empty())
+  if (!container.secret_variables.empty() || !container.secret_parts.empty()) {
     add_secret_variables(lines, container);
+  }
   add_flags(lines, container);
   if (!container.args.empty()) add_words(lines, "args", container.args);
   lines.add("}");
@@ -338,8 +357,9 @@ artifact::Lines deploy_script(Span cluster) {
   lines.add("").add("deployment=${1-} identity=${2-}");
   for (const auto text :
        parts({"messages", "report", "capture"}, {"log", "owner", "inventory", "takeover", "deploy", "probe",
-                                                 "proxy", "drain", "maintenance", "reinstall", "adoption"}))
+                                                 "proxy", "drain", "maintenance", "reinstall", "adoption"})) {
     lines.add("").add(text);
+  }
   lines.add("").add("deploy_main \"$@\"");
   return lines;
 }
@@ -371,9 +391,10 @@ artifact::Lines group_script(const GroupServices& group) {
 artifact::Lines group_entry(const GroupServices::Service& service) {
   auto lines = entry_head(service.origins.front(), "A service and its hosts.");
   lines.add("services+=(" + literal(service.name + " " + join(service.hosts, " ")) + ")");
-  if (!service.after.empty())
+  if (!service.after.empty()) {
     lines.add(fmt::format("comes_after[{}]={}", literal(service.name),
                           literal(fmt::format("{}", fmt::join(service.after, " ")))));
+  }
   if (service.runs_once) lines.add("blocking_jobs+=(" + literal(service.name) + ")");
   return artifact::Lines(service.origins.front()).append(lines, service.origins);
 }
@@ -417,12 +438,14 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
             {host_setup.span, host_setup.architecture_span});
   lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
   const auto entries = hosts_entries(host_setup.machines, host_setup.domain);
-  for (std::size_t i = 0; i < entries.size(); ++i)
+  for (std::size_t i = 0; i < entries.size(); ++i) {
     lines.add("  " + literal(entries[i]), {host_setup.machines[i].span, host_setup.domain_span});
+  }
   lines.add(")");
   lines.add("").add("directories=(");
-  for (const auto& directory : host_setup.directories)
+  for (const auto& directory : host_setup.directories) {
     lines.add("  " + literal(directory.path), directory.span);
+  }
   lines.add(")").add("");
   auto rows = rows_of(host_setup.hosts);
   if (const auto& agent = host_setup.agent) {
@@ -439,8 +462,9 @@ artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& iden
   add_library(lines.add(""));
   std::vector spans{host_setup.span, host_setup.cluster_span};
   spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
-  if (!host_setup.boot_unit.empty())
+  if (!host_setup.boot_unit.empty()) {
     lines.add("", spans).add("boot_unit=" + literal(host_setup.boot_unit), spans);
+  }
   lines.add("").add("prepare_main \"$@\"");
   return lines;
 }

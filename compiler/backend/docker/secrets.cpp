@@ -35,11 +35,13 @@ Secret describe(ContainerBuilder& builder, SecretView secret, Span use) {
     return Secret{secret->name, ShellWord::literal(""), source, std::move(origins)};
   };
   if (const auto variable = secret.from_env()) return delivered("from_env " + *variable, {variable.span()});
-  if (const auto command = secret.command())
+  if (const auto command = secret.command()) {
     return delivered("command " + join(command.to_vector(), " "), {command.span()});
-  if (const auto vault = secret.vault())
+  }
+  if (const auto vault = secret.vault()) {
     return delivered("vault " + vault.file()->path + (vault.key() ? ", key " + *vault.key() : ""),
                      {vault.span(), vault.file().span(), vault.key().span()});
+  }
   const auto file = secret.file();
   if (!file) return delivered("", {});  // A proxy can inherit an invalid secret from its scheduler.
   return {secret->name, builder.word(file, "secret", "the path", 16), "", {use, file.span()}};
@@ -61,8 +63,9 @@ bool has_inline_vault(std::string_view text, const std::string& key) {
 void add_secret_files(ContainerBuilder& builder) {
   for (const auto reference : builder.service().secrets()) {
     const SecretView secret(builder.model()[*reference]);
-    if (check_available(builder, secret, reference.span()))
+    if (check_available(builder, secret, reference.span())) {
       builder.container.secrets.push_back(describe(builder, secret, reference.span()));
+    }
   }
 }
 
@@ -72,11 +75,14 @@ void add_template(ContainerBuilder& builder, model::View value, const std::strin
   if (std::ranges::none_of(variants, model::is_template)) return;
   templates.push_back({ShellWord::literal(name), {value.span(), value.key_span()}});
   auto& parts = builder.container.secret_parts;
-  for (const auto own : variants)
-    for (const auto secret : model::secrets_in(builder.model(), own))
+  for (const auto own : variants) {
+    for (const auto secret : model::secrets_in(builder.model(), own)) {
       if (std::ranges::count(parts, secret->name, &Secret::name) == 0 &&
-          check_available(builder, secret, value.span()))
+          check_available(builder, secret, value.span())) {
         parts.push_back(describe(builder, secret, value.span()));
+      }
+    }
+  }
 }
 
 bool add_secret_variable(ContainerBuilder& builder, const std::string& name, model::AnyView value) {
@@ -113,10 +119,11 @@ void check_vault_files(const model::Model& model, DiagnosticSink& sink) {
     }
     auto& diagnostic = sink.report(catalog::unencrypted_vault, vault.file().span(), path)
                            .with_hint(fmt::format("run `ansible-vault encrypt {}`", path));
-    if (key)
+    if (key) {
       diagnostic.with_label(fmt::format("it has no `!vault` value for `{}` either", *key))
           .with_hint(
               fmt::format("or add the output of `ansible-vault encrypt_string --stdin-name {}`", *key));
+    }
   }
 }
 

@@ -24,8 +24,9 @@ constexpr auto repeatable_flags =
 /// Returns `word` with the variables of the host table replaced by their values in `row`.
 std::string text_at(const ShellWord& word, const Row& row) {
   auto text = replace_all(word.text(), ShellWord::variable("address").text(), row.address);
-  for (const auto& [column, value] : row.columns)
+  for (const auto& [column, value] : row.columns) {
     text = replace_all(text, ShellWord::variable(column).text(), ShellWord::literal(value).text());
+  }
   return text;
 }
 
@@ -58,15 +59,17 @@ class Flags {
       const bool is_list = counts[name] > 1 || std::ranges::count(repeatable_flags, name) > 0;
       (is_list ? lists_[name] : single_).push_back(&flag);
     }
-    for (const auto& [name, flags] : lists_)
+    for (const auto& [name, flags] : lists_) {
       if (std::ranges::none_of(flags, may_vary)) common_.emplace(name, list_at(name, {}));
+    }
   }
 
   void add_at(const Row& row, std::vector<Property>& properties) const {
     if (!has_network_) properties.push_back({"network", "bridge", Effect::replace, container_.span});
     for (const auto* flag : single_) properties.push_back(property_of(*flag, row));
-    for (const auto& [name, flags] : lists_)
+    for (const auto& [name, flags] : lists_) {
       properties.push_back(common_.contains(name) ? common_.at(name) : list_at(name, row));
+    }
   }
 
  private:
@@ -95,8 +98,9 @@ void add_image(const Container& container, const image::Context* image, std::vec
         {std::move(name), std::move(value), Effect::replace, container.image_span, {}, true});
   };
   std::vector<std::string> ids;
-  for (const auto& [architecture, build] : container.builds)
+  for (const auto& [architecture, build] : container.builds) {
     ids.push_back(build.context == image->checkout_digest ? build.id : "(next build)");
+  }
   properties.push_back({"image", container.image, Effect::replace, container.image_span});
   add_if_known("image-id", join(ids, " "));
   add_if_known("image context", !ids.empty() || image == nullptr ? "" : image->checkout_digest.substr(0, 19));
@@ -114,14 +118,16 @@ std::string source_of(const Secret& secret) {
 
 /// The value of a secret is unknown until it is deployed, so a new source counts as a new value.
 void add_secrets(const Container& container, const Row& row, std::vector<Property>& properties) {
-  for (const auto& secret : container.secrets)
+  for (const auto& secret : container.secrets) {
     properties.push_back(backend::property("secret " + secret.name, source_of(secret),
                                            effect_of_files(container), secret.origins));
+  }
   const bool is_in_definition = !container.assembled_env.empty() || !container.assembled_args.empty();
-  for (const auto& secret : container.secret_parts)
+  for (const auto& secret : container.secret_parts) {
     properties.push_back(backend::property("secret " + secret.name + " in a string", source_of(secret),
                                            is_in_definition ? Effect::replace : effect_of_files(container),
                                            secret.origins));
+  }
   for (const auto& variable : container.secret_variables) {
     const auto& secret = variable.secrets[static_cast<std::size_t>(&row - container.rows.data())];
     properties.push_back(backend::property("env " + variable.name,
@@ -135,12 +141,14 @@ void add_secrets(const Container& container, const Row& row, std::vector<Propert
 std::vector<std::string> configuration_files(const Container& container, const backend::TreeDiff& compared) {
   std::vector<std::string> files;
   for (const auto& path : container.configuration->files) {
-    if (!path.ends_with('/'))
+    if (!path.ends_with('/')) {
       files.push_back(path);
-    else
+    } else {
       for (auto file = compared.changed.lower_bound(path);
-           file != compared.changed.end() && file->starts_with(path); ++file)
+           file != compared.changed.end() && file->starts_with(path); ++file) {
         files.push_back(*file);
+      }
+    }
   }
   return files;
 }
@@ -163,13 +171,15 @@ void add_configuration(const Container& container, const Row& row, const backend
 /// Adds the names of other services and the firewall rules; see scripts/names.sh and scripts/network.sh.
 void add_network(const Container& container, const Row& row, std::vector<Property>& properties) {
   backend::LineList names;
-  for (const auto& [flag, except] : container.remote_names)
+  for (const auto& [flag, except] : container.remote_names) {
     if (std::ranges::count(except, row.address) == 0) {
-      if (flag.name == "add-host")
+      if (flag.name == "add-host") {
         names.add(flag.value.text(), flag.origins);
-      else
+      } else {
         properties.push_back(property_of(flag));
+      }
     }
+  }
   const auto first = names.text.empty() ? container.span : origin_of(names.origins[0]);
   properties.push_back(backend::property("service names", std::move(names), Effect::update_in_place, first));
   for (const auto& [port, target, clients] : container.restrictions) {
@@ -195,8 +205,9 @@ void add_script_settings(const Container& container, std::vector<Property>& prop
     add("rolling_update.gate", joined(container.gate->words), container.gate->span);
     add("rolling_update.members", joined(container.gate->members), container.gate->span);
   }
-  if (const auto& check = container.leader_check; !check.empty())
+  if (const auto& check = container.leader_check; !check.empty()) {
     add("leader_check", joined(check), check.front().origins.front());
+  }
   add("ready", std::to_string(container.settle_seconds) + " s", container.ready_span);
   for (const auto& directory : container.directories) {
     auto text = directory.owner + " " + directory.mode;
@@ -256,8 +267,9 @@ void add_service(const Container& container, const image::Context* image, const 
 void add_members(const Container& container, backend::State& state) {
   if (!container.gate || container.gate->members.empty()) return;
   backend::LineList hosts;
-  for (const auto& row : container.rows)
+  for (const auto& row : container.rows) {
     hosts.add(row.host, std::array{container.hosts_span, origin_of(row.origins)});
+  }
   state.push_back(
       {"members of",
        container.service,
@@ -279,11 +291,12 @@ void add_image(const model::Declaration& declaration, const image::Context& cont
   const auto directory = "images/" + declaration.name + "/";
   Resource image{"image", declaration.name, "", span, false, {}};
   image.properties.push_back(registry);
-  for (const auto& flag : context.flags)
+  for (const auto& flag : context.flags) {
     image.properties.push_back({flag.name, flag.value, Effect::replace, flag.span});
+  }
   image.properties.push_back(
       {"context", context.checkout_digest.substr(0, 19), Effect::replace, span, {}, true});
-  if (compared.differs_below(directory))
+  if (compared.differs_below(directory)) {
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file) {
       image.properties.push_back({file->first, "", Effect::replace, span, backend::lines_of(file->second)});
@@ -292,6 +305,7 @@ void add_image(const model::Declaration& declaration, const image::Context& cont
                                                    {span, model::ImageView(declaration).steps().span()}));
       image.properties.back().may_be_unknown = true;
     }
+  }
   state.push_back(std::move(image));
 }
 
@@ -305,27 +319,31 @@ Property hosts_file(const model::Model& model) {
   const auto domain = model::ClusterView(model[model.cluster]).domain();
   std::vector<HostAddress> hosts;
   std::vector<Span> address_spans;
-  for (const auto group : groups(model))
-    for (const auto id : model.hosts_of(group))
+  for (const auto group : groups(model)) {
+    for (const auto id : model.hosts_of(group)) {
       if (const auto& host = model.hosts[id]; !host.address.empty()) {
         hosts.push_back({host.name, host.address, host.span});
         address_spans.push_back(address_span(model[group]));
       }
+    }
+  }
   const auto entries = hosts_entries(hosts, domain.value_or(""));
   backend::LineList lines;
-  for (std::size_t i = 0; i < entries.size(); ++i)
+  for (std::size_t i = 0; i < entries.size(); ++i) {
     lines.add(entries[i], std::array{hosts[i].span, address_spans[i], domain.span()});
+  }
   return backend::property("/etc/hosts", std::move(lines), Effect::update_in_place, {});
 }
 
 /// Returns the start order on each host, such as "zookeeper, mesos-master", indexed by `HostId`.
 std::vector<std::string> start_orders(const backend::Input& input) {
   std::vector<std::string> orders(input.model.hosts.size());
-  for (const auto service : input.graph.start_order)
+  for (const auto service : input.graph.start_order) {
     for (const auto host : input.model.hosts_of(service)) {
       auto& order = orders[host.index];
       order += (order.empty() ? "" : ", ") + input.model[service].name;
     }
+  }
   return orders;
 }
 
@@ -345,9 +363,11 @@ std::optional<Property> boot_unit_property(const model::Declaration& machines, c
     if (file->first.ends_with(".sh")) continue;
     exists = true;
     const auto all = split(file->second.bytes, "\n");
-    for (std::size_t i = 0; i < all.size(); ++i)
-      if (all[i].starts_with("RequiresMountsFor=") || all[i].starts_with("WantedBy="))
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (all[i].starts_with("RequiresMountsFor=") || all[i].starts_with("WantedBy=")) {
         lines.add(all[i], file->second.origins[i]);
+      }
+    }
   }
   if (!exists) return std::nullopt;
   auto property = backend::property(std::string(boot_unit_prefix) + machines.name, std::move(lines),
@@ -365,12 +385,14 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
   std::vector<Property> properties;
   if (compared.differs_below(directory)) {
     properties.push_back(all.names);
-    for (const auto path : directories_of(machines))
+    for (const auto path : directories_of(machines)) {
       properties.push_back(
           {"directory " + *path, "set", Effect::update_in_place, path.span(), {}, false, true});
-    if (const auto agent = agent_restriction(model, group))
+    }
+    if (const auto agent = agent_restriction(model, group)) {
       properties.push_back(backend::property("allow_from", join(agent->clients, " "), Effect::update_in_place,
                                              agent->origins));
+    }
     if (auto unit = boot_unit_property(machines, compared.tree)) properties.push_back(std::move(*unit));
   }
   const auto up = "core/" + machines.name + "-up";
@@ -378,9 +400,10 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
   for (const auto host : model.hosts_of(group)) {
     state.push_back(
         {"machines", machines.name, model.hosts[host].name, model.hosts[host].span, false, properties});
-    if (has_order)
+    if (has_order) {
       state.back().properties.push_back(
           {backend::start_order_property, all.start_orders[host.index], Effect::none, machines.span});
+    }
   }
 }
 
@@ -393,13 +416,15 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
     const auto container = build_container(model, input.images, id, ignored);
     const auto image = input.images.contexts.find(*model::ServiceView(model[id]).image());
     add_service(container, image == input.images.contexts.end() ? nullptr : &image->second, compared, state);
-    if (const auto job = model::job_of(model, model[id]))
+    if (const auto job = model::job_of(model, model[id])) {
       state.back() = job_resource(std::move(state.back()), job, input.images);
+    }
     add_members(container, state);
   }
   const auto registry = registry_of(model);
-  for (const auto& [id, context] : input.images.contexts)
+  for (const auto& [id, context] : input.images.contexts) {
     add_image(model[id], context, registry, compared, state);
+  }
   const SharedProperties all{hosts_file(model), start_orders(input)};
   for (const auto group : groups(model)) add_machines(input, group, all, compared, state);
 }

@@ -39,8 +39,9 @@ bool writes_to(const model::Model& model, model::ServiceView service, VolumeView
     const auto other = model::as<VolumeView>(model, mount.volume());
     const auto path = other.host_path();
     if (&*other != &*volume &&
-        !(path && volume.host_path() && model::same(*path.raw(), *volume.host_path().raw())))
+        !(path && volume.host_path() && model::same(*path.raw(), *volume.host_path().raw()))) {
       continue;
+    }
     origins.push_back(mount.span());
     writes |= !mount.read_only().is_true();
   }
@@ -134,15 +135,18 @@ Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView
                               builder.word(mount_point, fmt::format("disk_{}", number), "the path", 16));
     directory.origins.push_back(mount_point.span());
   }
-  if (const auto type = model::volume_type(*volume); type != "directory")
+  if (const auto type = model::volume_type(*volume); type != "directory") {
     directory.notes.push_back(ShellWord::literal(type));
+  }
   if (volume.type()) directory.origins.push_back(volume.type().span());
-  if (mount.read_only().is_true())
+  if (mount.read_only().is_true()) {
     directory.notes.push_back(ShellWord::literal("read-only"));
-  else if (const auto names = shared_writers(model, volume, directory.origins); !names.empty())
+  } else if (const auto names = shared_writers(model, volume, directory.origins); !names.empty()) {
     directory.notes.push_back(ShellWord::literal("shared=" + names));
-  if (volume.shared().is_true() || volume.external().shared().is_true())
+  }
+  if (volume.shared().is_true() || volume.external().shared().is_true()) {
     directory.notes.push_back(ShellWord::literal("other-writers"));
+  }
   if (volume.shared().exists()) directory.origins.push_back(volume.shared().span());
   if (model::is_data_volume(*volume) && !mount.read_only().is_true()) {
     directory.volume = volume->name;
@@ -158,19 +162,24 @@ bool check_named_volume(const ContainerBuilder& builder, VolumeView volume, cons
   const auto report = [&](Span span, std::string_view field, std::string_view expected,
                           const std::string& found) {
     is_valid = false;
-    if (builder.sink().find(catalog::out_of_range.code, span) == nullptr)  // several services can mount it
+    if (builder.sink().find(catalog::out_of_range.code, span) == nullptr) {  // several services can mount it
       builder.sink().report(catalog::out_of_range, span, field, expected, found);
+    }
   };
   // Source: moby, `RestrictedNamePattern`. 64 hexadecimal digits are the name of an anonymous volume.
-  if (!Regex("[a-zA-Z0-9][a-zA-Z0-9_.-]+").matches(name) || Regex("[0-9a-f]{64}").matches(name))
+  if (!Regex("[a-zA-Z0-9][a-zA-Z0-9_.-]+").matches(name) || Regex("[0-9a-f]{64}").matches(name)) {
     report(external.name() ? external.name().span() : volume->span, "name", "the name of a Docker volume",
            "`" + printable(name) + "`");
-  if (external.size())
+  }
+  if (external.size()) {
     report(external.size().span(), "size", "one of the `options` in a volume of a service", "a field");
-  if (volume.requires_mount())
+  }
+  if (volume.requires_mount()) {
     report(volume.requires_mount().span(), "requires_mount", "unset in a volume without `host_path`", "set");
-  if (volume.owner() && external && (external.driver() != "local" || !external.options().empty()))
+  }
+  if (volume.owner() && external && (external.driver() != "local" || !external.options().empty())) {
     report(volume.owner().span(), "owner", "unset in a volume that its driver mounts", "set");
+  }
   return is_valid;
 }
 
@@ -189,9 +198,10 @@ void add_named_volume(ContainerBuilder& builder, const std::string& target, Moun
       add_directory(builder, volume, mount, {ShellWord::literal(name), {volume->span, origin}}, number);
   entry.is_named = true;
   if (external) entry.notes.push_back(ShellWord::literal("driver=" + *external.driver()));
-  for (const auto& [key, value] : external.options())
+  for (const auto& [key, value] : external.options()) {
     entry.notes.push_back(ShellWord::literal("option=" + key + "=") +
                           builder.word(value, "", "`" + key + "`", key.size() + 16));
+  }
 }
 
 /// Checks that a field of a volume, if it is set, has a value on every host of the service.
@@ -219,8 +229,9 @@ void add_volume(ContainerBuilder& builder, const std::string& target, MountView 
   }
   if (!path) return add_named_volume(builder, target, mount, number);
   if (!check_on_all_hosts(builder, mount, "host_path", path) ||
-      !check_on_all_hosts(builder, mount, "requires_mount", volume.requires_mount()))
+      !check_on_all_hosts(builder, mount, "requires_mount", volume.requires_mount())) {
     return;
+  }
   const bool read_only = mount.read_only().is_true();
   // Monitoring agents mount the host's /sys read-only. Docker allows no mount over /proc.
   const bool views_sys = read_only && (target == "/sys" || target.starts_with("/sys/"));
@@ -230,8 +241,9 @@ void add_volume(ContainerBuilder& builder, const std::string& target, MountView 
         return mount_option(model::word(builder.model(), source), target, read_only) +
                (mount.propagation() ? ",bind-propagation=" + *mount.propagation() : "");
       });
-  if (path.varies())
+  if (path.varies()) {
     for (auto& row : builder.container.rows) row.origins.push_back(mount.span());
+  }
   std::vector origins{mount.span(), path.span()};
   if (mount.propagation()) origins.push_back(mount.propagation().span());
   if (volume.type()) origins.push_back(volume.type().span());
@@ -269,8 +281,9 @@ void mount_managed_files(ContainerBuilder& builder, std::string_view kind, std::
   builder.flag("mount",
                mount_option(fmt::format("/var/lib/herd/{}/{}{}", kind, service->name, inner), target, true),
                std::move(origins));
-  if (const auto volume = service.mounts()[target])
+  if (const auto volume = service.mounts()[target]) {
     builder.sink().report(catalog::mount_over_inputs, volume.span(), target, service->name);
+  }
 }
 
 void add_config_mounts(ContainerBuilder& builder) {

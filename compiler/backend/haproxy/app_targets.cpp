@@ -33,33 +33,36 @@ std::vector<DeclId> select_schedulers(const RouteBuilder& builder, const topolog
         .with_hint(fmt::format("remove this target, or add `{}` to the app's `on`", name));
     return {};
   }
-  if (all.empty())
+  if (all.empty()) {
     builder.sink.report(catalog::no_scheduler_for_route, source.port.span())
         .with_note(app->span, "the app is declared here")
         .with_hint(
             "declare a `kubernetes` block, or a service from `std.nomad.server` or `std.marathon.server`");
+  }
   return all;
 }
 
 void check_slot_count(const RouteBuilder& builder, AppView app, std::int64_t count) {
   const auto instances = *app.instances();
   const auto span = builder.source.slots().span();
-  if (count < 1 || count > max_slots)
+  if (count < 1 || count > max_slots) {
     builder.sink.report(catalog::haproxy_limit, span, "slots", std::to_string(count),
                         fmt::format("1 to {}", max_slots));
-  else if (count < instances)
+  } else if (count < instances) {
     builder.sink.report(catalog::too_few_slots, span, count, app->name, instances)
         .with_note(app.instances().span(), "the instances are set here")
         .with_fix(diagnostics::replacement_fix(span, std::to_string(instances)));
+  }
 }
 
 /// Records the addresses of the agents, for an API that identifies the agent of a task by its host name.
 void add_agents(RouteBuilder& builder, const std::vector<model::DeclId>& pools) {
-  for (const auto id : pools)
+  for (const auto id : pools) {
     for (const auto host : builder.model.hosts_of(id)) {
       const auto& row = builder.model.hosts[host];
       if (!row.address.empty()) builder.proxy.hosts.push_back({row.name, {row.address, row.span}});
     }
+  }
 }
 
 /// Returns the start of the names of the target's servers. It does not depend on the route, so that their
@@ -111,10 +114,12 @@ void add_slots(RouteBuilder& builder, const backend::Discovery& discovery, std::
 /// Returns the port that the HTTP check in the `health` of `app` uses, or an absent view.
 PortView http_health_port(AppView app) {
   const auto health = app.health();
-  if (!health || health.command() || health.protocol().value_or("HTTP").find("HTTP") == std::string::npos)
+  if (!health || health.command() || health.protocol().value_or("HTTP").find("HTTP") == std::string::npos) {
     return {};
-  for (const auto& [name, port] : app.ports().in_written_order())
+  }
+  for (const auto& [name, port] : app.ports().in_written_order()) {
     if (health.port() ? health.port() == name : port.protocol() != "udp") return port;
+  }
   return {};
 }
 
@@ -141,10 +146,11 @@ std::vector<Target> build_app_targets(RouteBuilder& builder, const topology::Rou
                         service.provides().span(), service.name() ? service.name().span() : declaration.span};
     origins.insert(origins.end(), discovery.origins.begin(), discovery.origins.end());
     if (source.on) origins.push_back(source.on.span());
-    if (discovery.is_static)
+    if (discovery.is_static) {
       add_nodes(builder, discovery, origins, target);
-    else
+    } else {
       add_slots(builder, discovery, std::move(origins), target);
+    }
   }
   const auto polled = std::ranges::find_if(targets, [](const Target& target) { return bool(target.slots); });
   if (polled != targets.end()) check_slot_count(builder, app, polled->slots->count);
@@ -165,11 +171,14 @@ void check_on_app_port(const RouteBuilder& builder, Target& target) {
 void use_health_of_apps(RouteBuilder& builder) {
   auto& route = builder.route;
   const auto needs_check = [](const Target& target) { return target.slots && target.slots->lists_unhealthy; };
-  if (route.check.path || builder.source.check_port() || std::ranges::none_of(route.targets, needs_check))
+  if (route.check.path || builder.source.check_port() || std::ranges::none_of(route.targets, needs_check)) {
     return;
-  for (auto& target : route.targets)
-    if (needs_check(target))
+  }
+  for (auto& target : route.targets) {
+    if (needs_check(target)) {
       target.spans.push_back(AppView(builder.model[target.port->owner]).health().protocol().span());
+    }
+  }
   // HAProxy has one check for all servers of a backend.
   HealthCheck check{.path = {}, .expected = "", .span = route.span, .status = "200-399", .is_of_app = true};
   auto targets = route.targets;

@@ -16,10 +16,14 @@ namespace {
 /// Returns whether all services and apps that the proxy routes to are valid, and so are their schedulers.
 bool has_valid_targets(const model::Model& model, model::ProxyView proxy) {
   const auto is_valid = [&](model::DeclId id) { return model[id].valid; };
-  for (const auto& [host, route] : proxy.route())
-    for (const auto port : topology::ports_of(route))
-      if (!is_valid(port->owner) || !std::ranges::all_of(model::schedulers_of(model[port->owner]), is_valid))
+  for (const auto& [host, route] : proxy.route()) {
+    for (const auto port : topology::ports_of(route)) {
+      if (!is_valid(port->owner) ||
+          !std::ranges::all_of(model::schedulers_of(model[port->owner]), is_valid)) {
         return false;
+      }
+    }
+  }
   return true;
 }
 
@@ -33,8 +37,9 @@ void check_renamed_port(const backend::PlanContext& context, const std::string& 
   const auto old_app = app_of(context.before.model, old_port),
              new_app = app_of(context.after.model, new_port);
   if (!old_app || !new_app || old_app->name != new_app->name || old_app.ports().contains(new_port->key) ||
-      new_app.ports().contains(old_port->key))
+      new_app.ports().contains(old_port->key)) {
     return;
+  }
   context.sink
       .report(catalog::renamed_routed_port, new_port.span(), fmt::format("route `{}`", label), new_app->name)
       .with_hint(fmt::format("running tasks have no port `{}`, and new tasks have no port `{}`; keep the "
@@ -46,17 +51,19 @@ void check_renamed_port(const backend::PlanContext& context, const std::string& 
 artifact::Lines render_peers(const model::Model& model, model::ProxyView proxy) {
   artifact::Lines lines(proxy.vip().span());
   lines.add(image::banner).add("# The hosts that can hold the virtual IP address, in order of priority.");
-  for (const auto id : proxy.on())
+  for (const auto id : proxy.on()) {
     lines.add(model.hosts[*id].address + " " + model.hosts[*id].name,
               {id.span(), model.hosts[*id].span, proxy.vip().span()});
+  }
   return lines;
 }
 
 }  // namespace
 
 void check(const model::Model& model, const backend::Engines& engines, DiagnosticSink& sink) {
-  for (const auto id : model::valid_of_kind(model, schema::BlockType::proxy))
+  for (const auto id : model::valid_of_kind(model, schema::BlockType::proxy)) {
     if (has_valid_targets(model, model::ProxyView(model[id]))) build_proxy(model, engines, id, sink);
+  }
 }
 
 void check_renamed_ports(const backend::PlanContext& context) {
@@ -64,10 +71,13 @@ void check_renamed_ports(const backend::PlanContext& context) {
   for (const auto proxy : model::all<model::ProxyView>(after)) {
     const auto* old_proxy = topology::find_by_name(before, schema::BlockType::proxy, proxy->name);
     if (old_proxy == nullptr) continue;
-    for (const auto& [label, route] : proxy.route())
-      for (const auto old_port : topology::ports_of(model::ProxyView(*old_proxy).route()[label]))
-        for (const auto new_port : topology::ports_of(route))
+    for (const auto& [label, route] : proxy.route()) {
+      for (const auto old_port : topology::ports_of(model::ProxyView(*old_proxy).route()[label])) {
+        for (const auto new_port : topology::ports_of(route)) {
           check_renamed_port(context, label, old_port, new_port);
+        }
+      }
+    }
   }
 }
 
@@ -79,21 +89,25 @@ void check_moved_health_paths(const backend::PlanContext& context) {
     if (old_proxy == nullptr) continue;
     std::map<std::pair<std::string, std::string>, std::string> old_paths;  // by route and app
     for (const auto& route :
-         build_proxy(before, context.engines, before.id_of(*old_proxy), reported_earlier).routes)
-      for (const auto& target : route.targets)
-        if (route.check.is_of_app)
+         build_proxy(before, context.engines, before.id_of(*old_proxy), reported_earlier).routes) {
+      for (const auto& target : route.targets) {
+        if (route.check.is_of_app) {
           old_paths[{route.label, before[target.port->owner].name}] = *route.check.path;
+        }
+      }
+    }
     if (old_paths.empty()) continue;
     for (const auto& route : build_proxy(after, context.engines, id, reported_earlier).routes) {
       if (!route.check.is_of_app) continue;
       const auto app = app_of(after, route.targets.front().port);
       const auto old_path = old_paths.find({route.label, app->name});
-      if (old_path != old_paths.end() && old_path->second != *route.check.path)
+      if (old_path != old_paths.end() && old_path->second != *route.check.path) {
         context.sink
             .report(catalog::moved_health_path, app.health().path().span(), route.label, old_path->second)
             .with_hint(fmt::format("the proxy is reloaded after the update of `{}`, so the new version must "
                                    "serve both paths",
                                    app->name));
+      }
     }
   }
 }
@@ -108,11 +122,13 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     put(render_config(proxy), "haproxy/" + proxy.name + ".cfg");
     put(render_route_map(proxy), "haproxy/" + proxy.name + ".map");
     if (has_apps(proxy)) put(render_app_table(proxy), "haproxy/" + proxy.name + ".apps");
-    if (has_settings_file(input.model, model::ProxyView(input.model[id])))
+    if (has_settings_file(input.model, model::ProxyView(input.model[id]))) {
       put(render_settings(proxy), "haproxy/" + proxy.name + ".settings");
-    if (const model::ProxyView view(input.model[id]); view.vip())
+    }
+    if (const model::ProxyView view(input.model[id]); view.vip()) {
       tree.add(render_peers(input.model, view)
                    .finish("haproxy/" + proxy.name + ".peers", "service " + view->path + "-address", false));
+    }
   }
 }
 

@@ -27,10 +27,11 @@ std::string_view is_https(const Proxy& proxy) {
 void add_allow_list(Lines& lines, const Route& route) {
   const auto networks = route.source.allow_from();
   for (const auto network : networks) lines.add("  acl allowed src " + word(*network), network.span());
-  if (!networks.empty())
+  if (!networks.empty()) {
     lines.add(route.http ? "  http-request deny deny_status 403 unless allowed"
                          : "  tcp-request content reject unless allowed",
               networks.front().span());
+  }
 }
 
 void add_rate_limit(Lines& all, const Proxy& proxy, const Route& route) {
@@ -42,8 +43,9 @@ void add_rate_limit(Lines& all, const Proxy& proxy, const Route& route) {
                         config_time(*limit.per()), counter),
             limit.per().span());
   if (route.http && !proxy.trusted_proxies.empty()) {
-    for (const auto& network : proxy.trusted_proxies)
+    for (const auto& network : proxy.trusted_proxies) {
       lines.add("  acl trusted_proxy src " + word(network.text), network.span);
+    }
     lines.add("  http-request track-sc0 req.hdr_ip(x-forwarded-for,-1) if trusted_proxy",
               proxy.trusted_proxies_span);
   }
@@ -77,11 +79,13 @@ void add_maintenance(Lines& all, model::MaintenanceView maintenance) {
       "<!doctype html><title>Maintenance</title><p>This site is down for maintenance. Please try again "
       "later.";
   Lines lines(maintenance.span());
-  for (const auto network : maintenance.allow_from())
+  for (const auto network : maintenance.allow_from()) {
     lines.add("  acl maintainer src " + word(*network), network.span());
+  }
   std::string page;  // Adjacent strings form one word, and `\n` between them is a line break.
-  for (const auto& line : split(replace_all(maintenance.page().value_or(notice), "\r", ""), "\n"))
+  for (const auto& line : split(replace_all(maintenance.page().value_or(notice), "\r", ""), "\n")) {
     page += (page.empty() ? "" : "\\n") + word(line);
+  }
   lines.add(fmt::format("  http-request return status 503 content-type 'text/html; charset=utf-8' string {} "
                         "hdr Cache-Control no-store hdr Retry-After 60{}",
                         page, maintenance.allow_from().empty() ? "" : " unless maintainer"),
@@ -98,24 +102,27 @@ void add_rewrites(Lines& lines, const Route& route) {
                           word(*prefix), pattern),
               prefix.span());
   }
-  if (const auto path = route.source.redirect_root())
+  if (const auto path = route.source.redirect_root()) {
     lines.add(fmt::format("  http-request redirect location {} code 302 if {{ path / }}", format_word(*path)),
               path.span());
-  if (const auto prefix = route.source.location_prefix())
+  }
+  if (const auto prefix = route.source.location_prefix()) {
     lines.add(fmt::format(R"(  http-response replace-header Location '^(/(?!/).*)' '{0}\1'
   acl same_host res.fhdr(location),field(3,/),field(1,:),lower,strcmp(txn.host) eq 0
   http-response replace-header Location '^((?:https?:)?//[^/]+)(.*)' '\1{0}\2' if same_host)",
                           *prefix),
               prefix.span());
+  }
 }
 
 void add_headers(Lines& lines, std::string_view directive,
                  model::MapView<model::Typed<std::string>> headers) {
-  for (const auto& [name, value] : headers)
+  for (const auto& [name, value] : headers) {
     lines.add(value->empty()
                   ? fmt::format("  {} del-header {}", directive, word(name))
                   : fmt::format("  {} set-header {} {}", directive, word(name), format_word(*value)),
               {value.span(), value.key_span()});
+  }
 }
 
 void add_hsts(Lines& lines, const Proxy& proxy, model::HstsView hsts) {
@@ -156,14 +163,16 @@ void add_balancing(Lines& lines, const Route& route) {
 void add_timeouts(Lines& lines, model::RouteTimeoutsView timeouts) {
   for (const auto& [name, time] :
        {std::pair{"connect", timeouts.connect()}, std::pair{"server", timeouts.server()},
-        std::pair{"tunnel", timeouts.tunnel()}})
+        std::pair{"tunnel", timeouts.tunnel()}}) {
     if (time) lines.add(fmt::format("  timeout {} {}", name, config_time(*time)), time.span());
+  }
 }
 
 /// Returns the Host header of health checks.
 SpannedString check_host(const Route& route) {
-  for (const auto& [name, value] : route.source.request_headers())
+  for (const auto& [name, value] : route.source.request_headers()) {
     if (to_lower(name) == "host" && !value->empty()) return {*value, value.span()};
+  }
   const auto* pattern = route.exact_host();
   return pattern == nullptr ? SpannedString{"localhost", route.span}
                             : SpannedString{pattern->host, pattern->span};
@@ -192,8 +201,9 @@ void add_check(Lines& all, const Proxy& proxy, const Route& route) {
 // pool.
 void add_connection_mode(Lines& lines, const Route& route) {
   const auto found = std::ranges::find_if(route.targets, &Target::forwards);
-  if (route.http && found != route.targets.end() && !found->servers.empty())
+  if (route.http && found != route.targets.end() && !found->servers.empty()) {
     lines.add("  option http-server-close", found->servers.front().spans);
+  }
 }
 
 // `fastinter` and `downinter` are written only if they differ from `inter`.
@@ -204,15 +214,17 @@ void add_timing(Lines& lines, const Route& route) {
   if (timing.retry != timing.interval) text += fmt::format(" fastinter {0} downinter {0}", retry);
   text += fmt::format(" fall {} rise {}", timing.fall, timing.rise);
   lines.add("  timeout check 10s");
-  if (route.leader)
+  if (route.leader) {
     lines.add(fmt::format("  # Only the elected master passes the check. After an election, all requests go "
                           "to the new\n  # leader within {} plus the duration of one check.",
                           config_time(max_failover_time(timing))),
               timing.spans);
+  }
   lines.add(text, timing.spans);
   // Otherwise, clients would stay connected to a former leader.
-  if (route.source.only() && !route.leader)
+  if (route.source.only() && !route.leader) {
     lines.add("  default-server on-marked-down shutdown-sessions", route.source.only().span());
+  }
 }
 
 /// Returns the options that verify the certificate of a server and select it by name.
@@ -238,11 +250,12 @@ void add_servers(Lines& all, const Route& route, const Target& target) {
   if (target.weight) options += fmt::format(" weight {}", *target.weight);
   if (target.tls || target.check_tls) options += tls_options(route, target);
   Lines lines(route.span);
-  for (const auto& server : target.servers)
+  for (const auto& server : target.servers) {
     lines.add(
         fmt::format("  server {} {} check{}{}", word(server.name), server.address, options,
                     server.is_container ? " resolvers docker resolve-prefer ipv4 init-addr libc,none" : ""),
         server.spans);
+  }
   if (const auto& slots = target.slots) {
     // The placeholder name is never resolved. HAProxy restores the last address from the state file only for
     // a server that has a name, and the runtime API can change the address only of a server that has one.
@@ -260,14 +273,18 @@ void add_servers(Lines& all, const Route& route, const Target& target) {
 
 void add_resolvers(Lines& lines, const Proxy& proxy) {
   std::vector<Span> origins;
-  for (const auto& route : proxy.routes)
-    for (const auto& target : route.targets)
-      for (const auto& server : target.servers)
+  for (const auto& route : proxy.routes) {
+    for (const auto& target : route.targets) {
+      for (const auto& server : target.servers) {
         if (server.is_container) origins.insert(origins.end(), server.spans.begin(), server.spans.end());
+      }
+    }
+  }
   if (origins.empty()) return;
   for (const auto* line : {"", "resolvers docker", "  nameserver docker 127.0.0.11:53",
-                           "  timeout resolve 1s", "  timeout retry 1s"})
+                           "  timeout resolve 1s", "  timeout retry 1s"}) {
     lines.add(line, origins);
+  }
 }
 
 void add_backend(Lines& all, const Proxy& proxy, const Route& route) {

@@ -23,9 +23,11 @@ std::string restriction_of(const Route& route) {
 /// route to it is reported as HERD4115.
 std::vector<std::string> destinations_of(const model::Model& model, const Route& route) {
   std::vector<std::string> names;
-  for (const auto port : topology::ports_of(route.source))
-    if (!model::as<model::Workload>(model[port->owner]).provides())
+  for (const auto port : topology::ports_of(route.source)) {
+    if (!model::as<model::Workload>(model[port->owner]).provides()) {
       names.push_back(fmt::format("{}.{}", model[port->owner].path, port->key));
+    }
+  }
   for (const auto server : topology::servers_of(route.source)) names.push_back(*server);
   return names;
 }
@@ -61,31 +63,38 @@ class BypassCheck {
       : model_(model), proxy_(proxy), sink_(sink) {}
 
   void run() {
-    for (const auto& route : proxy_.routes)
+    for (const auto& route : proxy_.routes) {
       if (route.valid && !restriction_of(route).empty()) add_restricted(route);
+    }
     if (restricted_.empty()) return;
     sites_ = sites_of(proxy_);
-    for (const auto& route : proxy_.routes)
+    for (const auto& route : proxy_.routes) {
       if (route.valid && restriction_of(route).empty()) check_open(route);
+    }
   }
 
  private:
   void add_restricted(const Route& route) {
     for (const auto& name : destinations_of(model_, route)) {
       auto& restricted = restricted_.try_emplace(name, Restricted{&route, {}}).first->second;
-      for (const auto& pattern : route.patterns)
+      for (const auto& pattern : route.patterns) {
         if (!pattern.path.empty()) restricted.paths.emplace(forwarded_path({&route, &pattern}), &route);
+      }
     }
   }
 
   /// Reports at most one bypass through `route`.
   void check_open(const Route& route) {
-    for (const auto& name : destinations_of(model_, route))
-      if (const auto found = restricted_.find(name); found != restricted_.end())
-        for (const auto& pattern : route.patterns)
+    for (const auto& name : destinations_of(model_, route)) {
+      if (const auto found = restricted_.find(name); found != restricted_.end()) {
+        for (const auto& pattern : route.patterns) {
           if (pattern.port != 0 ? report_port(pattern, *found->second.first)
-                                : check_paths(route, pattern, found->second))
+                                : check_paths(route, pattern, found->second)) {
             return;
+          }
+        }
+      }
+    }
   }
 
   bool report_port(const RoutePattern& pattern, const Route& restricted) {

@@ -23,19 +23,22 @@ Acme build_acme(const model::Model& model, model::ProxyView declaration, Diagnos
   static const Regex email("[A-Za-z0-9._%+-]+@[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)+");
   static const Regex directory("https://[A-Za-z0-9.-]+(:[0-9]+)?(/.*)?");
   const auto source = declaration.tls().acme();
-  if (!email.matches(*source.email()))
+  if (!email.matches(*source.email())) {
     sink.report(catalog::invalid_acme_setting, source.email().span(), *source.email(), "an email address")
         .with_hint("write one address, such as \"ops@example.com\"");
-  if (!directory.matches(*source.directory()))
+  }
+  if (!directory.matches(*source.directory())) {
     sink.report(catalog::invalid_acme_setting, source.directory().span(), *source.directory(),
                 "an HTTPS URL of a host")
         .with_hint(
             "write \"https://HOST/PATH\", and set `ca` if the server's certificate is not publicly trusted");
+  }
   if (const auto hosts = std::ssize(declaration.on().items());
-      hosts > duplicates_per_week && source.directory()->starts_with(lets_encrypt))
+      hosts > duplicates_per_week && source.directory()->starts_with(lets_encrypt)) {
     sink.report(catalog::duplicate_certificates, declaration.on().span(), hosts, duplicates_per_week)
         .with_note(source.span(), "automatic certificates are enabled here")
         .with_hint("add at most five hosts per week, or supply `certificates`");
+  }
   return {*source.directory(),
           *source.email(),
           model[*source.account_key()].name,
@@ -45,11 +48,13 @@ Acme build_acme(const model::Model& model, model::ProxyView declaration, Diagnos
 }
 
 void check_wildcard_names(const Tls& tls, DiagnosticSink& sink) {
-  for (const auto& name : tls.names)
-    if (name.text.starts_with('*'))
+  for (const auto& name : tls.names) {
+    if (name.text.starts_with('*')) {
       sink.report(catalog::no_certificate, name.span, fmt::format("the wildcard name `{}`", name.text))
           .with_note(tls.acme->spans.front(), "the HTTP-01 challenge cannot validate a wildcard")
           .with_hint("add a certificate for it to `tls.certificates`, or list the host names");
+    }
+  }
 }
 
 }  // namespace
@@ -61,18 +66,20 @@ std::optional<Tls> build_tls(const model::Model& model, model::ProxyView declara
   for (const auto& [name, span] : topology::host_names(declaration)) tls.names.push_back({name, span});
   const auto certificates = source.certificates();
   for (const auto secret : certificates) tls.certificates.push_back({model[*secret].name, secret.span()});
-  if (source.acme())
+  if (source.acme()) {
     tls.acme = build_acme(model, declaration, sink);
-  else if (!certificates)
+  } else if (!certificates) {
     sink.report(catalog::no_certificate, source.span(), "`tls`")
         .with_hint("set `certificates`, or set `acme` to obtain them automatically");
-  else if (certificates.empty())
+  } else if (certificates.empty()) {
     sink.report(catalog::empty_proxy_list, certificates.span(), "certificates")
         .with_hint("add a `secret` whose file contains a certificate, its chain and its key");
-  if (tls.certificates.size() > max_certificates)
+  }
+  if (tls.certificates.size() > max_certificates) {
     sink.report(catalog::haproxy_limit, certificates.span(), "certificates",
                 fmt::format("a list of {}", tls.certificates.size()),
                 fmt::format("1 to {} in one line", max_certificates));
+  }
   if (tls.acme && tls.certificates.empty()) check_wildcard_names(tls, sink);
   return tls;
 }
@@ -110,15 +117,19 @@ model::Typed<model::DeclId> marathon_login(const model::Model& model, model::Pro
   if (declaration.marathon_credentials()) return declaration.marathon_credentials();
   const auto marathons = topology::marathons_of(model);
   const auto uses = [&](model::DeclId marathon) {
-    for (const auto& [label, route] : declaration.route())
-      for (const auto port : topology::ports_of(route))
+    for (const auto& [label, route] : declaration.route()) {
+      for (const auto port : topology::ports_of(route)) {
         if (port->owner == marathon || (model::as<model::AppView>(model[port->owner]) &&
-                                        topology::marathon_of(model, marathons, port->owner) == marathon))
+                                        topology::marathon_of(model, marathons, port->owner) == marathon)) {
           return true;
+        }
+      }
+    }
     return false;
   };
-  for (const auto marathon : marathons)
+  for (const auto marathon : marathons) {
     if (const auto login = topology::api_password_of(model, marathon); login && uses(marathon)) return login;
+  }
   return {};
 }
 
@@ -134,14 +145,16 @@ artifact::Lines render_settings(const Proxy& proxy) {
   lines.add(fmt::format("# Settings for the scripts in the container of proxy {} in cluster {}.", proxy.name,
                         proxy.cluster),
             {origin, proxy.span, proxy.cluster_span});
-  if (const auto& secret = proxy.marathon_credentials)
+  if (const auto& secret = proxy.marathon_credentials) {
     lines.add("\n# marathon-credentials SECRET\nmarathon-credentials " + secret->text, secret->span);
+  }
   if (!proxy.tls) return lines;
-  if (const auto& acme = proxy.tls->acme)
+  if (const auto& acme = proxy.tls->acme) {
     lines.add(
         fmt::format("\n# acme DIRECTORY EMAIL KEY-SECRET [CA-SECRET]\nacme {} {} {}{}{}", acme->directory,
                     acme->email, acme->account_key, acme->ca.empty() ? "" : " ", acme->ca),
         acme->spans);
+  }
   lines.add("").add("# certificate SECRET");
   for (const auto& secret : proxy.tls->certificates) lines.add("certificate " + secret.text, secret.span);
   lines.add("").add("# name HOST (needs a certificate)");

@@ -44,15 +44,18 @@ void add_forwarding_rules(Lines& lines, const Proxy& proxy) {
   const auto origin = proxy.trusted_proxies_span;
   const bool trusts = !proxy.trusted_proxies.empty();
   lines.add("  # Replace the forwarding headers of senders that are not in `trusted_proxies`.");
-  for (const auto& network : proxy.trusted_proxies)
+  for (const auto& network : proxy.trusted_proxies) {
     lines.add("  acl trusted_proxy src " + word(network.text), network.span);
-  for (const auto* pattern : patterns)
+  }
+  for (const auto* pattern : patterns) {
     lines.add(fmt::format("  http-request del-header {} -m reg{}", word(replace_all(pattern, "-", "[-_]")),
                           trusts ? " unless trusted_proxy" : ""),
               origin);
+  }
   lines.add("  acl has_proto req.fhdr(x-forwarded-proto) -m found");
-  if (proxy.tls)
+  if (proxy.tls) {
     lines.add("  http-request set-header X-Forwarded-Proto https if !has_proto { ssl_fc }", proxy.tls->span);
+  }
   lines.add("  http-request set-header X-Forwarded-Proto http if !has_proto");
 }
 
@@ -108,9 +111,11 @@ void add_frontends(Lines& lines, const Proxy& proxy) {
   add_limit_rules(lines, proxy);
   lines.add("  use_backend %[var(txn.route),field(1,/)]");
   lines.add("  default_backend unknown:host");
-  for (const auto& route : proxy.routes)
-    for (const auto& pattern : route.patterns)
+  for (const auto& route : proxy.routes) {
+    for (const auto& pattern : route.patterns) {
       if (pattern.port != 0) add_listener(lines, proxy, route, pattern);
+    }
+  }
   lines.add("").add("backend limit:max_connections");
   lines.add(
       "  http-request deny deny_status 503 content-type text/plain string \"The proxy has too many "

@@ -15,8 +15,9 @@ constexpr std::int64_t smallest_header_limit = 1 << 10, largest_header_limit = 1
 /// Returns the networks of a list, and reports a list that is set but empty.
 std::vector<SpannedString> nonempty_networks(model::ListView<model::Typed<std::string>> list,
                                              std::string_view field, std::string hint, DiagnosticSink& sink) {
-  if (list && list.empty())
+  if (list && list.empty()) {
     sink.report(catalog::empty_proxy_list, list.span(), std::string(field)).with_hint(std::move(hint));
+  }
   std::vector<SpannedString> networks;
   for (const auto cidr : list) networks.push_back({*cidr, cidr.span()});
   return networks;
@@ -33,8 +34,9 @@ void check_ipv6_network(model::ProxyView declaration, Span span, DiagnosticSink&
 
 void add_source_acl(artifact::Lines& lines, std::string_view name, const std::vector<SpannedString>& networks,
                     Span user = {}) {
-  for (const auto& network : networks)
+  for (const auto& network : networks) {
     lines.add(fmt::format("  acl {} src {}", name, word(network.text)), {network.span, user});
+  }
 }
 
 void add_client_limit(artifact::Lines& lines, const Proxy& proxy) {
@@ -72,11 +74,12 @@ Listeners build_listeners(const model::Model& model, model::ProxyView declaratio
   Listeners result;
   result.ipv6 = declaration.ipv6().is_true();
   if (declaration.ipv6().exists()) result.ipv6_span = declaration.ipv6().span();
-  for (const auto id : declaration.on())
+  for (const auto id : declaration.on()) {
     if (!declaration.ipv6().exists() && model.hosts[*id].public_address.find(':') != std::string::npos) {
       result.ipv6 = true;
       result.ipv6_span = declaration.on().span();
     }
+  }
   if (result.ipv6) check_ipv6_network(declaration, result.ipv6_span, sink);
   result.proxy_protocol =
       nonempty_networks(declaration.proxy_protocol(), "proxy_protocol",
@@ -84,23 +87,26 @@ Listeners build_listeners(const model::Model& model, model::ProxyView declaratio
   if (declaration.proxy_protocol()) result.proxy_protocol_span = declaration.proxy_protocol().span();
   if (const auto limit = declaration.max_client_connections()) {
     result.client_connections = {*limit, limit.span()};
-    if (*limit < 1)
+    if (*limit < 1) {
       sink.report(catalog::haproxy_limit, limit.span(), "max_client_connections", std::to_string(*limit),
                   "1 or more")
           .with_hint("remove the field to allow any number");
+    }
   }
   if (const auto limit = declaration.max_header_size()) {
-    if (limit->count < smallest_header_limit || limit->count > largest_header_limit)
+    if (limit->count < smallest_header_limit || limit->count > largest_header_limit) {
       sink.report(catalog::haproxy_limit, limit.span(), "max_header_size",
                   fmt::format("{} bytes", limit->count), "1KiB to 1MiB");
-    else
+    } else {
       result.header_size = {limit->count, limit.span()};
+    }
   }
-  if (const auto stats = declaration.stats())
+  if (const auto stats = declaration.stats()) {
     result.stats = {{*stats.port(), stats.port().span()},
                     nonempty_networks(stats.allow_from(), "allow_from",
                                       "list the networks of your operators and of Prometheus", sink),
                     stats.span()};
+  }
   return result;
 }
 
@@ -115,18 +121,20 @@ void add_bind_lines(artifact::Lines& lines, const Proxy& proxy, std::int64_t por
 void add_connection_rules(artifact::Lines& lines, const Proxy& proxy) {
   const auto& listeners = proxy.listeners;
   add_source_acl(lines, "sends_proxy_header", listeners.proxy_protocol);
-  if (!listeners.proxy_protocol.empty())
+  if (!listeners.proxy_protocol.empty()) {
     lines.add("  tcp-request connection expect-proxy layer4 if sends_proxy_header",
               listeners.proxy_protocol_span);
+  }
   if (listeners.client_connections) add_client_limit(lines, proxy);
 }
 
 void add_header_limit(artifact::Lines& lines, const Proxy& proxy) {
-  if (const auto& limit = proxy.listeners.header_size)
+  if (const auto& limit = proxy.listeners.header_size) {
     lines.add(fmt::format("  http-request return status 431 content-type text/plain string \"The request "
                           "headers are too large.\" if {{ req.hdrs,length gt {} }}",
                           limit->value),
               limit->span);
+  }
 }
 
 void add_listener_sections(artifact::Lines& lines, const Proxy& proxy) {

@@ -73,14 +73,15 @@ void set_connection_limit(model::ProxyView declaration, Proxy& proxy, Diagnostic
   }
   const auto limit = proxy.connections = *configured;
   proxy.memory_spans.insert(proxy.memory_spans.begin(), configured.span());
-  if (limit < 1 || limit > max_connections)
+  if (limit < 1 || limit > max_connections) {
     sink.report(catalog::haproxy_limit, configured.span(), "max_connections", std::to_string(limit),
                 fmt::format("1 to {}", max_connections))
         .with_hint("remove `max_connections` to derive the limit from `memory`");
-  else if (limit * per_connection > memory)
+  } else if (limit * per_connection > memory) {
     sink.report(catalog::connections_exceed_memory, configured.span(), limit,
                 ((limit * per_connection - 1) >> 20) + 1, declaration->name, memory >> 20)
         .with_hint(fmt::format("raise `memory`, or lower `max_connections` to {}", memory / per_connection));
+  }
 }
 
 /// Sets the number of threads to `cpus`, rounded up. HAProxy's default is one thread per core of the host,
@@ -93,14 +94,17 @@ void set_threads(model::ProxyView declaration, Proxy& proxy) {
 
 /// keepalived moves the virtual IP between hosts, so it must not be the fixed address of any of them.
 void check_virtual_ip(const model::Model& model, model::VipView vip, DiagnosticSink& sink) {
-  for (const auto& host : model.hosts)
-    if (vip.address() == host.address)
+  for (const auto& host : model.hosts) {
+    if (vip.address() == host.address) {
       sink.report(catalog::vip_is_host_address, vip.address().span(), host.address, host.name)
           .with_note(host.span, "the host is declared here")
           .with_hint("use an unassigned address in the same network");
-  if (const auto group = vip.group().value_or(1); group < 1 || group > 255)
+    }
+  }
+  if (const auto group = vip.group().value_or(1); group < 1 || group > 255) {
     sink.report(catalog::haproxy_limit, vip.group().span(), "group", std::to_string(group),
                 "1 to 255 (VRRP)");
+  }
 }
 
 void check_version(const model::Model& model, const Proxy& proxy, DiagnosticSink& sink) {
@@ -140,8 +144,9 @@ Proxy build_proxy(const model::Model& model, const backend::Engines& engines, mo
   proxy.tls = build_tls(model, declaration, sink);
   proxy.listeners = build_listeners(model, declaration, sink);
   proxy.raw = build_raw_block(declaration, sink);
-  if (const auto secret = marathon_login(model, declaration))
+  if (const auto secret = marathon_login(model, declaration)) {
     proxy.marathon_credentials = SpannedString{model[*secret].name, secret.span()};
+  }
   proxy.routes_span = declaration.route().span();
   build_routes(model, engines, declaration, proxy, sink);
   const auto trusted = declaration.trusted_proxies();

@@ -35,14 +35,15 @@ RawWords raw_words(std::string_view line) {
   char quote = 0;
   for (std::size_t i = 0; i < line.size(); ++i) {
     const char c = line[i];
-    if (c == '\\' && quote != '\'' && i + 1 < line.size())
+    if (c == '\\' && quote != '\'' && i + 1 < line.size()) {
       words.back() += line[++i];
-    else if (quote == 0 ? c == '"' || c == '\'' : c == quote)
+    } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
       quote = quote == 0 ? c : '\0';
-    else if (quote != 0 || (c != ' ' && c != '\t'))
+    } else if (quote != 0 || (c != ' ' && c != '\t')) {
       words.back() += c;
-    else if (!words.back().empty())
+    } else if (!words.back().empty()) {
       words.emplace_back();
+    }
   }
   return words;
 }
@@ -96,7 +97,7 @@ std::vector<SpannedString> checked_lines(model::ProxyView proxy,
                                          model::ListView<model::Typed<std::string>> source,
                                          DiagnosticSink& sink) {
   std::vector<SpannedString> result;
-  for (const auto item : source)
+  for (const auto item : source) {
     for (const auto& text : split(*item, "\n")) {
       const SpannedString line{std::string(trim(text)), item.span()};
       if (std::ranges::any_of(line.text, is_raw_control)) {
@@ -108,6 +109,7 @@ std::vector<SpannedString> checked_lines(model::ProxyView proxy,
         result.push_back(line);
       }
     }
+  }
   return result;
 }
 
@@ -117,11 +119,13 @@ std::vector<SpannedString> build_raw_lines(model::ProxyView proxy,
                                            model::ListView<model::Typed<std::string>> source,
                                            DiagnosticSink& sink) {
   auto lines = checked_lines(proxy, source, sink);
-  for (const auto& line : lines)
-    if (starts_section(line.text))
+  for (const auto& line : lines) {
+    if (starts_section(line.text)) {
       sink.report(catalog::invalid_raw_line, line.span,
                   "starts a new section, which would receive the generated lines after it")
           .with_hint("move the section to `haproxy { sections = [...] }` in the proxy");
+    }
+  }
   return lines;
 }
 
@@ -133,9 +137,10 @@ RawLines build_raw_block(model::ProxyView proxy, DiagnosticSink& sink) {
   const auto first = std::ranges::find_if(raw.sections, [](const auto& line) {
     return !line.text.starts_with('#') && !line.text.starts_with('.');  // comments and conditionals
   });
-  if (first != raw.sections.end() && !starts_section(first->text))
+  if (first != raw.sections.end() && !starts_section(first->text)) {
     sink.report(catalog::invalid_raw_line, first->span, "is not in a section")
         .with_hint("begin `sections` with a line such as \"cache NAME\" or \"backend NAME\"");
+  }
   return raw;
 }
 

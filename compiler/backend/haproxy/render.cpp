@@ -93,8 +93,9 @@ void add_defaults(Lines& lines) {
         "  option redispatch", "  timeout connect 5s", "  timeout client 5m", "  timeout server 5m",
         "  timeout tunnel 1h", "  timeout client-fin 30s", "  timeout http-request 10s",
         "  timeout http-keep-alive 10s", "  timeout queue 30s", ".if defined(HERD_RUN)",
-        "  load-server-state-from-file global", ".endif"})
+        "  load-server-state-from-file global", ".endif"}) {
     lines.add(line);
+  }
 }
 
 /// Adds the rows of the app table that describe the schedulers.
@@ -102,10 +103,12 @@ void add_apis(Lines& lines, const Proxy& proxy) {
   std::string_view engine;
   for (const auto& [name, api] : proxy.apis) {
     Lines rows(api.name_span);
-    if (std::exchange(engine, api.engine) != api.engine)
+    if (std::exchange(engine, api.engine) != api.engine) {
       lines.add("").add(fmt::format("# {} NAME ADDRESS:PORT", engine));
-    for (const auto& [address, port, origins] : api.endpoints)
+    }
+    for (const auto& [address, port, origins] : api.endpoints) {
       rows.add(fmt::format("{} {} {}:{}", engine, name, address, port), origins);
+    }
     if (const auto& tls = api.tls) {
       rows.add("# tls NAME SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", tls->origins);
       rows.add(fmt::format("tls {} {} {}{}", name, tls->server_name, tls->ca->name,
@@ -134,8 +137,9 @@ void add_bind(Lines& lines, const Proxy& proxy, std::int64_t port, Span span) {
 ConfigWord ConfigWord::literal(std::string_view value) {
   HERDC_ASSERT(std::ranges::all_of(value, fits_in_line),
                "an HAProxy word must not contain a line break or NUL");
-  if (!value.empty() && std::all_of(value.begin(), value.end(), is_plain))
+  if (!value.empty() && std::all_of(value.begin(), value.end(), is_plain)) {
     return ConfigWord(std::string(value));
+  }
   return ConfigWord("'" + replace_all(value, "'", "'\\''") + "'");
 }
 
@@ -191,7 +195,7 @@ artifact::Lines render_app_table(const Proxy& proxy) {
         proxy.apis, [&](const auto& entry) { return entry.second.engine == engine.name; });
     if (api != proxy.apis.end()) lines.add(fmt::format("# app BACKEND/SLOT-PREFIX {}", api->second.columns));
   }
-  for (const auto& route : proxy.routes)
+  for (const auto& route : proxy.routes) {
     for (const auto& target : route.targets) {
       if (!target.slots) continue;
       const auto& slots = *target.slots;
@@ -203,10 +207,13 @@ artifact::Lines render_app_table(const Proxy& proxy) {
                             slots.check_port.empty() ? "" : " " + slots.check_port),
                 origins);
     }
-  if (proxy.resolves_agents)
+  }
+  if (proxy.resolves_agents) {
     lines.add("").add("# host NAME ADDRESS (agents; unlisted hosts are resolved by name)");
-  for (const auto& [name, address] : proxy.hosts)
+  }
+  for (const auto& [name, address] : proxy.hosts) {
     lines.add(fmt::format("host {} {}", name, address.text), {address.span, proxy.routes_span});
+  }
   std::vector<Span> engines;
   for (const auto& [name, api] : proxy.apis) engines.push_back(api.engine_span);
   return artifact::Lines(proxy.routes_span).append(lines, engines);

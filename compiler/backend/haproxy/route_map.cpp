@@ -19,9 +19,11 @@ using topology::RoutePattern;
 /// Returns the spans of the patterns for which `is_wanted` holds.
 std::vector<Span> patterns_where(const Proxy& proxy, bool (*is_wanted)(const RoutePattern&)) {
   std::vector<Span> spans;
-  for (const auto& route : proxy.routes)
-    for (const auto& pattern : route.patterns)
+  for (const auto& route : proxy.routes) {
+    for (const auto& pattern : route.patterns) {
       if (is_wanted(pattern)) spans.push_back(pattern.span);
+    }
+  }
   return spans;
 }
 
@@ -50,9 +52,11 @@ constexpr std::string_view path_rules =
 
 std::map<std::string, Site> sites_of(const Proxy& proxy) {
   std::map<std::string, Site> own;
-  for (const auto& route : proxy.routes)
-    for (const auto& pattern : route.patterns)
+  for (const auto& route : proxy.routes) {
+    for (const auto& pattern : route.patterns) {
       if (pattern.port == 0) own[pattern.host].emplace(pattern.path, SiteEntry{&route, &pattern});
+    }
+  }
   auto sites = own;
   for (auto& [host, site] : sites) {
     const auto wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
@@ -101,8 +105,9 @@ Lines render_route_map(const Proxy& proxy) {
   const auto others = has_paths ? proxy.routes_span : Span{};
   for (const auto& [host, site] : sites_of(proxy)) {
     std::vector<Span> origins;
-    for (const auto& [path, entry] : site)
+    for (const auto& [path, entry] : site) {
       origins.insert(origins.end(), {entry.pattern->span, entry.route->span});
+    }
     origins.push_back(others);
     if (site.size() == 1 && site.contains("")) {
       lines.add(fmt::format("{} {}", host, site.at("").route->backend), origins);
@@ -110,10 +115,11 @@ Lines render_route_map(const Proxy& proxy) {
     }
     lines.add(fmt::format("{0} @{0}", host), origins);
     const auto own = std::ranges::find(site, host, [](const auto& row) { return row.second.pattern->host; });
-    for (const auto& [path, entry] : site)
+    for (const auto& [path, entry] : site) {
       lines.add(
           fmt::format("@{0}{1}/ {3}{1}\n@{0}~{2}/ {3}{1}", host, path, to_lower(path), entry.route->backend),
           {entry.pattern->span, entry.route->span, own->second.pattern->span, others});
+    }
   }
   return lines;
 }

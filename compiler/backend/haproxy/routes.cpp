@@ -26,10 +26,11 @@ bool has_one_of(const RouteBuilder& builder, Span span, std::vector<model::View>
   if (fields.size() == 1) return true;
   auto& error = builder.sink.report(catalog::route_target, span, builder.route.label,
                                     fields.empty() ? "no target" : "two targets");
-  if (!fields.empty())
+  if (!fields.empty()) {
     error.with_note(fields[0].span(), "first target")
         .with_note(fields[1].span(), "second target")
         .with_hint("if two routes have the same `host`, change one of them");
+  }
   error.with_hint("set either `to` (a port of a service or an app) or `servers` (a list of addresses)");
   return false;
 }
@@ -37,8 +38,9 @@ bool has_one_of(const RouteBuilder& builder, Span span, std::vector<model::View>
 bool has_one_destination(const RouteBuilder& builder) {
   const auto source = builder.source;
   if (!has_one_of(builder, source.span(),
-                  {source.to(), source.servers(), source.targets(), source.redirect()}))
+                  {source.to(), source.servers(), source.targets(), source.redirect()})) {
     return false;
+  }
   if (source.targets() && source.targets().empty()) {
     builder.sink.report(catalog::empty_proxy_list, source.targets().span(), "targets")
         .with_hint("add a target, or remove the route");
@@ -70,17 +72,19 @@ bool has_matching_protocol(const RouteBuilder& builder, model::PortView port) {
   }
   const auto known =
       std::ranges::find_if(well_known_ports, [&](auto row) { return port.listen() == row.first; });
-  if (!builder.route.http || (port.speaks() ? port.speaks() != "tcp" : known == well_known_ports.end()))
+  if (!builder.route.http || (port.speaks() ? port.speaks() != "tcp" : known == well_known_ports.end())) {
     return true;
+  }
   auto& error = builder.sink.report(catalog::http_route_to_tcp, port.span(), builder.route.label, port->key);
   error.with_hint(
       fmt::format("forward TCP connections from a port of the proxy: `route \":{}\" {{ to = … }}`",
                   port.service().value_or(port.listen().value_or(10000))));
-  if (port.speaks())
+  if (port.speaks()) {
     error.with_note(port.speaks().span(), "the protocol is set here");
-  else
+  } else {
     error.with_note(port.listen().span(), fmt::format("this is the port of {}", known->second))
         .with_hint("if it does speak HTTP, add `speaks = \"http\"` to the port");
+  }
   return false;
 }
 
@@ -95,23 +99,26 @@ void build_mode(RouteBuilder& builder) {
 void build_access(RouteBuilder& builder) {
   auto& route = builder.route;
   const auto networks = builder.source.allow_from();
-  if (networks && networks.empty())
+  if (networks && networks.empty()) {
     builder.sink.report(catalog::empty_proxy_list, networks.span(), "allow_from")
         .with_hint("list the allowed networks; without `allow_from`, the route is open to all clients")
         .with_fix(diagnostics::removal_fix(networks.span()));
+  }
   const auto& tls = builder.proxy.tls;
   route.https_redirect = tls && route.has_host() && builder.source.https_redirect().value_or(tls->redirect);
-  if (const auto ca = builder.source.backend_tls().ca())
+  if (const auto ca = builder.source.backend_tls().ca()) {
     route.ca = SpannedString{builder.model[*ca].name, ca.span()};
+  }
   const auto secret = builder.source.auth();
   if (!secret || !route.http) return;
   route.users = SpannedString{builder.model[*secret].name, secret.span()};
-  if (!route.https_redirect || route.has_port())
+  if (!route.https_redirect || route.has_port()) {
     builder.sink.report(catalog::password_unencrypted, secret.span(), route.label)
         .with_hint(route.has_port() ? "a port of a route has no TLS; use only host names"
                    : tls && builder.source.https_redirect().exists()
                        ? "remove `https_redirect = false`"
                        : "configure `tls` with `redirect = true` in the proxy");
+  }
 }
 
 namespace field = schema::field;
@@ -139,13 +146,15 @@ constexpr std::array default_checks = {
 };
 
 HealthCheck default_check(model::Workload target, Span span) {
-  for (const auto& row : default_checks)
-    if (target.provides() == row.role)
+  for (const auto& row : default_checks) {
+    if (target.provides() == row.role) {
       return {.path = std::string(row.path),
               .expected = "",
               .span = span,
               .status = std::string(row.status),
               .origins = {target.provides().span()}};
+    }
+  }
   return {std::nullopt, "", span};
 }
 
@@ -236,8 +245,9 @@ void build_timing(RouteBuilder& builder) {
 void build_route(RouteBuilder builder) {
   build_mode(builder);
   if (!has_one_destination(builder)) return;
-  for (const auto port : topology::ports_of(builder.source))
+  for (const auto port : topology::ports_of(builder.source)) {
     if (!has_matching_protocol(builder, port)) return;
+  }
   build_access(builder);
   build_check(builder);
   build_timing(builder);
@@ -248,14 +258,16 @@ void build_route(RouteBuilder builder) {
 /// Reports patterns that are used twice. Letter case does not count, because some servers ignore it in paths.
 void check_patterns(const Proxy& proxy, DiagnosticSink& sink) {
   std::map<std::string, std::pair<const Route*, Span>> first_uses;
-  for (const auto& route : proxy.routes)
+  for (const auto& route : proxy.routes) {
     for (const auto& pattern : route.patterns) {
       const auto [first, is_new] = first_uses.try_emplace(to_lower(pattern.text), &route, pattern.span);
-      if (!is_new)
+      if (!is_new) {
         sink.report(catalog::duplicate_route_pattern, pattern.span, pattern.text, first->second.first->label)
             .with_note(first->second.second, "first used here")
             .with_hint("remove one of them; to split the traffic, list both destinations in `targets`");
+      }
     }
+  }
 }
 
 }  // namespace
@@ -283,9 +295,10 @@ void check_range(const RouteBuilder& builder, Span span, std::string_view name, 
 }
 
 void check_duration(const RouteBuilder& builder, model::Typed<model::Duration> time, std::string_view name) {
-  if (time)
+  if (time) {
     check_range(builder, time.span(), name, time->milliseconds, std::numeric_limits<std::int32_t>::max(),
                 "ms");
+  }
 }
 
 void build_routes(const model::Model& model, const backend::Engines& engines, model::ProxyView declaration,

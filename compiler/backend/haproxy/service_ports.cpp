@@ -19,8 +19,9 @@ namespace field = schema::field;
 /// Returns the TCP ports of `app` that have a service port.
 std::vector<model::PortView> service_ports_of(model::AppView app) {
   std::vector<model::PortView> ports;
-  for (const auto& [name, port] : app.ports())
+  for (const auto& [name, port] : app.ports()) {
     if (port.service() && port.protocol() == "tcp") ports.push_back(port);
+  }
   return ports;
 }
 
@@ -42,8 +43,9 @@ Value route_to(model::PortView port, model::ServicePortsView selection, model::D
                        {field::route::rise, Value{std::int64_t{1}, span}}},
                       proxy,
                       std::move(label)};
-  if (const auto networks = selection.allow_from())
+  if (const auto networks = selection.allow_from()) {
     route.fields.emplace_back(field::route::allow_from, *networks.raw());
+  }
   return model::make_shared_value(std::move(route), span);
 }
 
@@ -81,10 +83,12 @@ constexpr std::array labels = {
 
 std::string_view replacement_for(std::string_view name) {
   if (const auto end = name.find_first_not_of("0123456789");
-      end != std::string_view::npos && name[end] == '_')
+      end != std::string_view::npos && name[end] == '_') {
     name.remove_prefix(end + 1);
-  for (const auto& label : labels)
+  }
+  for (const auto& label : labels) {
     if (label.name.ends_with('_') ? name.starts_with(label.name) : name == label.name) return label.hint;
+  }
   return "use the fields of a `route`, or raw lines in its `haproxy`";
 }
 
@@ -96,13 +100,14 @@ void add_service_port_routes(Model& model, model::DeclId id, ProvenanceGraph* pr
   if (!selection) return;
   auto routes = proxy.route().items();
   std::set<std::int64_t> taken;
-  for (const auto& [label, route] : proxy.route())
+  for (const auto& [label, route] : proxy.route()) {
     for (const auto& pattern : topology::patterns_of(label, route)) taken.insert(pattern.port);
+  }
   const auto derive = [&](Span span, Span input) {
     return provenance == nullptr ? span : provenance->derive(span, std::array{input});
   };
   auto routes_span = proxy.route() ? derive(proxy.route().span(), selection.span()) : selection.span();
-  for (const auto app : selected_apps(model, selection))
+  for (const auto app : selected_apps(model, selection)) {
     for (const auto port : service_ports_of(app)) {
       if (!taken.insert(*port.service()).second) continue;
       const auto label = fmt::format(":{}", *port.service());
@@ -111,6 +116,7 @@ void add_service_port_routes(Model& model, model::DeclId id, ProvenanceGraph* pr
       routes_span = derive(routes_span, span);
       model.edges.push_back({id, port->owner, model::EdgeKind::routes, span});
     }
+  }
   auto& fields = model.declarations[id].fields;
   std::erase_if(fields, [](const auto& entry) { return entry.field == field::proxy::route; });
   fields.push_back({field::proxy::route, model::make_shared_value(std::move(routes), routes_span), false});
@@ -122,13 +128,16 @@ void check_service_ports(const Model& model, DiagnosticSink& sink) {
   constexpr auto hint = "give a TCP port of the app a service port: `ports { http = { service = 10000 } }`";
   for (const auto proxy : model::all<model::ProxyView>(model)) {
     const auto selection = proxy.service_ports();
-    for (const auto app : selection.apps())
-      if (is_unused(model::AppView(model[*app])))
+    for (const auto app : selection.apps()) {
+      if (is_unused(model::AppView(model[*app]))) {
         sink.report(catalog::no_service_port, app.span(),
                     fmt::format("`{}` has no service port", model[*app].path))
             .with_hint(hint);
-    if (selection && !selection.apps() && std::ranges::all_of(selected_apps(model, selection), is_unused))
+      }
+    }
+    if (selection && !selection.apps() && std::ranges::all_of(selected_apps(model, selection), is_unused)) {
       sink.report(catalog::no_service_port, selection.span(), "no app has a service port").with_hint(hint);
+    }
   }
 }
 
@@ -136,11 +145,14 @@ void check_marathon_lb_labels(const Model& model, DiagnosticSink& sink) {
   constexpr std::string_view prefix = "HAPROXY_";
   const auto proxies = model.of_kind(schema::BlockType::proxy);
   if (proxies.empty()) return;
-  for (const auto app : model::all<model::AppView>(model))
-    for (const auto& [name, value] : app.labels())
-      if (name.starts_with(prefix))
+  for (const auto app : model::all<model::AppView>(model)) {
+    for (const auto& [name, value] : app.labels()) {
+      if (name.starts_with(prefix)) {
         sink.report(catalog::marathon_lb_label, value.key_span(), name, model[proxies.front()].name)
             .with_hint(std::string(replacement_for(std::string_view(name).substr(prefix.size()))));
+      }
+    }
+  }
 }
 
 }  // namespace herdc::haproxy

@@ -87,16 +87,21 @@ Value proxy_ports(const Model& model, ProxyView proxy, DeclId owner, ProvenanceG
   const auto address = published_address(model, proxy);
   model::Map ports;
   if (const auto http = proxy.port()) ports["http"] = published_port(address, *http.raw(), owner, "http");
-  if (const auto https = proxy.tls().port())
+  if (const auto https = proxy.tls().port()) {
     ports["https"] = published_port(
         address, {*https, derive_span(provenance, https.span(), {proxy.tls().span()})}, owner, "https");
-  for (const auto& [label, route] : proxy.route())
-    for (const auto& pattern : topology::patterns_of(label, route))
-      if (const auto name = fmt::format("route-{}", pattern.port); pattern.port != 0)
+  }
+  for (const auto& [label, route] : proxy.route()) {
+    for (const auto& pattern : topology::patterns_of(label, route)) {
+      if (const auto name = fmt::format("route-{}", pattern.port); pattern.port != 0) {
         ports[name] = published_port(address, {pattern.port, pattern.span}, owner, name);
-  if (const auto stats = proxy.stats().port())
+      }
+    }
+  }
+  if (const auto stats = proxy.stats().port()) {
     ports["stats"] = published_port(
         address, {*stats, derive_span(provenance, stats.span(), {proxy.stats().span()})}, owner, "stats");
+  }
   // With a virtual IP, the statistics are the only port on the host's own address, which the script waits
   // for.
   const auto stats = proxy.stats();
@@ -118,14 +123,15 @@ Polling polling_of(const Model& model, const backend::Engines& engines, ProxyVie
   Polling polling;
   if (!model.cluster.valid()) return polling;
   std::set<DeclId> seen;
-  for (const auto& [label, route] : proxy.route())
+  for (const auto& [label, route] : proxy.route()) {
     for (const auto& target : topology::targets_of(route)) {
       const auto app = target.port ? model::as<model::AppView>(model[target.port->owner]) : model::AppView();
       polling.is_needed |= app && !app.on();  // it runs on Marathon
       for (const auto entry : app.on()) {
         if (target.on.value_or(*entry) != *entry || model::engine_of(model[*entry]).empty() ||
-            !seen.insert(*entry).second)
+            !seen.insert(*entry).second) {
           continue;
+        }
         const auto discovery = discover(model, engines, *entry, target.port);
         auto span =
             derive_span(provenance, entry.span(), {app.on().span(), target.port.span(), target.on.span()});
@@ -133,25 +139,31 @@ Polling polling_of(const Model& model, const backend::Engines& engines, ProxyVie
         polling.is_needed |= !discovery.is_static;
         if (!discovery.tls) continue;
         for (const auto origin : discovery.tls->origins) span = derive_span(provenance, span, {origin});
-        for (const auto secret : {discovery.tls->ca, discovery.tls->certificate})
+        for (const auto secret : {discovery.tls->ca, discovery.tls->certificate}) {
           if (secret) polling.secrets.emplace(secret->name, Value{model.id_of(secret), span});
+        }
       }
     }
+  }
   return polling;
 }
 
 /// Returns the secrets that the proxy uses, sorted by name and unique.
 Value proxy_secrets(const Model& model, ProxyView proxy, const Polling& polling) {
   auto secrets = polling.secrets;
-  for (const auto certificate : proxy.tls().certificates())
+  for (const auto certificate : proxy.tls().certificates()) {
     secrets.emplace(model[*certificate].name, *certificate.raw());
-  for (const auto& [domain, route] : proxy.route())
-    for (const auto& secret : {route.auth(), route.backend_tls().ca()})
+  }
+  for (const auto& [domain, route] : proxy.route()) {
+    for (const auto& secret : {route.auth(), route.backend_tls().ca()}) {
       if (secret) secrets.emplace(model[*secret].name, *secret.raw());
+    }
+  }
   for (const auto secret : proxy.haproxy().secrets()) secrets.emplace(model[*secret].name, *secret.raw());
   const auto acme = proxy.tls().acme();
-  for (const auto secret : {acme.account_key(), acme.ca(), marathon_login(model, proxy)})
+  for (const auto secret : {acme.account_key(), acme.ca(), marathon_login(model, proxy)}) {
     if (secret) secrets.emplace(model[*secret].name, *secret.raw());
+  }
   model::List list;
   for (auto& [name, value] : secrets) list.push_back(std::move(value));
   return model::make_shared_value(std::move(list), proxy->span);
@@ -275,27 +287,30 @@ void expand_proxy(Model& model, const backend::Engines& engines, DeclId id, Prov
   model.declarations.push(proxy_service(model, proxy, runner, volume, polling, provenance));
   model.runners[runner] = id;
   model.configurations[runner] = proxy_configuration(model, proxy, polling);
-  for (auto& edge : model.edges)
+  for (auto& edge : model.edges) {
     if (edge.from == id && edge.kind != model::EdgeKind::routes) edge.from = runner;
+  }
 
   if (!proxy.vip().is_set() || !declaration.valid) return;  // An invalid proxy may lack required fields.
   const auto holder = model.declarations.push(vip_service(proxy, volume, provenance));
   // A reload applies a new list of hosts without moving the address.
   model.configurations[holder] = {
       {"haproxy/" + proxy->name + ".peers"}, "/etc/keepalived/herd", {}, {}, "SIGHUP", proxy.vip().span()};
-  for (auto& edge : model.edges)
+  for (auto& edge : model.edges) {
     if (edge.from == runner && edge.to == *proxy.vip().image() && edge.kind == model::EdgeKind::reads) {
       edge.from = holder;
       edge.kind = model::EdgeKind::builds;
     }
+  }
 }
 
 }  // namespace
 
 void add_services(Model& model, const backend::Engines& engines, ProvenanceGraph* provenance) {
   const auto count = model.declarations.size();
-  for (DeclId id{0}; id.index < count; ++id.index)
+  for (DeclId id{0}; id.index < count; ++id.index) {
     if (model[id].kind == BlockType::proxy && model[id].in_use) expand_proxy(model, engines, id, provenance);
+  }
   if (model.declarations.size() > count) model::sort_edges(model);
 }
 

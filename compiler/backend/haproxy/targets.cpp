@@ -17,9 +17,10 @@ using topology::is_private;
 using topology::RouteTarget;
 
 void add_literal_servers(const RouteBuilder& builder, const RouteTarget& source, Target& target) {
-  if (source.servers.empty())
+  if (source.servers.empty()) {
     builder.sink.report(catalog::empty_proxy_list, source.servers.span(), "servers")
         .with_hint("add a server, or remove the route");
+  }
   for (const auto address : source.servers) target.servers.push_back({*address, *address, {address.span()}});
 }
 
@@ -69,8 +70,9 @@ PortView named_check_port(const RouteBuilder& builder, PortView port) {
   if (!port) return report("`servers` have no named ports");
   const auto owner = model::as<model::Workload>(builder.model[port->owner]);
   const auto found = owner.ports()[name];
-  if (!found || found.protocol() != "tcp")
+  if (!found || found.protocol() != "tcp") {
     return report(fmt::format("`{}` has no TCP port `{}`", owner->path, name));
+  }
   if (is_private(found) && !is_private(port)) return report(fmt::format("port `{}` is not published", name));
   return found;
 }
@@ -98,10 +100,11 @@ void set_check_port(const RouteBuilder& builder, PortView port, Target& target) 
   target.checked = named;
   if (named->key != port->key) target.check_tls = named.speaks() == "https";
   target.spans.insert(target.spans.end(), {named.span(), named.speaks().span()});
-  if (target.scheduler.valid())
+  if (target.scheduler.valid()) {
     check_on_app_port(builder, target);
-  else if (const auto number = topology::reachable_number(named))
+  } else if (const auto number = topology::reachable_number(named)) {
     target.check_port = is_private(port) ? named.listen().value_or(0) : *number;
+  }
 }
 
 bool is_app(const RouteBuilder& builder, PortView port) {
@@ -111,16 +114,19 @@ bool is_app(const RouteBuilder& builder, PortView port) {
 Target build_fixed_target(const RouteBuilder& builder, const RouteTarget& source) {
   Target target;
   target.port = source.port;
-  if (source.port)
-    for (const auto port : topology::replica_ports(builder.model, source.port))
+  if (source.port) {
+    for (const auto port : topology::replica_ports(builder.model, source.port)) {
       add_service(builder, source, port, target);
-  else
+    }
+  } else {
     add_literal_servers(builder, source, target);
-  if (source.on)
+  }
+  if (source.on) {
     builder.sink
         .report(catalog::inapplicable_route_field, source.on.span(), "on", builder.route.label,
                 "this target is not an app")
         .with_fix(diagnostics::removal_fix(source.on.span()));
+  }
   target.instances = std::ssize(target.servers);
   return target;
 }
@@ -148,15 +154,18 @@ void check_duplicates(const RouteBuilder& builder) {
   std::set<std::pair<std::string, model::DeclId>> seen;
   std::set<std::string> reported;
   const auto add = [&](const std::string& name, model::DeclId scheduler, Span span) {
-    if (!seen.emplace(name, scheduler).second && reported.insert(name).second)
+    if (!seen.emplace(name, scheduler).second && reported.insert(name).second) {
       builder.sink.report(catalog::duplicate_server, span, name, builder.route.label)
           .with_fix(diagnostics::removal_fix(span));
+    }
   };
   for (const auto address : topology::servers_of(builder.source)) add(*address, {}, address.span());
-  for (const auto& target : builder.route.targets)
-    if (const auto port = target.port)
+  for (const auto& target : builder.route.targets) {
+    if (const auto port = target.port) {
       add(fmt::format("{}.ports.{}", builder.model[port->owner].path, port->key), target.scheduler,
           target.span);
+    }
+  }
 }
 
 bool has_valid_weights(const RouteBuilder& builder, const std::vector<RouteTarget>& sources) {
@@ -178,10 +187,12 @@ void set_weights(RouteBuilder& builder, const std::vector<RouteTarget>& sources)
   auto& targets = builder.route.targets;
   std::vector<Span> origins{builder.source.targets().span()};
   for (const auto& source : sources) origins.push_back(source.weight.span());
-  for (const auto& target : targets)
+  for (const auto& target : targets) {
     for (const auto& spans : {target.slots ? target.slots->spans : std::vector<Span>{},
-                              target.servers.empty() ? std::vector<Span>{} : target.servers[0].spans})
+                              target.servers.empty() ? std::vector<Span>{} : target.servers[0].spans}) {
       origins.insert(origins.end(), spans.begin(), spans.end());
+    }
+  }
   scale_weights(targets);
   for (auto& target : targets) target.spans.insert(target.spans.end(), origins.begin(), origins.end());
 }
@@ -211,13 +222,15 @@ void build_targets(RouteBuilder& builder) {
   for (const auto& source : sources) add_targets(builder, source);
   check_duplicates(builder);
   use_health_of_apps(builder);
-  if (builder.source.targets() ? has_valid_weights(builder, sources) : builder.route.targets.size() > 1)
+  if (builder.source.targets() ? has_valid_weights(builder, sources) : builder.route.targets.size() > 1) {
     set_weights(builder, sources);
+  }
   const auto slots = builder.source.slots();
   if (slots &&
-      std::ranges::none_of(sources, [&](const auto& source) { return is_app(builder, source.port); }))
+      std::ranges::none_of(sources, [&](const auto& source) { return is_app(builder, source.port); })) {
     builder.sink.report(catalog::slots_without_app, slots.span(), builder.route.label)
         .with_fix(diagnostics::removal_fix(slots.span()));
+  }
 }
 
 }  // namespace herdc::haproxy

@@ -31,8 +31,9 @@ struct Manifest {
 
 std::vector<LaunchRow> launch_rows(const backend::Input& input) {
   std::vector<LaunchRow> rows;
-  for (const auto id : model::only_on(input.model, input.graph.launch_order, engine_name))
+  for (const auto id : model::only_on(input.model, input.graph.launch_order, engine_name)) {
     rows.push_back({id, {}});
+  }
   for (const auto id : topology::ordered_jobs(input.model, engine_name)) rows.push_back({id, {}});
   return rows;
 }
@@ -65,15 +66,17 @@ void check_targets(const model::Model& model, DiagnosticSink& sink) {
   std::map<std::pair<std::string, std::string>, KubernetesView> seen;
   for (const auto target : model::all<KubernetesView>(model)) {
     if (!target->valid) continue;
-    if (const auto& context = *target.context(); context.empty() || printable(context) != context)
+    if (const auto& context = *target.context(); context.empty() || printable(context) != context) {
       sink.report(catalog::out_of_range, target.context().span(), "context",
                   "the name of a context in a kubeconfig", fmt::format("\"{}\"", printable(context)));
+    }
     if (const auto [other, is_new] = seen.try_emplace({*target.context(), *target.namespace_()}, target);
-        !is_new)
+        !is_new) {
       sink.report(catalog::kubernetes_name_taken, target.namespace_().span(), other->second->path,
                   target->path, fmt::format("the namespace `{}`", *target.namespace_()))
           .with_note(other->second.namespace_().span(), "it is also used here")
           .with_hint("each would remove the apps of the other; use one declaration, or different namespaces");
+    }
   }
 }
 
@@ -126,13 +129,16 @@ void add_directory_files(const model::Model& model, KubernetesView target, artif
   index.put("apiVersion", text("kustomize.config.k8s.io/v1beta1", span));
   index.put("kind", text("Kustomization", span));
   append(index, "resources", text("namespace.yaml", span));
-  for (const auto kind : {BlockType::app, BlockType::job})
-    for (const auto id : model.of_kind(kind))
+  for (const auto kind : {BlockType::app, BlockType::job}) {
+    for (const auto id : model.of_kind(kind)) {
       if (const auto& workload = model[id];
-          model::scheduler_on(model, workload, engine_name) == model.id_of(*target))
+          model::scheduler_on(model, workload, engine_name) == model.id_of(*target)) {
         append(index, "resources",
                text(manifest_path(model, workload).substr(directory.size()), workload.span))
             .extra_origins = path_origins(model, workload);
+      }
+    }
+  }
   tree.add(yaml_file(directory + "kustomization.yaml", *target, {&index, 1}, {span}));
   tree.add(yaml_file(directory + "namespace.yaml", *target, {&name_space, 1}, {span}));
 }
@@ -161,9 +167,11 @@ void check(const model::Model& model, const backend::Engines&, DiagnosticSink& s
   if (model.of_kind(BlockType::kubernetes).empty() || !model.cluster.valid()) return;
   check_targets(model, sink);
   std::vector<LaunchRow> rows;
-  for (const auto kind : {BlockType::app, BlockType::job})
-    for (const auto id : model::only_on(model, model::valid_of_kind(model, kind), engine_name))
+  for (const auto kind : {BlockType::app, BlockType::job}) {
+    for (const auto id : model::only_on(model, model::valid_of_kind(model, kind), engine_name)) {
       if (model[model::scheduler_on(model, model[id], engine_name)].valid) rows.push_back({id, {}});
+    }
+  }
   const image::Contexts not_built;
   std::size_t discarded = 0;
   build_manifests({model, not_built, ""}, rows, 0, discarded, sink);
@@ -176,8 +184,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   check_targets(model, sink);
   auto rows = launch_rows(input);
   for (auto& manifest :
-       build_manifests({model, input.images, input.tree}, rows, input.max_size, tree.size, sink))
+       build_manifests({model, input.images, input.tree}, rows, input.max_size, tree.size, sink)) {
     tree.add(std::move(manifest.file));
+  }
   for (const auto target : targets) add_directory_files(model, target, tree);
   if (!sink.has_errors()) add_launcher(input, rows, tree);
 }

@@ -25,16 +25,18 @@ Document& parent_of(Document& object, std::string_view& path, Span origin) {
 std::vector<Span> identity_origins(const model::Declaration& workload) {
   const auto app = model::as<model::AppView>(workload);
   std::vector<Span> origins{workload.span};
-  for (const auto field : {app.name(), app.group(), model::as<model::JobView>(workload).name()})
+  for (const auto field : {app.name(), app.group(), model::as<model::JobView>(workload).name()}) {
     if (field) origins.push_back(field.span());
+  }
   return origins;
 }
 
 Cluster::Cluster(const model::Model& cluster_model, const image::Contexts& cluster_images,
                  std::string tree_name)
     : model(cluster_model), images(cluster_images), tree(std::move(tree_name)) {
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.kind == model::EdgeKind::routes) routes[edge.to].push_back(edge.span);
+  }
 }
 
 Builder::Builder(const Cluster& owner, model::DeclId declaration, DiagnosticSink& diagnostics)
@@ -101,10 +103,11 @@ Document Builder::new_object(std::string_view version, std::string_view kind, Sp
 
 Document Builder::seconds(model::Typed<model::Duration> duration, std::int64_t least) const {
   const auto whole = duration->milliseconds / 1000;
-  if (duration->milliseconds % 1000 != 0 || whole < least)
+  if (duration->milliseconds % 1000 != 0 || whole < least) {
     reject(duration.span(), fmt::format("{} is not a {}number of whole seconds", model::to_text(*duration),
                                         least > 0 ? "positive " : ""))
         .with_hint(fmt::format("write `{}s`", std::max(whole + 1, least)));
+  }
   return Document::integer(whole, duration.span());
 }
 
@@ -149,9 +152,10 @@ Document quantity(model::Bytes size, Span span) {
 }
 
 Document literal(const Builder& builder, std::string_view value, Span span) {
-  if (value.find('\0') != std::string_view::npos)
+  if (value.find('\0') != std::string_view::npos) {
     builder.reject(span, "a command, an argument or a variable cannot contain a NUL byte")
         .with_hint("remove the byte");
+  }
   std::string escaped;
   for (std::size_t i = 0; i < value.size(); ++i) {
     escaped += value[i];
@@ -169,10 +173,11 @@ std::string dns_label(std::string_view name) {
 void check_key(const Builder& builder, const std::string& key, Span span) {
   static const Regex valid(
       R"(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[[:alnum:]]([-\w.]{0,61}[[:alnum:]])?)");
-  if (!valid.matches(key))
+  if (!valid.matches(key)) {
     builder.reject(span, fmt::format("`{}` is not a valid key", printable(key)))
         .with_hint(
             "use up to 63 letters, digits and `-_.`, optionally after a prefix such as `example.com/`");
+  }
 }
 
 }  // namespace herdc::kubernetes

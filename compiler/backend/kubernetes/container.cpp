@@ -21,42 +21,50 @@ constexpr std::int64_t drain_seconds = 5;
 constexpr std::int64_t default_grace_seconds = 30;
 
 void put_words(Builder& builder, std::string_view member, const model::Value* list) {
-  for (const auto word : model::AnyView(list).as_list())
+  for (const auto word : model::AnyView(list).as_list()) {
     append(builder.container, member,
            model::is_template(word) ? text("$(" + model::argument_variable(word) + ")", word.span())
                                     : literal(builder, model::word(builder.model, *word), word.span()));
+  }
 }
 
 void build_command(Builder& builder) {
   const auto image = builder.workload.image();
   const auto args = builder.workload.args();
-  if (image)
+  if (image) {
     builder.container.put("image",
                           text(image::deployed_reference(builder.cluster.images, *image), image.span()));
-  else
+  } else {
     builder.reject(builder.workload->span, "it has no image").with_hint("set `image`");
-  if (const auto pull = builder.app.force_pull(); pull.is_true())
+  }
+  if (const auto pull = builder.app.force_pull(); pull.is_true()) {
     builder.container.put("imagePullPolicy", text("Always", pull.span()));
-  for (const auto name : builder.target.image_pull_secrets())
+  }
+  for (const auto name : builder.target.image_pull_secrets()) {
     append(builder.pod, "spec.imagePullSecrets", Document::object(name.span()))
         .put("name", text(*name, name.span()));
+  }
   // launch.sh creates this Secret. The names of other objects have no dot.
-  if (const auto logins = topology::logins_of(builder.model, builder.id); !logins.empty())
+  if (const auto logins = topology::logins_of(builder.model, builder.id); !logins.empty()) {
     append(builder.pod, "spec.imagePullSecrets", Document::object(logins.begin()->second.key_span()))
         .put("name", with_origins(builder.name_with(".registry"), {logins.begin()->second.key_span()}));
+  }
   if (const auto cmd = builder.app.cmd()) {
-    for (const std::string_view word : {"/bin/sh", "-c", ""})
+    for (const std::string_view word : {"/bin/sh", "-c", ""}) {
       append(builder.container, "command", literal(builder, word.empty() ? *cmd : word, cmd.span()));
-    if (!args.empty())
+    }
+    if (!args.empty()) {
       builder.reject(args.span(), "it sets both `cmd` and `args`")
           .with_hint(
               "`cmd` runs in a shell and replaces the image's entrypoint; `args` are passed to the "
               "entrypoint");
+    }
   }
   put_words(builder, "command", builder.job.entrypoint().raw());
   put_words(builder, "args", args.raw());
-  if (const auto directory = builder.job.workdir())
+  if (const auto directory = builder.job.workdir()) {
     builder.container.put("workingDir", text(*directory, directory.span()));
+  }
 }
 
 Document& add_variable(Builder& builder, const std::string& name, Span span, std::string_view path,
@@ -85,8 +93,9 @@ void add_task_variables(Builder& builder) {
     add("PORT_" + to_upper(port.source->key), "value", number);
     numbers.push_back(*number.as_string());
   }
-  if (!numbers.empty())
+  if (!numbers.empty()) {
     add("PORTS", "value", with_origins(text(join(numbers, ","), builder.app.ports().span()), origins));
+  }
 }
 
 void build_environment(Builder& builder) {
@@ -96,14 +105,17 @@ void build_environment(Builder& builder) {
         "valueFrom.secretKeyRef.name", builder.name_with());
   };
   std::set<std::string> added;
-  for (const auto value : builder.workload.args())
-    if (model::is_template(value) && added.insert(model::argument_variable(value)).second)
+  for (const auto value : builder.workload.args()) {
+    if (model::is_template(value) && added.insert(model::argument_variable(value)).second) {
       add_secret(model::argument_variable(value), value.span(), builder.secret_key(value.as_string()));
+    }
+  }
   for (const auto& [name, value] : builder.workload.env()) {
     const auto span = value.span();
-    if (std::ranges::any_of(name, [](unsigned char c) { return c > '~'; }))
+    if (std::ranges::any_of(name, [](unsigned char c) { return c > '~'; })) {
       builder.reject(value.key_span(), fmt::format("the name of the variable `{}` is not ASCII", name))
           .with_hint("rename the variable");
+    }
     if (const auto secret = model::as<model::SecretView>(builder.model, value.as<model::DeclId>())) {
       add_secret(name, span, builder.secret_key(secret, true, span));
     } else if (model::is_template(value)) {
@@ -128,10 +140,12 @@ void build_resources(Builder& builder) {
           text(millicores % 1000 == 0 ? std::to_string(millicores / 1000) : fmt::format("{}m", millicores),
                cpus.span()),
           static_cast<bool>(builder.job));
-  if (const auto disk = builder.app.disk(); disk && disk->count > 0)
+  if (const auto disk = builder.app.disk(); disk && disk->count > 0) {
     request("ephemeral-storage", quantity(*disk, disk.span()), true);
-  if (const auto gpus = builder.app.gpus(); gpus && *gpus > 0)
+  }
+  if (const auto gpus = builder.app.gpus(); gpus && *gpus > 0) {
     request("nvidia.com/gpu", text(std::to_string(*gpus), gpus.span()), true);
+  }
 }
 
 void build_shutdown(Builder& builder) {
@@ -163,9 +177,10 @@ std::vector<Span> build_user(Builder& builder) {
   const auto parts = split(user->text, ":");
   const auto uid = parse_integer(parts.front()), gid = parse_integer(parts.back());
   if (!image::is_numeric_user(user->text) || !uid || !gid) {
-    if (builder.workload.user())
+    if (builder.workload.user()) {
       builder.report_unsupported(user->span, fmt::format("user = \"{}\"", user->text),
                                  "write the numbers of the user and the group, such as \"1000:1000\"");
+    }
     return {};
   }
   const auto origins = image::data_owner_origins(builder.model, builder.workload);
@@ -188,8 +203,9 @@ std::vector<Span> build_user(Builder& builder) {
 void build_capabilities(Builder& builder, const std::vector<Span>& non_root) {
   const auto capabilities = builder.workload.capabilities();
   const auto added = capabilities.add();
-  for (const auto name : added)
+  for (const auto name : added) {
     append(builder.container, "securityContext.capabilities.add", text(*name, name.span()));
+  }
   const auto privileged = builder.job.privileged();
   const auto is_harmless = [](auto name) { return name == "NET_BIND_SERVICE"; };
   if (privileged.is_true()) {
@@ -204,30 +220,36 @@ void build_capabilities(Builder& builder, const std::vector<Span>& non_root) {
     append(context, "capabilities.drop", text("ALL", non_root.back()));
     return;
   }
-  for (const auto name : capabilities.drop())
+  for (const auto name : capabilities.drop()) {
     append(builder.container, "securityContext.capabilities.drop", text(*name, name.span()));
+  }
 }
 
 void build_security(Builder& builder) {
   const auto workload = builder.workload;
   put(builder.pod, "spec.securityContext.seccompProfile.type", text("RuntimeDefault", workload->span));
   const auto raw = builder.app ? builder.app.kubernetes() : builder.job.kubernetes();
-  if (!raw.pod()["spec"].as_map().contains("serviceAccountName"))
+  if (!raw.pod()["spec"].as_map().contains("serviceAccountName")) {
     put(builder.pod, "spec.automountServiceAccountToken", Document::boolean(false, workload->span));
+  }
   auto non_root = build_user(builder);
   build_capabilities(builder, non_root);
-  if (const auto flag = workload.read_only(); flag.is_true())
+  if (const auto flag = workload.read_only(); flag.is_true()) {
     put(builder.container, "securityContext.readOnlyRootFilesystem", Document::boolean(true, flag.span()));
-  if (const auto flag = workload.init(); flag.is_true())
+  }
+  if (const auto flag = workload.init(); flag.is_true()) {
     put(builder.pod, "spec.shareProcessNamespace", Document::boolean(true, flag.span()));
-  for (const auto& [name, value] : workload.sysctls())
+  }
+  for (const auto& [name, value] : workload.sysctls()) {
     add_sysctl(builder, name, model::word(builder.model, *value), value.span());
+  }
 
   // Docker lets every user listen on ports below 1024, and containerd 1.x does not.
   const std::string first_port = "net.ipv4.ip_unprivileged_port_start";
   const auto low = std::ranges::find_if(builder.ports, [](const Port& port) { return port.number < 1024; });
-  if (low == builder.ports.end() || workload.network() == "host" || workload.sysctls().contains(first_port))
+  if (low == builder.ports.end() || workload.network() == "host" || workload.sysctls().contains(first_port)) {
     return;
+  }
   auto origins = low->origins;
   origins.push_back(workload.network().span());
   add_sysctl(builder, first_port, "0", low->source.span(), origins);
@@ -236,15 +258,17 @@ void build_security(Builder& builder) {
 void build_name_resolution(Builder& builder) {
   auto& spec = builder.pod.object_at("spec", builder.workload->span);
   if (const auto name = builder.job.hostname().uniform()) {
-    if (name->find('.') != std::string::npos)
+    if (name->find('.') != std::string::npos) {
       builder.report_unsupported(name.span(), fmt::format("hostname = \"{}\"", *name),
                                  "use a name without dots");
+    }
     spec.put("hostname", text(*name, name.span()));
   }
   for (const auto& [name, value] : builder.job.extra_hosts()) {
     const auto address = value.uniform();
-    if (address == "host-gateway")
+    if (address == "host-gateway") {
       builder.report_unsupported(address.span(), "host-gateway", "write an IP address");
+    }
     auto& alias = append(spec, "hostAliases", Document::object(value.span()));
     alias.put("ip", text(address.value_or(""), value.span()));
     append(alias, "hostnames", text(name, value.span()));

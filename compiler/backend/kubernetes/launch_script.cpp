@@ -16,10 +16,11 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
                           .scheduler_columns = "namespace, context",
                           .workload_columns = "keys of the Secret, @REGISTRY for each login",
                           .uses_http = false};
-  for (const auto target : model::all<model::KubernetesView>(model))
+  for (const auto target : model::all<model::KubernetesView>(model)) {
     script.schedulers.push_back(
         {fmt::format("{} {} {}", target->name, *target.namespace_(), *target.context()),
          {target->span, target.context().span(), target.namespace_().span()}});
+  }
   for (const auto& row : rows) {
     const auto& workload = model[row.workload];
     const auto& target = model[model::scheduler_on(model, workload, engine_name)];
@@ -30,8 +31,9 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
     for (const auto& [key, entry] : row.secrets) {
       words += " " + key;
       origins.insert(origins.end(), entry.origins.begin(), entry.origins.end());
-      if (entry.secret.file())
+      if (entry.secret.file()) {
         script.secret_files.emplace(entry.secret->name, launcher::Row{*entry.secret.file(), entry.origins});
+      }
     }
     for (const auto& [registry, login] : topology::logins_of(model, row.workload)) {
       words += " @" + registry;

@@ -23,8 +23,9 @@ bool is_container_port_name(const std::string& name) {
 
 std::vector<Port> numbered_ports(model::AppView app) {
   std::vector<Span> all_origins{app.ports().span()};
-  for (const auto& [name, port] : app.ports())
+  for (const auto& [name, port] : app.ports()) {
     all_origins.insert(all_origins.end(), {port.span(), fixed_pod_port(port).span()});
+  }
   const auto numbers = topology::pod_ports(app);
   std::vector<Port> ports;
   for (const auto& [name, port] : app.ports().in_written_order()) {
@@ -46,14 +47,15 @@ Document port_entry(const Port& port) {
 }
 
 void check_host_network_port(const Builder& builder, model::PortView port) {
-  if (!fixed_pod_port(port))
+  if (!fixed_pod_port(port)) {
     builder
         .reject(port.span(),
                 fmt::format("port `{}` has no number, and none is assigned on the host network", port->key))
         .with_hint("set `listen`, or remove `network`");
-  else if (port.listen() && port.host_port() && *port.listen() != *port.host_port())
+  } else if (port.listen() && port.host_port() && *port.listen() != *port.host_port()) {
     builder.reject(port.host_port().span(), "`host_port` differs from `listen` on the host network")
         .with_hint("remove `host_port`");
+  }
 }
 
 void check_distinct(const Builder& builder) {
@@ -62,11 +64,12 @@ void check_distinct(const Builder& builder) {
     const auto& protocol = *port.source.protocol();
     const auto number = port.source.service().value_or(port.number);
     if (!seen.insert(port.name).second || !seen.insert(fmt::format("{}/{}", port.number, protocol)).second ||
-        !seen.insert(fmt::format("service {}/{}", number, protocol)).second)
+        !seen.insert(fmt::format("service {}/{}", number, protocol)).second) {
       builder
           .reject(port.source.span(),
                   fmt::format("port `{}` has the name or the number of another port", port.source->key))
           .with_hint("declare each port once");
+    }
   }
 }
 
@@ -83,8 +86,9 @@ Document service_port(const Port& port) {
   entry.put("port", service_number(port));
   // A name stays valid while old and new pods listen on different numbers.
   entry.put("targetPort", is_container_port_name(port.name) ? text(port.name, span) : number_of(port));
-  if (const auto speaks = port.source.speaks(); speaks && speaks != "tcp")
+  if (const auto speaks = port.source.speaks(); speaks && speaks != "tcp") {
     entry.put("appProtocol", text(*speaks, speaks.span()));
+  }
   return entry;
 }
 
@@ -117,9 +121,10 @@ void add_ingress_rule(const Builder& builder, Document& ingress, model::IngressV
   const auto span = source.host().span();
   const auto pattern = topology::parse_pattern(*source.host(), span);
   const auto* port = find_tcp_port(builder, source.port());
-  if (pattern.port != 0)
+  if (pattern.port != 0) {
     builder.reject(span, "an Ingress routes host names and paths, not ports")
         .with_hint("write a host name, or add the route to a `proxy`");
+  }
   if (port == nullptr) return;
   auto& rule = append(ingress, "spec.rules", with_origins(Document::object(span), {source.span()}));
   const bool has_host = pattern.host != topology::any_host;
@@ -141,8 +146,9 @@ void add_ingress(Builder& builder) {
   if (rules.empty()) return;
   auto ingress = builder.new_object("networking.k8s.io/v1", "Ingress", rules.span());
   for (const auto rule : rules) add_ingress_rule(builder, ingress, rule);
-  if (const auto name = builder.target.ingress_class())
+  if (const auto name = builder.target.ingress_class()) {
     put(ingress, "spec.ingressClassName", text(*name, name.span()));
+  }
   merge_raw_fields(builder, ingress, builder.app.kubernetes().ingress());
   builder.objects.push_back(std::move(ingress));
 }
@@ -166,8 +172,9 @@ const Port* find_tcp_port(const Builder& builder, model::Typed<std::string> name
 
 void build_ports(Builder& builder) {
   const auto network = builder.workload.network();
-  if (network == "none")
+  if (network == "none") {
     builder.report_unsupported(network.span(), "network = \"none\"", "isolate the pod with a NetworkPolicy");
+  }
   if (network == "host") {
     put(builder.pod, "spec.hostNetwork", Document::boolean(true, network.span()));
     put(builder.pod, "spec.dnsPolicy", text("ClusterFirstWithHostNet", network.span()));
@@ -181,8 +188,9 @@ void build_ports(Builder& builder) {
     if (is_container_port_name(port.name)) entry.put("name", text(port.name, port.source.span()));
     if (host_port) entry.put("hostPort", Document::integer(*host_port, host_port.span()));
     if (network == "host") check_host_network_port(builder, port.source);
-    if (host_port || network == "host")
+    if (host_port || network == "host") {
       builder.exclusive.push_back(host_port ? host_port.span() : network.span());
+    }
   }
 }
 

@@ -28,16 +28,19 @@ std::map<std::string, RoutedPort, NaturalLess> routed_ports(const model::Model& 
     if (!scheduler.valid() || !model[scheduler].valid) return;
     // The port stays open while all traffic goes to another scheduler: apps are deployed before proxies, so
     // closing it with the same change would fail requests.
-    if (on.value_or(scheduler) != scheduler && model::KubernetesView(model[scheduler]).nodes().empty())
+    if (on.value_or(scheduler) != scheduler && model::KubernetesView(model[scheduler]).nodes().empty()) {
       return;
-    for (const auto used : {port, app.ports()[route.check_port().as_string().value_or("")]})
+    }
+    for (const auto used : {port, app.ports()[route.check_port().as_string().value_or("")]}) {
       if (used) ports.try_emplace(fmt::format("{}/{}", app->name, used->key), RoutedPort{used, scheduler});
+    }
   };
-  for (const auto proxy : model::all<model::ProxyView>(model))
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
     for (const auto& [label, route] : proxy.route()) {
       add(route, route.to(), {});
       for (const auto target : route.targets()) add(route, target.to(), target.on());
     }
+  }
   return ports;
 }
 
@@ -48,17 +51,19 @@ backend::NodePorts assign_node_ports(const model::Model& model, const std::strin
   backend::NodePorts assigned;
   if (model.of_kind(schema::BlockType::kubernetes).empty()) return assigned;
   std::set<std::int64_t> taken;
-  for (const auto& [name, numbers] : locked)
+  for (const auto& [name, numbers] : locked) {
     for (const auto& [key, number] : numbers) taken.insert(number);
+  }
   std::map<DeclId, std::int64_t> next;  // the lowest number that may be free, by scheduler
   std::set<DeclId> reported;
   for (const auto& [key, routed] : routed_ports(model)) {
     const model::KubernetesView target(model[routed.scheduler]);
     const auto& app = model[routed.port->owner];
-    if (target.nodes().empty() && reported.insert(routed.scheduler).second)
+    if (target.nodes().empty() && reported.insert(routed.scheduler).second) {
       sink.report(catalog::no_kubernetes_nodes, target.nodes().span(), app.path, target->path)
           .with_note(routed.port.span(), "the proxy uses this port")
           .with_hint("list the addresses of some nodes, as in `nodes = [\"10.0.2.1\", \"10.0.2.2\"]`");
+    }
     const auto range = target.node_ports();
     const auto first = range.first().value_or(first_node_port), last = range.last().value_or(last_node_port);
     auto& number = locked[tree][key];  // changing it changes herd.lock
@@ -68,10 +73,11 @@ backend::NodePorts assign_node_ports(const model::Model& model, const std::strin
       number = candidate;
       taken.insert(number);
     }
-    if (number > last && reported.insert(routed.scheduler).second)
+    if (number > last && reported.insert(routed.scheduler).second) {
       sink.report(catalog::no_free_node_port, range.span(), first, last, app.path)
           .with_hint(
               "widen `node_ports`, or remove the entries of pruned apps from `node_ports` in herd.lock");
+    }
     assigned[{routed.port->owner, routed.port->key}] = number;
   }
   return assigned;

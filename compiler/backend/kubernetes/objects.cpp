@@ -22,19 +22,21 @@ constexpr std::size_t max_name_length = 52;
 constexpr std::int64_t settle_seconds = 2;
 
 void check_name(const Builder& builder) {
-  if (builder.name.size() > max_name_length || !is_lower(builder.name.front()))
+  if (builder.name.size() > max_name_length || !is_lower(builder.name.front())) {
     builder
         .reject(builder.workload.name().span(),
                 fmt::format("the name `{}` must start with a letter and have at most {} characters",
                             builder.name, max_name_length))
         .with_hint("set another `name`; the `group` of an app is part of it");
+  }
 }
 
 /// Adds the `labels` as annotations, whose values can be any string.
 void annotate(const Builder& builder, Document& object) {
-  for (const auto& [key, value] : builder.workload.labels())
+  for (const auto& [key, value] : builder.workload.labels()) {
     object_at(object, "metadata.annotations", builder.workload.labels().span())
         .put(key, text(model::word(builder.model, *value), value.span()));
+  }
 }
 
 Document finish_pod(Builder& builder, model::KubernetesFieldsView raw) {
@@ -51,8 +53,9 @@ Document finish_pod(Builder& builder, model::KubernetesFieldsView raw) {
 /// Returns `fraction` of the instances in millionths. Reports an error unless it is from 0 to 1.
 std::int64_t share_of_instances(const Builder& builder, model::Typed<Decimal> fraction,
                                 std::string_view name) {
-  if (fraction->millionths() >= 0 && fraction->millionths() <= Decimal::scale)
+  if (fraction->millionths() >= 0 && fraction->millionths() <= Decimal::scale) {
     return multiply(*builder.app.instances(), fraction->millionths()).value_or(0);
+  }
   builder.sink.report(catalog::out_of_range, fraction.span(), name, "from 0 to 1", fraction->to_text());
   return 0;
 }
@@ -66,9 +69,10 @@ Document update_strategy(const Builder& builder) {
   const auto span = upgrade.span();
   auto strategy = with_origins(Document::object(span), builder.exclusive);
   std::ranges::copy(builder.exclusivity.origins, std::back_inserter(strategy.extra_origins));
-  if (upgrade)
+  if (upgrade) {
     strategy.extra_origins.insert(strategy.extra_origins.end(),
                                   {minimum.span(), over.span(), app.instances().span()});
+  }
   const bool stops_first =
       upgrade ? *minimum == Decimal{} && *over == Decimal{} : builder.exclusivity.stops_first;
   strategy.put("type", text(stops_first ? "Recreate" : "RollingUpdate", span));
@@ -81,12 +85,13 @@ Document update_strategy(const Builder& builder) {
     const auto extra = share_of_instances(builder, over, "maximum_over_capacity") / Decimal::scale;
     unavailable = *app.instances() - (healthy + Decimal::scale - 1) / Decimal::scale;
     surge = Document::integer(extra == 0 && unavailable == 0 ? 1 : extra, span);
-    if (unavailable == 0 && *app.instances() > 0 && !builder.exclusive.empty())
+    if (unavailable == 0 && *app.instances() > 0 && !builder.exclusive.empty()) {
       builder.sink.report(catalog::update_needs_spare_node, span, app->path)
           .with_label("`minimum_health_capacity`, rounded up, keeps all pods running")
           .with_note(builder.exclusive.front(), "this allows only one pod on each node")
           .with_note(app->span, "in this block")
           .with_hint("lower `minimum_health_capacity` so that one pod may stop, or remove `upgrade`");
+    }
   }
   put(strategy, "rollingUpdate.maxUnavailable", Document::integer(unavailable, span));
   put(strategy, "rollingUpdate.maxSurge", std::move(surge));
@@ -107,9 +112,10 @@ Document app_object(Builder& builder, Document pod) {
   const auto app = builder.app;
   auto object = builder.new_object("apps/v1", "Deployment", app->span);
   auto& spec = object.object_at("spec", app->span);
-  if (*app.instances() < 0)
+  if (*app.instances() < 0) {
     builder.sink.report(catalog::out_of_range, app.instances().span(), "instances", "at least 0",
                         std::to_string(*app.instances()));
+  }
   spec.put("minReadySeconds", Document::integer(settle_seconds, app->span));
   spec.put("replicas", Document::integer(*app.instances(), app.instances().span()));
   put(spec, "selector.matchLabels", builder.selector());
@@ -134,9 +140,10 @@ Document cron_schedule(const Builder& builder) {
   const auto schedule = *parse_cron(*source);
   auto words = split(replace_all(*source, "\t", " "), " ");
   std::erase(words, "");
-  if (!schedule.either_day && schedule.days.size() < 31 && schedule.weekdays.size() < 7)
+  if (!schedule.either_day && schedule.days.size() < 31 && schedule.weekdays.size() < 7) {
     builder.report_unsupported(source.span(), fmt::format("schedule = \"{}\"", *source),
                                "restrict either the day of the month or the day of the week");
+  }
   if (words.back().find('7') != std::string::npos) {
     std::set<int> weekdays;
     for (const auto day : schedule.weekdays) weekdays.insert(day % 7);
@@ -148,11 +155,14 @@ Document cron_schedule(const Builder& builder) {
 /// launch.sh can order only the jobs that it runs itself.
 void check_job_order(const Builder& builder) {
   for (const auto& [field, list] :
-       {std::pair("after", builder.job.after()), std::pair("before", builder.job.before())})
-    for (const auto entry : list)
-      if (builder.job.schedule() || model::as<model::JobView>(builder.model, entry).schedule())
+       {std::pair("after", builder.job.after()), std::pair("before", builder.job.before())}) {
+    for (const auto entry : list) {
+      if (builder.job.schedule() || model::as<model::JobView>(builder.model, entry).schedule()) {
         builder.report_unsupported(entry.span(), field,
                                    "only jobs without a `schedule` can be ordered; remove this entry");
+      }
+    }
+  }
 }
 
 Document job_object(const Builder& builder, Document pod) {
@@ -196,16 +206,18 @@ void add_digest_to_name(Builder& builder) {
 }
 
 void check_raw_targets(const Builder& builder, model::KubernetesFieldsView raw) {
-  if (raw.service() && builder.ports.empty())
+  if (raw.service() && builder.ports.empty()) {
     builder.sink
         .report(catalog::invalid_kubernetes_field, raw.service().span(), "service",
                 "only an app with `ports` has a Service")
         .with_hint("remove it, or add a port");
-  if (raw.ingress() && builder.app.ingress().empty())
+  }
+  if (raw.ingress() && builder.app.ingress().empty()) {
     builder.sink
         .report(catalog::invalid_kubernetes_field, raw.ingress().span(), "ingress",
                 "only an app with `ingress` has an Ingress")
         .with_hint("remove it, or add `ingress = [\"HOST\"]` to the app");
+  }
 }
 
 }  // namespace

@@ -21,8 +21,9 @@ constexpr std::int64_t more_than_all_domains = 1'000'000;
 Document node_label(const Builder& builder, const Constraint& constraint) {
   const auto& field = constraint.field;
   if (field == "hostname" || field == "@hostname") return text("kubernetes.io/hostname", constraint.span);
-  if (field == "@zone" || field == "@region")
+  if (field == "@zone" || field == "@region") {
     return text("topology.kubernetes.io/" + field.substr(1), constraint.span);
+  }
   check_key(builder, field, constraint.span);
   return text(field, constraint.span);
 }
@@ -38,18 +39,20 @@ void require_label(Builder& builder, const Constraint& constraint, std::string_v
   expression.put("key", node_label(builder, constraint));
   expression.put("operator", text(operation, span));
   for (const auto& value : values) {
-    if (!valid.matches(value))
+    if (!valid.matches(value)) {
       builder.reject(span, fmt::format("`{}` is not a valid value of a node label", printable(value)))
           .with_hint("use up to 63 letters, digits and `-_.`");
+    }
     append(expression, "values", text(value, span));
   }
 }
 
 void require_pattern(Builder& builder, const Constraint& constraint) {
   static const Regex alternatives(R"(([-\w]|\\\.)+(\|([-\w]|\\\.)+)*)");
-  if (!alternatives.matches(constraint.value))
+  if (!alternatives.matches(constraint.value)) {
     return builder.report_unsupported(constraint.span, constraint.operation + " " + constraint.value,
                                       "list the values instead of a pattern, as in \"a|b\"");
+  }
   require_label(builder, constraint, constraint.operation == "LIKE" ? "In" : "NotIn",
                 split(replace_all(constraint.value, "\\", ""), "|"));
 }
@@ -65,22 +68,26 @@ void spread(Builder& builder, const Constraint& constraint) {
   const auto span = constraint.span;
   const bool is_limit = constraint.operation == "MAX_PER";
   const auto count = constraint.value.empty() && !is_limit ? 1 : parse_integer(constraint.value).value_or(0);
-  if (count < 1 || count > more_than_all_domains)
+  if (count < 1 || count > more_than_all_domains) {
     builder.sink.report(catalog::bad_constraint, span, constraint.operation + " requires a positive integer");
+  }
   auto term = own_pods_by(builder, constraint);
   const auto has_same_key = [&](const Document& other) {
     return other.string_at("topologyKey") == term.string_at("topologyKey");
   };
-  if (std::ranges::any_of(builder.pod.array_at("spec.topologySpreadConstraints"), has_same_key))
+  if (std::ranges::any_of(builder.pod.array_at("spec.topologySpreadConstraints"), has_same_key)) {
     builder.reject(span, fmt::format("it is spread over `{}` twice", constraint.field))
         .with_hint("remove one of the constraints");
+  }
   term.put("maxSkew", Document::integer(is_limit ? count : 1, span));
   term.put("whenUnsatisfiable", text("DoNotSchedule", span));
-  if (is_limit || count > 1)
+  if (is_limit || count > 1) {
     term.put("minDomains", Document::integer(is_limit ? more_than_all_domains : count, span));
+  }
   // Counting only the pods of one revision leaves them evenly spread after a rolling update.
-  if (builder.app && !builder.is_stateful_set())
+  if (builder.app && !builder.is_stateful_set()) {
     append(term, "matchLabelKeys", text("pod-template-hash", span));
+  }
   append(builder.pod, "spec.topologySpreadConstraints", std::move(term));
 }
 
@@ -114,8 +121,9 @@ void build_placement(Builder& builder) {
   for (const auto& constraint : constraints) add_constraint(builder, constraint);
   if (!builder.app || std::ranges::any_of(constraints, [](const Constraint& constraint) {
         return constraint.field.ends_with("hostname") && constraint.operation == "UNIQUE";
-      }))
+      })) {
     return;
+  }
   // This is only a preference, so it never leaves a pod without a node.
   const auto span = builder.app->span;
   std::vector origins = {builder.app.placement().span(), builder.app.placement().one_per_host().span()};
@@ -125,8 +133,9 @@ void build_placement(Builder& builder) {
              with_origins(Document::object(span), origins));
   term.put("podAffinityTerm", own_pods_by(builder, {"hostname", "UNIQUE", "", span}));
   term.put("weight", Document::integer(100, span));
-  for (auto& [name, terms] : *object_at(builder.pod, "spec.affinity.podAntiAffinity", span).as_object())
+  for (auto& [name, terms] : *object_at(builder.pod, "spec.affinity.podAntiAffinity", span).as_object()) {
     std::ranges::copy(origins, std::back_inserter(terms.extra_origins));
+  }
 }
 
 }  // namespace herdc::kubernetes

@@ -30,9 +30,11 @@ void flatten(const Document& value, const std::string& path, Effect effect,
     return path.empty() || path.ends_with(' ') ? path + name : path + "." + name;
   };
   if (const auto* members = value.as_object()) {
-    for (const auto& [name, member] : *members)
-      if (name != "name" || !path.ends_with("." + scalar_string(member)))
+    for (const auto& [name, member] : *members) {
+      if (name != "name" || !path.ends_with("." + scalar_string(member))) {
         flatten(member, below(name), effect, properties);
+      }
+    }
   } else if (const auto* items = value.as_array()) {
     for (std::size_t i = 0; i < items->size(); ++i) {
       const auto& item = (*items)[i];
@@ -65,9 +67,11 @@ void add_workload(Builder& builder, std::vector<Property>& properties) {
   }
   flatten(pod, "pod ", pod_effect, properties);
   const auto claims = take(object, "spec", "volumeClaimTemplates");
-  if (const auto* list = claims.as_array())
-    for (const auto& claim : *list)
+  if (const auto* list = claims.as_array()) {
+    for (const auto& claim : *list) {
       flatten(claim, "volume " + claim.string_at("metadata.name") + " ", Effect::refuse, properties);
+    }
+  }
   if (builder.job) take(object, "metadata", "name");  // its digest repeats the other changes
   flatten(object, "", builder.job ? pod_effect : Effect::update_in_place, properties);
 }
@@ -95,8 +99,9 @@ bool is_stateful(const model::Model& model, const std::string& name) {
 void complete_app_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
   // The first volume, or the removal of the last one, makes launch.sh replace the object.
   if (step.action != backend::Action::refuse ||
-      (is_stateful(transition.before.model, step.name) && is_stateful(transition.after.model, step.name)))
+      (is_stateful(transition.before.model, step.name) && is_stateful(transition.after.model, step.name))) {
     return;
+  }
   step.action = backend::Action::replace;
   for (auto& change : step.changes) change.refused = false;
 }
@@ -132,8 +137,9 @@ const std::array<backend::ResourceKind, 2> resource_kinds = {{
 void check_claim_changes(const backend::PlanContext& context) {
   for (const auto& step : context.steps) {
     if (step.kind != resource_kinds.data() || step.action != backend::Action::refuse ||
-        !context.scope.includes(step.name))
+        !context.scope.includes(step.name)) {
       continue;
+    }
     const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, step.name));
     context.sink.report(catalog::claim_template_changed, app.mounts().span(), app->path)
         .with_hint(
@@ -147,7 +153,7 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
   const auto& model = input.model;
   const Cluster cluster(model, input.images, compared.tree.name);
   DiagnosticSink ignored;  // `emit` has already reported these
-  for (const auto& kind : resource_kinds)
+  for (const auto& kind : resource_kinds) {
     for (const auto id : model::of_kind_on(model, kind.declared_by.front(), engine_name)) {
       const auto& workload = model[id];
       const model::KubernetesView target(model[model::scheduler_on(model, workload, engine_name)]);
@@ -160,6 +166,7 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
       Builder builder(cluster, id, ignored);
       add_properties(builder, resource.properties);
     }
+  }
 }
 
 }  // namespace herdc::kubernetes

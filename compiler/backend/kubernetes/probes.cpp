@@ -32,18 +32,21 @@ Document health_probe(const Builder& builder, model::AppHealthView health) {
     builder.sink.report(catalog::bad_app_health, field.span(), protocol, problem)
         .with_fix(diagnostics::removal_fix(field.span()));
   };
-  if (health.path() && !protocol.starts_with("HTTP"))
+  if (health.path() && !protocol.starts_with("HTTP")) {
     report(health.path(), "cannot have a `path`; only HTTP checks have one");
+  }
   if (protocol != "COMMAND") {
     if (command) report(command, "cannot have a `command`; that requires the protocol COMMAND");
     return port_probe(builder, text(protocol, health.protocol().span()), health.port(), health.path());
   }
   if (!command) report(health.protocol(), "needs a `command`");
-  if (health.port())
+  if (health.port()) {
     report(health.port(), "cannot have a `port`; use a variable such as `$PORT0` in the command");
+  }
   auto probe = Document::object(health.span());
-  for (const auto& word : command.to_vector())
+  for (const auto& word : command.to_vector()) {
     append(probe, "exec.command", literal(builder, word, command.span()));
+  }
   return probe;
 }
 

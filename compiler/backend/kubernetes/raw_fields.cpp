@@ -35,17 +35,19 @@ void check_host_access(const Builder& builder, AnyView value, Position at) {
       std::to_array<std::string_view>({"hostIPC", "hostNetwork", "hostPID", "hostProcess", "privileged"});
   const auto word = value.as_string();
   const bool is_on = std::ranges::count(switches, at.key) > 0 && value.as<bool>().is_true();
-  if (is_on || (at.key == "procMount" && word == "Unmasked") || (at.key == "type" && word == "Unconfined"))
+  if (is_on || (at.key == "procMount" && word == "Unmasked") || (at.key == "type" && word == "Unconfined")) {
     builder.sink
         .report(catalog::weakened_isolation, value.span(),
                 fmt::format("`{}`", at.key == "type" ? at.parent : at.key))
         .with_hint("grant only what the program needs, with `capabilities`, `mounts` and `network`");
+  }
   if (at.parent != "hostPath" || at.key != "path" || !word) return;
   auto parts = split(*word, "/");
   std::erase_if(parts, [](const auto& part) { return part.empty() || part == "."; });
-  if (model::is_system_path("/" + join(parts, "/")))
+  if (model::is_system_path("/" + join(parts, "/"))) {
     builder.sink.report(catalog::dangerous_path, value.span(), *word)
         .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
+  }
 }
 
 Document convert(const Builder& builder, AnyView value, Position at) {
@@ -63,12 +65,14 @@ Document convert(const Builder& builder, AnyView value, Position at) {
   }
   if (at.is_user_data() && value.text()) return text(*value.text(), span);
   check_host_access(builder, value, at);
-  if (const auto id = value.as<model::DeclId>())  // evaluation allows no other reference
+  if (const auto id = value.as<model::DeclId>()) {  // evaluation allows no other reference
     return text(image::deployed_reference(builder.cluster.images, *id), span);
+  }
   if (const auto word = value.as_string()) {
-    if (at.key == "image" || at.parent == "image")
+    if (at.key == "image" || at.parent == "image") {
       builder.sink.report(catalog::image_in_setting, span, at.key)
           .with_hint("declare the image with `image` or `base`, and use that name without quotes");
+    }
     return text(*word, span);
   }
   if (const auto flag = value.as<bool>(); flag.exists()) return Document::boolean(*flag, span);
@@ -90,12 +94,15 @@ void remove_alternatives(Document::Object& existing, const Document& added) {
   static const std::vector<std::vector<std::string>> groups = {
       {"exec", "grpc", "httpGet", "sleep", "tcpSocket"}, {"value", "valueFrom"}};
   const auto is_added = [&](const std::string& name) { return added.as_object()->contains(name); };
-  for (const auto& group : groups)
-    for (const auto& name : group)
+  for (const auto& group : groups) {
+    for (const auto& name : group) {
       if (!is_added(name) && std::ranges::any_of(group, is_added)) existing.erase(name);
+    }
+  }
   if (added.string_at("type") == "Recreate") existing.erase("rollingUpdate");
-  if (const auto kept = existing.find("rollingUpdate"); kept != existing.end() && is_added("type"))
+  if (const auto kept = existing.find("rollingUpdate"); kept != existing.end() && is_added("type")) {
     kept->second.extra_origins.push_back(added.as_object()->at("type").span);
+  }
 }
 
 void merge(const Builder& builder, Document& existing, Document added, std::string_view key);
@@ -108,29 +115,33 @@ void merge_items(const Builder& builder, Document::Array& existing, Document::Ar
     const auto same = std::ranges::find_if(existing, [&](const Document& other) {
       return !item.string_at(identity).empty() && other.string_at(identity) == item.string_at(identity);
     });
-    if (same == existing.end())
+    if (same == existing.end()) {
       existing.push_back(std::move(item));
-    else
+    } else {
       merge(builder, *same, std::move(item), key);
+    }
   }
 }
 
 void merge(const Builder& builder, Document& existing, Document added, std::string_view key) {
   if (auto* members = existing.as_object(); members != nullptr && added.as_object() != nullptr) {
     remove_alternatives(*members, added);
-    for (auto& [name, member] : *added.as_object())
-      if (const auto found = members->find(name); found != members->end())
+    for (auto& [name, member] : *added.as_object()) {
+      if (const auto found = members->find(name); found != members->end()) {
         merge(builder, found->second, std::move(member), name);
-      else
+      } else {
         members->emplace(name, std::move(member));
+      }
+    }
   } else if (auto* items = existing.as_array(); items != nullptr && added.as_array() != nullptr &&
                                                 !items->empty() && items->front().as_object() != nullptr) {
     merge_items(builder, *items, std::move(*added.as_array()), key);
   } else if (is_fixed(key)) {
     if (existing.as_string() == nullptr || added.as_string() == nullptr ||
-        *existing.as_string() != *added.as_string())
+        *existing.as_string() != *added.as_string()) {
       report(builder, added.span, key, "herdc sets this field")
           .with_hint("remove it; use `name`, `image` and the `kubernetes` declaration instead");
+    }
   } else if (existing.as_object() != nullptr ||
              (existing.as_array() != nullptr && added.as_array() == nullptr)) {
     report(builder, added.span, key,

@@ -136,12 +136,13 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   const auto number = model.node_ports.find({port->owner, port->key});
   if (number == model.node_ports.end()) return discovery;
   const auto range = target.node_ports();
-  for (const auto node : target.nodes())
+  for (const auto node : target.nodes()) {
     discovery.endpoints.push_back(
         {*node,
          number->second,
          {node.span(), port.span(), app->span, app.name().span(), app.group().span(), range.first().span(),
           range.last().span(), model[model.cluster].span}});
+  }
   return discovery;
 }
 

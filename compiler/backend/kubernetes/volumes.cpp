@@ -39,23 +39,26 @@ void mount_file(Builder& builder, const Document& name, const std::string& path,
 }
 
 void add_claim(Builder& builder, const Document& name, model::Typed<model::Bytes> size) {
-  if (builder.job)
+  if (builder.job) {
     builder.report_unsupported(size.span(), "volume.size",
                                "mount a `host_path`, or an existing claim in `kubernetes`");
+  }
   auto claim = with_origins(Document::object(name.span), {name.span, size.span()});
   put(claim, "metadata.name", name);
   append(claim, "spec.accessModes", text("ReadWriteOnce", size.span()));
   put(claim, "spec.resources.requests.storage", quantity(*size, size.span()));
-  if (const auto type = builder.target.storage_class())
+  if (const auto type = builder.target.storage_class()) {
     put(claim, "spec.storageClassName", text(*type, type.span()));
+  }
   builder.claims.add(std::move(claim));
 }
 
 void add_host_path(Builder& builder, const Document& name, model::VolumeView source) {
   const auto path = source.host_path();
-  if (path.varies())
+  if (path.varies()) {
     builder.reject(path.span(), fmt::format("the path of volume `{}` differs between hosts", source->path))
         .with_hint("mount a volume whose `host_path` is the same on all hosts");
+  }
   // Without a type, the container runtime creates a missing directory and also accepts a file.
   put(add_volume(builder, name), "hostPath.path", text(path.uniform().value_or(""), path.span()));
 }
@@ -69,10 +72,11 @@ void build_mounts(Builder& builder) {
     auto& entry = add_mount(builder, name, path, mount.span());
     if (mount.read_only().is_true()) entry.put("readOnly", Document::boolean(true, mount.read_only().span()));
     if (!added.insert(*mount.volume()).second) continue;
-    if (volume.size())
+    if (volume.size()) {
       add_claim(builder, name, volume.size());
-    else
+    } else {
       add_host_path(builder, name, volume);
+    }
   }
 }
 
@@ -92,8 +96,9 @@ void build_memory_directories(Builder& builder) {
     add_memory_directory(builder, name, path, tmpfs.size());
     earlier.push_back(tmpfs.span());
   }
-  if (const auto size = builder.workload.shm_size())
+  if (const auto size = builder.workload.shm_size()) {
     add_memory_directory(builder, text("herdc-shm", size.span()), "/dev/shm", size);
+  }
 }
 
 void build_secret_files(Builder& builder) {
@@ -102,10 +107,12 @@ void build_secret_files(Builder& builder) {
   const auto name = text("herdc-secrets", secrets.span());
   add_volume(builder, name).object_at("secret", name.span).put("secretName", builder.name_with());
   std::set<model::DeclId> added;
-  for (const auto reference : secrets)
-    if (const model::SecretView secret(builder.model[*reference]); added.insert(*reference).second)
+  for (const auto reference : secrets) {
+    if (const model::SecretView secret(builder.model[*reference]); added.insert(*reference).second) {
       mount_file(builder, name, "/run/secrets/" + secret->name,
                  builder.secret_key(secret, false, reference.span()));
+    }
+  }
 }
 
 Document content_of(const image::ConfigEntry& entry) {
@@ -132,13 +139,16 @@ void build_config_files(Builder& builder) {
     return model::is_template(entry.content.uniform());
   };
   const auto secret_name = text("herdc-secret-config", config.span());
-  if (std::ranges::any_of(files->entries, is_secret))
+  if (std::ranges::any_of(files->entries, is_secret)) {
     add_volume(builder, secret_name)
         .object_at("secret", config.span())
         .put("secretName", builder.name_with());
-  for (const auto& entry : files->entries)
-    if (is_secret(entry))
+  }
+  for (const auto& entry : files->entries) {
+    if (is_secret(entry)) {
       mount_file(builder, secret_name, entry.target, builder.secret_key(entry.content.uniform()));
+    }
+  }
   std::erase_if(files->entries, is_secret);
   if (files->entries.empty()) return;
   auto object = builder.new_object("v1", "ConfigMap", config.span());
@@ -152,24 +162,27 @@ void build_config_files(Builder& builder) {
     const auto key = with_origins(text(config_key(entry.target), entry.span), origins);
     const auto content = with_origins(content_of(entry), origins);
     size += content.as_string()->size();
-    if (utf8::first_invalid(*content.as_string()))
+    if (utf8::first_invalid(*content.as_string())) {
       builder.sink.report(catalog::config_file, entry.span, entry.subject, "it is not UTF-8")
           .with_hint("add the file to the image");
-    else if (!data.as_object()->emplace(*key.as_string(), content).second)
+    } else if (!data.as_object()->emplace(*key.as_string(), content).second) {
       builder.sink
           .report(catalog::config_file, entry.span, entry.subject,
                   "another file has the same key in the ConfigMap")
           .with_hint("rename one of them");
+    }
     auto& item = append(volume, "items", with_origins(Document::object(entry.span), origins));
     item.put("key", key);
     item.put("path", key);
-    if (entry.source != nullptr && entry.source->executable)
+    if (entry.source != nullptr && entry.source->executable) {
       item.put("mode", Document::integer(0755, entry.span));
+    }
     mount_file(builder, name, entry.target, key);
   }
-  if (size > max_config_map_bytes)
+  if (size > max_config_map_bytes) {
     builder.reject(config.span(), "its files exceed the 1 MiB of a ConfigMap")
         .with_hint("add large files to the image");
+  }
   builder.objects.push_back(std::move(object));
 }
 

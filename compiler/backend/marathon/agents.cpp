@@ -25,10 +25,11 @@ bool has_misspelt_attributes(model::SlavesView pool) {
 /// Folds `known` into a running maximum, which becomes unknown as soon as any value is.
 template <class T>
 void update_maximum(std::optional<T>& maximum, const std::optional<T>& known, bool first) {
-  if (!known)
+  if (!known) {
     maximum.reset();
-  else if (first || (maximum && *maximum < *known))
+  } else if (first || (maximum && *maximum < *known)) {
     maximum = known;
+  }
 }
 
 /// Returns whether a flag of an agent is set and may contain one of `words`.
@@ -44,18 +45,22 @@ bool may_mention(const model::Model& model, const topology::Agent& agent, std::s
 void count_spread_values(ClusterContext& cluster) {
   const auto& model = cluster.model;
   std::optional<topology::AppAgents> agents;
-  for (const auto app : model::all_on<model::AppView>(model, "marathon"))
+  for (const auto app : model::all_on<model::AppView>(model, "marathon")) {
     for (const auto name : app.placement().spread()) {
       if (!agents) agents.emplace(model);
       std::set<std::string_view> values;
-      for (const auto* agent : agents->of(app))
-        if (const auto found = agent->attributes.find(*name); found != agent->attributes.end())
+      for (const auto* agent : agents->of(app)) {
+        if (const auto found = agent->attributes.find(*name); found != agent->attributes.end()) {
           values.insert(found->second);
+        }
+      }
       cluster.spread_values[{model.id_of(*app), *name}] = values.size();
     }
-  for (const auto pool : model::all_on<model::SlavesView>(model, "marathon"))
+  }
+  for (const auto pool : model::all_on<model::SlavesView>(model, "marathon")) {
     cluster.attribute_origins.insert(cluster.attribute_origins.end(),
                                      {pool.hosts().span(), pool.flags().span(), pool.attributes().span()});
+  }
 }
 
 }  // namespace
@@ -74,10 +79,11 @@ AgentSummary summarize_agents(const model::Model& model) {
     agents.has_reservations |= may_mention(model, agent, "resources", {"(", "role"}) ||
                                may_mention(model, agent, "default_role", {""});
     agents.has_disks |= may_mention(model, agent, "resources", {"MOUNT", "PATH"});
-    if (agent.ports)
+    if (agent.ports) {
       agents.ports.insert(agent.ports->list.begin(), agent.ports->list.end());
-    else
+    } else {
       agents.ports_known = false;
+    }
   }
   return agents;
 }

@@ -97,8 +97,9 @@ class SchemaLoader {
   SchemaLoader() {
     app.type = "object";
     app.since = "0.8.2";
-    for (const auto& line : split(embedded::marathon_data.front().bytes, "\n"))
+    for (const auto& line : split(embedded::marathon_data.front().bytes, "\n")) {
       if (!line.empty() && line.front() != '#') add(split(line, "\t"));
+    }
   }
 
  private:
@@ -114,9 +115,10 @@ class SchemaLoader {
       parent.variants.push_back(std::move(field));
     } else {
       field.name = last.substr(last.starts_with('.') ? 1 : 0);
-      if (field.required)
+      if (field.required) {
         parent.required_members.insert(std::ranges::upper_bound(parent.required_members, field.name),
                                        field.name);
+      }
       parent.members[field.name] = field;
     }
   }
@@ -165,11 +167,13 @@ std::optional<std::string_view> typed_field_for(std::string_view path) {
 
 std::string camel_case(std::string_view snake) {
   std::string result;
-  for (std::size_t i = 0; i < snake.size(); ++i)
-    if (snake[i] == '_' && i + 1 < snake.size())
+  for (std::size_t i = 0; i < snake.size(); ++i) {
+    if (snake[i] == '_' && i + 1 < snake.size()) {
       result += to_upper(snake.substr(++i, 1));
-    else
+    } else {
       result += snake[i];
+    }
+  }
   return result;
 }
 

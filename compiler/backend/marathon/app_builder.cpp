@@ -26,9 +26,10 @@ constexpr std::array<std::string_view, 3> reserved_ids = {"restart", "tasks", "v
 
 std::vector<Port> declared_ports(model::AppView app) {
   std::vector<Port> ports;
-  for (const auto& [name, port] : app.ports().in_written_order())
+  for (const auto& [name, port] : app.ports().in_written_order()) {
     ports.push_back({name, port.listen().optional(), port.host_port().optional(), port.service().optional(),
                      *port.protocol(), port, port.span()});
+  }
   return ports;
 }
 
@@ -48,35 +49,41 @@ void build_id(AppBuilder& builder) {
   const auto app = builder.app();
   const auto id = app_id(app);
   const auto name = id.substr(id.rfind('/') + 1);
-  if (std::find(reserved_ids.begin(), reserved_ids.end(), name) != reserved_ids.end())
+  if (std::find(reserved_ids.begin(), reserved_ids.end(), name) != reserved_ids.end()) {
     builder.sink()
         .report(catalog::reserved_app_id, app.name().span(), name)
         .with_hint("choose another `name`");
+  }
   // Below the top level, these are also paths of Marathon's API: /v2/apps/GROUP/tasks/NAME.
   const auto groups = id.substr(0, id.rfind('/') + 1);
-  for (const std::string_view word : {"tasks", "versions"})
-    if (groups.find(fmt::format("/{}/", word), 1) != std::string::npos)
+  for (const std::string_view word : {"tasks", "versions"}) {
+    if (groups.find(fmt::format("/{}/", word), 1) != std::string::npos) {
       report_rejection(builder, app.group().span(),
                        fmt::format("its API reserves `{}`, which is part of the group", word))
           .with_hint("choose another `group`");
+    }
+  }
   builder.document.put("id", Document::string(id, builder.app().group().span()));
 }
 
 /// Adds the variables that are not secrets.
 void build_env(AppBuilder& builder) {
   const auto env = builder.app().env();
-  for (const auto& [name, value] : env)
-    if (!model::as<model::SecretView>(builder.model(), value.as<model::DeclId>()))
+  for (const auto& [name, value] : env) {
+    if (!model::as<model::SecretView>(builder.model(), value.as<model::DeclId>())) {
       builder.document.object_at("env", env.span())
           .put(name, Document::string(model::word(builder.model(), *value), value.span()));
+    }
+  }
 }
 
 /// launch.sh manages only the apps whose `org.herdc.cluster` label names this cluster.
 void build_labels(AppBuilder& builder) {
   const auto& model = builder.model();
   auto& object = builder.document.put("labels", Document::object(builder.app().labels().span()));
-  for (const auto& [name, value] : builder.app().labels())
+  for (const auto& [name, value] : builder.app().labels()) {
     object.put(name, Document::string(model::word(model, *value), value.span()));
+  }
   object.put("org.herdc.cluster", Document::string(model[model.cluster].name, model[model.cluster].span));
 }
 
@@ -97,8 +104,9 @@ void build_dependencies(AppBuilder& builder) {
 /// Returns whether no error was reported since `mark`. Refusals do not count, because they can be suppressed.
 bool has_no_errors(DiagnosticSink& sink, std::size_t mark) {
   bool valid = true;
-  for (auto& found : sink.take_since(mark))
+  for (auto& found : sink.take_since(mark)) {
     valid &= sink.add(std::move(found)).code.severity != diagnostics::Severity::error;
+  }
   return valid;
 }
 
@@ -108,25 +116,28 @@ void check_without_image(const AppBuilder& builder) {
        {field::app::args, field::app::mounts, field::app::log, field::app::pids, field::app::stop_signal,
         field::app::ulimits, field::app::shm_size, field::app::capabilities, field::app::read_only,
         field::app::tmpfs, field::app::init, field::app::sysctls, field::app::swap, field::app::secrets,
-        field::app::containerizer, field::app::force_pull})
+        field::app::containerizer, field::app::force_pull}) {
     if (const model::AnyView value(builder.app()->find(id));
-        value && !(value.as_list() && value.as_list().empty()))
+        value && !(value.as_list() && value.as_list().empty())) {
       builder.sink()
           .report(catalog::needs_image, model::field_span(builder.app(), id), schema::info(id).name,
                   builder.app()->name)
           .with_hint("set `image`");
-  if (builder.network == Network::bridge)
+    }
+  }
+  if (builder.network == Network::bridge) {
     builder.sink()
         .report(catalog::needs_image, builder.app().network().span(), "network = \"bridge\"",
                 builder.app()->name)
         .with_hint("set `image`, or remove `network`: an app without an image uses the host network")
         .with_fix(diagnostics::removal_fix(builder.app().network().span()));
+  }
 }
 
 /// An app runs a shell command, or the image's entrypoint with or without arguments.
 void check_command(const AppBuilder& builder) {
   const auto app = builder.app();
-  if (builder.app().cmd() && !app.args().empty())
+  if (builder.app().cmd() && !app.args().empty()) {
     builder.sink()
         .report(catalog::both_cmd_and_args, builder.app().args().span(), app->name)
         .with_note(builder.app().cmd().span(), "`cmd` is set here")
@@ -134,10 +145,11 @@ void check_command(const AppBuilder& builder) {
             "`cmd` runs in a shell and replaces the image's entrypoint; `args` are passed to the entrypoint")
         .with_fix(diagnostics::removal_fix(builder.app().args().span()))
         .with_fix(diagnostics::removal_fix(builder.app().cmd().span(), "remove `cmd`"));
-  else if (!builder.app().cmd() && !builder.app().image())
+  } else if (!builder.app().cmd() && !builder.app().image()) {
     builder.sink().report(catalog::nothing_to_run, app->span, app->name).with_hint("set `image` or `cmd`");
-  else if (!builder.app().image())
+  } else if (!builder.app().image()) {
     check_without_image(builder);
+  }
 }
 
 void put_container(AppBuilder& builder) {
@@ -156,8 +168,9 @@ void put_container(AppBuilder& builder) {
 
 void put_args(AppBuilder& builder) {
   auto& args = builder.document.put("args", Document::array(builder.app().args().span()));
-  for (const auto value : builder.app().args())
+  for (const auto value : builder.app().args()) {
     args.add(Document::string(model::word(builder.model(), *value), value.span()));
+  }
 }
 
 /// Emits Marathon's top-level `user`, which Mesos looks up by name on the agent (`os::getuid` in stout).
@@ -165,10 +178,11 @@ void put_agent_user(AppBuilder& builder) {
   const auto& user = *builder.app().user();
   const auto span = builder.app().user().span();
   builder.document.put("user", Document::string(user, span));
-  if (user.find(':') != std::string::npos || image::is_numeric_user(user))
+  if (user.find(':') != std::string::npos || image::is_numeric_user(user)) {
     builder.sink()
         .report(catalog::agent_user_not_a_name, span, user)
         .with_hint("use the name of an account that exists on the agents, such as \"nobody\"");
+  }
 }
 
 constexpr std::int64_t mebibyte = 1 << 20;
@@ -180,11 +194,12 @@ void put_mebibytes(AppBuilder& builder, model::Typed<model::Bytes> size, std::st
                    const std::string& name) {
   if (!size) return;
   const auto count = size->count;
-  if (count % memory_granularity != 0)
+  if (count % memory_granularity != 0) {
     builder.sink()
         .report(catalog::marathon_limit, size.span(), field_name, fmt::format("{} bytes", count), "Mesos",
                 "a multiple of 128KiB")
         .with_hint("Mesos rounds to a thousandth of a MiB, so the task would get a different amount");
+  }
   constexpr std::array eighths = {"", ".125", ".25", ".375", ".5", ".625", ".75", ".875"};
   const auto* fraction = eighths[static_cast<std::size_t>(std::abs(count % mebibyte) / memory_granularity)];
   builder.document.put(name, {artifact::Number{std::to_string(count / mebibyte) + fraction}, size.span()});
@@ -193,9 +208,10 @@ void put_mebibytes(AppBuilder& builder, model::Typed<model::Bytes> size, std::st
 void put_cpus(AppBuilder& builder) {
   const auto cpus = *builder.app().cpus();
   const auto span = builder.app().cpus().span();
-  if (cpus.millionths() % cpu_granularity != 0)
+  if (cpus.millionths() % cpu_granularity != 0) {
     builder.sink().report(catalog::marathon_limit, span, "cpus", cpus.to_text(), "Mesos",
                           "at most three decimals");
+  }
   builder.document.put("cpus", Document::number(cpus, span));
 }
 
@@ -205,13 +221,13 @@ void check_fits_an_agent(const AppBuilder& builder) {
   const auto app = builder.app();
   const auto cpus = *app.cpus();
   const auto memory = *app.memory();
-  if (agents.max_cpus && *agents.max_cpus < cpus)
+  if (agents.max_cpus && *agents.max_cpus < cpus) {
     builder.sink()
         .report(catalog::larger_than_agents, builder.app().cpus().span(), app->name,
                 fmt::format("it requests {} CPUs, and the largest has {}", cpus.to_text(),
                             agents.max_cpus->to_text()))
         .with_fix(diagnostics::replacement_fix(builder.app().cpus().span(), agents.max_cpus->to_text()));
-  else if (agents.max_memory && *agents.max_memory < memory)
+  } else if (agents.max_memory && *agents.max_memory < memory) {
     builder.sink()
         .report(catalog::larger_than_agents, builder.app().memory().span(), app->name,
                 fmt::format("it requests {} MiB of memory, and the largest offers {}",
@@ -219,6 +235,7 @@ void check_fits_an_agent(const AppBuilder& builder) {
         .with_hint("an agent reserves 1 GiB for the system unless its `resources` flag sets `mem`")
         .with_fix(diagnostics::replacement_fix(builder.app().memory().span(),
                                                fmt::format("{}MiB", agents.max_memory->count / mebibyte)));
+  }
 }
 
 using image::RunOption;
@@ -227,16 +244,19 @@ using image::RunOption;
 std::vector<RunOption> basic_options(const AppBuilder& builder) {
   const auto app = builder.app();
   std::vector<RunOption> options;
-  if (app.swap())
+  if (app.swap()) {
     options.push_back({"memory-swap",
                        image::memory_with_swap(app),
                        builder.app().swap().span(),
                        {builder.app().memory().span()}});
+  }
   if (app.pids()) options.push_back({"pids-limit", std::to_string(*app.pids()), builder.app().pids().span()});
-  if (builder.app().stop_signal())
+  if (builder.app().stop_signal()) {
     options.push_back({"stop-signal", *app.stop_signal(), builder.app().stop_signal().span()});
-  if (builder.app().user() && topology::runs_in_docker(builder.app()))
+  }
+  if (builder.app().user() && topology::runs_in_docker(builder.app())) {
     options.push_back({"user", *app.user(), builder.app().user().span()});
+  }
   return options;
 }
 
@@ -275,8 +295,9 @@ Document constraint(const AppBuilder& builder, const topology::Constraint& rule)
   if (rule.operation != "GROUP_BY") return entry;
   const auto& cluster = builder.cluster();
   const auto app = builder.app();
-  if (const auto count = cluster.spread_values.at({builder.model().id_of(*app), rule.field}); count > 0)
+  if (const auto count = cluster.spread_values.at({builder.model().id_of(*app), rule.field}); count > 0) {
     entry.add(Document::string(std::to_string(count), rule.span));
+  }
   entry.extra_origins = cluster.attribute_origins;
   entry.extra_origins.insert(entry.extra_origins.end(), {app.placement().span(), app.constraints().span()});
   return entry;
@@ -304,9 +325,10 @@ void build_command(AppBuilder& builder) {
   if (builder.app().image()) put_container(builder);
   if (const auto command = app.cmd()) {
     builder.document.put("cmd", Document::string(*command, builder.app().cmd().span()));
-    if (command->size() < 2)
+    if (command->size() < 2) {
       builder.sink().report(catalog::marathon_limit, builder.app().cmd().span(), "cmd", "one character long",
                             "Marathon", "at least two");
+    }
   }
   if (builder.app().args()) put_args(builder);
   if (builder.app().user() && !topology::runs_in_docker(builder.app())) put_agent_user(builder);
@@ -318,8 +340,9 @@ void build_resources(AppBuilder& builder) {
   put_cpus(builder);
   put_mebibytes(builder, builder.app().memory(), "memory", "mem");
   put_mebibytes(builder, builder.app().disk(), "disk", "disk");
-  if (const auto gpus = builder.app().gpus())
+  if (const auto gpus = builder.app().gpus()) {
     builder.document.put("gpus", Document::integer(*gpus, gpus.span()));
+  }
   check_fits_an_agent(builder);
 }
 

@@ -66,8 +66,9 @@ class AppEmitter {
  private:
   BuiltApp build_one(model::DeclId id, DiagnosticSink& sink) const {
     auto builder = build_app(cluster_, id, sink);
-    if (const auto marathon = topology::marathon_of(model_, marathons_, id); marathon.valid())
+    if (const auto marathon = topology::marathon_of(model_, marathons_, id); marathon.valid()) {
       builder.document.extra_origins.push_back(model::ServiceView(model_[marathon]).provides().span());
+    }
     const model::Declaration& app = model_[id];
     return {app, print_json(builder.document).finish(path_of(app), "app " + app.path, false),
             launch_of(id, sink), service_port_claims(builder), volume_claims(builder)};

@@ -33,13 +33,14 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   const model::ServiceView marathon(model[scheduler]);
   const auto ports = marathon.ports();
   const auto api = ports.contains("http") || ports.empty() ? ports["http"] : (*ports.begin()).second;
-  if (const auto number = topology::reachable_number(api))
+  if (const auto number = topology::reachable_number(api)) {
     for (const auto id : marathon.on()) {
       const auto& host = model.hosts[*id];
       result.endpoints.push_back({api.address().at(*id).value_or(host.address),
                                   *number,
                                   {ports.span(), host.span, marathon.on().span()}});
     }
+  }
   return result;
 }
 

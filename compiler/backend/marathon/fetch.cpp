@@ -21,8 +21,9 @@ std::string sandbox_path(model::AppFetchView file) {
 /// Source: Mesos 1.11, `extract` in `src/launcher/fetcher.cpp`.
 std::string unpack_command(const std::string& path) {
   const auto word = artifact::ShellWord::literal("./" + path).text();
-  for (const auto* suffix : {".tar", ".tgz", ".tar.gz", ".tbz2", ".tar.bz2", ".txz", ".tar.xz"})
+  for (const auto* suffix : {".tar", ".tgz", ".tar.gz", ".tbz2", ".tar.bz2", ".txz", ".tar.xz"}) {
     if (path.ends_with(suffix)) return "tar -xof " + word;
+  }
   if (path.ends_with(".zip")) return "unzip -oq " + word;
   if (!path.ends_with(".gz")) return "";
   const auto name = path.substr(0, path.size() - 3).substr(path.rfind('/') + 1);
@@ -42,24 +43,30 @@ bool check_fetched_file(const AppBuilder& builder, model::AppFetchView file) {
   const auto& uri = *file.uri();
   const auto path = sandbox_path(file);
   const auto scheme = uri.find("://");
-  if (uri.find('\'') != std::string::npos)
+  if (uri.find('\'') != std::string::npos) {
     return refuse(file.uri().span(), "Mesos does not allow `'` in a URI", "write it as %27");
-  if (!file.to() && (path.empty() || (scheme != std::string::npos && uri.rfind('/') == scheme + 2)))
+  }
+  if (!file.to() && (path.empty() || (scheme != std::string::npos && uri.rfind('/') == scheme + 2))) {
     return refuse(file.uri().span(), "the URI does not end in a file name", "name the file with `to`");
-  if (path.empty() || path.starts_with('/') || std::ranges::count(split(path, "/"), "..") > 0)
+  }
+  if (path.empty() || path.starts_with('/') || std::ranges::count(split(path, "/"), "..") > 0) {
     return refuse(file.to().span(), "`to` is not a path inside the sandbox",
                   "use a relative path without `..`");
-  if (file.executable().is_true() && file.extract().is_true())
+  }
+  if (file.executable().is_true() && file.extract().is_true()) {
     return refuse(file.extract().span(), "Mesos does not unpack an executable file",
                   "remove `extract` or `executable`");
+  }
   if (!file.sha256()) return true;
-  if (!is_sha256(*file.sha256()))
+  if (!is_sha256(*file.sha256())) {
     return refuse(file.sha256().span(), "`sha256` is not 64 hexadecimal digits",
                   "use the output of sha256sum");
+  }
   // `sh` has no quoting for such bytes, and sha256sum would read them as an escape or a new line.
-  if (std::ranges::any_of(path, [](char c) { return c < ' ' || c > '~' || c == '\\'; }))
+  if (std::ranges::any_of(path, [](char c) { return c < ' ' || c > '~' || c == '\\'; })) {
     return refuse(file.span(), "a file with a checksum needs a name in printable ASCII",
                   "rename it with `to`");
+  }
   return builder.app().cmd() ||
          refuse(file.sha256().span(), "a checksum is verified by the app's `cmd`, but it has none",
                 "set `cmd` to the image's command, or copy the file into the image");
@@ -75,8 +82,9 @@ void verify_in_command(AppBuilder& builder, const std::vector<model::AppFetchVie
     const auto line = artifact::ShellWord::literal(to_lower(*file.sha256()) + "  ./" + path);
     steps.push_back(fmt::format("echo {} | sha256sum -c -", line.text()));
     const auto unpack = unpack_command(path);
-    if (!unpack.empty() && file.extract().value_or(true) && !file.executable().is_true())
+    if (!unpack.empty() && file.extract().value_or(true) && !file.executable().is_true()) {
       steps.push_back(unpack);
+    }
     command.extra_origins.insert(command.extra_origins.end(),
                                  {file.span(), file.uri().span(), file.sha256().span(), file.to().span()});
   }

@@ -34,9 +34,10 @@ std::vector<Port>::const_iterator checked_port(const AppBuilder& builder, model:
 void put_seconds(const AppBuilder& builder, Document& check, model::Typed<model::Duration> duration,
                  std::string_view field_name, std::string name) {
   const auto milliseconds = duration->milliseconds;
-  if (milliseconds % 1000 != 0)
+  if (milliseconds % 1000 != 0) {
     builder.sink().report(catalog::marathon_limit, duration.span(), field_name,
                           fmt::format("{} ms", milliseconds), "Marathon", "whole seconds");
+  }
   check.put(std::move(name), Document::integer(milliseconds / 1000, duration.span()));
 }
 
@@ -52,16 +53,20 @@ class HealthCheckBuilder {
 
   Document build() && {
     auto& protocol = entry_.put("protocol", Document::string(protocol_, health_.protocol().span()));
-    if (!health_.protocol())
-      for (const auto other : topology::health_checks_of(builder_.app()))
+    if (!health_.protocol()) {
+      for (const auto other : topology::health_checks_of(builder_.app())) {
         protocol.extra_origins.insert(protocol.extra_origins.end(), {other.span(), other.protocol().span()});
-    if (protocol_ == "COMMAND")
+      }
+    }
+    if (protocol_ == "COMMAND") {
       put_command();
-    else
+    } else {
       put_port();
+    }
     put_path();
-    if (protocol_ != "COMMAND" && health_.command())
+    if (protocol_ != "COMMAND" && health_.command()) {
       report(health_.command(), "cannot have a `command`; that requires the protocol COMMAND");
+    }
     put_seconds(builder_, entry_, health_.interval(), "interval", "intervalSeconds");
     put_seconds(builder_, entry_, health_.timeout(), "timeout", "timeoutSeconds");
     put_seconds(builder_, entry_, health_.start_period(), "start_period", "gracePeriodSeconds");
@@ -85,16 +90,18 @@ class HealthCheckBuilder {
     entry_.put("command", Document::object(command.span()))
         .put("value",
              Document::string(topology::shell_command(health_).value_or(join(words, " ")), command.span()));
-    if (health_.port())
+    if (health_.port()) {
       report(health_.port(), "cannot have a `port`; use a variable such as `$PORT0` in the command");
+    }
   }
 
   void put_path() {
     const auto path = health_.path();
-    if (protocol_.find("HTTP") != std::string::npos)
+    if (protocol_.find("HTTP") != std::string::npos) {
       entry_.put("path", Document::string(path.value_or("/"), path.span()));
-    else if (path)
+    } else if (path) {
       report(path, "cannot have a `path`; only HTTP checks have one");
+    }
   }
 
   void put_port() {
@@ -103,8 +110,9 @@ class HealthCheckBuilder {
     auto& index =
         entry_.put("portIndex", Document::integer(found - builder_.ports.begin(), health_.port().span()));
     index.extra_origins = {builder_.app().ports().span()};  // the index depends on all earlier ports
-    for (auto port = builder_.ports.cbegin(); port <= found; ++port)
+    for (auto port = builder_.ports.cbegin(); port <= found; ++port) {
       index.extra_origins.push_back(port->span);
+    }
   }
 
   void report(model::View field, std::string_view problem) {
@@ -138,9 +146,10 @@ void build_readiness_check(AppBuilder& builder) {
   if (!readiness) return;
   const auto port = checked_port(builder, readiness.port());
   if (port == builder.ports.end()) return;
-  if (port->protocol == "udp")
+  if (port->protocol == "udp") {
     builder.sink().report(catalog::bad_app_health, readiness.port().span(), "readiness",
                           "needs a TCP port, but this port uses UDP");
+  }
   auto check = Document::object(readiness.span());
   check.extra_origins = {readiness.span()};
   check.put("protocol", Document::string(*readiness.protocol(), readiness.protocol().span()));

@@ -32,10 +32,11 @@ launcher::Row marathon_endpoints(launcher::Script& script, const model::Model& m
                 "its API port is unknown; name that port `http`");
     return marathon;
   }
-  if (port.publish() == false)
+  if (port.publish() == false) {
     sink.report(catalog::private_port, port.publish().span(), port->key, service->path,
                 "launch.sh cannot reach Marathon's API")
         .with_hint("replace `publish = false` with `allow_from = \"cluster\"`");
+  }
   for (const auto host : model.hosts_of(id)) {
     marathon.text += fmt::format(" http://{}:{}", model.hosts[host].address, *number);
     marathon.origins.push_back(model.hosts[host].span);
@@ -49,9 +50,10 @@ void check_dependencies(const model::Model& model, const std::vector<DeclId>& al
                         DiagnosticSink& sink) {
   for (const auto value : model::AppView(model[app]).after()) {
     const auto other = *value;
-    if (topology::marathon_of(model, all, app) != topology::marathon_of(model, all, other))
+    if (topology::marathon_of(model, all, app) != topology::marathon_of(model, all, other)) {
       sink.report(catalog::app_of_another_marathon, value.span(), model[app].name, model[other].name)
           .with_hint("remove the dependency; a Marathon can order only its own apps");
+    }
   }
 }
 
@@ -62,10 +64,12 @@ void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, 
                           .marker = model[model.cluster].name,
                           .scheduler_columns = "secret for the API, URLs",
                           .workloads = std::move(apps)};
-  for (const auto id : topology::marathons_of(model))
+  for (const auto id : topology::marathons_of(model)) {
     script.schedulers.push_back(marathon_endpoints(script, model, id, sink));
-  if (script.schedulers.empty())
+  }
+  if (script.schedulers.empty()) {
     script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});
+  }
   for (const auto& file : embedded::marathon_scripts) script.code.push_back(file);
   launcher::generate(script, model, input.images.missing_pins, tree);
 }

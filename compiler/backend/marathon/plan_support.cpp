@@ -42,10 +42,12 @@ void add_health_ports(const AppBuilder& builder, std::vector<Property>& properti
 }
 
 void add_port_variables(const AppBuilder& builder, std::vector<Property>& properties) {
-  for (std::size_t i = 0; const auto& port : builder.ports)
-    for (const auto& variable : positional_variables(builder, i++))
+  for (std::size_t i = 0; const auto& port : builder.ports) {
+    for (const auto& variable : positional_variables(builder, i++)) {
       properties.push_back(
           port_reference("$" + variable, port.name, {port.span, builder.app().ports().span()}));
+    }
+  }
 }
 
 using backend::Effect;
@@ -85,8 +87,9 @@ std::string element_of(const std::string& name) {
 /// Returns ".healthChecks[].path" for "healthChecks.0.path".
 std::string defaults_key(const std::string& name) {
   std::string prefix;
-  for (const auto& part : split(name, "."))
+  for (const auto& part : split(name, ".")) {
     prefix += !part.empty() && is_digit(part.front()) ? "[]" : "." + part;
+  }
   return prefix;
 }
 
@@ -123,16 +126,18 @@ void mark_reserved(const Document& document, std::vector<Property>& properties) 
     if (volumes[i].find("persistent") == nullptr) continue;
     is_resident = true;
     const auto prefix = fmt::format("container.volumes.{}.", i);
-    for (auto& property : properties)
+    for (auto& property : properties) {
       if (property.name.starts_with(prefix)) {
         property.name = fmt::format("volume {} {}", volumes[i].string_at("containerPath"),
                                     property.name.substr(prefix.size()));
         property.effect = Effect::refuse;
         property.element = "";
       }
+    }
   }
-  for (auto& property : properties)
+  for (auto& property : properties) {
     if (is_resident && is_reserved(property.name)) property.effect = Effect::refuse;
+  }
 }
 
 Effect effect_of(const std::string& path) {
@@ -142,12 +147,13 @@ Effect effect_of(const std::string& path) {
 /// Appends a property for each scalar, named by its path: `container.docker.image`.
 void flatten(const Document& value, const std::string& path, std::vector<Property>& properties) {
   const auto below = [&](const std::string& name) { return path.empty() ? name : path + "." + name; };
-  if (const auto* members = value.as_object())
+  if (const auto* members = value.as_object()) {
     for (const auto& [name, member] : *members) flatten(member, below(name), properties);
-  else if (const auto* items = value.as_array())
-    for (std::size_t i = 0; i < items->size(); ++i)
+  } else if (const auto* items = value.as_array()) {
+    for (std::size_t i = 0; i < items->size(); ++i) {
       flatten((*items)[i], below(std::to_string(i)), properties);
-  else {
+    }
+  } else {
     auto origins = value.extra_origins;
     origins.insert(origins.begin(), value.span);
     auto property = normalize(backend::property(path, scalar_string(value), effect_of(path), origins));
@@ -168,12 +174,15 @@ Property marathon_property(const model::Model& model, const std::vector<model::D
 /// Returns a property for each route, indexed by the declaration that owns the route's port.
 std::vector<std::vector<Property>> routes_by_app(const model::Model& model) {
   std::vector<std::vector<Property>> routes(model.declarations.size());
-  for (const auto proxy : model::all<model::ProxyView>(model))
-    for (const auto& [host, route] : proxy.route())
-      for (const auto port : topology::ports_of(route))
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
+    for (const auto& [host, route] : proxy.route()) {
+      for (const auto port : topology::ports_of(route)) {
         routes.at(port->owner.index)
             .push_back(
                 port_reference(fmt::format("route {} of {}", host, proxy->name), port->key, {port.span()}));
+      }
+    }
+  }
   return routes;
 }
 
@@ -209,8 +218,9 @@ void check_persistent_volumes(const backend::PlanContext& context) {
   for (const auto& step : context.steps) {
     if (is_app_step(step, backend::Action::refuse) && context.scope.includes(step.name)) {
       std::vector<std::string> names;
-      for (const auto& change : step.changes)
+      for (const auto& change : step.changes) {
         if (change.refused) names.push_back(change.name);
+      }
       context.sink
           .report(catalog::reserved_resource_changed, find_app(context.after, step)->span, step.name,
                   enumerate(names))
@@ -218,12 +228,13 @@ void check_persistent_volumes(const backend::PlanContext& context) {
               "revert the change, or declare a second app, move the data to it, and then remove this one");
     } else if (is_app_step(step, backend::Action::remove)) {
       const auto app = find_app(context.before, step);
-      if (topology::has_persistent_volume(context.before.model, app))
+      if (topology::has_persistent_volume(context.before.model, app)) {
         context.old_sink.report(catalog::app_data_lost, app->span, step.name)
             .with_label("in the old revision")
             .with_hint(
                 "an app with another name or group starts with an empty volume; move the data before you "
                 "remove this app");
+      }
     }
   }
 }

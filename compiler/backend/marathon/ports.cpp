@@ -20,10 +20,12 @@ std::vector<std::string> image_reads(const AppBuilder& builder) {
 /// Returns the variable through which the app or its image reads port `number`, or "" if there is none.
 std::string variable_of_port(const AppBuilder& builder, std::size_t number) {
   const auto& name = builder.ports[number].name;
-  for (const auto& reference : topology::port_references(builder.model(), builder.app()))
+  for (const auto& reference : topology::port_references(builder.model(), builder.app())) {
     if (topology::is_variable_for(reference.variable, number, name)) return "$" + reference.variable;
-  for (const auto& variable : image_reads(builder))
+  }
+  for (const auto& variable : image_reads(builder)) {
     if (topology::is_variable_for(variable, number, name)) return "$" + variable;
+  }
   return "";
 }
 
@@ -35,8 +37,9 @@ void put_labels(Document& entry, const Port& port, const AppBuilder& builder) {
   const auto source = port.source.labels();
   if (!source) return;
   auto& labels = entry.put("labels", Document::object(source.span()));
-  for (const auto& [name, value] : source)
+  for (const auto& [name, value] : source) {
     labels.put(name, Document::string(model::word(builder.model(), *value), value.span()));
+  }
 }
 
 void put_port_details(Document& entry, const Port& port, const AppBuilder& builder) {
@@ -72,8 +75,9 @@ void check_offered(const AppBuilder& builder, const Port& port, std::int64_t num
 Document mapping(const AppBuilder& builder, const Port& port) {
   auto entry = Document::object(port.span);
   entry.put("containerPort", Document::integer(port.listen.value_or(0), port.span));
-  if (builder.network == Network::bridge || port.host_port)
+  if (builder.network == Network::bridge || port.host_port) {
     entry.put("hostPort", Document::integer(port.host_port.value_or(0), port.span));
+  }
   if (port.service) entry.put("servicePort", Document::integer(*port.service, port.source.service().span()));
   put_port_details(entry, port, builder);
   if (port.host_port) check_offered(builder, port, *port.host_port);
@@ -91,9 +95,10 @@ void put_mesos_container(AppBuilder& builder, Span span) {
   auto type = Document::string("MESOS", span);
   type.is_default = true;
   builder.document.object_at("container", span).put("type", std::move(type));
-  if (builder.version() < networks_since)
+  if (builder.version() < networks_since) {
     builder.sink().report(catalog::other_marathon_version, span, "container.portMappings", "since 1.5",
                           builder.cluster().version_text);
+  }
 }
 
 void put_mappings(AppBuilder& builder) {
@@ -129,18 +134,19 @@ void check_fixed(const AppBuilder& builder, std::size_t number) {
   const auto& port = builder.ports[number];
   const auto fixed = *fixed_number(port);
   const auto variable = variable_of_port(builder, number);
-  if (port.host_port && port.listen && port.host_port != port.listen)
+  if (port.host_port && port.listen && port.host_port != port.listen) {
     report_host_port(builder, port, "`listen` and `host_port` must be equal", "remove one of them");
-  else if (port.service && port.service != fixed)
+  } else if (port.service && port.service != fixed) {
     report_host_port(builder, port, "the host port and the service port must be equal",
                      "remove `listen` and `host_port`, and listen on the port that Marathon assigns");
-  else if (!port.host_port && !variable.empty())
+  } else if (!port.host_port && !variable.empty()) {
     builder.sink()
         .report(catalog::ignores_assigned_port, port.span, fixed, builder.app()->name)
         .with_label(fmt::format("the app reads the port from `{}`", variable))
         .with_hint(service_port_hint(fixed))
         .with_fix(diagnostics::replacement_fix(port.span, fmt::format("{{ service = {} }}", fixed)))
         .with_hint(fmt::format("to make Marathon assign {0}, write `{{ host_port = {0} }}`", fixed));
+  }
 }
 
 /// `requirePorts` applies to all ports of an app.
@@ -148,14 +154,16 @@ void check_mixed_ports(const AppBuilder& builder) {
   const auto& ports = builder.ports;
   const auto is_fixed = [](const Port& port) { return fixed_number(port).has_value(); };
   const auto fixed = std::find_if(ports.begin(), ports.end(), is_fixed);
-  for (const auto& port : ports)
-    if (fixed != ports.end() && !is_fixed(port))
+  for (const auto& port : ports) {
+    if (fixed != ports.end() && !is_fixed(port)) {
       report_host_port(
           builder, port,
           fmt::format(
               "`{}` is a fixed port, so Marathon would require this one's service port on the agent too",
               fixed->name),
           "give all ports a fixed number, or none");
+    }
+  }
 }
 
 Document definition(const AppBuilder& builder, const Port& port) {
@@ -170,10 +178,12 @@ Document definition(const AppBuilder& builder, const Port& port) {
 Document plain_numbers(const AppBuilder& builder) {
   auto list = Document::array(builder.app().ports().span());
   for (const auto& port : builder.ports) {
-    if (port.protocol != "tcp")
+    if (port.protocol != "tcp") {
       report_host_port(builder, port, "Marathon before 1.1 supports only TCP", "remove `protocol`");
-    if (port.source.labels())
+    }
+    if (port.source.labels()) {
       report_host_port(builder, port, "Marathon before 1.1 does not support port labels", "remove `labels`");
+    }
     list.add(Document::integer(fixed_number(port).value_or(port.service.value_or(0)), port.span));
   }
   return list;
@@ -182,23 +192,27 @@ Document plain_numbers(const AppBuilder& builder) {
 void put_definitions(AppBuilder& builder) {
   const auto span = builder.app().ports().span();
   auto list = builder.version() >= port_names_since ? Document::array(span) : plain_numbers(builder);
-  if (builder.version() >= port_names_since)
+  if (builder.version() >= port_names_since) {
     for (const auto& port : builder.ports) list.add(definition(builder, port));
+  }
   list.is_default = builder.ports.empty();
   list.extra_origins = {network_span(builder)};
   builder.document.put(builder.version() >= port_names_since ? "portDefinitions" : "ports", std::move(list));
   const auto fixed = std::find_if(builder.ports.begin(), builder.ports.end(),
                                   [](const Port& port) { return fixed_number(port).has_value(); });
-  if (fixed != builder.ports.end())
+  if (fixed != builder.ports.end()) {
     builder.document.put("requirePorts", Document::boolean(true, fixed->span)).extra_origins = {
         network_span(builder)};
+  }
 }
 
 void check_definitions(const AppBuilder& builder) {
-  if (!builder.app().image() && !builder.app().cmd())
+  if (!builder.app().image() && !builder.app().cmd()) {
     return;  // adding the missing image may change the network
-  for (std::size_t i = 0; i < builder.ports.size(); ++i)
+  }
+  for (std::size_t i = 0; i < builder.ports.size(); ++i) {
     if (fixed_number(builder.ports[i])) check_fixed(builder, i);
+  }
   check_mixed_ports(builder);
 }
 
@@ -223,37 +237,45 @@ void put_network(AppBuilder& builder) {
 }
 
 void check_no_addresses(const AppBuilder& builder) {
-  for (const auto& [name, port] : builder.app().ports())
-    if (const auto address = port.address())
+  for (const auto& [name, port] : builder.app().ports()) {
+    if (const auto address = port.address()) {
       builder.sink()
           .report(catalog::app_port_with_address, address.span())
           .with_hint("remove `address`")
           .with_fix(diagnostics::removal_fix(address.span()));
+    }
+  }
 }
 
 /// Reports the port fields that only the scripts of services implement.
 void check_service_only_fields(const AppBuilder& builder) {
-  for (const auto& [name, port] : builder.app().ports())
-    for (const auto& [what, field] : {std::pair<const char*, model::View>("a range", port.last()),
-                                      std::pair<const char*, model::View>("`publish`", port.publish()),
-                                      std::pair<const char*, model::View>("`allow_from`", port.allow_from())})
-      if (field)
+  for (const auto& [name, port] : builder.app().ports()) {
+    for (const auto& [what, field] :
+         {std::pair<const char*, model::View>("a range", port.last()),
+          std::pair<const char*, model::View>("`publish`", port.publish()),
+          std::pair<const char*, model::View>("`allow_from`", port.allow_from())}) {
+      if (field) {
         builder.sink()
             .report(catalog::invalid_port, field.span(), name,
                     fmt::format("Marathon does not support {}", what))
             .with_hint("remove it, or run the program as a `service`")
             .with_fix(diagnostics::removal_fix(field.span()));
+      }
+    }
+  }
 }
 
 }  // namespace
 
 std::set<std::string> positional_variables(const AppBuilder& builder, std::size_t number) {
   std::set<std::string> variables;
-  for (const auto& reference : topology::all_port_references(builder.model(), builder.app()))
+  for (const auto& reference : topology::all_port_references(builder.model(), builder.app())) {
     variables.insert(reference.variable);
+  }
   if (std::ranges::any_of(builder.ports,
-                          [](const Port& port) { return !port.listen; }))  // a port is assigned dynamically
+                          [](const Port& port) { return !port.listen; })) {  // a port is assigned dynamically
     for (const auto& variable : image_reads(builder)) variables.insert(variable);
+  }
   std::erase_if(variables, [&](const auto& variable) {
     return !topology::is_positional_variable(variable, number) ||
            topology::defines_variable(builder.model(), builder.app(), variable);

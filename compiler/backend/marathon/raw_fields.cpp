@@ -42,8 +42,9 @@ const ApiField& select_variant(const ApiField& field, AnyView value) {
   if (field.type != "union") return field;
   const auto map = value.as_map();
   const auto score = [&](const ApiField& variant) {
-    if (!map)
+    if (!map) {
       return variant.type != "object" && (variant.type == "string") == value.as_string().exists() ? 1 : 0;
+    }
     return static_cast<int>(std::count_if(map.begin(), map.end(), [&](const auto& entry) {
       return variant.members.contains(camel_case(entry.first));
     }));
@@ -97,17 +98,19 @@ class RawFieldConverter {
     const auto found = field.members.find(name);
     if (found != field.members.end() && snake_case(name) == key) return &found->second;
     auto& diagnostic = builder_.sink().report(catalog::unknown_marathon_field, span, key);
-    if (found != field.members.end())
+    if (found != field.members.end()) {
       diagnostic.with_hint(fmt::format("write it as `{}`", snake_case(name)));
-    else
+    } else {
       diagnostic.with_hint(did_you_mean(key, field.member_names()));
+    }
     return nullptr;
   }
 
   bool check_typed_field(const std::string& path, Span span) {
     const auto typed = typed_field_for(path);
-    if (!typed || (path == "user" && topology::runs_in_docker(builder_.app())))
+    if (!typed || (path == "user" && topology::runs_in_docker(builder_.app()))) {
       return false;  // the app's `user` then goes to Docker
+    }
     builder_.sink()
         .report(catalog::has_typed_field, span, path, *typed)
         .with_hint(fmt::format("set `{}` in the app, outside `marathon`", *typed));
@@ -118,11 +121,13 @@ class RawFieldConverter {
     const auto items = value.as_list();
     if (!items) return report_type(value, field, path), std::nullopt;
     auto list = Document::array(value.span());
-    for (const auto item : items)
+    for (const auto item : items) {
       if (auto converted = convert(item, field.element.front(), path + "[]")) list.add(std::move(*converted));
+    }
     if (path.ends_with(".constraints[]") &&
-        list.as_array()->size() > 1)  // the operator is case-insensitive, like an enum
+        list.as_array()->size() > 1) {  // the operator is case-insensitive, like an enum
       list.as_array()->at(1).data = to_upper(*list.as_array()->at(1).as_string());
+    }
     return list;
   }
 
@@ -135,25 +140,29 @@ class RawFieldConverter {
   static std::optional<Document> text(AnyView value, const ApiField& field) {
     const auto scalar = value.text();
     if (!scalar) return std::nullopt;
-    for (const auto& choice : field.choices)
+    for (const auto& choice : field.choices) {
       if (to_lower(choice) == to_lower(*scalar)) return Document::string(choice, value.span());
+    }
     return Document::string(*scalar, value.span());
   }
 
   /// Converts a number. A duration or a size is accepted where Marathon expects seconds or MiB.
   static std::optional<Document> number(AnyView value, const std::string& path) {
-    if (const auto integer_value = value.as<std::int64_t>())
+    if (const auto integer_value = value.as<std::int64_t>()) {
       return Document::integer(*integer_value, value.span());
+    }
     if (const auto decimal = value.as<Decimal>()) return Document::number(*decimal, value.span());
     const auto duration = value.as<model::Duration>();
-    if (duration && path.ends_with("Seconds"))
+    if (duration && path.ends_with("Seconds")) {
       return Document::number(Decimal::from_millionths(duration->milliseconds * 1000), value.span());
+    }
     const auto bytes = value.as<model::Bytes>();
     const auto name = path.substr(path.rfind('.') + 1);
     const bool sized =
         std::find(mebibyte_fields.begin(), mebibyte_fields.end(), name) != mebibyte_fields.end();
-    if (bytes && sized && bytes->count % (1 << 20) == 0)
+    if (bytes && sized && bytes->count % (1 << 20) == 0) {
       return Document::integer(bytes->count >> 20, value.span());
+    }
     return std::nullopt;
   }
 
@@ -181,8 +190,9 @@ void merge_raw_fields(AppBuilder& builder) {
             .with_hint("remove one of them")
             .with_fix(diagnostics::removal_fix(added.span));
       }};
-  if (auto converted = RawFieldConverter(builder).object(raw, app_schema(), ""))
+  if (auto converted = RawFieldConverter(builder).object(raw, app_schema(), "")) {
     artifact::merge(builder.document, std::move(*converted), rules);
+  }
 }
 
 }  // namespace herdc::marathon

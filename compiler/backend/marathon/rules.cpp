@@ -62,8 +62,9 @@ using model::SlavesView;
 /// Returns whether an upgrade keeps all old tasks until a new one is healthy. That is Marathon's default,
 /// except for apps with a persistent or external volume, and for those that must not overlap.
 bool starts_before_stopping(const Model& model, AppView app, std::int64_t instances) {
-  for (const auto& [path, mount] : app.mounts())
+  for (const auto& [path, mount] : app.mounts()) {
     if (!model::as<model::VolumeView>(model, mount.volume()).host_path()) return false;
+  }
   if (!app.upgrade() && topology::exclusivity_of(model, app).stops_first) return false;
   const auto capacity = app.upgrade().minimum_health_capacity();
   return !capacity || capacity->millionths() * instances > (instances - 1) * Decimal::scale;
@@ -111,8 +112,9 @@ void check_routed_apps(const Model& model, DiagnosticSink& sink) {
     const auto app = model::as<AppView>(model[edge.to]);
     if (edge.kind != model::EdgeKind::routes || !app || !model::runs_on(model, app, "marathon") ||
         *app.instances() < 2 || !topology::health_checks_of(app).empty() ||
-        !topology::marathon_checks_of(app).empty() || !seen.insert(edge.to).second)
+        !topology::marathon_checks_of(app).empty() || !seen.insert(edge.to).second) {
       continue;
+    }
     sink.report(catalog::unchecked_routed_app, app->span, app->path)
         .with_note(edge.span, "a proxy sends requests to it here")
         .with_hint("add a check, such as `health { path = \"/\" }` or `health { protocol = \"MESOS_TCP\" }`");

@@ -30,12 +30,14 @@ Document agent_path(const AppBuilder& builder, std::string_view name, Span use) 
 /// Mounts the directory instead of each file, so that running tasks see a rotated secret.
 void mount_secrets(AppBuilder& builder) {
   const auto secrets = builder.app().secrets();
-  for (const auto reference : secrets)
-    if (const auto secret = model::as<model::SecretView>(builder.model(), reference); secret.marathon())
+  for (const auto reference : secrets) {
+    if (const auto secret = model::as<model::SecretView>(builder.model(), reference); secret.marathon()) {
       builder.sink()
           .report(catalog::marathon_secret_as_file, reference.span(), secret->path)
           .with_note(secret->span, "the secret is declared here")
           .with_hint("use a secret with `from_env`, `vault`, `command` or `file`");
+    }
+  }
   if (secrets.empty() || !builder.app().image()) return;
   const auto span = secrets.span();
   auto volume = Document::object(span);
@@ -69,23 +71,27 @@ void add_environment_file(AppBuilder& builder, const topology::SecretUse& use) {
 
 void build_secrets(AppBuilder& builder) {
   mount_secrets(builder);
-  for (const auto& [variable, value] : builder.app().env())
+  for (const auto& [variable, value] : builder.app().env()) {
     if (const auto secret = model::as<model::SecretView>(builder.model(), value.as<model::DeclId>());
-        secret.marathon())
+        secret.marathon()) {
       add_marathon_secret(builder, variable, secret, value.span());
+    }
+  }
   const auto uses = topology::secret_uses(builder.model(), builder.app());
-  if (!uses.empty() && !builder.cluster().agents.declared)
+  if (!uses.empty() && !builder.cluster().agents.declared) {
     builder.sink()
         .report(catalog::agent_lacks_setting, uses.front().span, builder.app()->path, "a secret",
                 "the cluster declares no agents to install it on")
         .with_hint("declare the agents with `slaves`");
+  }
   bool has_file = false;
   for (const auto& use : uses) {
     if (use.variable.empty()) continue;
     // Docker's environment file has comments and no escapes.
-    if (use.variable.starts_with('#') || use.variable.find_first_of(" \t\r\n=") != std::string::npos)
+    if (use.variable.starts_with('#') || use.variable.find_first_of(" \t\r\n=") != std::string::npos) {
       builder.sink().report(catalog::marathon_limit, use.span, "env", "a secret with an unusual name",
                             "Docker", "a name without spaces or a leading `#`");
+    }
     if (!std::exchange(has_file, true)) add_environment_file(builder, use);
   }
 }

@@ -33,12 +33,14 @@ void put_default_upgrade(AppBuilder& builder, const topology::Exclusivity& exclu
   const auto* label = document.find("labels.MARATHON_SINGLE_INSTANCE_APP");
   const bool is_labelled = document.string_at("labels.MARATHON_SINGLE_INSTANCE_APP") == "true";
   const bool is_external = find_volume(document, "external") != nullptr;
-  if (!is_labelled && find_volume(document, "persistent") != nullptr)
+  if (!is_labelled && find_volume(document, "persistent") != nullptr) {
     return;  // Marathon stops its task first
+  }
   const bool stops_first = is_labelled || is_external || exclusivity.stops_first;
   if (!stops_first && (builder.ports.empty() || builder.version() < over_capacity_since ||
-                       (*app.instances() < 2 && !knows_health(document))))
+                       (*app.instances() < 2 && !knows_health(document)))) {
     return;
+  }
   const auto span = is_labelled ? label->span : app->span;
   auto& strategy =
       put_capacities(builder, span, Document::integer(stops_first ? 0 : 1, span),
@@ -62,8 +64,9 @@ void check_progress(const AppBuilder& builder) {
                             : surge->as_number()->to_double() * static_cast<double>(instances) >= 1;
   const auto checks = topology::marathon_checks_of(builder.app());
   if (instances < 2 || has_room || knows_health(document) || checks.empty() ||
-      builder.version() < mesos_checks_since)
+      builder.version() < mesos_checks_since) {
     return;
+  }
   builder.sink()
       .report(catalog::bad_app_health, checks.front(), "readiness, HTTP or TCP",
               "stalls the updates of an app that cannot add a task, unless Mesos also runs a check")
@@ -85,9 +88,10 @@ void build_strategies(AppBuilder& builder) {
   }
   check_progress(builder);
   if (exclusivity.single_writer && builder.version() >= unreachable_since &&
-      document.find("unreachableStrategy") == nullptr && find_volume(document, "persistent") == nullptr)
+      document.find("unreachableStrategy") == nullptr && find_volume(document, "persistent") == nullptr) {
     document.put("unreachableStrategy", Document::string("disabled", *exclusivity.single_writer))
         .extra_origins = exclusivity.origins;
+  }
 }
 
 }  // namespace herdc::marathon

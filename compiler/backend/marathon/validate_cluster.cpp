@@ -18,10 +18,12 @@ class MarathonSupportCheck {
       : builder_(builder), document_(builder.document), marathon_(marathon) {}
 
   void run() const {
-    if (const auto* gpus = document_.find("gpus"); gpus != nullptr && integer_of(*gpus) > 0)
+    if (const auto* gpus = document_.find("gpus"); gpus != nullptr && integer_of(*gpus) > 0) {
       require_feature("gpu_resources", "GPUs", gpus->span);
-    if (const auto* volume = find_volume(document_, "external"))
+    }
+    if (const auto* volume = find_volume(document_, "external")) {
       require_feature("external_volumes", "an external volume", volume->span);
+    }
     if (const auto* volume = find_volume(document_, "persistent")) check_reservations(volume->span);
     check_secret_store();
     check_network_names();
@@ -35,13 +37,14 @@ class MarathonSupportCheck {
     const auto host = *marathon_.on().front();
     const auto flag = fmt::format("--{}", name);
     std::string previous;
-    for (const auto words : {marathon_.entrypoint(), marathon_.args()})
+    for (const auto words : {marathon_.entrypoint(), marathon_.args()}) {
       for (const auto word : words) {
         auto text = word.at(host).text().value_or("");
         if (previous == flag) return text;
         if (text.starts_with(flag + "=")) return text.substr(flag.size() + 1);
         previous = std::move(text);
       }
+    }
     const auto variable = "MARATHON_" + to_upper(name);
     const auto own = marathon_.env()[variable].at(host);
     const auto image = model::as<model::ImageView>(builder_.model(), marathon_.image());
@@ -74,8 +77,9 @@ class MarathonSupportCheck {
   void check_secret_store() const {
     const auto* secrets = document_.find("secrets");
     if (secrets == nullptr || secrets->as_object()->empty()) return;
-    if (!option("plugin_conf").empty())
+    if (!option("plugin_conf").empty()) {
       return require_feature("secrets", "Marathon's secret store", secrets->span);
+    }
     report(secrets->span, "Marathon's secret store", "has no plugin that provides one",
            "declare the secret with `from_env`, `vault` or `command`, so that `herdc deploy` delivers it");
   }
@@ -83,20 +87,23 @@ class MarathonSupportCheck {
   /// Source: Marathon 1.11, `AppDefinition.validWithRoleEnforcement` and `OfferOperationFactory`.
   void check_reservations(Span volume) const {
     const auto* role = document_.find("role");
-    if (role != nullptr ? *role->as_string() == "*" : own_role() == "*" && !has_group_role())
+    if (role != nullptr ? *role->as_string() == "*" : own_role() == "*" && !has_group_role()) {
       report(volume, "a persistent volume", "has no role to reserve it for",
              env_hint("mesos_role", "marathon"));
-    else if (option("mesos_authentication_principal").empty())
+    } else if (option("mesos_authentication_principal").empty()) {
       report(volume, "a persistent volume", "has no principal to reserve it with",
              env_hint("mesos_authentication_principal", "marathon"));
+    }
   }
 
   void check_network_names() const {
-    for (const auto& network : document_.array_at("networks"))
+    for (const auto& network : document_.array_at("networks")) {
       if ((network.find("mode") == nullptr || network.string_at("mode") == "container") &&
-          network.find("name") == nullptr && option("default_network_name").empty())
+          network.find("name") == nullptr && option("default_network_name").empty()) {
         report(network.span, "a container network without a `name`", "has no default network",
                "add the `name` of a network that exists on the agents");
+      }
+    }
   }
 
   std::string own_role() const {
@@ -118,16 +125,19 @@ class MarathonSupportCheck {
   /// Source: Marathon 1.11, `RoleSettings.forService` and `ResourceRole.validForRole`.
   void check_own_roles() const {
     const auto check = [&](const Document& role, bool valid) {
-      if (!valid)
+      if (!valid) {
         report(role.span, fmt::format("the role `{}`", printable(*role.as_string())),
                fmt::format("has the role `{}`", printable(own_role())),
                env_hint("mesos_role", printable(*role.as_string())));
+      }
     };
-    if (const auto* role = document_.find("role"))  // `validate_app` compares the accepted roles with it
+    if (const auto* role = document_.find("role")) {  // `validate_app` compares the accepted roles with it
       return check(*role, *role->as_string() == own_role() || *role->as_string() == top_group());
-    for (const auto& role : document_.array_at("acceptedResourceRoles"))
+    }
+    for (const auto& role : document_.array_at("acceptedResourceRoles")) {
       check(role,
             *role.as_string() == "*" || *role.as_string() == (has_group_role() ? top_group() : own_role()));
+    }
   }
 
   const AppBuilder& builder_;
@@ -140,8 +150,9 @@ void check_volume_owner(const AppBuilder& builder) {
   const auto& document = builder.document;
   const auto* volume = find_volume(document, "persistent");
   if (volume == nullptr || document.string_at("container.type") != "DOCKER" ||
-      document.find("user") != nullptr)
+      document.find("user") != nullptr) {
     return;
+  }
   const auto user = image::process_user(builder.model(), builder.app());
   if (!user || split(user->text, ":").front() == "0" || split(user->text, ":").front() == "root") return;
   builder.sink()
@@ -163,27 +174,33 @@ void check_offers(const AppBuilder& builder) {
   };
   const auto& roles = document.array_at("acceptedResourceRoles");
   if (!agents.has_reservations && !roles.empty() &&
-      std::ranges::none_of(roles, [](const Document& role) { return *role.as_string() == "*"; }))
+      std::ranges::none_of(roles, [](const Document& role) { return *role.as_string() == "*"; })) {
     report(roles.front().span, "reserved resources",
            "also accept \"*\", or reserve some in the agents' flag `resources`");
-  for (const auto& constraint : document.array_at("constraints"))
+  }
+  for (const auto& constraint : document.array_at("constraints")) {
     if (const auto& field = *constraint.as_array()->front().as_string();
         !agents.has_domain && (field == "@zone" || field == "@region") &&
-        *constraint.as_array()->at(1).as_string() != "UNLIKE")
+        *constraint.as_array()->at(1).as_string() != "UNLIKE") {
       report(constraint.span, "a fault domain",
              "set the flag `domain` of the masters and the agents, or use an attribute");
-  for (const auto& volume : document.array_at("container.volumes"))
+    }
+  }
+  for (const auto& volume : document.array_at("container.volumes")) {
     if (const auto& type = volume.string_at("persistent.type");
-        !agents.has_disks && !type.empty() && type != "root")
+        !agents.has_disks && !type.empty() && type != "root") {
       report(volume.span, fmt::format("a disk of type \"{}\"", type),
              "list the disk in the agents' flag `resources`");
+    }
+  }
 }
 
 void check_marathon_support(const AppBuilder& builder) {
   const auto& model = builder.model();
   const auto id = topology::marathon_of(model, builder.cluster().marathons, model.id_of(*builder.app()));
-  if (id.valid() && model[id].valid && topology::is_marathon(model[id]))
+  if (id.valid() && model[id].valid && topology::is_marathon(model[id])) {
     MarathonSupportCheck(builder, model::ServiceView(model[id])).run();
+  }
 }
 
 }  // namespace herdc::marathon

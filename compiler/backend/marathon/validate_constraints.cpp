@@ -37,16 +37,17 @@ class RegexScanner {
 
  private:
   void step(char c) {
-    if (c == '\\')
+    if (c == '\\') {
       skip_escaped();
-    else if (c == '[')
+    } else if (c == '[') {
       open_class();
-    else if (classes_ > 0)
+    } else if (classes_ > 0) {
       inside_class(c);
-    else if (std::string_view("*+?{").find(c) != std::string_view::npos)
+    } else if (std::string_view("*+?{").find(c) != std::string_view::npos) {
       repeat(c);
-    else
+    } else {
       plain(c);
+    }
   }
 
   void skip_escaped() {
@@ -58,8 +59,9 @@ class RegexScanner {
     } else {
       const char kind = text_[++at_];
       const bool braced = at_ + 1 < text_.size() && text_[at_ + 1] == '{';
-      if (std::string_view("gijlmoqyCEFIJKLMNOTUXY").find(kind) != std::string_view::npos)
+      if (std::string_view("gijlmoqyCEFIJKLMNOTUXY").find(kind) != std::string_view::npos) {
         problem_ = "it has an unknown escape sequence";
+      }
       if (kind == 'c') ++at_;
       if (braced && std::string_view("pPx").find(kind) != std::string_view::npos) at_ = text_.find('}', at_);
     }
@@ -80,8 +82,9 @@ class RegexScanner {
     const auto is_plain = [](char end) { return is_letter(end) || is_digit(end); };
     const char first = text_[at_ - 1], last = text_[at_ + 1];
     const bool starts_range = at_ < 3 || (text_[at_ - 2] != '\\' && text_[at_ - 2] != '-');
-    if (starts_range && is_plain(first) && is_plain(last) && first > last)
+    if (starts_range && is_plain(first) && is_plain(last) && first > last) {
       problem_ = "a range is reversed; `[a-b]` matches one character, not a number";
+    }
   }
 
   /// A following `?` makes the quantifier reluctant, and a `+` makes it possessive.
@@ -91,8 +94,9 @@ class RegexScanner {
     const auto close = c == '{' ? text_.find('}', at_) : at_;
     if (close == std::string_view::npos) problem_ = "a `{` is not closed";
     static const Regex count(R"(\{\d+(,\d*)?\})");
-    if (c == '{' && problem_.empty() && !count.matches(std::string(text_.substr(at_, close - at_ + 1))))
+    if (c == '{' && problem_.empty() && !count.matches(std::string(text_.substr(at_, close - at_ + 1)))) {
       problem_ = "`{…}` must contain a number of repetitions";
+    }
     at_ = std::min(close, text_.size() - 1);
     if (at_ + 1 < text_.size() && (text_[at_ + 1] == '?' || text_[at_ + 1] == '+')) ++at_;
   }
@@ -178,20 +182,21 @@ void check_attribute(const AppBuilder& builder, const Document& field) {
 
 void check_value(const AppBuilder& builder, const Operator& row, const Document::Array& words, Span span) {
   const auto* value = words.size() > 2 ? words[2].as_string() : nullptr;
-  if (!fits(row.operand, value))
+  if (!fits(row.operand, value)) {
     report_constraint(builder, span, fmt::format("{} takes {}", row.name, row.words));
-  else if (row.name == "IS" && builder.version() < is_constraint_since)
+  } else if (row.name == "IS" && builder.version() < is_constraint_since) {
     report_constraint(builder, span,
                       fmt::format("IS requires Marathon 1.5, but the target version is {}",
                                   builder.cluster().version_text));
-  else if (row.operand == Operand::expression && !validate_java_regex(*value).empty())
+  } else if (row.operand == Operand::expression && !validate_java_regex(*value).empty()) {
     report_constraint(
         builder, words[2].span,
         fmt::format("{} takes a Java regular expression, but {}", row.name, validate_java_regex(*value)));
-  else if (row.operand == Operand::expression && has_nested_repetition(*value))
+  } else if (row.operand == Operand::expression && has_nested_repetition(*value)) {
     builder.sink()
         .report(catalog::catastrophic_regex, words[2].span, *value)
         .with_hint("remove one of the nested repetitions");
+  }
 }
 
 /// Returns a fix that completes an abbreviated operator: `UNIQ` to `UNIQUE`.
@@ -231,9 +236,11 @@ bool has_nested_repetition(std::string_view expression) {
   // to match.
   static const Regex separated(R"(\((\\\.|[_/-])(\[(a-z|A-Z|0-9)+\]|\\d)[+*]\))");
   std::string text(expression);
-  for (auto open = text.find('('); open != std::string::npos; open = text.find('(', open + 1))
-    if (const auto group = text.substr(open, text.find(')', open) - open + 1); separated.matches(group))
+  for (auto open = text.find('('); open != std::string::npos; open = text.find('(', open + 1)) {
+    if (const auto group = text.substr(open, text.find(')', open) - open + 1); separated.matches(group)) {
       text.replace(open, group.size(), "(x)");
+    }
+  }
   std::vector<bool> repeats = {false};  // whether each open group contains a repetition
   bool in_class = false;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -257,8 +264,9 @@ bool has_nested_repetition(std::string_view expression) {
 }
 
 void check_constraints(const AppBuilder& builder) {
-  for (const auto& constraint : builder.document.array_at("constraints"))
+  for (const auto& constraint : builder.document.array_at("constraints")) {
     check_constraint(builder, constraint);
+  }
 }
 
 }  // namespace herdc::marathon

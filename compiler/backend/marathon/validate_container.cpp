@@ -74,13 +74,14 @@ std::string_view hint_for(std::string_view key) {
 
 void check_parameter(const AppBuilder& builder, const Document& key) {
   const auto& name = *key.as_string();
-  if (!is_option_name(name))
+  if (!is_option_name(name)) {
     report_rejection(builder, key.span,
                      fmt::format("`{}` is not a valid name for a `docker run` option", printable(name)));
-  else if (std::find(isolating_options.begin(), isolating_options.end(), name) == isolating_options.end())
+  } else if (std::find(isolating_options.begin(), isolating_options.end(), name) == isolating_options.end()) {
     builder.sink()
         .report(catalog::exposes_agent, key.span, fmt::format("the Docker parameter `{}`", name))
         .with_hint(std::string(hint_for(name)));
+  }
 }
 
 /// The options that may be repeated. For any other, Docker silently uses the last value.
@@ -97,15 +98,17 @@ void check_parameters(const AppBuilder& builder) {
     if (!parameter.is_default) check_parameter(builder, *key);  // the default one passes the app's secrets
     const bool once = std::find(repeatable_options.begin(), repeatable_options.end(), *key->as_string()) ==
                       repeatable_options.end();
-    if (const auto [first, is_new] = seen.emplace(*key->as_string(), key->span); once && !is_new)
+    if (const auto [first, is_new] = seen.emplace(*key->as_string(), key->span); once && !is_new) {
       builder.sink()
           .report(catalog::engine_rule, key->span,
                   fmt::format("`{}` is set twice", printable(*key->as_string())))
           .with_note(first->second, "first set here");
+    }
   }
   const auto* privileged = builder.document.find("container.docker.privileged");
-  if (privileged != nullptr && *privileged->as_bool())
+  if (privileged != nullptr && *privileged->as_bool()) {
     builder.sink().report(catalog::exposes_agent, privileged->span, "a privileged container");
+  }
 }
 
 /// Reports settings that the selected containerizer does not support.
@@ -114,20 +117,25 @@ void check_container_type(const AppBuilder& builder) {
   const bool is_mesos = document.string_at("container.type") == "MESOS";
   const auto* docker = document.find("container.docker");
   const auto option = [&](std::string_view name) { return docker == nullptr ? nullptr : docker->find(name); };
-  for (const auto* name : {"network", "parameters", "portMappings"})
+  for (const auto* name : {"network", "parameters", "portMappings"}) {
     if (const auto* found = option(name);
-        is_mesos && found != nullptr && (found->as_array() == nullptr || !found->as_array()->empty()))
+        is_mesos && found != nullptr && (found->as_array() == nullptr || !found->as_array()->empty())) {
       report_rejection(builder, found->span,
                        fmt::format("a container of type MESOS does not support docker.{}", name));
+    }
+  }
   if (const auto* gpus = document.find("gpus");
-      gpus != nullptr && docker != nullptr && !is_mesos && integer_of(*gpus) > 0)
+      gpus != nullptr && docker != nullptr && !is_mesos && integer_of(*gpus) > 0) {
     report_rejection(builder, gpus->span, "`gpus` requires a container of type MESOS")
         .with_hint("set `containerizer = \"mesos\"`");
-  for (const auto* name : {"credential", "pullConfig"})
-    if (const auto* found = option(name); !is_mesos && found != nullptr)
+  }
+  for (const auto* name : {"credential", "pullConfig"}) {
+    if (const auto* found = option(name); !is_mesos && found != nullptr) {
       report_rejection(
           builder, found->span,
           "registry credentials require a container of type MESOS; use `fetch` for Docker containers");
+    }
+  }
 }
 
 void check_mappings(const AppBuilder& builder) {
@@ -135,9 +143,10 @@ void check_mappings(const AppBuilder& builder) {
   const bool host = std::any_of(networks.begin(), networks.end(),
                                 [](const Document& network) { return network.string_at("mode") == "host"; });
   const auto* mappings = builder.document.find("container.portMappings");
-  if (host && mappings != nullptr && !mappings->as_array()->empty())
+  if (host && mappings != nullptr && !mappings->as_array()->empty()) {
     report_rejection(builder, mappings->span,
                      "`port_mappings` cannot be used with the host network; use the app's `ports`");
+  }
 }
 
 bool is_one_component(const std::string& path) {
@@ -157,23 +166,24 @@ bool is_on_dedicated_disk(const Document& volume) {
 }
 
 void check_persistent(const AppBuilder& builder, const Document& volume) {
-  if (!is_one_component(volume.string_at("containerPath")))
+  if (!is_one_component(volume.string_at("containerPath"))) {
     report_rejection(builder, volume.span,
                      "`container_path` of a persistent volume must be a single name without `/`");
-  else if (volume.string_at("mode") != "RW")
+  } else if (volume.string_at("mode") != "RW") {
     report_rejection(builder, volume.span, "a persistent volume must have the mode \"RW\"");
-  else if (integer_of(*volume.find("persistent.size")) <= 0)
+  } else if (integer_of(*volume.find("persistent.size")) <= 0) {
     report_rejection(builder, volume.span, "a persistent volume must have a positive size");
-  else if (volume.find("persistent.maxSize") != nullptr && volume.string_at("persistent.type") != "mount")
+  } else if (volume.find("persistent.maxSize") != nullptr && volume.string_at("persistent.type") != "mount") {
     report_rejection(builder, volume.span, "`max_size` requires a persistent volume of type \"mount\"");
-  else if (volume.find("persistent.maxSize") != nullptr &&
-           integer_of(*volume.find("persistent.maxSize")) <= integer_of(*volume.find("persistent.size")))
+  } else if (volume.find("persistent.maxSize") != nullptr &&
+             integer_of(*volume.find("persistent.maxSize")) <= integer_of(*volume.find("persistent.size"))) {
     report_rejection(builder, volume.find("persistent.maxSize")->span,
                      "`max_size` must be larger than `size`");
-  else if (const auto* constraints = volume.find("persistent.constraints");
-           constraints != nullptr && !constraints->as_array()->empty() && !is_on_dedicated_disk(volume))
+  } else if (const auto* constraints = volume.find("persistent.constraints");
+             constraints != nullptr && !constraints->as_array()->empty() && !is_on_dedicated_disk(volume)) {
     report_rejection(builder, constraints->span,
                      "`constraints` require a dedicated disk of type \"path\" or \"mount\"");
+  }
 }
 
 /// Checks `ip_address`, which selects a network in Marathon before 1.5.
@@ -183,23 +193,25 @@ void check_ip_address(const AppBuilder& builder, const Document& address) {
   const auto& networks = document.array_at("networks");
   const auto& ports = ports_of(document);
   const bool is_mesos = document.string_at("container.type") != "DOCKER";
-  if (!networks.empty())
+  if (!networks.empty()) {
     report_rejection(builder, address.span,
                      "`ip_address` and `networks` are mutually exclusive; use `networks`");
-  else if (discovery != nullptr && !is_mesos)
+  } else if (discovery != nullptr && !is_mesos) {
     report_rejection(
         builder, discovery->span,
         "`discovery` requires a container of type MESOS; use the app's `ports` for Docker containers");
-  else if (builder.network == Network::host && !ports.empty())
+  } else if (builder.network == Network::host && !ports.empty()) {
     report_rejection(builder, address.span, "a task with its own IP address cannot have host ports");
-  else if (!address.array_at("discovery.ports").empty() && !ports.empty())
+  } else if (!address.array_at("discovery.ports").empty() && !ports.empty()) {
     report_rejection(builder, address.find("discovery.ports")->span,
                      "`discovery.ports` and the app's `ports` are mutually exclusive; remove one of them");
+  }
 }
 
 std::string required_port_hint(const AppBuilder& builder, std::int64_t number) {
-  if (builder.app().marathon().contains("require_ports"))
+  if (builder.app().marathon().contains("require_ports")) {
     return "remove `require_ports` if any free port will do";
+  }
   return fmt::format("if load balancers should use {0}, write `{{ service = {0} }}`", number);
 }
 
@@ -227,8 +239,9 @@ bool needs_percent_encoding(char c) {
 }
 
 bool has_bad_escape(std::string_view uri) {
-  for (auto at = uri.find('%'); at != std::string_view::npos; at = uri.find('%', at + 1))
+  for (auto at = uri.find('%'); at != std::string_view::npos; at = uri.find('%', at + 1)) {
     if (at + 2 >= uri.size() || !is_hex(uri[at + 1]) || !is_hex(uri[at + 2])) return true;
+  }
   return false;
 }
 
@@ -247,14 +260,16 @@ bool is_scheme(std::string_view scheme) {
 
 /// Returns why `java.net.URI` would reject `uri`, or "" if it is valid.
 std::string_view validate_uri(std::string_view uri) {
-  if (std::any_of(uri.begin(), uri.end(), needs_percent_encoding))
+  if (std::any_of(uri.begin(), uri.end(), needs_percent_encoding)) {
     return "the URI contains a character that must be percent-encoded";
+  }
   if (has_bad_escape(uri)) return "the URI contains a `%` that is not followed by two hexadecimal digits";
   if (uri.find('#') != uri.rfind('#')) return "the URI contains more than one `#`";
   const auto authority = uri.find("//");
   const auto path = authority == std::string_view::npos ? 0 : uri.find_first_of("/?#", authority + 2);
-  if (uri.find_first_of("[]", path) < uri.find_first_of("?#"))
+  if (uri.find_first_of("[]", path) < uri.find_first_of("?#")) {
     return "the brackets in the path of the URI must be percent-encoded";
+  }
   const auto scheme = scheme_of(uri);
   if (!scheme) return "";
   if (!is_scheme(*scheme)) return "the URI has an invalid scheme";
@@ -266,10 +281,11 @@ std::string_view validate_uri(std::string_view uri) {
 void check_uri(const AppBuilder& builder, const Document& uri) {
   const auto* text = uri.as_string();
   if (text == nullptr) return;
-  if (const auto problem = validate_uri(*text); !problem.empty())
+  if (const auto problem = validate_uri(*text); !problem.empty()) {
     report_rejection(builder, uri.span, problem);
-  else if (text->starts_with("/") || to_lower(scheme_of(*text).value_or("")) == "file")
+  } else if (text->starts_with("/") || to_lower(scheme_of(*text).value_or("")) == "file") {
     builder.sink().report(catalog::exposes_agent, uri.span, fmt::format("`{}`", printable(*text)));
+  }
 }
 
 /// Applies the restrictions on `host_path` to the raw volumes in `marathon { … }`.
@@ -289,8 +305,9 @@ void check_container(const AppBuilder& builder) {
   check_parameters(builder);
   check_container_type(builder);
   const auto& networks = builder.document.array_at("networks");
-  if (networks.size() > 1 && builder.document.string_at("container.type") == "DOCKER")
+  if (networks.size() > 1 && builder.document.string_at("container.type") == "DOCKER") {
     report_rejection(builder, networks[1].span, "a Docker container can join only one network");
+  }
   check_mappings(builder);
 }
 
@@ -300,29 +317,36 @@ void check_volumes(const AppBuilder& builder) {
     if (volume.find("persistent") != nullptr) check_persistent(builder, volume);
     check_host_path(builder, volume);
     const auto& path = volume.string_at("containerPath");
-    if (const auto [first, is_new] = mount_points.emplace(path, volume.span); !is_new)
+    if (const auto [first, is_new] = mount_points.emplace(path, volume.span); !is_new) {
       builder.sink()
           .report(catalog::field_set_twice, volume.span, "container.volumes")
           .with_note(first->second, fmt::format("`{}` is mounted here", printable(path)));
+    }
   }
 }
 
 void check_secrets(const AppBuilder& builder) {
   std::vector<const Document*> references;
-  if (const auto* env = builder.document.find("env"))
-    for (const auto& [name, value] : *env->as_object())
+  if (const auto* env = builder.document.find("env")) {
+    for (const auto& [name, value] : *env->as_object()) {
       if (const auto* secret = value.find("secret")) references.push_back(secret);
-  for (const auto& volume : builder.document.array_at("container.volumes"))
+    }
+  }
+  for (const auto& volume : builder.document.array_at("container.volumes")) {
     if (const auto* secret = volume.find("secret")) references.push_back(secret);
-  if (const auto* secret = builder.document.find("container.docker.pullConfig.secret"))
+  }
+  if (const auto* secret = builder.document.find("container.docker.pullConfig.secret")) {
     references.push_back(secret);
+  }
   const auto* declared = builder.document.find("secrets");
-  for (const auto* secret : references)
-    if (declared == nullptr || !declared->as_object()->contains(*secret->as_string()))
+  for (const auto* secret : references) {
+    if (declared == nullptr || !declared->as_object()->contains(*secret->as_string())) {
       report_rejection(builder, secret->span,
                        fmt::format("there is no secret `{}` in `secrets`", printable(*secret->as_string())))
           .with_hint(fmt::format("declare it with `marathon {{ secrets = {{ {} = {{ source = \"…\" }} }} }}`",
                                  printable(*secret->as_string())));
+    }
+  }
 }
 
 void check_ip_per_task(const AppBuilder& builder) {
@@ -330,30 +354,38 @@ void check_ip_per_task(const AppBuilder& builder) {
 }
 
 void check_required_ports(const AppBuilder& builder) {
-  for (const auto* path : {"container.portMappings", "container.docker.portMappings"})
-    for (const auto& mapping : builder.document.array_at(path))
-      if (const auto* port = mapping.find("hostPort"); port != nullptr && port->key_span.known())
+  for (const auto* path : {"container.portMappings", "container.docker.portMappings"}) {
+    for (const auto& mapping : builder.document.array_at(path)) {
+      if (const auto* port = mapping.find("hostPort"); port != nullptr && port->key_span.known()) {
         check_raw_port_offered(
             builder, mapping, port,
             "set `host_port = 0` if any free port will do");  // only raw mappings have a key span
+      }
+    }
+  }
   const auto* required = builder.document.find("requirePorts");
   if (required == nullptr || !*required->as_bool()) return;
-  if (builder.network != Network::host)
+  if (builder.network != Network::host) {
     return void(report_rejection(
         builder, required->span,
         "`require_ports` applies only to the host network; in other networks, set `host_port` in the port"));
-  for (const auto& entry : ports_of(builder.document))
-    if (const auto* number = entry.as_number() == nullptr ? entry.find("port") : &entry)
+  }
+  for (const auto& entry : ports_of(builder.document)) {
+    if (const auto* number = entry.as_number() == nullptr ? entry.find("port") : &entry) {
       check_raw_port_offered(builder, entry, number, required_port_hint(builder, integer_of(*number)));
+    }
+  }
 }
 
 void check_fetches(const AppBuilder& builder) {
   const auto* uris = builder.document.find("uris");
-  if (!builder.document.array_at("fetch").empty() && !builder.document.array_at("uris").empty())
+  if (!builder.document.array_at("fetch").empty() && !builder.document.array_at("uris").empty()) {
     report_rejection(builder, uris->span, "`uris` and `fetch` are mutually exclusive; use `fetch`");
+  }
   for (const auto& uri : builder.document.array_at("uris")) check_uri(builder, uri);
-  for (const auto& artifact : builder.document.array_at("fetch"))
+  for (const auto& artifact : builder.document.array_at("fetch")) {
     if (const auto* uri = artifact.find("uri")) check_uri(builder, *uri);
+  }
 }
 
 }  // namespace herdc::marathon

@@ -54,9 +54,11 @@ bool equal(const Document& left, const Document& right) {
 }
 
 bool has_duplicates(const Document::Array& items) {
-  for (std::size_t i = 0; i < items.size(); ++i)
-    for (std::size_t j = 0; j < i; ++j)
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    for (std::size_t j = 0; j < i; ++j) {
       if (equal(items[i], items[j])) return true;
+    }
+  }
   return false;
 }
 
@@ -79,8 +81,9 @@ class SchemaValidator {
   void check(const Document& value_node, const ApiField& declared, const Path& path) {
     if (!declared.variants.empty()) return check_union(value_node, declared, path);
     if (const auto* text = value_node.as_string()) return check_text(*text, declared, path, value_node.span);
-    if (const auto* number = value_node.as_number())
+    if (const auto* number = value_node.as_number()) {
       return check_number(*number, declared, path, value_node.span);
+    }
     if (const auto* items = value_node.as_array()) return check_list(*items, declared, path, value_node.span);
     if (const auto* members = value_node.as_object()) check_object(*members, declared, path, value_node.span);
   }
@@ -100,50 +103,54 @@ class SchemaValidator {
     const bool fits = (text.size() + 3) / 4 >= field.min_size.value_or(0) &&
                       text.size() <= field.max_size.value_or(SIZE_MAX);
     const auto length = fits ? text.size() : utf8::length(text);
-    if (text.find('\0') != std::string::npos)
+    if (text.find('\0') != std::string::npos) {
       builder_.sink()
           .report(catalog::nul_in_app, span, path.text())
           .with_fix({"remove the NUL byte", false, {{span, "", "\\u{0}"}}});
-    else if (!field.choices.empty() &&
-             std::find(field.choices.begin(), field.choices.end(), text) == field.choices.end())
+    } else if (!field.choices.empty() &&
+               std::find(field.choices.begin(), field.choices.end(), text) == field.choices.end()) {
       report_limit(span, path, quoted_excerpt(text), enumerate(field.choices, "or"));
-    else if (field.min_size && length < *field.min_size)
+    } else if (field.min_size && length < *field.min_size) {
       report_limit(span, path, "empty", "a non-empty string");
-    else if (field.max_size && length > *field.max_size)
+    } else if (field.max_size && length > *field.max_size) {
       report_limit(span, path, fmt::format("{} characters long", length),
                    fmt::format("at most {}", *field.max_size));
-    else if (!matches(text, field.grammar))
+    } else if (!matches(text, field.grammar)) {
       report_grammar(text, field.grammar, path, span);
+    }
   }
 
   void report_grammar(const std::string& text, const std::string& grammar, const Path& path, Span span) {
     auto& diagnostic = report_limit(span, path, quoted_excerpt(text), describe_grammar(grammar));
-    if (const auto dashed = replace_all(text, "_", "-"); matches(dashed, grammar))
+    if (const auto dashed = replace_all(text, "_", "-"); matches(dashed, grammar)) {
       diagnostic.with_hint(fmt::format("write `{}`", dashed));
+    }
   }
 
   void check_number(const artifact::Number& number, const ApiField& field, const Path& path, Span span) {
     const auto value = number.to_double();
     const auto format_limit = [](double limit) { return fmt::format("{:.15g}", limit); };
-    if (!number.is_integer() && field.type == "integer")
+    if (!number.is_integer() && field.type == "integer") {
       report_limit(span, path, number.digits, "an integer");
-    else if (field.minimum && value < *field.minimum)
+    } else if (field.minimum && value < *field.minimum) {
       report_limit(span, path, number.digits, "at least " + format_limit(*field.minimum));
-    else if (field.maximum && value > *field.maximum)
+    } else if (field.maximum && value > *field.maximum) {
       report_limit(span, path, number.digits, "at most " + format_limit(*field.maximum));
-    else if (value > 9007199254740992.0)
+    } else if (value > 9007199254740992.0) {
       report_limit(span, path, number.digits, "a number that a double represents exactly");
+    }
   }
 
   void check_list(const Document::Array& items, const ApiField& field, const Path& path, Span span) {
-    if (field.min_size && items.size() < *field.min_size)
+    if (field.min_size && items.size() < *field.min_size) {
       report_limit(span, path, fmt::format("a list of {}", items.size()),
                    fmt::format("at least {}", *field.min_size));
-    else if (field.max_size && items.size() > *field.max_size)
+    } else if (field.max_size && items.size() > *field.max_size) {
       report_limit(span, path, fmt::format("a list of {}", items.size()),
                    fmt::format("at most {}", *field.max_size));
-    else if (field.unique && has_duplicates(items))
+    } else if (field.unique && has_duplicates(items)) {
       report_limit(span, path, "a list with duplicates", "distinct elements");
+    }
     for (const auto& item : items) check(item, field.element.front(), path);
   }
 
@@ -154,13 +161,16 @@ class SchemaValidator {
         check_key(name, inner, member.span);
         check(member, field.element.front(), inner);
       } else if (const auto found = field.members.find(name); found != field.members.end()) {
-        if (check_version(found->second, inner, member.key_span.known() ? member.key_span : member.span))
+        if (check_version(found->second, inner, member.key_span.known() ? member.key_span : member.span)) {
           check(member, found->second, inner);
+        }
       }
     }
-    for (const auto& name : field.required_members)
-      if (!members.contains(name) && is_supported(field.members.at(name)))
+    for (const auto& name : field.required_members) {
+      if (!members.contains(name) && is_supported(field.members.at(name))) {
         builder_.sink().report(catalog::missing_marathon_field, span, path.or_app(), snake_case(name));
+      }
+    }
   }
 
   void check_key(const std::string& key, const Path& path, Span span) {
@@ -179,8 +189,9 @@ class SchemaValidator {
   /// Returns how many members of an object the variant has. A scalar scores 1 if its type matches.
   static int match_score(const Document& value_node, const ApiField& variant) {
     const auto* members = value_node.as_object();
-    if (members == nullptr)
+    if (members == nullptr) {
       return variant.type == (value_node.as_string() != nullptr ? "string" : "number") ? 1 : 0;
+    }
     return static_cast<int>(std::count_if(members->begin(), members->end(), [&](const auto& member) {
       return variant.members.contains(member.first);
     }));
@@ -198,8 +209,9 @@ class SchemaValidator {
         catalog::other_marathon_version, span, path.text(),
         is_newer ? fmt::format("since {}", field.since) : fmt::format("until {}", field.until),
         builder_.cluster().version_text);
-    if (is_newer)
+    if (is_newer) {
       diagnostic.with_hint("set the target version with `cluster { targets { marathon = \"…\" } }`");
+    }
     return false;
   }
 

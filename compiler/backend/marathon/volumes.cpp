@@ -17,9 +17,10 @@ std::string mode_of(model::MountView mount) {
 /// Converts a size to a whole number of `unit`s, which are `1 << shift` bytes.
 Document whole_units(const AppBuilder& builder, model::Typed<model::Bytes> size, std::string_view name,
                      int shift, std::string_view unit) {
-  if (size->count == 0 || size->count % (std::int64_t{1} << shift) != 0)
+  if (size->count == 0 || size->count % (std::int64_t{1} << shift) != 0) {
     builder.sink().report(catalog::marathon_limit, size.span(), name, fmt::format("{} bytes", size->count),
                           "Marathon", fmt::format("a whole number of {}", unit));
+  }
   return Document::integer(size->count >> shift, size.span());
 }
 
@@ -36,8 +37,9 @@ void add_persistent_volume(AppBuilder& builder, Document& volumes, const std::st
   auto& disk = persistent.object_at("persistent", size.span());
   disk.put("size", whole_units(builder, size, "size", 20, "MiB"));
   if (const auto type = volume.disk()) disk.put("type", Document::string(*type, type.span()));
-  if (const auto maximum = volume.max_size())
+  if (const auto maximum = volume.max_size()) {
     disk.put("maxSize", whole_units(builder, maximum, "max_size", 20, "MiB"));
+  }
   volumes.add(std::move(persistent));
   auto bind_mount = Document::object(value.span());
   bind_mount.extra_origins = {size.span(), value.span()};
@@ -62,21 +64,24 @@ void add_external_volume(AppBuilder& builder, Document& volumes, const std::stri
   if (const auto size = source.size()) external.put("size", whole_units(builder, size, "size", 30, "GiB"));
   put_flag(external, "shared", source.shared());
   auto& options = external.object_at("options", source.span());
-  for (const auto& [name, option] : source.options())
+  for (const auto& [name, option] : source.options()) {
     options.put("dvdi/" + name, Document::string(model::word(builder.model(), *option), option.span()));
+  }
   options.put("dvdi/driver", Document::string(*source.driver(), source.driver().span()));
   volumes.add(std::move(entry));
 }
 
 /// Only the scripts of services prepare and check host directories; nothing does so before a task starts.
 void check_volume_fields(AppBuilder& builder, const model::Declaration& volume, model::MountView mount) {
-  for (const auto id : {field::volume::requires_mount, field::volume::owner})
-    if (volume.find(id) != nullptr)
+  for (const auto id : {field::volume::requires_mount, field::volume::owner}) {
+    if (volume.find(id) != nullptr) {
       builder.sink()
           .report(catalog::unsupported_app_volume, model::field_span(volume, id), schema::info(id).name)
           .with_note(mount.span(), fmt::format("`{}` mounts the volume here", builder.app()->name))
           .with_hint("remove the field, and create the directory with `slaves { directories = […] }`")
           .with_fix(diagnostics::removal_fix(model::field_span(volume, id)));
+    }
+  }
 }
 
 void add_mount(AppBuilder& builder, Document& volumes, const std::string& container_path,
@@ -94,11 +99,12 @@ void add_mount(AppBuilder& builder, Document& volumes, const std::string& contai
     return;
   }
   if (topology::runs_in_docker(builder.app()) &&
-      (*path.uniform() + container_path).find(':') != std::string::npos)
+      (*path.uniform() + container_path).find(':') != std::string::npos) {
     builder.sink()
         .report(catalog::marathon_limit, value.span(), "mounts", "a path with `:`", "Mesos",
                 "paths without one")
         .with_hint("Mesos passes a mount to Docker as HOST:CONTAINER:MODE; rename the directory");
+  }
   auto entry = Document::object(value.span());
   entry.extra_origins = {path.span(), value.span()};
   entry.put("containerPath", Document::string(container_path, value.span()));

@@ -124,9 +124,10 @@ class PoolBuilder {
     result_.pool = pool_->name;
     result_.span = pool_->span;
     const auto own = model::per_host_spans(pool_);
-    for (const auto host : hosts_)
+    for (const auto host : hosts_) {
       result_.hosts.push_back(
           {model.hosts[host].name, model.hosts[host].address, model.hosts[host].span, {}, own});
+    }
     read_target(model::ClusterView(cluster).targets());
   }
 
@@ -155,11 +156,13 @@ class PoolBuilder {
   }
 
   void check_variables() {
-    for (const auto& [name, value] : pool_.env())
-      if (const auto flag = flag_of_variable(name); !flag.empty())
+    for (const auto& [name, value] : pool_.env()) {
+      if (const auto flag = flag_of_variable(name); !flag.empty()) {
         sink_.report(catalog::reserved_agent_variable, value.key_span(), name, flag)
             .with_hint(
                 "set flags in `flags`, where herdc checks them and knows which ones need a drained agent");
+      }
+    }
   }
 
   bool reads_invalid(model::DeclId id) const {
@@ -173,11 +176,12 @@ class PoolBuilder {
     const auto span = pool_.masters().span();
     const auto api = model::ServiceView(service).ports()["http"];
     const auto port = api.host_port() ? api.host_port() : api.listen();
-    for (const auto host : model_.hosts_of(id))
+    for (const auto host : model_.hosts_of(id)) {
       result_.master_addresses.push_back(
           {model_.hosts[host].address,
            port.value_or(5050),
            {model_.hosts[host].span, span, model::ServiceView(service).on().span(), port.span()}});
+    }
     const auto found = service.outputs.find("zk");
     const auto text = AnyView(found == service.outputs.end() ? nullptr : &found->second).as_string();
     if (!text) {
@@ -187,10 +191,11 @@ class PoolBuilder {
       return;
     }
     if (reads_invalid(id)) return;  // the URL may be incomplete because of that error
-    if (const auto problem = validate_zk_url(*text); !problem.empty())
+    if (const auto problem = validate_zk_url(*text); !problem.empty()) {
       sink_.report(catalog::bad_masters_address, span, service.path, problem)
           .with_note(found->second.span, "the output is defined here")
           .with_hint("use a URL such as zk://ops100:2181,ops110:2181,ops120:2181/mesos");
+    }
     result_.masters = {"zk", *text, {span, found->second.span}};
   }
 
@@ -201,27 +206,32 @@ class PoolBuilder {
     if (!flag) return;
     SetFlag set{*flag, span, {}};
     const auto before = sink_.errors();
-    if (varies(value))
+    if (varies(value)) {
       read_per_host(*flag, value, set);
-    else if (!value.is_none())
+    } else if (!value.is_none()) {
       add(result_.settings, *flag, value, set);
+    }
     if (!set.values.empty() || sink_.errors() > before) set_flags_.push_back(std::move(set));
   }
 
   Span span_of(const Value& value) const {
     if (value.span.known()) return value.span;
-    if (const auto table = AnyView(value).as<model::PerHost>())
-      for (const auto& [host, own] : table->values)
+    if (const auto table = AnyView(value).as<model::PerHost>()) {
+      for (const auto& [host, own] : table->values) {
         if (own.span.known()) return own.span;
+      }
+    }
     return pool_.flags().span();
   }
 
   void read_per_host(const Flag& flag, const Value& value, SetFlag& set) {
-    for (std::size_t i = 0; i < hosts_.size(); ++i)
-      if (const auto own = value_on_host(value, hosts_[i]); !own.is_none())
+    for (std::size_t i = 0; i < hosts_.size(); ++i) {
+      if (const auto own = value_on_host(value, hosts_[i]); !own.is_none()) {
         add(result_.hosts[i].own, flag, own, set);
-      else
+      } else {
         result_.hosts[i].unset.push_back(value.span);
+      }
+    }
   }
 
   void add(std::vector<FlagFile>& settings, const Flag& flag, const Value& value, SetFlag& set) {
@@ -240,7 +250,7 @@ class PoolBuilder {
 
   /// Apps with an image need the Docker containerizer, which is disabled by default.
   void enable_docker() {
-    for (const auto app : model::all_on<model::AppView>(model_, "marathon"))
+    for (const auto app : model::all_on<model::AppView>(model_, "marathon")) {
       if (topology::runs_in_docker(app)) {
         const auto marathon =
             topology::marathon_of(model_, topology::marathons_of(model_), model_.id_of(*app));
@@ -248,6 +258,7 @@ class PoolBuilder {
             marathon.valid() ? model::ServiceView(model_[marathon]).provides().span() : Span{};
         return add_default({"containerizers", "docker,mesos", {pool_->span, app.image().span(), engine}});
       }
+    }
   }
 
   /// The agent would publish the logins if it received them through its flag `docker_config`.
@@ -261,18 +272,23 @@ class PoolBuilder {
   }
 
   void add_flags_for_apps() {
-    for (const auto app : model::all_on<model::AppView>(model_, "marathon"))
-      if (app.containerizer() && app.constraints())  // together they decide which hosts get the flags
-        for (auto& host : result_.hosts)
+    for (const auto app : model::all_on<model::AppView>(model_, "marathon")) {
+      if (app.containerizer() && app.constraints()) {  // together they decide which hosts get the flags
+        for (auto& host : result_.hosts) {
           host.unset.insert(host.unset.end(), {app.containerizer().span(), app.constraints().span()});
+        }
+      }
+    }
     const auto needed = flags_for_apps(model_, pool_);
     for (std::size_t i = 0; i < hosts_.size(); ++i) {
       if (!needed.contains(hosts_[i])) continue;
-      for (const auto& setting : needed.at(hosts_[i]))
-        if (needed.size() == hosts_.size())
+      for (const auto& setting : needed.at(hosts_[i])) {
+        if (needed.size() == hosts_.size()) {
           add_default(setting);
-        else if (topology::agent_flag(pool_, setting.file, hosts_[i]) == nullptr)
+        } else if (topology::agent_flag(pool_, setting.file, hosts_[i]) == nullptr) {
           result_.hosts[i].own.push_back(setting);
+        }
+      }
       if (needed.size() == hosts_.size()) return;
     }
   }
@@ -287,8 +303,9 @@ class PoolBuilder {
     // The Docker executor aborts without these (src/launcher/docker_executor.cpp).
     add_default({"network_cni_config_dir", "/etc/mesos/cni", origins});
     add_default({"network_cni_plugins_dir", "/usr/lib/cni", origins});
-    for (const auto host : hosts_)
+    for (const auto host : hosts_) {
       if (topology::agent_flag_text(*pool_, "launcher", host) == "posix") return;  // it has no cgroups
+    }
     add_default({"isolation", std::string(default_isolation(target_.clusterd)), origins});
   }
 
@@ -300,10 +317,12 @@ class PoolBuilder {
     };
     auto& hosts = result_.hosts;
     if (!lack(result_.settings)) return;
-    if (std::all_of(hosts.begin(), hosts.end(), [&](const auto& host) { return lack(host.own); }))
+    if (std::all_of(hosts.begin(), hosts.end(), [&](const auto& host) { return lack(host.own); })) {
       return result_.settings.push_back(setting);
-    for (auto& host : hosts)
+    }
+    for (auto& host : hosts) {
       if (lack(host.own)) host.own.push_back(setting);
+    }
   }
 
   const model::Model& model_;

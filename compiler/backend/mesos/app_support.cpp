@@ -63,20 +63,24 @@ bool has_mesos_image(AppView app) {
 }
 
 std::optional<Span> volume_driver_use(const model::Model& model, AppView app) {
-  for (const auto& [path, mount] : app.mounts())
+  for (const auto& [path, mount] : app.mounts()) {
     if (model::as<model::VolumeView>(model, mount.volume()).external()) return mount.span();
-  for (const auto volume : AnyView(model::raw_field(app, {"container", "volumes"})).as_list())
+  }
+  for (const auto volume : AnyView(model::raw_field(app, {"container", "volumes"})).as_list()) {
     if (volume.as_map()["external"].as_map()["provider"].as_string() == "dvdi") return volume.span();
+  }
   return std::nullopt;
 }
 
 std::optional<Span> own_network_use(AppView app) {
-  if (app.network())
+  if (app.network()) {
     return app.network() == "host" || !app.image() ? std::nullopt : std::optional(app.network().span());
+  }
   const auto networks = app.marathon()["networks"].as_list();
-  if (!networks.empty())
+  if (!networks.empty()) {
     return networks.front().as_map()["mode"].as_string() == "host" ? std::nullopt
                                                                    : std::optional(networks.span());
+  }
   // `ip_address` may be served by a module instead of CNI.
   if (!app.image() || app.marathon().contains("ip_address")) return std::nullopt;
   return topology::containerizer_span(app);
@@ -88,17 +92,19 @@ class AgentSupportCheck {
       : model_(model), agents_(model), sink_(sink) {}
 
   void check(AppView app) {
-    if (const auto gpus = topology::gpu_request(app); gpus && agents_.of(app).empty())
+    if (const auto gpus = topology::gpu_request(app); gpus && agents_.of(app).empty()) {
       sink_
           .report(catalog::agent_lacks_setting, *gpus, app->path, "GPUs",
                   "no agent that can run it has the isolator `gpu/nvidia`")
           .with_hint(
               "on agents with NVIDIA's driver, set `isolation = [\"cgroups/devices\", \"docker/runtime\", "
               "\"filesystem/linux\", \"gpu/nvidia\"]` in `flags`");
+    }
     require(app, mesos_containerizer, topology::containerizer_span(app));
     if (app.image()) require(app, mesos_image, topology::containerizer_span(app));
-    if (!topology::logins_of(model_, model_.id_of(*app)).empty() && !app.marathon().contains("container"))
+    if (!topology::logins_of(model_, model_.id_of(*app)).empty() && !app.marathon().contains("container")) {
       require(app, mesos_login, topology::containerizer_span(app));
+    }
     if (const auto span = volume_driver_use(model_, app)) require(app, mesos_volume_driver, *span);
     if (const auto span = own_network_use(app)) require(app, mesos_network, *span);
   }
@@ -130,8 +136,9 @@ class AgentSupportCheck {
     const auto [cached, is_new] = lacking_.try_emplace({&agents, &needed});
     if (!is_new) return cached->second;
     const auto found = std::ranges::find_if(agents, [&](const topology::Agent* agent) {
-      if (topology::agent_flag(model_[agent->pool], needed.flag, agent->host) == nullptr)
+      if (topology::agent_flag(model_[agent->pool], needed.flag, agent->host) == nullptr) {
         return !needed.met_if_unset;
+      }
       return !needed.word.empty() && !topology::flag_contains(model_, *agent, needed.flag, needed.word);
     });
     return cached->second = found == agents.end() ? nullptr : *found;
@@ -156,9 +163,11 @@ std::map<model::HostId, std::vector<FlagFile>> flags_for_apps(const model::Model
                               layout_span(model, pool)};
     const auto isolation =
         fmt::format("{},filesystem/linux,docker/runtime", default_isolation(uses_clusterd(model, pool)));
-    for (const auto* agent : agents->of(app))
-      if (agent->pool == model.id_of(*pool) && !flags.contains(agent->host))
+    for (const auto* agent : agents->of(app)) {
+      if (agent->pool == model.id_of(*pool) && !flags.contains(agent->host)) {
         flags[agent->host] = {{"image_providers", "docker", origins}, {"isolation", isolation, origins}};
+      }
+    }
   }
   return flags;
 }

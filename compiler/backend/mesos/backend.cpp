@@ -64,9 +64,10 @@ bool has_valid_masters(const model::Model& model, model::DeclId pool) {
 void check_target(model::Typed<std::string> target, const char* name, Version oldest, DiagnosticSink& sink) {
   constexpr Version newest{1, 11};
   if (!target) return;
-  if (const auto version = parse_version(*target); version < oldest || version > newest)
+  if (const auto version = parse_version(*target); version < oldest || version > newest) {
     sink.report(catalog::out_of_range, target.span(), name,
                 fmt::format("from {} to {}", to_text(oldest), to_text(newest)), *target);
+  }
 }
 
 void check_targets(const model::Model& model, DiagnosticSink& sink) {
@@ -88,8 +89,9 @@ void check_registry(const model::Model& model, DiagnosticSink& sink) {
     return true;
   };
   if (std::ranges::any_of(model::all_on<model::AppView>(model, "marathon"), report)) return;
-  for (const auto id : model::of_kind_on(model, schema::BlockType::job, "chronos"))
+  for (const auto id : model::of_kind_on(model, schema::BlockType::job, "chronos")) {
     if (report(model::JobView(model[id]))) return;
+  }
 }
 
 }  // namespace
@@ -101,17 +103,20 @@ bool claims(const model::Model& model, const model::Declaration& declaration) {
 void check(const model::Model& model, const backend::Engines&, DiagnosticSink& sink) {
   check_targets(model, sink);
   for (const auto id :
-       model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "marathon"))
+       model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "marathon")) {
     if (has_valid_masters(model, id)) build_pool(model, id, sink);
+  }
 }
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   check_targets(input.model, sink);
-  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon"))
+  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon")) {
     PoolEmitter(build_pool(input.model, id, sink), input.model[id].path, input.sources, tree).run();
+  }
   if (sink.has_errors()) return;
-  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon"))
+  for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon")) {
     check_installation(input.model, id, sink);
+  }
   check_registry(input.model, sink);
 }
 

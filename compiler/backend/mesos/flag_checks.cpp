@@ -54,11 +54,12 @@ const SetFlag* find(const std::vector<SetFlag>& flags, std::string_view name) {
 void check_pair(const std::vector<SetFlag>& flags, const FlagPair& pair, DiagnosticSink& sink) {
   const auto* first = find(flags, pair.first);
   const auto* second = find(flags, pair.second);
-  if (first != nullptr && second != nullptr)
+  if (first != nullptr && second != nullptr) {
     sink.report(catalog::conflicting_flags, second->span, pair.first, pair.second)
         .with_note(first->span, "the other flag is set here")
         .with_hint("remove one of them")
         .with_fix(diagnostics::removal_fix(second->span));
+  }
 }
 
 /// The allowed range of a flag; in milliseconds for a duration.
@@ -90,8 +91,9 @@ void check_socket(const std::vector<SetFlag>& flags, DiagnosticSink& sink) {
   if (set == nullptr) return;
   const bool longer = std::any_of(set->values.begin(), set->values.end(),
                                   [](const auto& text) { return text.size() >= 108; });
-  if (longer)
+  if (longer) {
     sink.report(catalog::bad_flag_value, set->span, set->flag.name, "it must be at most 107 bytes long");
+  }
 }
 
 /// A flag that names a directory in which the agent, running as root, creates and deletes files.
@@ -125,8 +127,9 @@ void check_owned_directory(const std::vector<SetFlag>& flags, const OwnedDirecto
 }
 
 Suggestion hint_for_unknown(const std::string& name, const Target& target) {
-  if (name.starts_with("no_") && find_flag(name.substr(3)) != nullptr)
+  if (name.starts_with("no_") && find_flag(name.substr(3)) != nullptr) {
     return fmt::format("write `{} = false`", name.substr(3));
+  }
   return did_you_mean(name, supported_flag_names(target));
 }
 
@@ -135,23 +138,26 @@ std::string target_name(const Target& target) {
 }
 
 void warn_about_flag(const Flag& flag, const Target& target, Span span, DiagnosticSink& sink) {
-  if (const auto option = build_option(flag); !option.empty())
+  if (const auto option = build_option(flag); !option.empty()) {
     sink.report(catalog::flag_needs_build_option, span, flag.name, option)
         .with_hint("an agent that lacks the flag does not start; check `mesos-slave --help` on a host")
         .with_fix(diagnostics::removal_fix(span));
+  }
   const auto* current = find_flag(renamed_to(flag.name));
-  if (current != nullptr && is_supported(*current, target))
+  if (current != nullptr && is_supported(*current, target)) {
     sink.report(catalog::old_flag_name, span, flag.name, current->name, to_text(current->since))
         .with_hint(diagnostics::replacing(fmt::format("write `{}`", current->name), std::string(flag.name),
                                           std::string(current->name)));
+  }
 }
 
 /// The flags of one host.
 class HostFlags {
  public:
   HostFlags(const AgentPool& agents, const AgentHost& host) {
-    for (const auto* settings : {&agents.settings, &host.own})
+    for (const auto* settings : {&agents.settings, &host.own}) {
       for (const auto& setting : *settings) by_file_[setting.file] = &setting;
+    }
   }
 
   const FlagFile* find(std::string_view file) const {
@@ -201,9 +207,10 @@ std::optional<Problem> missing_dependency(const HostFlags& flags) {
     if (!with.empty() && std::ranges::count(split(setting->text, ","), with) == 0) continue;
     if (item.empty() ? !items->empty() : std::ranges::count(*items, item) > 0) continue;
     const auto name = file.substr(file.starts_with('?'));
-    if (item.empty())
+    if (item.empty()) {
       return Problem{setting, fmt::format("`{}` requires `{}`", name, needed),
                      fmt::format("set `{}` too", needed)};
+    }
     return Problem{setting, fmt::format("`{}` requires `{}` in `{}`", name, item, needed),
                    fmt::format("add it to `{}`", needed)};
   }
@@ -216,18 +223,20 @@ std::optional<Problem> isolation_problem(const HostFlags& flags, const Target& t
   const auto known = isolator_names(target);
   const bool has_modules = flags.find("modules") != nullptr || flags.find("modules_dir") != nullptr;
   std::string filesystem;
-  for (const auto& name : flags.items("isolation").value_or(std::vector<std::string>{}))
-    if (!has_modules && std::ranges::count(known, name) == 0)
+  for (const auto& name : flags.items("isolation").value_or(std::vector<std::string>{})) {
+    if (!has_modules && std::ranges::count(known, name) == 0) {
       return Problem{setting, fmt::format("`{}` is not an isolator of {}", name, target_name(target)),
                      suggest(name, known, "possible values are").text};
-    else if (name.starts_with("cgroups") && launcher != nullptr && launcher->text == "posix")
+    } else if (name.starts_with("cgroups") && launcher != nullptr && launcher->text == "posix") {
       return Problem{setting, fmt::format("the isolator `{}` requires the launcher `linux`", name),
                      "remove the flag `launcher`"};
-    else if (name.starts_with("filesystem/") && !filesystem.empty() && name != filesystem)
+    } else if (name.starts_with("filesystem/") && !filesystem.empty() && name != filesystem) {
       return Problem{setting, fmt::format("`{}` and `{}` are mutually exclusive", filesystem, name),
                      "remove one of them"};
-    else if (name.starts_with("filesystem/"))
+    } else if (name.starts_with("filesystem/")) {
       filesystem = name;
+    }
+  }
   return std::nullopt;
 }
 
@@ -267,12 +276,13 @@ std::optional<Flag> resolve_flag(const std::string& name, FlagType guess, const 
         .with_hint(hint_for_unknown(name, target));
     return Flag{name, guess, "", {}, {}, Availability::always, Effect::restart};
   }
-  if (is_supported(*flag, target))
+  if (is_supported(*flag, target)) {
     warn_about_flag(*flag, target, span, sink);
-  else
+  } else {
     sink.report(catalog::flag_of_other_version, span, name, target_name(target), describe_availability(*flag))
         .with_hint("remove the flag, or set the Mesos version with `targets { mesos = \"…\" }` in `cluster`")
         .with_fix(diagnostics::removal_fix(span));
+  }
   return *flag;
 }
 
@@ -280,9 +290,10 @@ void check_flag_values(const std::vector<SetFlag>& flags, DiagnosticSink& sink) 
   for (const auto& pair : exclusive) check_pair(flags, pair, sink);
   for (const auto& limit : limits) check_limit(flags, limit, sink);
   check_socket(flags, sink);
-  if (const auto* set = find(flags, "docker_config"))
+  if (const auto* set = find(flags, "docker_config")) {
     sink.report(catalog::agent_exposes_logins, set->span)
         .with_hint("remove the flag, and declare a `login` in `cluster`; the agents' Docker then uses it");
+  }
   for (const auto& owned : owned_directories) check_owned_directory(flags, owned, sink);
 }
 

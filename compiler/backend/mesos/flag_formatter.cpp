@@ -18,8 +18,9 @@ using model::AnyView;
 Formatted format_boolean(const FlagFormatter& out, AnyView value) {
   if (const auto on = value.as<bool>(); on.exists()) return *on ? "true" : "false";
   const auto text = out.text(value);
-  if (text && (*text == "true" || *text == "false"))
+  if (text && (*text == "true" || *text == "false")) {
     return out.invalid(value, "it is a string", fmt::format("write {} without quotes", *text));
+  }
   return out.wrong_type(value);
 }
 
@@ -45,8 +46,9 @@ Formatted format_choice(const FlagFormatter& out, AnyView value) {
 
 std::string validate_list_item(const Flag& flag, const std::string& word, char separator) {
   if (word.empty()) return "one of its items is empty";
-  if (word.find(separator) != std::string::npos)
+  if (word.find(separator) != std::string::npos) {
     return fmt::format("an item contains the separator `{}`", separator);
+  }
   const auto problem = validate_string(word);
   return problem.empty() ? validate_choice(flag, word) : problem;
 }
@@ -60,18 +62,20 @@ std::string validate_unique(std::vector<std::string> words) {
 /// Formats a list, or a string that already has the separators.
 Formatted format_list(const FlagFormatter& out, AnyView value, char separator) {
   model::List items = value.as_list().items();
-  if (const auto text = out.text(value))
+  if (const auto text = out.text(value)) {
     for (auto& part : split(*text, std::string(1, separator))) items.emplace_back(part, value.span());
-  else if (!value.as_list())
+  } else if (!value.as_list()) {
     return out.wrong_type(value);
+  }
   if (items.empty()) return out.invalid(value, "it is empty", "remove the flag");
   std::vector<std::string> words;
   for (const auto& element : items) {
     const AnyView item(element);
     const auto word = out.text(item);
     if (!word) return out.wrong_type(item);
-    if (const auto problem = validate_list_item(out.flag(), *word, separator); !problem.empty())
+    if (const auto problem = validate_list_item(out.flag(), *word, separator); !problem.empty()) {
       return out.invalid(item, problem);
+    }
     words.push_back(*word);
   }
   return out.checked(value, join(words, std::string(1, separator)), validate_unique(words));
@@ -142,8 +146,9 @@ Formatted format_duration(const FlagFormatter& out, AnyView value) {
 }
 
 Formatted format_size(const FlagFormatter& out, AnyView value) {
-  if (const auto size = value.as<model::Bytes>())
+  if (const auto size = value.as<model::Bytes>()) {
     return size->count == 0 ? "0B" : in_units(size->count, sizes);
+  }
   const auto text = out.text(value);
   if (!text) return out.wrong_type(value);
   const auto problem = validate_size(*text);
@@ -249,10 +254,11 @@ std::optional<Decimal> FlagFormatter::number(AnyView value) const {
 Formatted format_flag(const FlagFormatter& formatter, AnyView value) {
   auto word = type_format(formatter.flag()).format_flag(formatter, value);
   constexpr std::size_t max_argument_length = 131071;  // Linux's limit, including `--NAME=` and the final NUL
-  if (word && word->size() + formatter.flag().name.size() + 4 > max_argument_length)
+  if (word && word->size() + formatter.flag().name.size() + 4 > max_argument_length) {
     return formatter.invalid(
         value,
         fmt::format("it is {} bytes long, which is too long for a command-line argument", word->size()));
+  }
   return word;
 }
 

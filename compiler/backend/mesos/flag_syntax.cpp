@@ -88,8 +88,9 @@ std::string validate_server(std::string_view server) {
 
 std::string validate_servers(std::string_view list) {
   auto servers = split(list, ",");
-  for (const auto& server : servers)
+  for (const auto& server : servers) {
     if (auto problem = validate_server(server); !problem.empty()) return problem;
+  }
   std::sort(servers.begin(), servers.end());
   const auto duplicate = std::adjacent_find(servers.begin(), servers.end());
   return duplicate == servers.end() ? "" : fmt::format("it lists `{}` twice", *duplicate);
@@ -104,11 +105,13 @@ bool is_bad_role_part(const std::string& part) {
 std::string validate_argument(std::string_view text) {
   if (text.find('\n') != std::string_view::npos) return "it has more than one line";
   if (!is_printable(text)) return "it contains a non-printable character";
-  if (!text.empty() && (is_space(text.front()) || is_space(text.back())))
+  if (!text.empty() && (is_space(text.front()) || is_space(text.back()))) {
     return "the agent trims its arguments, so leading and trailing spaces would be lost";
+  }
   // The wrapper looks for this anywhere in all arguments, and then runs the agent without syslog.
-  if (text.find("--no-logger") != std::string_view::npos)
+  if (text.find("--no-logger") != std::string_view::npos) {
     return "it contains `--no-logger`, which the init wrapper would treat as its own option";
+  }
   return "";
 }
 
@@ -172,10 +175,12 @@ std::string validate_file(std::string_view text) {
 std::string validate_role(std::string_view text) {
   if (text == "*") return "";
   const auto parts = split(text, "/");
-  if (std::any_of(parts.begin(), parts.end(), is_bad_role_part))
+  if (std::any_of(parts.begin(), parts.end(), is_bad_role_part)) {
     return "a component of a role must not be empty, `.`, `..` or `*`";
-  if (std::any_of(parts.begin(), parts.end(), [](const auto& part) { return part.starts_with('-'); }))
+  }
+  if (std::any_of(parts.begin(), parts.end(), [](const auto& part) { return part.starts_with('-'); })) {
     return "a component of a role must not begin with a dash";
+  }
   return text.find_first_of(" \t\n\v\f\r\b;:()[]{}") == std::string_view::npos
              ? ""
              : "a role must not contain spaces, brackets, `;` or `:`";
@@ -188,11 +193,13 @@ std::string validate_zk_url(std::string_view text) {
   const auto rest = text.substr(scheme.size());
   const auto slash = std::min(rest.find('/'), rest.size());
   const auto path = rest.substr(slash);
-  if (rest.substr(0, slash).find('@') != std::string_view::npos)
+  if (rest.substr(0, slash).find('@') != std::string_view::npos) {
     return "it contains a password; store the URL in a file on the host and use `file:///…`";
+  }
   if (path.size() < 2 || path.back() == '/' || path.find("//") != std::string_view::npos ||
-      path.find_first_of(" ,") != std::string_view::npos)
+      path.find_first_of(" ,") != std::string_view::npos) {
     return "it does not end in a path such as /mesos";
+  }
   if (auto problem = validate_argument(text); !problem.empty()) return problem;
   return validate_servers(rest.substr(0, slash));
 }
@@ -206,8 +213,9 @@ bool is_number(std::string_view text) {
   if (rest.starts_with('-') || rest.starts_with('+')) rest.erase(0, 1);
   if (rest == "inf" || rest == "infinity" || rest == "nan") return true;
   // stout's `numify` accepts hexadecimal integers if the C++ library parses them.
-  if (rest.starts_with("0x"))
+  if (rest.starts_with("0x")) {
     return rest.size() > 2 && rest.find_first_not_of("0123456789abcdef", 2) == std::string::npos;
+  }
   if (rest.starts_with("nan(") && rest.ends_with(')')) return true;
   const auto whole = std::min(rest.find_first_not_of("0123456789"), rest.size());
   rest.erase(0, whole);

@@ -89,8 +89,9 @@ std::string describe_availability(const Flag& flag) {
   if (flag.condition == Availability::unreleased) return "ClusterD after 1.11.0-0.9.0";
   const auto option = build_option(flag);
   const auto build = option.empty() ? "" : fmt::format(", if it was built with `{}`", option);
-  if (flag.since == Version{1, 12})
+  if (flag.since == Version{1, 12}) {
     return option.empty() ? "ClusterD, but in no Mesos release" : "the unreleased Mesos 1.12" + build;
+  }
   if (flag.until != newest && flag.since <= oldest) return "Mesos up to " + to_text(flag.until);
   if (flag.until != newest) return fmt::format("Mesos {} to {}", to_text(flag.since), to_text(flag.until));
   return fmt::format("Mesos {} and newer{}", to_text(flag.since), build);
@@ -118,22 +119,25 @@ std::string_view build_option(const Flag& flag) {
 
 std::vector<std::string> supported_flag_names(const Target& target) {
   std::vector<std::string> names;
-  for (const auto& flag : flags)
+  for (const auto& flag : flags) {
     if (is_supported(flag, target)) names.emplace_back(flag.name);
+  }
   return names;
 }
 
 std::vector<std::string> isolator_names(const Target& target) {
   std::vector<std::string> names;
-  for (const auto& isolator : isolators)
+  for (const auto& isolator : isolators) {
     if (can_be_built(isolator.condition, target)) names.emplace_back(isolator.name);
+  }
   return names;
 }
 
 std::vector<std::string> drain_flag_names() {
   std::vector<std::string> names;
-  for (const auto& flag : flags)
+  for (const auto& flag : flags) {
     if (flag.effect == Effect::drain) names.emplace_back(flag.name);
+  }
   return names;
 }
 

@@ -30,8 +30,9 @@ bool has_capability(const json::Value& features, std::string_view wanted) {
 
 std::string validate_features(const json::Value& features) {
   std::vector<std::string> missing;
-  for (const auto wanted : required_capabilities)
+  for (const auto wanted : required_capabilities) {
     if (!has_capability(features, wanted)) missing.emplace_back(wanted);
+  }
   return missing.empty() ? "" : "an agent does not start without the capability " + enumerate(missing);
 }
 
@@ -44,9 +45,11 @@ bool has_name(const json::Value& fault_domain, const std::string& part) {
 std::string validate_domain(const json::Value& domain) {
   const auto* fault_domain = domain.member("fault_domain");
   if (fault_domain == nullptr) return "it has no `fault_domain`";
-  for (const auto* part : {"region", "zone"})
-    if (!has_name(*fault_domain, part))
+  for (const auto* part : {"region", "zone"}) {
+    if (!has_name(*fault_domain, part)) {
       return fmt::format("its `fault_domain` has no `{}` with a `name`", part);
+    }
+  }
   return "";
 }
 
@@ -57,11 +60,13 @@ std::string validate_variables(const json::Value& variables) {
   if (!are_strings) return "all its values must be strings";
   for (const auto& [name, value] : all) {
     if (name.empty()) return "a variable has no name";
-    if (name.find_first_of(std::string_view("=\0", 2)) != std::string::npos)
+    if (name.find_first_of(std::string_view("=\0", 2)) != std::string::npos) {
       return fmt::format("`{}` is not a valid variable name",
                          replace_all(name, std::string_view("\0", 1), "?"));
-    if (value.text()->find('\0') != std::string::npos)
+    }
+    if (value.text()->find('\0') != std::string::npos) {
       return fmt::format("the value of `{}` contains a NUL byte", name);
+    }
   }
   return "";
 }
@@ -117,19 +122,23 @@ Formatted json_map(const FlagFormatter& out, model::MapView<AnyView> map) {
 }
 
 std::string validate_variables(model::MapView<AnyView> map) {
-  for (const auto& [name, value] : map)
-    if (!value.as_string())
+  for (const auto& [name, value] : map) {
+    if (!value.as_string()) {
       return fmt::format("`{}` is {}, but all values must be strings", name, type_name(value));
+    }
+  }
   return "";
 }
 
 Formatted format_json_string(const FlagFormatter& out, AnyView value, const std::string& text) {
   if (text.starts_with("file://")) return out.checked(value, text, validate_file(text));
-  if (text.starts_with('/'))
+  if (text.starts_with('/')) {
     return out.invalid(value, "a plain path is deprecated here", "write `file://` before it");
+  }
   const auto json = json::parse(text);
-  if (!json.ok())
+  if (!json.ok()) {
     return out.invalid(value, json.failure().message, "write it as a map: `{ name = \"value\" }`");
+  }
   // JSON allows a raw newline only between tokens, where it is equivalent to a space.
   const auto line = replace_all(text, "\n", " ");
   const auto problem = validate_argument(line);
@@ -164,8 +173,9 @@ Formatted format_json(const FlagFormatter& out, AnyView value) {
     return text ? format_json_string(out, value, *text) : out.wrong_type(value);
   }
   const bool variables = out.flag().name == "executor_environment_variables";
-  if (const auto problem = variables ? validate_variables(map) : ""; !problem.empty())
+  if (const auto problem = variables ? validate_variables(map) : ""; !problem.empty()) {
     return out.invalid(value, problem);
+  }
   auto line = json_map(out, map);
   if (!line) return line;
   const auto problem = validate_argument(*line);

@@ -29,8 +29,9 @@ bool brackets_match(std::string_view text) {
 
 std::string validate_attribute_name(std::string_view name) {
   if (name.empty()) return "an attribute has no name";
-  if (name.find_first_of(":; \t\n") != std::string_view::npos)
+  if (name.find_first_of(":; \t\n") != std::string_view::npos) {
     return fmt::format("the name `{}` contains a space, `:` or `;`", name);
+  }
   return validate_argument(name);
 }
 
@@ -61,18 +62,21 @@ diagnostics::Diagnostic* refuse_other_type(const FlagFormatter& out, std::string
                             : "add a prefix such as `r` to keep it a string, or write a number without "
                               "quotes in `attributes { … }`");
   // The note lets an `allow` in the `slaves` block cover a value that is defined elsewhere.
-  if (const auto flag = out.span(AnyView()); !is_inside(out.span(value), flag))
+  if (const auto flag = out.span(AnyView()); !is_inside(out.span(value), flag)) {
     refusal.with_note(flag, "it is used here");
+  }
   return &refusal;
 }
 
 Formatted format_attribute_string(const FlagFormatter& out, const std::string& name, AnyView value,
                                   const std::string& text) {
-  if (const auto problem = validate_attribute_value(text); !problem.empty())
+  if (const auto problem = validate_attribute_value(text); !problem.empty()) {
     return out.invalid(value, fmt::format("`{}`: {}", name, problem));
+  }
   auto* refusal = refuse_other_type(out, name, value, text);
-  if (const auto number = Decimal::parse(text); refusal != nullptr && number && number->to_text() == text)
+  if (const auto number = Decimal::parse(text); refusal != nullptr && number && number->to_text() == text) {
     refusal->with_fix(diagnostics::replacement_fix(out.span(value), text));
+  }
   return ranges_text(text);
 }
 
@@ -102,8 +106,9 @@ bool is_list_of_attributes(std::string_view text) {
 Formatted format_attributes_string(const FlagFormatter& out, AnyView value, const std::string& text) {
   if (text.starts_with("file://")) return out.checked(value, text, validate_file(text));
   if (const auto corrected = with_mesos_separators(text);
-      corrected != text && is_list_of_attributes(corrected))
+      corrected != text && is_list_of_attributes(corrected)) {
     return out.wrong_separators(value, corrected);
+  }
   for (const auto& entry : topology::split_attributes(text)) {
     if (!entry.value) return out.invalid(value, fmt::format("`{}` has no `:`", entry.text));
     auto problem = validate_attribute_name(entry.name);
@@ -140,10 +145,12 @@ std::string validate_amount(std::string_view key, Decimal number) {
 }
 
 std::string validate_set(const std::vector<std::string>& items) {
-  for (const auto& item : items)
+  for (const auto& item : items) {
     if (item.empty() || item.find_first_of(" ,;:{}[]()") != std::string::npos ||
-        !validate_string(item).empty())
+        !validate_string(item).empty()) {
       return fmt::format("`{}` cannot be in a set", item);
+    }
+  }
   auto sorted = items;
   std::sort(sorted.begin(), sorted.end());
   const auto duplicate = std::adjacent_find(sorted.begin(), sorted.end());
@@ -166,8 +173,9 @@ Amount text_amount(std::string_view key, std::string_view text) {
     const auto ranges = topology::parse_ranges(plain);
     return {to_text(ranges), ranges.problem};
   }
-  if (plain.size() > 1 && plain.starts_with('{') && plain.ends_with('}'))
+  if (plain.size() > 1 && plain.starts_with('{') && plain.ends_with('}')) {
     return set_amount(split(plain.substr(1, plain.size() - 2), ","));
+  }
   const auto number = Decimal::parse(plain);
   if (!number) return {"", fmt::format("`{}` is not an amount, a range or a set", text)};
   return {format_scalar(*number), validate_amount(key, *number)};
@@ -192,26 +200,30 @@ Amount list_amount(const FlagFormatter& out, AnyView value) {
   Ranges ranges;
   if (add_pair(value, ranges)) return range_amount(ranges);
   if (!list.empty() &&
-      std::all_of(list.begin(), list.end(), [&](const auto& v) { return add_pair(v, ranges); }))
+      std::all_of(list.begin(), list.end(), [&](const auto& v) { return add_pair(v, ranges); })) {
     return range_amount(ranges);
+  }
   std::vector<std::string> items;
   for (const auto item : list) items.push_back(out.text(item).value_or(""));
   const auto text = "[" + join(items, ",") + "]";
-  if (const auto parsed = topology::parse_ranges(text); !parsed.list.empty())
+  if (const auto parsed = topology::parse_ranges(text); !parsed.list.empty()) {
     return {to_text(parsed), parsed.problem};
+  }
   return set_amount(items);
 }
 
 Amount size_amount(std::string_view key, model::Bytes size) {
-  if (topology::resource_name(key) != "mem" && topology::resource_name(key) != "disk")
+  if (topology::resource_name(key) != "mem" && topology::resource_name(key) != "disk") {
     return {"", "only `mem` and `disk` accept a size"};
+  }
   if (size.count % mebibyte != 0) return {"", "it must be a whole number of MiB"};
   return {std::to_string(size.count / mebibyte), size.count > 0 ? "" : "an amount must be positive"};
 }
 
 std::optional<Amount> amount(const FlagFormatter& out, std::string_view key, AnyView value) {
-  if (const auto number = out.number(value))
+  if (const auto number = out.number(value)) {
     return Amount{format_scalar(*number), validate_amount(key, *number)};
+  }
   if (const auto size = value.as<model::Bytes>()) return size_amount(key, *size);
   if (value.as_list()) return list_amount(out, value);
   const auto text = out.text(value);
@@ -232,9 +244,11 @@ using ResourceTypes = std::vector<std::pair<std::string, std::string>>;
 /// A resource must have the same type in every role.
 std::string validate_types(const ResourceTypes& resources) {
   std::map<std::string_view, std::string_view> types;
-  for (const auto& [name, type] : resources)
-    if (types.emplace(name, type).first->second != type)
+  for (const auto& [name, type] : resources) {
+    if (types.emplace(name, type).first->second != type) {
       return fmt::format("`{}` must have the same type in all roles: an amount, ranges or a set", name);
+    }
+  }
   return "";
 }
 
@@ -245,8 +259,9 @@ std::string_view type_of(std::string_view amount) {
 
 ResourceTypes types_of(const std::vector<std::string>& tokens) {
   ResourceTypes types;
-  for (const auto& entry : topology::split_resources(join(tokens, ";")))
+  for (const auto& entry : topology::split_resources(join(tokens, ";"))) {
     types.emplace_back(topology::resource_name(entry.name), type_of(entry.value.value_or("")));
+  }
   return types;
 }
 
@@ -285,8 +300,9 @@ Formatted format_resource_json(const FlagFormatter& out, AnyView value, const st
   for (const auto& item : *json->array()) {
     const auto* name = item.member("name");
     const auto* type = item.member("type");
-    if (name == nullptr || name->text() == nullptr || type == nullptr || type->text() == nullptr)
+    if (name == nullptr || name->text() == nullptr || type == nullptr || type->text() == nullptr) {
       return out.invalid(value, name_and_type);
+    }
     types.emplace_back(*name->text(), *type->text());
   }
   const auto line = replace_all(text, "\n", " ");
@@ -310,12 +326,14 @@ Formatted format_resource_string(const FlagFormatter& out, AnyView value, const 
   if (text.starts_with("file://")) return out.checked(value, text, validate_file(text));
   if (text.starts_with('[')) return format_resource_json(out, value, text);
   if (const auto corrected = with_mesos_separators(text);
-      corrected != text && is_list_of_resources(corrected))
+      corrected != text && is_list_of_resources(corrected)) {
     return out.wrong_separators(value, corrected);
+  }
   std::vector<std::string> tokens;
   for (const auto& entry : topology::split_resources(text)) {
-    if (!is_name_and_amount(entry))
+    if (!is_name_and_amount(entry)) {
       return out.invalid(value, fmt::format("`{}` is not `name:amount`", entry.text));
+    }
     auto word = format_resource(out, entry.name, AnyView(model::Value(*entry.value, value.span())));
     if (!word) return std::nullopt;
     tokens.push_back(*word);
@@ -334,8 +352,9 @@ Formatted format_attributes(const FlagFormatter& out, AnyView value) {
   std::vector<std::string> tokens;
   for (const auto& [name, item] : map) {
     if (!item) continue;
-    if (const auto problem = validate_attribute_name(name); !problem.empty())
+    if (const auto problem = validate_attribute_name(name); !problem.empty()) {
       return out.invalid(item, problem);
+    }
     const auto word = format_attribute(out, name, item);
     if (!word) return std::nullopt;
     tokens.push_back(name + ":" + *word);

@@ -54,10 +54,11 @@ std::string expected_components(const Package& package) {
 
 std::string validate_key(const model::InputFile& key) {
   if (key.bytes.find("PRIVATE KEY BLOCK") != std::string::npos) return "it contains a private key";
-  if (is_armored(key))
+  if (is_armored(key)) {
     return key.bytes.starts_with("-----BEGIN PGP PUBLIC KEY BLOCK-----")
                ? ""
                : "it contains another kind of armored data";
+  }
   // The tag of a public-key packet in the old and the new format. Source: RFC 4880.
   const auto first = key.bytes.empty() ? 0U : static_cast<unsigned char>(key.bytes.front());
   return (first & 0xFCU) == 0x98U || first == 0xC6U ? "" : "it does not start with a public-key packet";
@@ -74,16 +75,18 @@ model::AptPackageView package_of(const model::Model& model, model::SlavesView po
   auto image = model::as<model::ImageView>(model, model::ServiceView(model[*pool.masters()]).image());
   // The bound ends a cycle of bases, which is reported elsewhere.
   for (auto left = model.declarations.size(); image && left > 0; --left) {
-    for (const auto step : image.steps())
+    for (const auto step : image.steps()) {
       if (step.package().name() == clusterd_package) return step.package();
+    }
     image = model::as<model::ImageView>(model, image.base());
   }
   return pool.package();
 }
 
 void check_source(const Package& package, model::AptPackageView source, DiagnosticSink& sink) {
-  if (const auto problem = validate_package_name(package.name); !problem.empty())
+  if (const auto problem = validate_package_name(package.name); !problem.empty()) {
     sink.report(catalog::bad_text, source.name().span(), package.name, "a package name", problem);
+  }
   const auto expected = expected_components(package);
   if (expected.empty()) return;
   // Non-empty components may be the default, so point at the suite in that case.
@@ -99,10 +102,11 @@ void check_clusterd_targets(model::TargetsView targets, model::SlavesView pool, 
         .with_note(pool->span, "these agents install it")
         .with_hint("remove this setting, or give the agents a `package` that matches it");
   };
-  if (targets.layout() == "mesosphere")
+  if (targets.layout() == "mesosphere") {
     report(targets.layout().span(), "it has the layout \"clusterd\"");
-  else if (parse_version(targets.mesos().value_or("1.11")) < Version{1, 11})
+  } else if (parse_version(targets.mesos().value_or("1.11")) < Version{1, 11}) {
     report(targets.mesos().span(), "it is Mesos 1.11");
+  }
 }
 
 }  // namespace
@@ -141,16 +145,19 @@ std::optional<Package> read_package(const model::Model& model, model::SlavesView
     // apt determines the format of a key from the file extension.
     package.key_file =
         fmt::format("etc/apt/keyrings/herd-{}.{}", program, is_armored(*package.key) ? "asc" : "gpg");
-    if (const auto problem = validate_key(*package.key); !problem.empty())
+    if (const auto problem = validate_key(*package.key); !problem.empty()) {
       sink.report(catalog::not_a_public_key, source.key().span(), package.key->path, problem)
           .with_hint("export the key with `gpg --armor --export KEY`");
-    if (!source.version())
+    }
+    if (!source.version()) {
       sink.report(catalog::missing_field, source.span(), "this package", "`version`")
           .with_hint("set the version, or remove `key` so that `herdc lock` pins the newest one");
+    }
   }
-  if (source.version() && !is_package_version(package.version))
+  if (source.version() && !is_package_version(package.version)) {
     sink.report(catalog::bad_package_version, source.version().span(), package.version)
         .with_hint("use one exact version as shown by `apt-cache policy`: \"1.11.0-2.0.1\"");
+  }
   if (const auto* pin = image::ThirdPartyPackage{source, {}, topology::architecture_of(*pool)}.pin(model);
       pin != nullptr && !source.key()) {
     package.version = pin->version;

@@ -42,9 +42,10 @@ void add_source(const Package& package, const std::string& directory, const arti
       {"package source",
        fmt::format("{} {} {}", package.repository, package.suite, join(package.components, " ")),
        backend::Effect::update_in_place, package.span});
-  if (const auto key = tree.artifacts.find(directory + package.key_file); key != tree.artifacts.end())
+  if (const auto key = tree.artifacts.find(directory + package.key_file); key != tree.artifacts.end()) {
     properties.push_back({"/" + package.key_file, "", backend::Effect::update_in_place, package.span,
                           backend::lines_of(key->second), false, false, backend::origins_of(key->second)});
+  }
 }
 
 std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& host,
@@ -90,14 +91,15 @@ void complete_agent_step(const backend::Transition& transition, const backend::R
   if (old == nullptr || is_renamed_agent(transition, step.host)) return;
   const auto program = std::ranges::find(old->properties, "program", &Property::name);
   if (program == old->properties.end()) return;
-  if (step.action == backend::Action::remove)
+  if (step.action == backend::Action::remove) {
     step.manual_steps.push_back(
         fmt::format("systemctl disable --now {} on each host after draining it: no script stops an agent",
                     program->value));
-  else if (std::ranges::count(step.changes, "program", &backend::Change::name) > 0)
+  } else if (std::ranges::count(step.changes, "program", &backend::Change::name) > 0) {
     step.manual_steps.push_back(fmt::format(
         "systemctl disable --now {0} on each host before provision.sh, which does nothing while {0} runs",
         program->value));
+  }
 }
 
 }  // namespace

@@ -22,12 +22,14 @@ void add_names(artifact::Lines& lines, const AgentPool& agents) {
 void add_masters(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("").add("# Addresses of the masters. The route to them determines the agent's IP address.");
   lines.add("masters=(");
-  for (const auto& master : agents.master_addresses)
+  for (const auto& master : agents.master_addresses) {
     lines.add("  " + literal(master.address), master.origins);
+  }
   lines.add(")");
   lines.add("# The API of each master, which lists the registered agents.").add("master_endpoints=(");
-  for (const auto& master : agents.master_addresses)
+  for (const auto& master : agents.master_addresses) {
     lines.add("  " + literal(fmt::format("{}:{}", master.address, master.port)), master.origins);
+  }
   lines.add(")");
 }
 
@@ -73,8 +75,9 @@ void add_table(artifact::Lines& lines, const AgentPool& agents) {
   for (const auto& host : agents.hosts) origins.push_back(host.span);
   lines.add(fmt::format("host_count={}", agents.hosts.size()), origins);
   std::vector<std::string> qualified;
-  for (const auto& host : agents.hosts)
+  for (const auto& host : agents.hosts) {
     if (host.name.find('.') != std::string::npos) qualified.push_back(host.name);
+  }
   if (!qualified.empty()) lines.add("qualified_hosts=" + literals(qualified), origins);
   lines.add("at_host() {").add("  case $1 in");
   for (std::size_t i = 0; i < agents.hosts.size(); ++i) add_row(lines, agents.hosts[i], i);
@@ -103,8 +106,9 @@ artifact::Lines provision_script(const AgentPool& agents) {
 artifact::Lines provision_library(Span pool) {
   auto parts = runtime::agent_parts();
   for (const auto* name :
-       {"differences", "init", "package", "defaults", "versions", "registration", "provision"})
+       {"differences", "init", "package", "defaults", "versions", "registration", "provision"}) {
     parts.push_back(runtime::part(name, embedded::mesos_scripts));
+  }
   return runtime::library(pool, parts);
 }
 

@@ -24,12 +24,13 @@ void check_containerizers(const model::Model& model, DiagnosticSink& sink) {
   const auto apps = model::all_on<model::AppView>(model, "marathon");
   const auto app = std::ranges::find_if(apps, topology::runs_in_docker);
   const model::Value* first = nullptr;
-  for (const auto id : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
+  for (const auto id : model::of_kind_on(model, schema::BlockType::slaves, "marathon")) {
     for (const auto host : model.hosts_of(id)) {
       const auto* flag = topology::agent_flag(model[id], "containerizers", host);
       if (flag == nullptr || has_docker(model::AnyView(flag))) return;  // the default includes Docker
       if (first == nullptr) first = flag;
     }
+  }
   if (first == nullptr || app == apps.end()) return;
   constexpr const char* corrected = "[\"docker\", \"mesos\"]";
   sink.report(catalog::no_docker_containerizer, first->span, (*app)->path)

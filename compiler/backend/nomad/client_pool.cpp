@@ -41,8 +41,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> reserved
 /// Returns "UID:GID" for a numeric user, and "" for a user name, which the host cannot resolve.
 std::string numeric_owner(const std::string& user) {
   const auto parts = split(user, ":");
-  if (!std::ranges::all_of(parts, [](const auto& part) { return parse_integer(part).has_value(); }))
+  if (!std::ranges::all_of(parts, [](const auto& part) { return parse_integer(part).has_value(); })) {
     return "";
+  }
   return parts.size() == 1 ? user + ":0" : user;
 }
 
@@ -59,9 +60,10 @@ class ClientPoolBuilder {
     for (const auto id : model_.of_kind(schema::BlockType::job)) add_needs(model::JobView(model_[id]));
     auto& allowed = set("plugin.docker.config.allow_caps", Document::array(span_));
     for (const auto& [name, span] : capabilities_) allowed.add(Document::string(name, span));
-    for (const auto& [registry, login] : topology::logins_of(model_, model_.id_of(*pool_)))
+    for (const auto& [registry, login] : topology::logins_of(model_, model_.id_of(*pool_))) {
       set("plugin.docker.config.auth.config",
           Document::string(std::string(topology::agent_docker_directory) + "/config.json", login.key_span()));
+    }
     merge(result_.config, pool_.nomad(), "");
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
     return std::move(result_);
@@ -92,10 +94,12 @@ class ClientPoolBuilder {
     set("client.preferred_address_family", Document::string("ipv4", span_));
     // The driver would also delete the images of services, and those that a rollback needs.
     set("plugin.docker.config.gc.image", Document::boolean(false, span_));
-    if (const auto cpus = pool_.cpus())  // jobs request 1000 MHz for each CPU
+    if (const auto cpus = pool_.cpus()) {  // jobs request 1000 MHz for each CPU
       set("client.cpu_total_compute", Document::integer(cpus->millionths() / 1000, cpus.span()));
-    if (const auto memory = pool_.memory())
+    }
+    if (const auto memory = pool_.memory()) {
       set("client.memory_total_mb", Document::integer(memory->count >> 20, memory.span()));
+    }
     for (const auto* name : default_capabilities) capabilities_.emplace(name, span_);
   }
 
@@ -110,8 +114,9 @@ class ClientPoolBuilder {
   void add_servers() {
     const auto servers = topology::nomad_servers(model_, service_);
     result_.servers = servers.rpc;
-    if (!model::ServiceView(model_[service_]).ports().contains("rpc"))
+    if (!model::ServiceView(model_[service_]).ports().contains("rpc")) {
       report_servers("it has no port `rpc`", "add `ports { rpc = 4647 }`, or use `std.nomad.server`");
+    }
     auto& list = set("client.servers", Document::array(pool_.masters().span()));
     for (const auto& server : servers.rpc) {
       auto entry =
@@ -121,12 +126,14 @@ class ClientPoolBuilder {
     }
     if (servers.token) enable("acl.enabled", servers.token.origins.front());
     if (!servers.ca) return;
-    if (!servers.client_certificate)
+    if (!servers.client_certificate) {
       return report_servers(
           "it has the output `ca`, but not `client_certificate`",
           "add that output, with the name of a secret that holds a certificate and its key");
-    for (const auto* key : {"tls.http", "tls.rpc", "tls.verify_server_hostname", "tls.verify_https_client"})
+    }
+    for (const auto* key : {"tls.http", "tls.rpc", "tls.verify_server_hostname", "tls.verify_https_client"}) {
       enable(key, servers.ca.origins.front());
+    }
     const auto add_file = [&](std::string_view key, const topology::NomadSecret& output) {
       set(key, Document::string("/var/lib/herd/agent/secrets/" + output.secret->name, pool_.masters().span()))
           .extra_origins = output.origins;
@@ -140,16 +147,19 @@ class ClientPoolBuilder {
   void find_package() {
     result_.package = pool_.package();
     for (const auto* image :
-         model::image_ancestry(model_, model::ServiceView(model_[service_]).image().raw()))
-      for (const auto step : model::ImageView(*image).steps())
+         model::image_ancestry(model_, model::ServiceView(model_[service_]).image().raw())) {
+      for (const auto step : model::ImageView(*image).steps()) {
         if (!result_.package && step.package().name() == "nomad") result_.package = step.package();
-    if (!result_.package)
+      }
+    }
+    if (!result_.package) {
       sink_.report(catalog::no_nomad_package, span_, pool_->path)
           .with_hint(
               "set `package` to a Debian package that contains /usr/bin/nomad, or use `std.nomad.server`");
-    else if (const auto key = result_.package.key())
+    } else if (const auto key = result_.package.key()) {
       sink_.report(catalog::out_of_range, key.span(), "key", "unset for Nomad clients", key->path)
           .with_hint("remove `key`, so that `herdc lock` pins the package by its checksum");
+    }
   }
 
   /// Enables the features that an app or a job needs, if it runs on the pool's servers.
@@ -164,25 +174,30 @@ class ClientPoolBuilder {
     }
     for (const auto& [path, mount] : task.mounts()) {
       const auto volume = model::as<model::VolumeView>(model_, mount.volume());
-      if (volume.host_path() || volume.external())
+      if (volume.host_path() || volume.external()) {
         enable("plugin.docker.config.volumes.enabled", mount.span());
+      }
       add_directory(volume, task.user() ? task.user() : image_user(task.image()), mount.span());
     }
     add_raw_needs(task.nomad().task()["Config"].as_map());
   }
 
   void add_raw_needs(model::MapView<model::AnyView> config) {
-    if (config["privileged"].as<bool>().is_true())
+    if (config["privileged"].as<bool>().is_true()) {
       enable("plugin.docker.config.allow_privileged", config["privileged"].span());
-    for (const auto* key : {"volumes", "mount", "mounts"})
+    }
+    for (const auto* key : {"volumes", "mount", "mounts"}) {
       if (config[key]) enable("plugin.docker.config.volumes.enabled", config[key].span());
-    for (const auto name : config["cap_add"].as_list())
+    }
+    for (const auto name : config["cap_add"].as_list()) {
       if (const auto text = name.as_string()) capabilities_.emplace(*text, name.span());
+    }
   }
 
   model::Typed<std::string> image_user(model::Typed<model::DeclId> image) const {
-    for (const auto* ancestor : model::image_ancestry(model_, image.raw()))
+    for (const auto* ancestor : model::image_ancestry(model_, image.raw())) {
       if (const auto user = model::ImageView(*ancestor).user()) return user;
+    }
     return {};
   }
 
@@ -204,16 +219,17 @@ class ClientPoolBuilder {
       const bool is_block = existing != nullptr && existing->as_object() != nullptr;
       const auto reserved =
           std::ranges::find_if(reserved_client_keys, [&](const auto& row) { return row.first == path; });
-      if (reserved != reserved_client_keys.end())
+      if (reserved != reserved_client_keys.end()) {
         sink_.report(catalog::reserved_client_key, value.key_span(), path)
             .with_hint(std::string(reserved->second));
-      else if (is_block && value.as_map())
+      } else if (is_block && value.as_map()) {
         merge(object.object_at(key, value.span()), value.as_map(), path + ".");
-      else if (is_block)
+      } else if (is_block) {
         sink_.report(catalog::wrong_type, value.span(), path, "a map", "another value")
             .with_hint("write a block, which is merged with the generated one");
-      else
+      } else {
         object.put(key, convert(value, path)).extra_origins = {value.key_span()};
+      }
     }
   }
 
@@ -222,17 +238,19 @@ class ClientPoolBuilder {
     if (const auto integer = value.as<std::int64_t>()) return Document::integer(*integer, value.span());
     if (const auto number = value.as<Decimal>()) return Document::number(*number, value.span());
     if (const auto text = value.as_string()) return Document::string(*text, value.span());
-    if (const auto time = value.as<model::Duration>())
+    if (const auto time = value.as<model::Duration>()) {
       return Document::string(fmt::format("{}ms", time->milliseconds), value.span());
+    }
     auto result = value.as_list() ? Document::array(value.span()) : Document::object(value.span());
     for (const auto item : value.as_list()) result.add(convert(item, path));
-    if (value.as_map())
+    if (value.as_map()) {
       merge(result, value.as_map(), path + ".");
-    else if (!value.as_list())
+    } else if (!value.as_list()) {
       sink_
           .report(catalog::wrong_type, value.span(), path, "a string, number, bool, duration, list or map",
                   "another value")
           .with_hint("write a size as `mib(SIZE)`; list a secret in `secrets` and refer to its file");
+    }
     return result;
   }
 
@@ -260,11 +278,12 @@ Document host_config(const model::Model& model, model::SlavesView pool, model::H
   auto config = Document::object(host.span);
   config.on_one_line = true;
   config.put("name", Document::string(host.name, host.span));
-  for (const auto& [name, value] : model::host_attributes(model, pool, id))
+  for (const auto& [name, value] : model::host_attributes(model, pool, id)) {
     config.object_at("client", host.span)
         .object_at("meta", host.span)
         .put(name, Document::string(model::word(model, value), value.span))
         .extra_origins = {value.key};
+  }
   return config;
 }
 

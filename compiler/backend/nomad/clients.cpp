@@ -40,16 +40,19 @@ void add_client_package(Lines& lines, const model::Model& model, const ClientPoo
 void add_client_hosts(Lines& lines, const model::Model& model, model::SlavesView pool) {
   lines.add("").add("# For each host: its address (if set) and its own configuration.");
   std::vector<std::string> qualified;
-  for (const auto id : pool.hosts())
-    if (const auto& name = model.hosts[*id].name; name.find('.') != std::string::npos)
+  for (const auto id : pool.hosts()) {
+    if (const auto& name = model.hosts[*id].name; name.find('.') != std::string::npos) {
       qualified.push_back(name);
+    }
+  }
   if (!qualified.empty()) lines.add("qualified_hosts=" + runtime::literals(qualified), pool.hosts().span());
   lines.add("at_host() {").add("  case $1 in");
   for (const auto id : pool.hosts()) {
     const auto& host = model.hosts[*id];
     std::vector origins{host.span, pool.address().span()};
-    for (const auto& [name, value] : pool.attributes())
+    for (const auto& [name, value] : pool.attributes()) {
       origins.insert(origins.end(), {value.span(), value.key_span()});
+    }
     const auto json = artifact::print_json(host_config(model, pool, *id)).finish("", "", false).bytes;
     lines.add(fmt::format("    {}) address={} host_config={} ;;", literal(host.name), literal(host.address),
                           literal(trim(json, "\n"))),
@@ -80,8 +83,9 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
   add_client_package(lines, model, clients);
   lines.add("").add("# Directories that tasks mount, with their owners.");
   lines.add("directories=(");
-  for (const auto& [path, own] : clients.directories)
+  for (const auto& [path, own] : clients.directories) {
     lines.add(fmt::format("  {} {}", literal(path), literal(own.owner)), own.origins);
+  }
   lines.add(")");
   backend::add_private_entries(lines, clients.private_entries);
   lines.append(runtime::login_table(model, topology::logins_of(model, model.id_of(*pool))));
@@ -105,7 +109,7 @@ void emit_keys_script(const model::Model& model, artifact::Tree& tree) {
 void check_client_registry(const model::Model& model, DiagnosticSink& sink) {
   const model::ClusterView cluster(model[model.cluster]);
   if (cluster.registry()) return;
-  for (const auto kind : {schema::BlockType::app, schema::BlockType::job})
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
     for (const auto id : model::of_kind_on(model, kind, "nomad")) {
       const auto image = kind == schema::BlockType::app ? model::AppView(model[id]).image()
                                                         : model::JobView(model[id]).image();
@@ -115,14 +119,16 @@ void check_client_registry(const model::Model& model, DiagnosticSink& sink) {
           .with_hint("set `registry`; without it, Docker looks for the image on Docker Hub");
       return;
     }
+  }
 }
 
 /// Appends a property for each value in `config`, named by its dotted path.
 void add_config_properties(const artifact::Document& config, const std::string& path,
                            std::vector<backend::Property>& properties) {
   if (const auto* object = config.as_object()) {
-    for (const auto& [key, value] : *object)
+    for (const auto& [key, value] : *object) {
       add_config_properties(value, path.empty() ? key : path + "." + key, properties);
+    }
     return;
   }
   auto value = config;
@@ -172,8 +178,10 @@ void emit_clients(const backend::Input& input, artifact::Tree& tree, DiagnosticS
 }
 
 void check_clients(const model::Model& model, DiagnosticSink& sink) {
-  for (const auto id : model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "nomad"))
+  for (const auto id :
+       model::only_on(model, model::valid_of_kind(model, schema::BlockType::slaves), "nomad")) {
     if (model[*model::SlavesView(model[id]).masters()].valid) build_client_pool(model, id, sink);
+  }
 }
 
 void client_state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {

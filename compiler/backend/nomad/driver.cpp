@@ -29,9 +29,10 @@ void put_words(JobBuilder& builder, const std::string& name, model::ListView<mod
   if (!words) return;
   auto& list = builder.config.put(name, Document::array(words.span()));
   list.on_one_line = true;
-  for (const auto value : words)
+  for (const auto value : words) {
     list.add(model::is_template(value) ? text("${" + model::argument_variable(value) + "}", value.span())
                                        : literal(builder.word(value), value.span()));
+  }
 }
 
 /// Sets an entry of a map. In JSON, the driver accepts a map only inside a list.
@@ -60,9 +61,11 @@ void put_host_command(JobBuilder& builder) {
   };
   for (const auto id : {field::app::mounts, field::app::pids, field::app::ulimits, field::app::shm_size,
                         field::app::capabilities, field::app::read_only, field::app::tmpfs, field::app::init,
-                        field::app::sysctls, field::app::secrets, field::app::force_pull})
-    if (const model::AnyView value(app->find(id)); value && !(value.as_list() && value.as_list().empty()))
+                        field::app::sysctls, field::app::secrets, field::app::force_pull}) {
+    if (const model::AnyView value(app->find(id)); value && !(value.as_list() && value.as_list().empty())) {
       report(value.span(), schema::info(id).name);
+    }
+  }
   if (app.network() == "bridge") report(app.network().span(), "network = \"bridge\"");
   if (app.log().driver()) report(app.log().driver().span(), "driver");
   builder.task.put("Driver", text("raw_exec", app.cmd().span()));
@@ -92,9 +95,10 @@ void put_flag(JobBuilder& builder, const char* name, model::Typed<bool> flag) {
 
 void put_tmpfs(JobBuilder& builder, const std::string& path, model::TmpfsView tmpfs) {
   const auto span = tmpfs.span();
-  if (tmpfs.exec().is_true())
+  if (tmpfs.exec().is_true()) {
     builder.unsupported(tmpfs.exec().span(), "exec = true",
                         "use a volume; Nomad mounts a tmpfs with `noexec`");
+  }
   auto options = record(span);
   if (const auto size = tmpfs.size()) options.put("size", Document::integer(size->count, size.span()));
   options.put("mode", Document::integer(01777, span));
@@ -109,15 +113,17 @@ void put_container_options(JobBuilder& builder) {
   for (const auto& option : image::run_options(builder.model, workload, builder.sink)) {
     const std::string_view value = option.value;
     const auto equals = value.find('=');
-    if (option.name == "ulimit" || option.name == "sysctl")
+    if (option.name == "ulimit" || option.name == "sysctl") {
       put_entry(config, option.name, value.substr(0, equals), value.substr(equals + 1), option.span);
-    else if (option.name.starts_with("cap-"))
+    } else if (option.name.starts_with("cap-")) {
       append(config, replace_all(option.name, "-", "_"), text(to_lower(value), option.span)).on_one_line =
           true;
+    }
   }
   for (const auto& [path, tmpfs] : workload.tmpfs()) put_tmpfs(builder, path, tmpfs);
-  if (const auto size = workload.shm_size())
+  if (const auto size = workload.shm_size()) {
     config.put("shm_size", Document::integer(size->count, size.span()));
+  }
   if (const auto pids = workload.pids()) config.put("pids_limit", Document::integer(*pids, pids.span()));
   put_flag(builder, "readonly_rootfs", workload.read_only());
   put_flag(builder, "init", workload.init());
@@ -130,10 +136,12 @@ void put_logging(JobBuilder& builder) {
   auto& logging = builder.config.put(
       "logging",
       record(log.span(), "type", literal(log.driver().value_or("json-file"), log.driver().span())));
-  for (const auto& option : image::log_options(builder.model, log))
-    if (const auto equals = option.value.find('='); option.name == "log-opt")
+  for (const auto& option : image::log_options(builder.model, log)) {
+    if (const auto equals = option.value.find('='); option.name == "log-opt") {
       put_entry(logging, "config", option.value.substr(0, equals), option.value.substr(equals + 1),
                 option.span);
+    }
+  }
 }
 
 void put_job_options(JobBuilder& builder) {
@@ -141,10 +149,12 @@ void put_job_options(JobBuilder& builder) {
   auto& config = builder.config;
   if (const auto path = job.workdir()) config.put("work_dir", literal(*path, path.span()));
   if (const auto name = job.hostname().uniform()) config.put("hostname", literal(*name, name.span()));
-  for (const auto server : job.dns())
+  for (const auto server : job.dns()) {
     append(config, "dns_servers", literal(*server.uniform(), server.span()));
-  for (const auto& [name, address] : job.extra_hosts())
+  }
+  for (const auto& [name, address] : job.extra_hosts()) {
     append(config, "extra_hosts", literal(name + ":" + *address.uniform(), address.span()));
+  }
 }
 
 /// Writes each file of `config` with a template that has no actions, and mounts it.
@@ -159,10 +169,11 @@ void put_config_files(JobBuilder& builder) {
     const auto content = source ? source->bytes : entry.content.uniform().value_or("");
     const bool is_secret = model::is_template(entry.content.uniform());
     const auto path = (is_secret ? "secrets/config" : "local/config") + entry.target;
-    if (utf8::first_invalid(content) || path.find("${") != std::string::npos)
+    if (utf8::first_invalid(content) || path.find("${") != std::string::npos) {
       builder.sink
           .report(catalog::config_file, span, entry.subject, "Nomad requires UTF-8, and a path without `${`")
           .with_hint("add the file to the image");
+    }
     auto file = Document::object(span);
     file.extra_origins = {
         span, config.to().span(),
@@ -200,8 +211,9 @@ void put_external_volume(JobBuilder& builder, const std::string& target, model::
                          model::VolumeView volume) {
   const auto source = volume.external();
   auto driver = record(source.span(), "name", literal(*source.driver(), source.driver().span()));
-  for (const auto& [name, value] : source.options())
+  for (const auto& [name, value] : source.options()) {
     put_entry(driver, "options", name, builder.word(value), value.span());
+  }
   append(builder.config, "mount",
          record(mount.span(), "type", text("volume", mount.span()), "source",
                 literal(source.name().value_or(volume->name),
@@ -216,9 +228,10 @@ void put_external_volume(JobBuilder& builder, const std::string& target, model::
 void put_persistent_volume(JobBuilder& builder, const std::string& target, model::MountView mount,
                            model::VolumeView volume) {
   const auto span = mount.span();
-  if (builder.job)
+  if (builder.job) {
     return builder.unsupported(span, "size",
                                "mount a volume with a `host_path` or an `external` volume in a job");
+  }
   auto request =
       record(span, "Type", text("host", span), "Source", builder.with_id(builder.id + "." + volume->name),
              "AccessMode", text("single-node-single-writer", span), "AttachmentMode",
@@ -240,12 +253,13 @@ void put_persistent_volume(JobBuilder& builder, const std::string& target, model
 void put_mounts(JobBuilder& builder) {
   for (const auto& [target, mount] : builder.workload.mounts()) {
     const model::VolumeView volume(builder.model[*mount.volume()]);
-    if (volume.host_path())
+    if (volume.host_path()) {
       put_host_directory(builder, target, mount, volume);
-    else if (volume.external())
+    } else if (volume.external()) {
       put_external_volume(builder, target, mount, volume);
-    else
+    } else {
       put_persistent_volume(builder, target, mount, volume);
+    }
   }
 }
 
@@ -256,12 +270,14 @@ void build_driver(JobBuilder& builder) {
   auto& task = builder.task;
   if (const auto user = workload.user()) task.put("User", text(*user, user.span()));
   if (const auto signal = workload.stop_signal()) task.put("KillSignal", text(*signal, signal.span()));
-  if (const auto timeout = workload.stop_timeout())
+  if (const auto timeout = workload.stop_timeout()) {
     task.put("KillTimeout", nanoseconds(*timeout, timeout.span()));
-  if (builder.app.cmd() && !workload.args().empty())
+  }
+  if (builder.app.cmd() && !workload.args().empty()) {
     builder.invalid(
         workload.args().span(), "it sets both `cmd` and `args`",
         "`cmd` runs in a shell and replaces the image's entrypoint; `args` are passed to the entrypoint");
+  }
   if (!workload.image()) return put_host_command(builder);
   put_image(builder);
   put_command(builder);

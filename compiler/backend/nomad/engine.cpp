@@ -149,8 +149,9 @@ backend::Discovery discover(const model::Model& model, model::DeclId scheduler, 
   const auto servers = topology::nomad_servers(model, scheduler);
   const model::AppView app(model[port->owner]);
   backend::Discovery discovery;
-  for (const auto& server : servers.http)
+  for (const auto& server : servers.http) {
     discovery.endpoints.push_back({server.address, server.port, server.origins});
+  }
   discovery.service = service_name(app, port->key);
   discovery.origins = {app->span, app.name().span(), app.group().span(), port.key_span()};
   discovery.lists_unhealthy = true;

@@ -52,11 +52,13 @@ void put_secret_files(JobBuilder& builder) {
   const auto secrets = builder.workload.secrets();
   if (secrets.empty()) return;
   std::set<model::DeclId> seen;
-  for (const auto use : secrets)
-    if (const model::SecretView secret(builder.model[*use]); seen.insert(*use).second)
+  for (const auto use : secrets) {
+    if (const model::SecretView secret(builder.model[*use]); seen.insert(*use).second) {
       add_template(builder, "files/" + secret->name, secret_template(builder, secret->name, ""),
                    {use.span(), secret->span})
           .put("Perms", text("0444", use.span()));
+    }
+  }
   const auto span = secrets.span();
   append(builder.config, "mount",
          record(span, "type", text("bind", span), "source", text("secrets/files", span), "target",
@@ -91,10 +93,11 @@ void build_environment(JobBuilder& builder) {
       continue;
     }
     static const Regex parsable("[A-Za-z_][A-Za-z0-9_./]*");
-    if (!parsable.matches(name))
+    if (!parsable.matches(name)) {
       builder.invalid(value.key_span(),
                       fmt::format("the variable `{}` cannot hold a secret or a value with `${{`", name),
                       "use a name that consists of letters, digits, `_` and `.`");
+    }
     lines += name + "=" +
              (secret ? secret_template(builder, secret->name, " | trimSuffix \"\\n\" | toJSON")
               : model::is_template(value) ? assembled(value)
@@ -102,14 +105,16 @@ void build_environment(JobBuilder& builder) {
              "\n";
     origins.insert(origins.end(), {value.span(), secret ? secret->span : value.key_span()});
   }
-  for (const auto value : builder.workload.args())
+  for (const auto value : builder.workload.args()) {
     if (model::is_template(value)) {
       lines += model::argument_variable(value) + "=" + assembled(value) + "\n";
       origins.push_back(value.span());
     }
-  if (!origins.empty())
+  }
+  if (!origins.empty()) {
     add_template(builder, "environment", lines, origins)
         .put("Envvars", Document::boolean(true, origins.front()));
+  }
   put_secret_files(builder);
 }
 

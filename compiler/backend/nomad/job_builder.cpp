@@ -27,8 +27,9 @@ void put_identity(JobBuilder& builder) {
   auto& datacenters = append(builder.root, "Datacenters", text("*", span));
   datacenters.on_one_line = datacenters.is_default = true;
   auto& meta = builder.root.object_at("Meta", span);
-  for (const auto& [name, value] : builder.workload.labels())
+  for (const auto& [name, value] : builder.workload.labels()) {
     meta.put(name, text(builder.word(value), value.span()));
+  }
   meta.put("org.herdc.cluster", text(builder.cluster.owner, cluster.span));
   builder.group.put("Name", builder.with_id(builder.id));
   // A task cannot have the name of the directory that the tasks of a group share.
@@ -43,12 +44,14 @@ void put_resources(JobBuilder& builder) {
   constexpr std::int64_t megahertz = Decimal::scale / 1000;  // in millionths of a CPU
   const auto cpus = builder.workload.cpus();
   const auto memory = builder.workload.memory();
-  if (cpus->millionths() % megahertz != 0)
+  if (cpus->millionths() % megahertz != 0) {
     builder.invalid(cpus.span(), "`cpus` has more than three decimals",
                     "round it; Nomad allocates whole MHz, and one CPU counts as 1000 MHz");
-  if (memory->count % mebibyte != 0 || memory->count < 10 * mebibyte)
+  }
+  if (memory->count % mebibyte != 0 || memory->count < 10 * mebibyte) {
     builder.invalid(memory.span(), "`memory` must be a whole number of MiB, and at least 10MiB",
                     fmt::format("use {}MiB", std::max<std::int64_t>(10, mebibytes_rounded_up(*memory))));
+  }
   builder.task.put(
       "Resources",
       record(memory.span(), "CPU", Document::integer(cpus->millionths() / megahertz, cpus.span()), "MemoryMB",
@@ -86,10 +89,12 @@ std::vector<Span> rollout_origins(const JobBuilder& builder) {
 void put_update(JobBuilder& builder) {
   const auto app = builder.app;
   const auto span = app->span;
-  for (const auto share : {app.upgrade().minimum_health_capacity(), app.upgrade().maximum_over_capacity()})
-    if (share && (share->millionths() < 0 || share->millionths() > Decimal::scale))
+  for (const auto share : {app.upgrade().minimum_health_capacity(), app.upgrade().maximum_over_capacity()}) {
+    if (share && (share->millionths() < 0 || share->millionths() > Decimal::scale)) {
       builder.invalid(share.span(), "the values in `upgrade` must be from 0 to 1",
                       "they are fractions of `instances`");
+    }
+  }
   const auto rollout = rollout_of(builder.model, app, *app.instances());
   auto& update = builder.group.object_at("Update", span);
   const auto origins = rollout_origins(builder);
@@ -103,8 +108,9 @@ void put_update(JobBuilder& builder) {
   put_planned("MaxParallel", Document::integer(rollout.parallel, span));
   // Five minutes is the Docker driver's timeout for pulling an image.
   auto start = app.health().start_period();
-  for (const auto check : app.health_checks())
+  for (const auto check : app.health_checks()) {
     if (!start || *start < *check.start_period()) start = check.start_period();
+  }
   const Duration deadline{std::min<std::int64_t>(start.value_or({}).milliseconds, 86'400'000) + 300'000};
   put_members(update, "AutoRevert", by_default(Document::boolean(true, span)), "HealthyDeadline",
               by_default(nanoseconds(deadline, start ? start.span() : span)),
@@ -113,8 +119,9 @@ void put_update(JobBuilder& builder) {
               // Without a deadline, the first unhealthy task fails the deployment.
               "ProgressDeadline", by_default(nanoseconds({0}, span)));
   auto& deadline_origins = update.as_object()->at("HealthyDeadline").extra_origins;
-  for (const auto check : topology::health_checks_of(app))
+  for (const auto check : topology::health_checks_of(app)) {
     deadline_origins.insert(deadline_origins.end(), {check.span(), check.start_period().span()});
+  }
 }
 
 /// Keeps Nomad from starting a task elsewhere if that could add a writer, overlap a run or change the data.
@@ -131,11 +138,12 @@ void put_failover(JobBuilder& builder) {
   disconnect.extra_origins = exclusivity.origins;
   builder.group.put("Disconnect", std::move(disconnect));
   // In the mode "fail", Nomad would reschedule a task that keeps crashing, preferably on another client.
-  if (has_volume)
+  if (has_volume) {
     builder.group
         .put("RestartPolicy",
              by_default(record(span, "Mode", text("delay", span), "Interval", nanoseconds({60'000}, span))))
         .extra_origins = exclusivity.origins;
+  }
 }
 
 std::string cron_field(const std::set<int>& values, std::size_t all) {
@@ -152,9 +160,10 @@ void put_schedule(JobBuilder& builder) {
   for (const int weekday : cron.weekdays) weekdays.insert(weekday % 7);
   auto by_date = cron_field(cron.days, 31), by_weekday = cron_field(weekdays, 7);
   if (cron.either_day && (by_date == "*" || by_weekday == "*")) by_date = by_weekday = "*";
-  if (!cron.either_day && by_date != "*" && by_weekday != "*")
+  if (!cron.either_day && by_date != "*" && by_weekday != "*") {
     builder.invalid(schedule.span(), "the schedule requires both a day of the month and a day of the week",
                     "set one of these fields to `*`");
+  }
   auto periodic =
       record(schedule.span(), "ProhibitOverlap", Document::boolean(true, schedule.span()), "SpecType",
              text("cron", schedule.span()), "TimeZone", text(zone.value_or("UTC"), zone.span()));
@@ -170,27 +179,31 @@ void put_schedule(JobBuilder& builder) {
 /// garbage-collect it. As on a host, a failed run is not repeated.
 void put_trigger(JobBuilder& builder) {
   const auto span = builder.declaration.span;
-  if (model::mode_of(builder.job) == model::JobMode::scheduled)
+  if (model::mode_of(builder.job) == model::JobMode::scheduled) {
     put_schedule(builder);
-  else
+  } else {
     builder.root.put("ParameterizedJob", Document::object(builder.job.schedule().span()));
+  }
   put_members(builder.group, "RestartPolicy",
               record(span, "Attempts", by_default(Document::integer(0, span))), "ReschedulePolicy",
               record(span, "Attempts", by_default(Document::integer(0, span))));
   const auto check_order = [&](model::JobView earlier, Span entry) {
-    if (earlier.schedule())
+    if (earlier.schedule()) {
       builder.invalid(entry, fmt::format("no job can wait for `{}`, which has a `schedule`", earlier->path),
                       "remove this entry; only jobs that run during a deployment can be ordered");
+    }
   };
-  for (const auto entry : builder.job.after())
+  for (const auto entry : builder.job.after()) {
     check_order(model::as<model::JobView>(builder.model, entry), entry.span());
+  }
   if (const auto entry = builder.job.before().front()) check_order(builder.job, entry.span());
 }
 
 /// Returns whether a second task of the app may be unable to run beside the first.
 bool excludes_neighbors(model::AppView app) {
-  for (const auto& constraint : topology::constraints_of(app))
+  for (const auto& constraint : topology::constraints_of(app)) {
     if (constraint.operation == "UNIQUE" || constraint.operation == "MAX_PER") return true;
+  }
   return topology::has_fixed_port(app);
 }
 
@@ -202,8 +215,9 @@ ClusterContext::ClusterContext(const model::Model& of_cluster, const image::Cont
     auto& values = attributes[*pool.masters()];
     for (const auto host : model.hosts_of(model.id_of(*pool))) {
       values["hostname"].try_emplace(model.hosts[host].name, std::vector{model.hosts[host].span});
-      for (const auto& [name, value] : model::host_attributes(model, pool, host))
+      for (const auto& [name, value] : model::host_attributes(model, pool, host)) {
         values[name].try_emplace(model::word(model, value), std::vector{value.span});
+      }
     }
   }
 }
@@ -258,8 +272,9 @@ Rollout rollout_of(const model::Model& model, model::AppView app, std::int64_t c
   const bool owns_volume = std::ranges::any_of(app.mounts(), [&](const auto& entry) {
     return !model::as<model::VolumeView>(model, entry.second.volume()).host_path();
   });
-  if (stopped > 0 || owns_volume || (!app.upgrade() && topology::exclusivity_of(model, app).stops_first))
+  if (stopped > 0 || owns_volume || (!app.upgrade() && topology::exclusivity_of(model, app).stops_first)) {
     return {0, std::max<std::int64_t>(stopped, 1)};
+  }
   // Nomad promotes canaries only when all are healthy, so more than one might never find room.
   if (excludes_neighbors(app)) return {1, 1};
   const auto added = instances * millionths(app.upgrade().maximum_over_capacity()) / Decimal::scale;

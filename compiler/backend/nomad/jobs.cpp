@@ -38,12 +38,14 @@ void check_names(const model::Model& model, DiagnosticSink& sink) {
   std::map<std::string_view, DeclId> jobs;
   for (const auto id : model::of_kind_on(model, BlockType::job, "nomad")) jobs.emplace(model[id].name, id);
   if (jobs.empty()) return;
-  for (const auto id : model::of_kind_on(model, BlockType::app, "nomad"))
-    if (const auto found = jobs.find(model[id].name); found != jobs.end())
+  for (const auto id : model::of_kind_on(model, BlockType::app, "nomad")) {
+    if (const auto found = jobs.find(model[id].name); found != jobs.end()) {
       sink.report(catalog::invalid_nomad_job, model[found->second].span, model[found->second].path,
                   "an app has the same name")
           .with_note(model[id].span, "the app is declared here")
           .with_hint("set another `name` in one of them");
+    }
+  }
 }
 
 /// Returns the name under which `herdc plan` shows the members of an object. The only group and the generated
@@ -68,8 +70,9 @@ void flatten(const Document& value, const std::string& path, bool is_app, std::v
     flatten(child, shortened(path.empty() ? name : path + "." + name), is_app, origins, properties);
   };
   if (const auto* members = value.as_object()) {
-    for (const auto& [name, member] : *members)
+    for (const auto& [name, member] : *members) {
       if (!path.empty() || name != "Name") add(member, name);
+    }
   } else if (const auto* items = value.as_array()) {
     for (std::size_t i = 0; i < items->size(); ++i) add((*items)[i], std::to_string(i));
   } else {
@@ -89,8 +92,9 @@ void complete_job_step(const backend::Transition& transition, const backend::Res
       R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
   const model::JobView job(*topology::find_by_name(transition.after.model, BlockType::job, step.name));
   if (!job.schedule() &&
-      std::ranges::any_of(step.changes, [](const auto& change) { return defining.matches(change.name); }))
+      std::ranges::any_of(step.changes, [](const auto& change) { return defining.matches(change.name); })) {
     step.action = backend::Action::run;
+  }
 }
 
 }  // namespace
@@ -148,16 +152,18 @@ void check_jobs(const model::Model& model, DiagnosticSink& sink) {
   if (!std::ranges::all_of(pools, [&](DeclId id) { return model[id].valid; })) return;
   const image::Contexts not_built;
   const ClusterContext cluster(model, not_built, "");
-  for (const auto kind : {BlockType::app, BlockType::job})
-    for (const auto id : model::only_on(model, model::valid_of_kind(model, kind), "nomad"))
+  for (const auto kind : {BlockType::app, BlockType::job}) {
+    for (const auto id : model::only_on(model, model::valid_of_kind(model, kind), "nomad")) {
       build_job(cluster, id, sink);
+    }
+  }
 }
 
 void job_state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto& model = input.model;
   const ClusterContext cluster(model, input.images, input.tree);
   DiagnosticSink ignored;  // `emit_jobs` has already reported these
-  for (const auto kind : {BlockType::app, BlockType::job})
+  for (const auto kind : {BlockType::app, BlockType::job}) {
     for (const auto id : model::of_kind_on(model, kind, "nomad")) {
       const auto& declaration = model[id];
       const bool is_app = kind == BlockType::app;
@@ -166,9 +172,11 @@ void job_state(const backend::Input& input, const backend::TreeDiff& compared, b
       resource.properties.push_back(
           {"on", model[model::scheduler_on(model, declaration, "nomad")].name, Effect::move,
            model::field_span(declaration, is_app ? schema::field::app::on : schema::field::job::on)});
-      if (compared.differs(path_of(declaration)))
+      if (compared.differs(path_of(declaration))) {
         flatten(build_job(cluster, id, ignored), "", is_app, {}, resource.properties);
+      }
     }
+  }
 }
 
 }  // namespace herdc::nomad

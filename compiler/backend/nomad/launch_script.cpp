@@ -24,8 +24,9 @@ class LaunchScript {
              artifact::Tree& tree) && {
     for (const auto id : schedulers) add_scheduler(id);
     for (const auto id : order) add_workload(id);
-    for (const auto& file : embedded::nomad_scripts)
+    for (const auto& file : embedded::nomad_scripts) {
       if (file.path.starts_with("launch/")) script_.code.push_back(file);
+    }
     launcher::generate(script_, model_, input_.images.missing_pins, tree);
   }
 
@@ -33,17 +34,19 @@ class LaunchScript {
   /// Returns the name of a secret, and records its path if it has one.
   const std::string& use(model::SecretView secret, std::vector<Span> origins) {
     origins.insert(origins.end(), {secret->span, secret.file().span()});
-    if (secret.file())
+    if (secret.file()) {
       script_.secret_files.emplace(secret->name, launcher::Row{*secret.file(), std::move(origins)});
+    }
     return secret->name;
   }
 
   void add_scheduler(DeclId id) {
     const model::ServiceView service(model_[id]);
     const auto servers = topology::nomad_servers(model_, id);
-    if (servers.http.empty())
+    if (servers.http.empty()) {
       sink_.report(catalog::not_a_marathon, service->span, service->name, "its API port is unknown")
           .with_hint("name that port `http`");
+    }
     std::vector words = {service->name};
     std::vector origins = {service->span, service.name().span(), service.provides().span()};
     for (const auto& credential : {servers.ca, servers.server_certificate, servers.token}) {
@@ -65,10 +68,11 @@ class LaunchScript {
     auto row = fmt::format("{} {} {} {}", declaration.name, scheduler->name, app ? "app" : "job",
                            app ? "-" : to_text(model::mode_of(job)));
     std::vector origins = {declaration.span, scheduler->span, scheduler.name().span()};
-    if (app)
+    if (app) {
       origins.insert(origins.end(), {app.name().span(), app.group().span(), app.on().span()});
-    else
+    } else {
       origins.insert(origins.end(), {job.name().span(), job.on().span(), job.schedule().span()});
+    }
     const auto add_secret = [&](const char* form, model::Typed<DeclId> reference) {
       const auto secret = model::as<model::SecretView>(model_, reference);
       if (!secret) return;
@@ -77,11 +81,12 @@ class LaunchScript {
     };
     for (const auto reference : app ? app.secrets() : job.secrets()) add_secret("file", reference);
     for (const auto& [name, value] : app ? app.env() : job.env()) add_secret("env", value.as<DeclId>());
-    for (const auto value : model::possible_templates(declaration))
+    for (const auto value : model::possible_templates(declaration)) {
       if (model::is_template(value)) {
         row += " env:" + model::assembled_name(*value.as_string());
         origins.push_back(value.span());
       }
+    }
     const auto& waits = input_.graph.order_origins_for(id);
     origins.insert(origins.end(), waits.begin(), waits.end());
     script_.workloads.push_back({row, origins});

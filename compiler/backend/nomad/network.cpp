@@ -21,8 +21,9 @@ Document* checked_service(JobBuilder& builder, const Ports& ports, model::Typed<
   const auto found = std::ranges::find_if(
       ports, [&](const auto& port) { return name ? port.first == *name : port.second.protocol() != "udp"; });
   if (found != ports.end()) {
-    if (found->second.protocol() == "udp")
+    if (found->second.protocol() == "udp") {
       builder.invalid(name.span(), "a check needs a TCP port, but this port uses UDP", "check another port");
+    }
     return &builder.group.as_object()
                 ->at("Services")
                 .as_array()
@@ -43,10 +44,12 @@ template <class CheckView>
 Document* add_check(JobBuilder& builder, const Ports& ports, CheckView source, std::string_view protocol) {
   auto* service = checked_service(builder, ports, source.port(), source.span());
   if (service == nullptr) return nullptr;
-  for (const auto duration : {source.interval(), source.timeout()})
-    if (duration->milliseconds < 1000)
+  for (const auto duration : {source.interval(), source.timeout()}) {
+    if (duration->milliseconds < 1000) {
       builder.invalid(duration.span(), "the `interval` and the `timeout` of a check must be at least 1s",
                       "use `1s` or more");
+    }
+  }
   const auto span = source.protocol().span();
   auto check = record(source.span(), "Name",
                       text(fmt::format("check-{}", service->array_at("Checks").size() + 1), source.span()),
@@ -54,27 +57,31 @@ Document* add_check(JobBuilder& builder, const Ports& ports, CheckView source, s
                       nanoseconds(*source.interval(), source.interval().span()), "Timeout",
                       nanoseconds(*source.timeout(), source.timeout().span()));
   check.extra_origins = {source.port().span()};
-  if (protocol != "TCP")
+  if (protocol != "TCP") {
     check.put("Path", text(source.path().value_or("/"), source.path().span()));
-  else if (source.path())
+  } else if (source.path()) {
     builder.sink.report(catalog::bad_app_health, source.path().span(), "TCP", "cannot have a `path`")
         .with_hint("remove `path`, or use an HTTP check");
+  }
   // Marathon does not verify certificates either: the address of a task is not in its certificate.
-  if (protocol == "HTTPS")
+  if (protocol == "HTTPS") {
     put_members(check, "Protocol", text("https", span), "TLSSkipVerify", Document::boolean(true, span));
+  }
   return &append(*service, "Checks", std::move(check)).as_array()->back();
 }
 
 void add_health_check(JobBuilder& builder, const Ports& ports, model::AppHealthView health) {
   if (health.command()) return;  // reported from the support table
   const auto protocol = replace_all(health.protocol().value_or("HTTP"), "MESOS_", "");
-  if (protocol == "COMMAND")
+  if (protocol == "COMMAND") {
     return builder.unsupported(health.protocol().span(), "protocol = \"COMMAND\"",
                                "use an HTTP or a TCP check");
-  if (auto* check = add_check(builder, ports, health, protocol))
+  }
+  if (auto* check = add_check(builder, ports, health, protocol)) {
     check->put("CheckRestart",
                record(health.span(), "Limit", Document::integer(*health.retries(), health.retries().span()),
                       "Grace", nanoseconds(*health.start_period(), health.start_period().span())));
+  }
 }
 
 void add_port(JobBuilder& builder, Document& network, const std::string& name, model::PortView port,
@@ -83,9 +90,10 @@ void add_port(JobBuilder& builder, Document& network, const std::string& name, m
   const auto label = text(port_label(name), port.key_span());
   const auto listen = port.listen();
   const auto fixed = port.host_port() || is_bridged ? port.host_port() : listen;
-  if (!is_bridged && listen && *listen != *fixed)
+  if (!is_bridged && listen && *listen != *fixed) {
     builder.sink.report(catalog::port_of_host_network, span, "`listen` and `host_port` must be equal")
         .with_hint("remove one of them");
+  }
   auto entry = record(span, "Label", label);
   if (fixed) entry.put("Value", Document::integer(*fixed, fixed.span()));
   if (is_bridged && listen) entry.put("To", Document::integer(*listen, listen.span()));
@@ -100,8 +108,9 @@ void add_port(JobBuilder& builder, Document& network, const std::string& name, m
   put_members(service, "Name", builder.with_id(service_name(builder.declaration, name)), "PortLabel", label,
               "Provider", text("nomad", span));
   service.extra_origins = {port.key_span()};
-  for (const auto& [key, value] : port.labels())
+  for (const auto& [key, value] : port.labels()) {
     append(service, "Tags", text(key + "=" + builder.word(value), value.span()));
+  }
   append(builder.group, "Services", std::move(service));
 }
 
@@ -114,8 +123,9 @@ std::string port_label(std::string_view port) {
 /// A service name is a DNS label. The last dash separates the app from the port.
 std::string service_name(const model::Declaration& app, std::string_view port) {
   auto name = fmt::format("{}-{}", app.name, port);
-  if (name.size() <= 63 && name.find_first_of("._") == std::string::npos && port.find('-') == port.npos)
+  if (name.size() <= 63 && name.find_first_of("._") == std::string::npos && port.find('-') == port.npos) {
     return name;
+  }
   std::ranges::replace_if(name, [](char c) { return c == '.' || c == '_'; }, '-');
   return name.substr(0, 54) + "-" + sha256(fmt::format("{}/{}", app.name, port)).substr(0, 8);
 }
@@ -138,8 +148,9 @@ void build_network(JobBuilder& builder) {
   }
   for (const auto health : topology::health_checks_of(builder.app)) add_health_check(builder, ports, health);
   // A check without `CheckRestart` only delays deployments.
-  if (const auto readiness = builder.app.readiness())
+  if (const auto readiness = builder.app.readiness()) {
     add_check(builder, ports, readiness, *readiness.protocol());
+  }
 }
 
 }  // namespace herdc::nomad

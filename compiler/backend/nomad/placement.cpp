@@ -24,28 +24,30 @@ class ConstraintBuilder {
   void build() {
     const auto& operation = source_.operation;
     const auto span = source_.span;
-    if (!is_host_ && source_.field.starts_with('@'))
+    if (!is_host_ && source_.field.starts_with('@')) {
       return builder_.unsupported(span, source_.field, "use an attribute of the pool, such as `rack`");
+    }
     const auto* values = known_values();
-    if (operation == "UNIQUE" && is_host_)
+    if (operation == "UNIQUE" && is_host_) {
       append(builder_.group, "Constraints", record(span, "Operand", text("distinct_hosts", span)));
-    else if (operation == "UNIQUE")
+    } else if (operation == "UNIQUE") {
       add("distinct_property", "1");
-    else if (operation == "MAX_PER")
+    } else if (operation == "MAX_PER") {
       add_limit();
-    else if (operation == "GROUP_BY")
+    } else if (operation == "GROUP_BY") {
       append(builder_.group, "Spreads",
              record(span, "Attribute", text(target_, span), "Weight", Document::integer(100, span)));
-    else if (operation == "CLUSTER" && source_.value.empty())
+    } else if (operation == "CLUSTER" && source_.value.empty()) {
       builder_.unsupported(span, "CLUSTER", "add the value that the attribute must have");
-    else if (operation == "CLUSTER" || operation == "IS")
+    } else if (operation == "CLUSTER" || operation == "IS") {
       add("=", source_.value);
-    else if (operation == "LIKE" || operation == "UNLIKE")
+    } else if (operation == "LIKE" || operation == "UNLIKE") {
       add_pattern(values);
-    else
+    } else {
       report(fmt::format("unknown operator {}", operation))
           .with_hint(suggest(operation, {"UNIQUE", "CLUSTER", "GROUP_BY", "MAX_PER", "LIKE", "UNLIKE", "IS"},
                              "the operators are"));
+    }
   }
 
  private:
@@ -61,8 +63,9 @@ class ConstraintBuilder {
     const auto clients = pools.find(model::scheduler_on(builder_.model, builder_.declaration, "nomad"));
     if (clients == pools.end()) return nullptr;
     if (const auto found = clients->second.find(is_host_ ? "hostname" : source_.field);
-        found != clients->second.end())
+        found != clients->second.end()) {
       return &found->second;
+    }
     std::vector<std::string> names;
     for (const auto& [name, values] : clients->second) names.push_back(name);
     builder_.sink.report(catalog::unknown_attribute, source_.span, source_.field)
@@ -80,8 +83,9 @@ class ConstraintBuilder {
   }
 
   void add_limit() {
-    if (parse_integer(source_.value).value_or(0) < 1)
+    if (parse_integer(source_.value).value_or(0) < 1) {
       report("MAX_PER takes a positive number").with_hint("add the number of tasks for each value");
+    }
     add("distinct_property", source_.value);
   }
 
@@ -97,8 +101,9 @@ class ConstraintBuilder {
       builder_.invalid(source_.span, "UNLIKE needs the attributes of the clients, which are not declared",
                        "declare the clients with `slaves`, or use LIKE");
     } else {
-      for (const auto& [value, origins] : *values)
+      for (const auto& [value, origins] : *values) {
         if (pattern.matches(value)) add("!=", value, origins);
+      }
     }
   }
 

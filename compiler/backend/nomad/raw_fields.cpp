@@ -27,8 +27,9 @@ const std::map<std::string, Fields, std::less<>>& api_structs() {
          split(std::ranges::find(embedded::nomad_data, "fields.tsv", &embedded::File::path)->bytes, "\n")) {
       if (line.empty() || line.starts_with('#')) continue;
       const auto columns = split(line, "\t");
-      for (const auto& field : split(columns[1], " "))
+      for (const auto& field : split(columns[1], " ")) {
         result[columns[0]].emplace(split(field, ":")[0], split(field, ":")[1]);
+      }
     }
     return result;
   }();
@@ -63,19 +64,25 @@ class RawFieldConverter {
   std::optional<Document> scalar(AnyView value, std::string_view type, const std::string& name) {
     const auto span = value.span();
     const auto accepts = [&](std::string_view kind) { return type == kind || type == "any"; };
-    if (const auto flag = value.as<bool>(); flag.exists() && accepts("bool"))
+    if (const auto flag = value.as<bool>(); flag.exists() && accepts("bool")) {
       return Document::boolean(*flag, span);
-    if (const auto number = value.as<std::int64_t>(); number && accepts("int"))
+    }
+    if (const auto number = value.as<std::int64_t>(); number && accepts("int")) {
       return Document::integer(*number, span);
-    if (const auto number = value.as<Decimal>(); number && type == "any")
+    }
+    if (const auto number = value.as<Decimal>(); number && type == "any") {
       return Document::number(*number, span);
-    if (const auto duration = value.as<model::Duration>(); duration && type == "duration")
+    }
+    if (const auto duration = value.as<model::Duration>(); duration && type == "duration") {
       return nanoseconds(*duration, span);
+    }
     if (const auto size = value.as<model::Bytes>();
-        size && name.ends_with("MB") && size->count % mebibyte == 0)
+        size && name.ends_with("MB") && size->count % mebibyte == 0) {
       return Document::integer(size->count / mebibyte, span);
-    if (const auto id = value.as<model::DeclId>(); id && name == "image")
+    }
+    if (const auto id = value.as<model::DeclId>(); id && name == "image") {
       return text(image::deployed_reference(builder_.cluster.images, *id), span);
+    }
     if (value.text() && accepts("string")) return text(builder_.word(value), span);
     return report_type(value, name,
                        type == "bool"       ? "a bool"
@@ -87,8 +94,9 @@ class RawFieldConverter {
   std::optional<Document> list(AnyView value, std::string_view element, const std::string& name) {
     if (!value.as_list()) return report_type(value, name, "a list");
     auto result = Document::array(value.span());
-    for (const auto item : value.as_list())
+    for (const auto item : value.as_list()) {
       if (auto converted = convert(item, element, name)) result.add(std::move(*converted));
+    }
     return result;
   }
 
@@ -127,18 +135,21 @@ class RawFieldConverter {
   /// Applies the rules for images and host access to the task or a sidecar.
   void check_task(model::MapView<AnyView> task, const std::string& driver) {
     const bool is_sidecar = task.raw() != raw_task();
-    if (is_sidecar && driver != "docker")
+    if (is_sidecar && driver != "docker") {
       sink_
           .report(catalog::exposes_agent, task["Driver"].span(),
                   fmt::format("the driver `{}`", printable(driver)))
           .with_hint("set `Driver = \"docker\"`");
-    for (const auto& [name, value] : task["Config"].as_map())
-      if (name == "load" || (name == "image" && is_sidecar && value.as_string()))
+    }
+    for (const auto& [name, value] : task["Config"].as_map()) {
+      if (name == "load" || (name == "image" && is_sidecar && value.as_string())) {
         sink_.report(catalog::image_in_setting, value.span(), name)
             .with_hint("herdc neither pins nor checks this image; declare it, and refer to it by name");
-      else if (std::ranges::count(exposing_options, name) > 0 && !(value.as<bool>() == false))
+      } else if (std::ranges::count(exposing_options, name) > 0 && !(value.as<bool>() == false)) {
         sink_.report(catalog::exposes_agent, value.key_span(), fmt::format("the Docker option `{}`", name))
             .with_hint("use the fields `mounts`, `tmpfs`, `capabilities` and `network` where they suffice");
+      }
+    }
   }
 
   const model::Value* raw_task() const {
@@ -162,8 +173,9 @@ void merge_raw_fields(JobBuilder& builder) {
       }};
   const auto merge_part = [&](Document& part, model::MapView<AnyView> fields, const char* type) {
     if (!fields) return;
-    if (auto converted = RawFieldConverter(builder).convert(AnyView(fields.raw()), type, type))
+    if (auto converted = RawFieldConverter(builder).convert(AnyView(fields.raw()), type, type)) {
       artifact::merge(part, std::move(*converted), rules, type);
+    }
   };
   merge_part(builder.root, raw.job(), "Job");
   merge_part(builder.group, raw.group(), "TaskGroup");

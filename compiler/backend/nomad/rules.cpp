@@ -21,8 +21,9 @@ void check_task_size(View workload, const std::vector<SlavesView>& pools, Diagno
   const auto memory = workload.memory();
   if (std::ranges::any_of(pools, [&](SlavesView pool) {
         return *cpus <= pool.cpus().value_or(*cpus) && *memory <= pool.memory().value_or(*memory);
-      }))
+      })) {
     return;
+  }
   sink.report(catalog::larger_than_agents, workload->span, workload->name,
               fmt::format("it requests {} CPUs and {} of memory", cpus->to_text(), to_text(*memory)))
       .with_hint("lower `cpus` or `memory`, or add a pool of larger hosts");
@@ -32,16 +33,18 @@ void check_task_size(View workload, const std::vector<SlavesView>& pools, Diagno
 
 void check_capacity(const model::Model& model, DiagnosticSink& sink) {
   std::map<model::DeclId, topology::Capacity> schedulers;
-  for (const auto pool : model::all_on<SlavesView>(model, "nomad"))
+  for (const auto pool : model::all_on<SlavesView>(model, "nomad")) {
     schedulers[*pool.masters()].pools.push_back(pool);
+  }
   for (auto& [id, capacity] : schedulers) {
     const auto is_here = [&model, scheduler = id](const model::Declaration& workload) {
       return model::scheduler_on(model, workload, "nomad") == scheduler;
     };
     std::ranges::copy_if(model::all<model::AppView>(model), std::back_inserter(capacity.apps), is_here);
     for (const auto app : capacity.apps) check_task_size(app, capacity.pools, sink);
-    for (const auto job : model::all<model::JobView>(model))
+    for (const auto job : model::all<model::JobView>(model)) {
       if (is_here(job)) check_task_size(job, capacity.pools, sink);
+    }
     capacity.offered_memory = [](const model::Declaration& pool) {
       return SlavesView(pool).memory().optional();
     };

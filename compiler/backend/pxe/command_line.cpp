@@ -27,19 +27,23 @@ auto user_arguments(const model::Model& model, const Role& role) {
 /// at white space and joins the words with single spaces. Source: core/exec.c and image/script.c.
 std::string argument_problem(const std::string& argument) {
   if (argument.empty()) return "it is empty";
-  if (std::ranges::any_of(argument, [](char c) { return c < ' ' || c > '~'; }))
+  if (std::ranges::any_of(argument, [](char c) { return c < ' ' || c > '~'; })) {
     return "it contains a character that is not printable ASCII";
+  }
   if (argument.find("${") != std::string::npos) return "iPXE would expand `${`";
-  if (argument.find_first_of("\\'") != std::string::npos)
+  if (argument.find_first_of("\\'") != std::string::npos) {
     return "GRUB would add a backslash to a backslash or a single quote";
+  }
   if (std::ranges::count(argument, '"') % 2 != 0) return "its double quote is not closed";
   for (const auto& word : split(argument, " ")) {
     if (word.empty()) return "iPXE would drop a leading, trailing or repeated space";
     if (const auto name = replace_all(word.substr(0, word.find('=')), "\"", "");
-        name == "boot" || name == "root" || name.starts_with("herd_"))
+        name == "boot" || name == "root" || name.starts_with("herd_")) {
       return fmt::format("herdc sets `{}`", name);
-    if (word == "||" || word == "&&" || word == ";" || word.starts_with('#'))
+    }
+    if (word == "||" || word == "&&" || word == ";" || word.starts_with('#')) {
       return fmt::format("iPXE would end the command at `{}`", word);
+    }
   }
   return "";
 }
@@ -59,10 +63,11 @@ void check_limits(const model::Model& model, const Role& role, DiagnosticSink& s
                 model[role.group].name, count_noun(found, noun), static_cast<std::int64_t>(limit))
         .with_hint("remove entries from `kernel_args`; the count includes the arguments that herdc adds");
   };
-  if (bytes > max_command_line)
+  if (bytes > max_command_line) {
     report(bytes, "byte", max_command_line);
-  else if (arguments > max_init_arguments)
+  } else if (arguments > max_init_arguments) {
     report(arguments, "argument", max_init_arguments);
+  }
 }
 
 }  // namespace
@@ -95,13 +100,15 @@ KernelArguments grub_arguments(const model::Model& model, const Role& role) {
   for (const auto argument : arguments) {
     origins.push_back(argument.span());
     words.emplace_back();
-    for (bool is_quoted = false; const char c : *argument)
-      if (c == '"')
+    for (bool is_quoted = false; const char c : *argument) {
+      if (c == '"') {
         is_quoted = !is_quoted;
-      else if (c == ' ' && !is_quoted)
+      } else if (c == ' ' && !is_quoted) {
         words.emplace_back();
-      else
+      } else {
         words.back() += c;
+      }
+    }
   }
   for (auto& word : words) word = artifact::ShellWord::literal(word).text();
   return {join(words, " "), std::move(origins)};
@@ -110,12 +117,13 @@ KernelArguments grub_arguments(const model::Model& model, const Role& role) {
 void check_command_lines(const model::Model& model, DiagnosticSink& sink) {
   for (const auto& role : roles(model)) {
     bool is_valid = true;
-    for (const auto argument : user_arguments(model, role))
+    for (const auto argument : user_arguments(model, role)) {
       if (const auto problem = argument_problem(*argument); !problem.empty()) {
         sink.report(catalog::invalid_kernel_argument, argument.span(), problem)
             .with_hint("write one argument in each string, such as \"console=ttyS0,115200n8\"");
         is_valid = false;
       }
+    }
     if (is_valid) check_limits(model, role, sink);
   }
 }

@@ -30,12 +30,13 @@ void complete_installation(const backend::Transition&, const backend::Resource*,
       generation != step.changes.end() && std::stoll(generation->after) > std::stoll(generation->before);
   const bool is_other_machine = std::ranges::count(step.changes, "mac", &backend::Change::name) > 0;
   if (!is_raised && !is_other_machine) {
-    if (std::ranges::count(step.changes, "os", &backend::Change::name) > 0)
+    if (std::ranges::count(step.changes, "os", &backend::Change::name) > 0) {
       step.manual_steps = {
           "run `herdc reinstall NAME`, which keeps the data disks; a deployment leaves the operating system "
           "as it is"};
-    else
+    } else {
       step.action = Action::keep;
+    }
     return;
   }
   step.manual_steps = {is_other_machine
@@ -49,7 +50,7 @@ void complete_installation(const backend::Transition&, const backend::Resource*,
 class FormerHosts {
  public:
   explicit FormerHosts(const model::Model& model) {
-    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
       for (const auto group : model.of_kind(kind)) {
         const InstallSettings settings(model[group]);
         for (const auto id : model.hosts_of(group)) {
@@ -57,6 +58,7 @@ class FormerHosts {
           by_mac_.emplace(model.hosts[id].mac, model.hosts[id].name);
         }
       }
+    }
   }
 
   struct Entry {
@@ -90,8 +92,9 @@ struct AffectedHosts {
 /// Returns whether a reinstallation of `host` erases the directory `path`.
 bool erases(const InstallSettings& settings, model::HostId host, const std::string& path) {
   std::string holder = "/";
-  for (const auto& [mount, disk] : settings.disks)
+  for (const auto& [mount, disk] : settings.disks) {
     if ((path + "/").starts_with(mount + "/") && mount.size() > holder.size()) holder = mount;
+  }
   return is_system_mount(holder) || settings.disks[holder].wipe().at(host).is_true();
 }
 
@@ -111,22 +114,26 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
       const auto wipe = disk.wipe().at(id);
       const auto serial = disk.overwrite_serial().at(id);
       if (is_system_mount(mount) || wipe.is_true()) erased.push_back(fmt::format("`{}`", mount));
-      if (wipe.is_true() && old != nullptr && !old->settings.disks[mount].wipe().at(old->id).is_true())
+      if (wipe.is_true() && old != nullptr && !old->settings.disks[mount].wipe().at(old->id).is_true()) {
         permitted[{"wipe", mount}].add(host, wipe.span());
+      }
       // Under another identity, the cluster's own disks are unknown content.
       if (serial && (old == nullptr || is_renamed ||
-                     old->settings.disks[mount].overwrite_serial().at(old->id) != *serial))
+                     old->settings.disks[mount].overwrite_serial().at(old->id) != *serial)) {
         permitted[{"overwrite_serial", mount}].add(host, serial.span());
+      }
     }
     if (old != nullptr && settings.generation_of(id) > old->settings.generation_of(old->id)) {
       auto& affected = reinstalled[enumerate(erased)];
       affected.add(host, settings.generation.at(id).span());
-      for (const auto& mount : mounts[id.index])
+      for (const auto& mount : mounts[id.index]) {
         if (const model::VolumeView volume(model[mount.volume]);
             model::is_data_volume(*volume) &&
-            erases(settings, id, volume.host_path() ? mount.path : "/var/lib/docker/volumes"))
+            erases(settings, id, volume.host_path() ? mount.path : "/var/lib/docker/volumes")) {
           affected.volumes.emplace(volume->path,
                                    volume.host_path() ? volume.host_path().span() : volume->span);
+        }
+      }
     }
   }
   for (const auto& [erased, hosts] : reinstalled) {
@@ -137,14 +144,16 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
                 hosts.names.size() == 1
                     ? "copy any data that you need first; a revert after the installation restores nothing"
                     : "copy any data that you need first, and reinstall one host of an ensemble at a time");
-    for (const auto& [name, span] : hosts.volumes)
+    for (const auto& [name, span] : hosts.volumes) {
       warning.with_note(span, fmt::format("this erases volume `{}`", name));
+    }
   }
-  for (const auto& [key, hosts] : permitted)
+  for (const auto& [key, hosts] : permitted) {
     context.sink
         .report(catalog::erasure_permitted, hosts.span, key.first, key.second,
                 backend::describe_hosts(hosts.names))
         .with_hint("copy any data that you need first, and remove the field after the installation");
+  }
 }
 
 }  // namespace

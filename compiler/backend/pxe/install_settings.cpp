@@ -111,9 +111,10 @@ class SettingsScript {
   void add_login() {
     const auto ssh = settings_.ssh;
     lines_.add(shell_assignment("ssh_user", ssh.user().value_or("root")), ssh.user().span());
-    for (const auto key : settings_.ssh_keys)
+    for (const auto key : settings_.ssh_keys) {
       lines_.add(fmt::format("ssh_key {}", artifact::ShellWord::literal(ascii_key(*key)).text()),
                  {key.span(), settings_.ssh_keys.span()});
+    }
   }
 
   /// Drops a comment that is not ASCII. It has no effect on the login.
@@ -132,8 +133,9 @@ class SettingsScript {
             settings_.generation.at(id).span());
     add_address(id, own);
     // With `ssh.host`, the port may be that of a forwarder.
-    if (const auto port = settings_.ssh.port().at(id); port && !settings_.ssh.host().at(id))
+    if (const auto port = settings_.ssh.port().at(id); port && !settings_.ssh.host().at(id)) {
       own.add(fmt::format("    ssh_port={}", *port), {port.span(), settings_.ssh.host().span()});
+    }
     for (const auto& [mount, disk] : settings_.disks) add_disk(id, mount, disk, own);
     own.add("    ;;");
     lines_.append(own, std::array{host.span, settings_.hosts_span, mac});
@@ -195,21 +197,23 @@ InstallSettings::InstallSettings(const model::Declaration& group) {
     mac = view.mac();
     hosts_span = view.hosts().span();
   };
-  if (const auto pool = model::as<model::SlavesView>(group))
+  if (const auto pool = model::as<model::SlavesView>(group)) {
     read(pool);
-  else
+  } else {
     read(model::MachinesView(group));
+  }
 }
 
 std::vector<DiskSelector> selectors_of(model::DiskView disk, model::HostId host) {
   std::vector selectors = {selector_of(disk.device(), host)};
   if (disk.mirror()) selectors.push_back(selector_of(disk.mirror(), host));
   const bool is_pair = selectors.size() == 2 && selectors[0].text == selectors[1].text;
-  for (std::size_t i = 0; i < selectors.size(); ++i)
+  for (std::size_t i = 0; i < selectors.size(); ++i) {
     if (selectors[i].text.starts_with("size:")) {
       selectors[i].text += is_pair ? fmt::format(":{}:2", i + 1) : ":1:1";
       selectors[i].origins.insert(selectors[i].origins.end(), {disk.device().span(), disk.mirror().span()});
     }
+  }
   return selectors;
 }
 

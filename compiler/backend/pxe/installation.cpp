@@ -15,18 +15,20 @@ Span mac_span(const model::Declaration& group, model::HostId host) {
 
 std::vector<Role> roles(const model::Model& model) {
   std::vector<Role> result;
-  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves})
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
     for (const auto id : model.of_kind(kind)) {
       if (!model[id].valid) continue;
       const auto os = topology::os_of(model[id]);
       if (!os || !model[*os].valid) continue;
       Role role{id, *os, os.span(), {}, {}};
-      for (const auto host : model.hosts_of(id))
+      for (const auto host : model.hosts_of(id)) {
         if (!model.hosts[host].mac.empty()) role.hosts.push_back(host);
+      }
       if (role.hosts.empty()) continue;
       role.mac = mac_span(model[id], role.hosts.front());
       result.push_back(std::move(role));
     }
+  }
   return result;
 }
 
@@ -40,11 +42,12 @@ void emit_installations(const model::Model& model, const std::string& owner, art
                  .finish(topology::install_settings(group.name), owner, false));
   }
   const auto span = topology::server_block<model::PxeView>(model)->span;
-  for (const auto& file : embedded::pxe_scripts)
+  for (const auto& file : embedded::pxe_scripts) {
     tree.add(artifact::Lines(span)
                  .add(image::banner)
                  .add(file.bytes.substr(0, file.bytes.size() - 1))
                  .finish(fmt::format("pxe/install/{}", file.path), owner, false));
+  }
 }
 
 }  // namespace herdc::pxe

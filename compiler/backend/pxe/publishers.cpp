@@ -66,9 +66,10 @@ model::Map add_publishers(model::Model& model, model::DeclId pxe, const std::vec
                           ProvenanceGraph* provenance) {
   const model::Declaration block = model[pxe];
   std::map<model::DeclId, std::vector<Span>> origins;  // by image
-  for (const auto& role : roles)
+  for (const auto& role : roles) {
     origins[role.image].insert(origins[role.image].end(),
                                {role.os, role.mac, model[role.group].span, model[role.image].span});
+  }
   model::Map mounts;
   for (const auto& [image, spans] : origins) {
     const auto span = provenance == nullptr ? block.span : provenance->derive(block.span, spans);

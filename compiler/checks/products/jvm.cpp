@@ -36,15 +36,18 @@ void check_jvm_heap(const Model& model, DiagnosticSink& sink) {
     if (!memory) continue;
     const auto effective = with_image_defaults(model, workload);
     auto strings = process_strings(Workload(effective));
-    for (const auto& [name, value] : Workload(effective).env())
+    for (const auto& [name, value] : Workload(effective).env()) {
       if (value.as<std::int64_t>()) strings.push_back({name, *value.text(), value.span()});
-    for (const auto& string : strings)
-      if (const auto heap = heap_size(string); heap && *heap >= memory->count)
+    }
+    for (const auto& string : strings) {
+      if (const auto heap = heap_size(string); heap && *heap >= memory->count) {
         sink.report(catalog::heap_too_large, string.span, workload->name, to_text(model::Bytes{*heap}),
                     to_text(*memory))
             .about(workload->span)
             .with_note(memory.span(), "the memory limit is set here")
             .with_hint("the JVM also needs memory outside the heap; leave at least a quarter of the limit");
+      }
+    }
   }
 }
 

@@ -33,10 +33,12 @@ std::string parse_server_ids(const std::string& hosts, std::map<std::string, std
     const auto id = at == std::string::npos ? std::ssize(ids) + 1 : parse_integer(entry.substr(0, at));
     const auto name = entry.substr(at + 1);
     if (!id) return "HOSTS is not a list of ID@HOST entries";
-    if (!is_server_id(*id))
+    if (!is_server_id(*id)) {
       return fmt::format("HOSTS gives {} the ID {}, but IDs range from 1 to 255", name, *id);
-    if (const auto [other, inserted] = names.emplace(*id, name); !inserted && other->second != name)
+    }
+    if (const auto [other, inserted] = names.emplace(*id, name); !inserted && other->second != name) {
       return fmt::format("HOSTS gives the ID {} to both {} and {}", *id, other->second, name);
+    }
     if (!ids.emplace(name, *id).second) return fmt::format("HOSTS lists {} twice", name);
   }
   return "";
@@ -55,14 +57,17 @@ std::optional<ServerIdError> server_id_error(const Model& model, ServiceView ser
   const auto alias = env_var(service, "HOSTNAME").at(host);
   const auto name = alias ? alias.as_string().optional() : model.hosts[host].name;
   if (!id || !hosts || !name) return std::nullopt;
-  if (!is_server_id(*id))
+  if (!is_server_id(*id)) {
     return {
         {fmt::format("ZK_SERVER_ID is {}, but IDs range from 1 to 255", *id), id_value.span(), correct_id}};
+  }
   std::map<std::string, std::int64_t> ids;
-  if (auto error = parse_server_ids(*hosts, ids); !error.empty())
+  if (auto error = parse_server_ids(*hosts, ids); !error.empty()) {
     return {{error, hosts.span(), correct_hosts}};
-  if (!ids.contains(*name))
+  }
+  if (!ids.contains(*name)) {
     return {{fmt::format("HOSTS does not list {}", *name), hosts.span(), correct_hosts}};
+  }
   if (ids[*name] == *id) return std::nullopt;
   return {{fmt::format("ZK_SERVER_ID is {}, but HOSTS gives {} the ID {}", *id, *name, ids[*name]),
            id_value.span(), correct_id}};
@@ -82,19 +87,24 @@ class ZooKeeperPathCheck {
     for (const auto service : all<ServiceView>(model)) {
       if (!topology::is_mesos_master(*service)) continue;
       const auto value = env_var(service, "MESOS_ZK").as_string();
-      if (auto url = parse_zookeeper_url(value.value_or("")); url && url->suffix.size() > 1)
+      if (auto url = parse_zookeeper_url(value.value_or("")); url && url->suffix.size() > 1) {
         masters_.push_back({service, value.span(), *std::move(url)});
+      }
     }
   }
 
   void run() {
     // Outputs come first, so that a wrong URL is reported where it is defined and not at each reader.
-    for (const auto& masters : masters_)
-      if (const auto output = masters.service->outputs.find("zk"); output != masters.service->outputs.end())
-        if (const auto text = AnyView(output->second).as_string())
+    for (const auto& masters : masters_) {
+      if (const auto output = masters.service->outputs.find("zk"); output != masters.service->outputs.end()) {
+        if (const auto text = AnyView(output->second).as_string()) {
           check(masters.service, {"zk", *text, text.span()});
-    for (const auto workload : all<Workload>(model_))
+        }
+      }
+    }
+    for (const auto workload : all<Workload>(model_)) {
       for (const auto& string : process_strings(workload)) check(workload, string);
+    }
   }
 
  private:

@@ -22,8 +22,9 @@ class Audit {
         options_(options),
         environment_(environment) {
     const auto* name = std::ranges::find(tools::level_names, options.audit.require);
-    if (name != tools::level_names.end())
+    if (name != tools::level_names.end()) {
       required_ = static_cast<tools::Level>(name - tools::level_names.begin());
+    }
   }
 
   int run() {
@@ -59,8 +60,9 @@ class Audit {
     }
     const auto images = tools::inspect_images(names, environment_);
     if (!images) return images.failure();
-    for (std::size_t i = 0; i < images->size(); i += images_per_save)
+    for (std::size_t i = 0; i < images->size(); i += images_per_save) {
       audit_saved(std::span(*images).subspan(i, std::min(images_per_save, images->size() - i)), source);
+    }
     if (expectations_.has_project) report_containers(source);
     return success();
   }
@@ -76,8 +78,9 @@ class Audit {
     if (!saved) return report_unreadable(saved.failure(), wanted.front().id);
     for (const auto& known : wanted) {
       const auto before = images_.size();
-      for (auto& image : *saved)
+      for (auto& image : *saved) {
         if (tools::has_digest(image, known.id)) add_from_engine(image, known, source);
+      }
       if (images_.size() == before) report_unreadable({"`docker save` returned another image"}, known.id);
     }
   }
@@ -86,29 +89,34 @@ class Audit {
     image.names.insert(known.tags.begin(), known.tags.end());
     image.digests.insert(known.digests.begin(), known.digests.end());
     add(image, source);
-    for (auto& container : containers_)
-      if (container.image_id == known.id && images_.back().level == tools::Level::recorded)
+    for (auto& container : containers_) {
+      if (container.image_id == known.id && images_.back().level == tools::Level::recorded) {
         container.is_recorded = true;
+      }
+    }
   }
 
   void add(const oci::Image& image, const std::string& source) {
     auto assessment = tools::assess(image, expectations_);
     assessment.source = source;
     if (required_) tools::require_level(assessment, *required_);
-    if (is_text() && !options_.quiet)
+    if (is_text() && !options_.quiet) {
       environment_.out << tools::render_assessment(assessment) << "\n" << std::flush;
+    }
     for (const auto& diagnostic : assessment.diagnostics) report(diagnostic, source);
     images_.push_back(std::move(assessment));
   }
 
   void report_containers(const std::string& source) {
     DiagnosticSink sink;
-    for (const auto& container : containers_)
-      if (!container.is_recorded)
+    for (const auto& container : containers_) {
+      if (!container.is_recorded) {
         report(sink.report(catalog::unrecorded_container, {}, container.name, container.image)
                    .with_note({}, "the ID of its image is " + tools::short_digest(container.image_id))
                    .with_hint("deploy the current generated directory, or remove the container"),
                source);
+      }
+    }
   }
 
   void report_unreadable(const Failure& failure, const std::string& source) {
@@ -126,23 +134,26 @@ class Audit {
     const bool fails = is_error(diagnostic.code.severity);
     if (fails) status_ = std::max(status_, exit_findings);
     reported_.push_back(diagnostic);
-    if (is_text())
+    if (is_text()) {
       environment_.err << diagnostics::render_text(diagnostic, project_.compilation.sources,
                                                    text_style(options_, environment_, project_.root))
                        << "\n";
-    else
+    } else {
       report_.findings.push_back(finding_of(project_, diagnostic, fails, source));
+    }
   }
 
   void print_results() {
     if (is_text()) {
-      if (!options_.quiet && (!images_.empty() || status_ == exit_success))
+      if (!options_.quiet && (!images_.empty() || status_ == exit_success)) {
         environment_.out << tools::render_level_totals(images_) << std::flush;
+      }
       environment_.err << diagnostics::render_summary(reported_);
       return;
     }
-    if (expectations_.has_project)
+    if (expectations_.has_project) {
       report_.projects = {options_.audit.project.empty() ? default_entry : options_.audit.project};
+    }
     report_.properties = tools::audit_properties(images_, containers_);
     environment_.out << (options_.format == "json" ? tools::report_json(report_)
                                                    : tools::report_sarif(report_));

@@ -62,8 +62,9 @@ class Blame {
     };
     for (const auto& cluster : all) {
       for (const auto& [path, file] : cluster.tree.artifacts) add(cluster, file);
-      for (auto& file : tools::writer_files(cluster, facts_of(project_, cluster)))
+      for (auto& file : tools::writer_files(cluster, facts_of(project_, cluster))) {
         add(cluster, writer_files_.emplace_back(std::move(file)));
+      }
     }
   }
 
@@ -74,17 +75,19 @@ class Blame {
     if (found.size() != 1) return report_no_match(place.path, found);
     const auto& [cluster, file, name] = found.front();
     const auto lines = tools::lines_of(file);
-    if (place.line && (*place.line == 0 || *place.line > lines.size()))
+    if (place.line && (*place.line == 0 || *place.line > lines.size())) {
       return report_fatal(fmt::format("line number out of range: {} has {} lines", name, lines.size()),
                           environment_);
+    }
     warn_if_out_of_date(cluster);
     const tools::BlameIndex index(run_.compilation, cluster, origins_);
-    if (place.line)
+    if (place.line) {
       show(index, found.front(), lines[*place.line - 1]);
-    else if (options_.format == "json")
+    } else if (options_.format == "json") {
       environment_.out << json::write(overview_json(found.front(), lines));
-    else
+    } else {
       environment_.out << overview(lines);
+    }
     return exit_success;
   }
 
@@ -93,10 +96,11 @@ class Blame {
     std::vector<GeneratedFile> exact, ending;
     for (const auto& found : files_) {
       const auto full = found.cluster.tree.name + "/" + found.file.path;
-      if (path == found.file.path || is_below(path, full))
+      if (path == found.file.path || is_below(path, full)) {
         exact.push_back(found);
-      else if (is_below(full, path))
+      } else if (is_below(full, path)) {
         ending.push_back(found);
+      }
     }
     return exact.empty() ? ending : exact;
   }
@@ -104,14 +108,16 @@ class Blame {
   int report_no_match(const std::string& path, const std::vector<GeneratedFile>& found) {
     std::vector<std::string> names;
     for (const auto& one : found) names.push_back(one.name);
-    if (!names.empty())
+    if (!names.empty()) {
       return report_fatal(fmt::format("`{}` is ambiguous; it matches {}", path, enumerate(names, "or")),
                           environment_);
-    if (run_.compilation.sources.find(path))
+    }
+    if (run_.compilation.sources.find(path)) {
       return report_fatal(fmt::format("`{0}` is a source file; use `herdc blame --impact {0}:LINE` to find "
                                       "the lines that it generates",
                                       path),
                           environment_);
+    }
     for (const auto& one : files_) names.push_back(one.file.path);
     const auto near = did_you_mean(path, names).text;
     return report_fatal(fmt::format("unknown generated file `{}`{}", path, near.empty() ? "" : "; " + near),
@@ -137,10 +143,11 @@ class Blame {
 
   json::Value overview_json(const GeneratedFile& found, const std::vector<tools::Line>& lines) const {
     json::Value::Array rows;
-    for (const auto& line : lines)
+    for (const auto& line : lines) {
       rows.emplace_back(json::Value::Object{{"line", static_cast<std::int64_t>(line.number + 1)},
                                             {"text", std::string(line.text)},
                                             {"place", primary_location(line)}});
+    }
     return json::Value::Object{
         {"tree", found.cluster.tree.name}, {"path", found.file.path}, {"lines", std::move(rows)}};
   }
@@ -150,9 +157,10 @@ class Blame {
     std::size_t width = 0;
     for (const auto& line : lines) width = std::max(width, primary_location(line).size());
     std::string out;
-    for (const auto& line : lines)
+    for (const auto& line : lines) {
       out += fmt::format("{:<{}}  {:>4}  {}\n", primary_location(line), width, line.number + 1,
                          printable(line.text));
+    }
     return out;
   }
 
@@ -166,9 +174,10 @@ class Blame {
     }
     environment_.out << fmt::format("{}:{}  {}\n", found.name, line.number + 1, printable(line.text))
                      << tools::format_source_lines(chain);
-    for (const auto* aggregate : aggregates)
+    for (const auto* aggregate : aggregates) {
       environment_.out << describe(*aggregate,
                                    tools::source_lines(run_.compilation, origins_, aggregate->origins));
+    }
     std::erase_if(users, [&](const tools::SourceLine& user) { return is_among(chain, user); });
     if (!users.empty()) environment_.out << "  the image is used by\n" << tools::format_source_lines(users);
   }
@@ -194,10 +203,11 @@ class Blame {
                       const std::vector<const tools::Aggregate*>& aggregates,
                       const std::vector<tools::SourceLine>& users) const {
     json::Value::Array through;
-    for (const auto* aggregate : aggregates)
+    for (const auto* aggregate : aggregates) {
       through.emplace_back(json::Value::Object{
           {"what", aggregate->what},
           {"lines", to_json(tools::source_lines(run_.compilation, origins_, aggregate->origins))}});
+    }
     json::Value::Object answer{{"tree", found.cluster.tree.name},
                                {"path", found.file.path},
                                {"line", static_cast<std::int64_t>(line.number + 1)},
@@ -210,11 +220,12 @@ class Blame {
 
   static json::Value to_json(const std::vector<tools::SourceLine>& lines) {
     json::Value::Array rows;
-    for (const auto& source : lines)
+    for (const auto& source : lines) {
       rows.emplace_back(json::Value::Object{{"file", source.file},
                                             {"line", std::int64_t{source.line}},
                                             {"what", source.what},
                                             {"text", source.text}});
+    }
     return rows;
   }
 
@@ -226,20 +237,22 @@ class Blame {
     if (!file) return exit_fatal;
     const auto count = sources[*file].line_starts.size();
     const auto line = place.line.value_or(0);
-    if (line == 0 || line > count)
+    if (line == 0 || line > count) {
       return report_fatal(
           fmt::format("expected `{}:LINE` with a line number between 1 and {}", sources[*file].path, count),
           environment_);
+    }
     const auto wanted = [&](Span span) { return span.file == *file && sources.start(span).line == line; };
     json::Value::Array rows;
     std::string text;
     for (const auto& cluster : run_.compilation.clusters) reach(cluster, wanted, rows, text);
-    if (options_.format == "json")
+    if (options_.format == "json") {
       environment_.out << json::write(rows);
-    else
+    } else {
       environment_.out << fmt::format("{}:{}  {}\n", sources[*file].path, line,
                                       printable(sources.line(*file, static_cast<std::uint32_t>(line))))
                        << (text.empty() ? "  affects no generated line\n" : text);
+    }
     return exit_success;
   }
 
@@ -263,8 +276,9 @@ class Blame {
     const tools::ImpactIndex reach(index, origins_, wanted);
     for (const auto& [path, file] : cluster.tree.artifacts) {
       std::vector<tools::Line> reached;
-      for (const auto& line : tools::lines_of(file))
+      for (const auto& line : tools::lines_of(file)) {
         if (reach.reaches(line)) reached.push_back(line);
+      }
       if (reached.empty()) continue;
       text +=
           fmt::format("{}{}:{}\n", pipeline::path_prefix(run_.compilation, cluster), path, describe(reached));
@@ -290,13 +304,15 @@ class Blame {
   static std::string describe(const std::vector<tools::Line>& reached) {
     constexpr std::size_t few = 4;
     const auto count = reached.front().file.origins.size();
-    if (reached.size() > few)
+    if (reached.size() > few) {
       return reached.size() == count
                  ? fmt::format(" all {} lines", count)
                  : fmt::format(" {} of {} lines: {}", reached.size(), count, ranges(reached));
+    }
     std::string text;
-    for (const auto& line : reached)
+    for (const auto& line : reached) {
       text += fmt::format("\n  {:>4}  {}", line.number + 1, printable(line.text));
+    }
     return text;
   }
 

@@ -24,11 +24,14 @@ void compare_ordinal(const model::Ordinals& before, const std::string& service, 
            1;
   };
   if (const auto known = before.find(host);
-      known != before.end() && known->second != number && !is_shared(known->second))
+      known != before.end() && known->second != number && !is_shared(known->second)) {
     sink.report(catalog::ordinal_moved, place, host, service, number, known->second).with_hint(hint);
-  for (const auto& [other, old] : before)
-    if (old == number && other != host && !before.contains(host))
+  }
+  for (const auto& [other, old] : before) {
+    if (old == number && other != host && !before.contains(host)) {
       sink.report(catalog::ordinal_taken, place, host, service, number, other).with_hint(hint);
+    }
+  }
 }
 
 /// Guards against a lost or edited herd.lock renumbering running hosts.
@@ -42,20 +45,23 @@ void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& c
     if (now == cluster.model.ordinals.end()) continue;
     const auto lock = c.sources.find(pipeline::lock_file);
     const Span place = lock ? Span{*lock, 0, 0} : Span{};
-    for (const auto& [host, number] : now->second)
+    for (const auto& [host, number] : now->second) {
       compare_ordinal(before, service, host, number, place, sink);
+    }
   }
 }
 
 /// Lists the images whose source changed since the build recorded in herd.lock.
 std::vector<std::string> changed_since_build(const pipeline::Compilation& c) {
   std::vector<std::string> images;
-  for (const auto& cluster : c.clusters)
+  for (const auto& cluster : c.clusters) {
     for (const auto& [image, build] : cluster.model.builds) {
       const auto rows = c.lowered.lock.builds.find(cluster.tree.name);
-      if (rows == c.lowered.lock.builds.end() || !rows->second.contains(image))
+      if (rows == c.lowered.lock.builds.end() || !rows->second.contains(image)) {
         images.push_back(fmt::format("`{}`", image));
+      }
     }
+  }
   return images;
 }
 
@@ -64,7 +70,7 @@ std::string describe_stale_lock(const pipeline::Compilation& c) {
   if (c.lock.conflicted) return "has a merge conflict";
   if (c.lock.node_ports != c.lowered.lock.node_ports) return "is missing Kubernetes node ports";
   std::vector<std::string> services;
-  for (const auto& cluster : c.clusters)
+  for (const auto& cluster : c.clusters) {
     for (const auto& [service, numbers] : cluster.model.ordinals) {
       const auto rows_of = [&, &service = service](const sema::Lock& lock) {
         const auto* rows = lock.find(cluster.tree.name, service);
@@ -72,8 +78,10 @@ std::string describe_stale_lock(const pipeline::Compilation& c) {
       };
       if (rows_of(c.lock) != rows_of(c.lowered.lock)) services.push_back(fmt::format("`{}`", service));
     }
-  if (services.empty())
+  }
+  if (services.empty()) {
     return fmt::format("has outdated image IDs for {}", enumerate(changed_since_build(c)));
+  }
   return fmt::format("is missing host ordinals for {}", enumerate(services));
 }
 
@@ -84,8 +92,9 @@ void show_up_to_date(const std::string& tree, std::size_t files, const Options& 
 
 void list_changes(const output::Changes& changes, const std::string& tree, std::ostream& out) {
   for (const auto& path : changes.added) out << fmt::format("new      {}/{}\n", tree, path);
-  for (const auto& path : changes.changed)
+  for (const auto& path : changes.changed) {
     if (!changes.converted.contains(path)) out << fmt::format("changed  {}/{}\n", tree, path);
+  }
   for (const auto& path : changes.modes) out << fmt::format("mode     {}/{}\n", tree, path);
   for (const auto& path : changes.removed) out << fmt::format("removed  {}/{}\n", tree, path);
 }
@@ -97,8 +106,9 @@ void show_report(const output::Report& report, const std::string& tree, const Op
   if (options.quiet) return;
   constexpr std::size_t max_listed_files = 20;  // `git status` lists any number
   if (changes.added.size() + changes.changed.size() + changes.modes.size() + changes.removed.size() <=
-      max_listed_files)
+      max_listed_files) {
     list_changes(changes, tree, environment.out);
+  }
   environment.out << fmt::format("{}: {} new, {} changed, {} removed, {} unchanged\n", tree,
                                  changes.added.size(), changes.changed.size() + changes.modes.size(),
                                  changes.removed.size(), changes.unchanged.size());
@@ -107,9 +117,12 @@ void show_report(const output::Report& report, const std::string& tree, const Op
 /// Performs a dry run for every cluster, so that a conflict in one prevents writing any.
 Status plan_all(const Project& project, const pipeline::Compilation& c, const std::string& directory,
                 DiagnosticSink& sink) {
-  for (const auto& cluster : c.clusters)
-    if (const auto plan = output::plan_tree(cluster.tree, facts_of(project, cluster), directory, sink); !plan)
+  for (const auto& cluster : c.clusters) {
+    if (const auto plan = output::plan_tree(cluster.tree, facts_of(project, cluster), directory, sink);
+        !plan) {
       return plan.failure();
+    }
+  }
   return success();
 }
 
@@ -173,22 +186,26 @@ int write_trees(const Project& project, CompiledProject& run, const std::string&
   for (const auto& cluster : run.compilation.clusters) {
     if (failure || run.sink.has_errors()) break;
     auto report = output::write_tree(cluster.tree, facts_of(project, cluster), directory, run.sink);
-    if (report)
+    if (report) {
       reports.emplace_back(cluster.tree.name, std::move(*report));
-    else
+    } else {
       failure = report.failure();
+    }
   }
   if (!failure) report_conversions(reports, options, run.sink);
   const int code = show_diagnostics(run, options, environment);
   if (failure) return report_fatal(failure->message, environment);
   if (code != exit_success) return code;
-  for (const auto& [tree, report] : reports)
+  for (const auto& [tree, report] : reports) {
     show_report(report, fmt::format("{}/{}", directory, tree), options, environment);
+  }
   if (environment.terminal && !options.quiet &&
-      std::ranges::any_of(reports, [](const auto& tree) { return tree.second.wrote; }))
+      std::ranges::any_of(reports, [](const auto& tree) { return tree.second.wrote; })) {
     environment.err << "next: commit the generated files, and run `herdc deploy` to update the hosts\n";
-  if (!report_orphaned(project, run.compilation, directory, environment))
+  }
+  if (!report_orphaned(project, run.compilation, directory, environment)) {
     update_cache(run, std::move(reports), files, options, environment);
+  }
   return code;
 }
 
@@ -198,8 +215,9 @@ int write(const Project& project, CompiledProject& run, const std::string& direc
   const auto& c = run.compilation;
   for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
   const bool lock_changed = !(c.lock == c.lowered.lock);
-  if (lock_changed && options.locked)
+  if (lock_changed && options.locked) {
     run.sink.report(catalog::lock_incomplete, Span{}, describe_stale_lock(c));
+  }
   if (run.sink.has_errors()) return show_diagnostics(run, options, environment);
   if (lock_changed || c.clusters.size() > 1) {
     const auto plan = plan_all(project, c, directory, run.sink);
@@ -218,14 +236,17 @@ int write(const Project& project, CompiledProject& run, const std::string& direc
 bool is_current(output::Report& report, const std::string& tree, const Options& options,
                 Environment& environment) {
   auto& changes = report.changes;
-  if (report.interrupted)
+  if (report.interrupted) {
     return environment.out << fmt::format("{}: the previous build was interrupted\n", tree), false;
+  }
   changes.modes.clear();  // git does not track them, and they depend on the umask
   list_changes(changes, tree, environment.out);
-  for (const auto& path : report.unexpected)
+  for (const auto& path : report.unexpected) {
     environment.out << fmt::format("foreign  {}/{}\n", tree, printable(path));
-  if (changes.nothing() && report.unexpected.empty())
+  }
+  if (changes.nothing() && report.unexpected.empty()) {
     show_up_to_date(tree, changes.unchanged.size(), options, environment);
+  }
   return changes.nothing();
 }
 
@@ -243,12 +264,14 @@ int compare_with_output(const Project& project, CompiledProject& run, const std:
   report_conversions(reports, options, run.sink);
   if (const int code = show_diagnostics(run, options, environment); code != exit_success) return code;
   bool current = c.lock == c.lowered.lock;
-  if (!current)
+  if (!current) {
     environment.out << fmt::format("changed  {}: it {}\n", pipeline::lock_file, describe_stale_lock(c));
+  }
   for (auto& [tree, report] : reports) current &= is_current(report, tree, options, environment);
-  if (!current)
+  if (!current) {
     environment.out
         << "run `herdc build` to update the files, or `herdc plan` to preview the effect on the hosts\n";
+  }
   const bool clean =
       std::ranges::all_of(reports, [](const auto& tree) { return tree.second.unexpected.empty(); });
   if (!clean) environment.out << "move or delete the foreign files, which herdc did not generate\n";
@@ -262,14 +285,16 @@ int run_build(const Options& options, Environment& environment) {
   if (!project) return exit_fatal;
   if (!options.layers.empty()) return print_layers(*project, options, environment);
   const auto directory = output_directory(*project, options);
-  if (!options.print && !options.timings && !options.compare)
+  if (!options.print && !options.timings && !options.compare) {
     if (const auto last = tools::find_cached_build(*project->files, directory, options.line, environment)) {
       if (!options.quiet) environment.err << diagnostics::render_summary({}, last->suppressed);
-      for (const auto& tree : last->trees)
+      for (const auto& tree : last->trees) {
         show_up_to_date(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
                         environment);
+      }
       return exit_success;
     }
+  }
   auto recording = std::make_unique<tools::RecordingFileSystem>(std::move(project->files));
   const auto& files = *recording;
   project->files = std::move(recording);

@@ -35,8 +35,9 @@ class Check {
     auto project = open_project(file, environment_);
     if (!project) return raise_status(exit_fatal);
     const auto settings = tools::read_settings(*project->files);
-    if (!settings)
+    if (!settings) {
       return raise_status(report_fatal(path_in(*project, "") + settings.failure().message, environment_));
+    }
     auto options = options_;
     const auto& selection = options.selection = tools::merge_selections(options_.selection, *settings);
     if (options.fix) {
@@ -48,9 +49,10 @@ class Check {
     for (const auto& run : examination.runs) raise_status(exit_code_of(*run));
     report_.projects.push_back(file);
     report_.suppressed += examination.suppressed;
-    for (const auto& found : examination.found)
+    for (const auto& found : examination.found) {
       tools::is_selected(found.diagnostic.code, selection) ? report(found, file, selection)
                                                            : hide(found.diagnostic);
+    }
   }
 
   void report(const CheckedDiagnostic& found, const std::string& file, const tools::Selection& selection) {
@@ -61,12 +63,13 @@ class Check {
     promoted_ += counts && !is_error(diagnostic.code.severity) ? 1 : 0;
     fixable_ += is_fixable(found) ? 1 : 0;
     if (!quota_.admit(diagnostic)) return;
-    if (options_.format == "text")
+    if (options_.format == "text") {
       environment_.err << diagnostics::render_text(diagnostic, run->compilation.sources,
                                                    text_style(options_, environment_, run->root))
                        << (options_.fix ? suggested_patches(found) : "") << "\n";
-    else
+    } else {
       report_.findings.push_back(finding_of(*run, diagnostic, counts, file));
+    }
   }
 
   void hide(const Diagnostic& diagnostic) { hidden_ += is_error(diagnostic.code.severity) ? 1 : 0; }
@@ -81,11 +84,13 @@ class Check {
   void print_summary() {
     const bool silent = reported_.empty() && options_.quiet;
     environment_.err << diagnostics::render_summary(reported_, silent ? 0 : report_.suppressed);
-    if (promoted_ > 0)
+    if (promoted_ > 0) {
       environment_.err << fmt::format("{} treated as {} (--error-on)\n", count_noun(promoted_, "warning"),
                                       promoted_ == 1 ? "an error" : "errors");
-    if (fixable_ > 0 && !options_.fix)
+    }
+    if (fixable_ > 0 && !options_.fix) {
       environment_.err << fmt::format("{} of them can be fixed with `herdc check --fix`\n", fixable_);
+    }
     report_hidden_errors();
   }
 

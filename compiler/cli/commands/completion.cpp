@@ -17,15 +17,17 @@ bool is_positional(const OptionUsage& option) {
 
 std::vector<std::string> names_of(const CommandUsage& command) {
   std::vector<std::string> names;
-  for (const auto& option : command.options)
+  for (const auto& option : command.options) {
     names.insert(names.end(), option.names.begin(), option.names.end());
+  }
   return names;
 }
 
 /// Returns the allowed values of the positional argument, if they are restricted.
 std::vector<std::string> words_of(const CommandUsage& command) {
-  for (const auto& option : command.options)
+  for (const auto& option : command.options) {
     if (is_positional(option) && !option.words.empty()) return option.words;
+  }
   return {};
 }
 
@@ -41,10 +43,12 @@ std::string bash(const std::vector<CommandUsage>& commands) {
   std::vector<std::string> names;
   for (const auto& command : commands) {
     names.push_back(command.name);
-    for (const auto& option : command.options)
-      if (!is_positional(option) && !option.value.empty())
+    for (const auto& option : command.options) {
+      if (!is_positional(option) && !option.value.empty()) {
         values += fmt::format("    {}) words='{}' takes_value=yes ;;\n", pattern(command, option),
                               join(option.words, " "));
+      }
+    }
     options += fmt::format("    {}) options='{}' words='{}' ;;\n", command.name, join(names_of(command), " "),
                            join(words_of(command), " "));
   }
@@ -84,12 +88,13 @@ complete -F _herdc herdc
 std::string zsh_text(std::string_view text) {
   std::string result;
   for (const char c : text) {
-    if (c == '\'')
+    if (c == '\'') {
       result += "'\\''";
-    else if (c == '[' || c == ']' || c == ':' || c == '\\')
+    } else if (c == '[' || c == ']' || c == ':' || c == '\\') {
       result += std::string("\\") + c;
-    else
+    } else {
       result += c;
+    }
   }
   return result;
 }
@@ -112,9 +117,10 @@ std::string zsh(const std::vector<CommandUsage>& commands) {
     list += fmt::format("    '{}:{}'\n", command.name, zsh_text(command.summary));
     cases += fmt::format("    {}) _arguments", command.name);
     for (const auto& option : command.options) {
-      for (const auto& name : option.names)
+      for (const auto& name : option.names) {
         cases += fmt::format(" \\\n      '{}[{}]{}'", zsh_name(name, option), zsh_text(option.summary),
                              zsh_value(option));
+      }
       if (is_positional(option)) cases += fmt::format(" \\\n      '*{}'", zsh_value(option));
     }
     cases += " ;;\n";
@@ -149,23 +155,28 @@ std::string fish_text(std::string_view text) {
 
 std::string fish_option(const std::string& command, const OptionUsage& option) {
   auto line = fmt::format("complete -c herdc -n '__fish_seen_subcommand_from {}'", command);
-  for (const auto& name : option.names)
+  for (const auto& name : option.names) {
     line += name.starts_with("--") ? " -l " + name.substr(2) : " -s " + name.substr(1);
-  if (!option.words.empty())
+  }
+  if (!option.words.empty()) {
     line += fmt::format(" -x -a '{}'", join(option.words, " "));
-  else if (!option.value.empty() && !is_positional(option))
+  } else if (!option.value.empty() && !is_positional(option)) {
     line += " -r";
+  }
   return line + fmt::format(" -d '{}'\n", fish_text(option.summary));
 }
 
 std::string fish(const std::vector<CommandUsage>& commands) {
   std::string text = "# fish completion for herdc. Save it as ~/.config/fish/completions/herdc.fish\n";
-  for (const auto& command : commands)
+  for (const auto& command : commands) {
     text += fmt::format("complete -c herdc -f -n __fish_use_subcommand -a {} -d '{}'\n", command.name,
                         fish_text(command.summary));
-  for (const auto& command : commands)
-    for (const auto& option : command.options)
+  }
+  for (const auto& command : commands) {
+    for (const auto& option : command.options) {
       if (!is_positional(option) || !option.words.empty()) text += fish_option(command.name, option);
+    }
+  }
   return text;
 }
 

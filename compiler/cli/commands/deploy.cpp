@@ -30,14 +30,17 @@ using schema::BlockType;
 std::map<std::string, std::string> read_tracked_files(const Project& project, const Options& options,
                                                       Environment& environment) {
   std::map<std::string, std::string> contents;
-  if (auto lock = project.files->read(std::string(pipeline::lock_file), output::max_file_bytes))
+  if (auto lock = project.files->read(std::string(pipeline::lock_file), output::max_file_bytes)) {
     contents[path_in(project, pipeline::lock_file)] = std::move(*lock);
+  }
   const auto directory = output_directory(project, options);
   const auto files = environment.open(directory);
   const auto trees = files ? (*files)->list("") : Result<std::vector<std::string>>(files.failure());
-  for (const auto& tree : trees ? *trees : std::vector<std::string>{})
-    if (auto manifest = (*files)->read(join_path(tree, output::manifest_name), output::max_file_bytes))
+  for (const auto& tree : trees ? *trees : std::vector<std::string>{}) {
+    if (auto manifest = (*files)->read(join_path(tree, output::manifest_name), output::max_file_bytes)) {
       contents[fmt::format("{}/{}/", directory, tree)] = std::move(*manifest);
+    }
+  }
   return contents;
 }
 
@@ -72,13 +75,16 @@ bool lacks_pins(const CompiledProject& run) {
 Status check_names(const model::Model& model, const std::vector<std::string>& names,
                    std::initializer_list<BlockType> kinds, std::string_view option, std::string_view noun) {
   std::vector<std::string> known;
-  for (const auto kind : kinds)
+  for (const auto kind : kinds) {
     for (const auto id : model.of_kind(kind)) known.push_back(model[id].name);
-  for (const auto& name : names)
-    if (std::ranges::find(known, name) == known.end())
+  }
+  for (const auto& name : names) {
+    if (std::ranges::find(known, name) == known.end()) {
       return Failure{fmt::format(
           "`{}`: unknown {} `{}`; {}", option, noun, name,
           known.empty() ? "the cluster has none" : suggest(name, known, "possible values are").text)};
+    }
+  }
   return success();
 }
 
@@ -101,13 +107,15 @@ class DeployCommand {
   int run() {
     entry_ = history_entry(project_, options_, environment_);  // before herd.lock changes
     if (!compile_with_pins() || !check_options() || !force_rebuilds() || !ensure_project_id() ||
-        !find_outdated_images())
+        !find_outdated_images()) {
       return exit_fatal;
+    }
     show_diagnostics(*run_, options_, environment_);  // the only step that prints warnings
     if ((options_.locked && !check_locked()) || !check(remote_.open())) return exit_fatal;
     if (!reach_hosts()) return stop(exit_findings);  // before the build, which may take minutes
-    if (!(options_.dry_run ? preview_images() : generate() && provide_images()) || !find_outdated_images())
+    if (!(options_.dry_run ? preview_images() : generate() && provide_images()) || !find_outdated_images()) {
       return stop(exit_fatal);
+    }
     const int status = roll_out();
     return status == exit_success && reinstallation_ ? reinstall() : status;
   }
@@ -155,15 +163,17 @@ class DeployCommand {
   }
 
   bool check_restoration() {
-    if (!entry_.restores.empty())
+    if (!entry_.restores.empty()) {
       deploy::trust_recorded_builds(*cluster_);
-    else if (!find_outdated_images())
+    } else if (!find_outdated_images()) {
       return false;
-    if (const auto builds = pin::unrecorded_builds(*cluster_); !builds.empty())
+    }
+    if (const auto builds = pin::unrecorded_builds(*cluster_); !builds.empty()) {
       return fail(
           fmt::format("herd.lock of that version has no up-to-date build of {}; choose an entry of `herdc "
                       "history`, or check the version out and deploy it",
                       enumerate(keys_of(builds))));
+    }
     std::vector<std::string> further;
     std::ranges::set_difference(deploy::grants_of(remote_.scope().cluster), restoration_->grants,
                                 std::back_inserter(further));
@@ -172,10 +182,12 @@ class DeployCommand {
       remote_.emit({Type::error, "", "", "unlike the current version, that one:", further});
       return false;
     }
-    for (const auto& [name, source] : deploy::needed_secrets(remote_.scope()))
-      if (!restoration_->secrets.contains(name))
+    for (const auto& [name, source] : deploy::needed_secrets(remote_.scope())) {
+      if (!restoration_->secrets.contains(name)) {
         return fail(
             fmt::format("that version needs the secret `{}`; declare it again in the current source", name));
+      }
+    }
     return true;
   }
 
@@ -227,8 +239,9 @@ class DeployCommand {
   bool compile_with_pins() {
     run_compiler();
     if (!lacks_pins(*run_)) return accept_compilation();
-    if (options_.locked)
+    if (options_.locked) {
       return accept_compilation() && fail("`--locked`: herd.lock is missing pins; run `herdc lock`");
+    }
     const bool is_suppressed = !run_->sink.has_errors();
     if (lock({})) return compile();
     if (!is_suppressed) return accept_compilation();  // prints the errors, which may have other causes
@@ -258,19 +271,21 @@ class DeployCommand {
   bool ensure_project_id() {
     const auto& lock = run_->compilation.lock;
     if (!lock.project_id.empty()) return true;
-    if (options_.locked)
+    if (options_.locked) {
       return fail(
           "`--locked`: herd.lock has no project ID; run `herdc lock` and `herdc build`, and commit the "
           "changes");
+    }
     return write_lock(pin::with_project_id(lock), lock) == exit_success && compile();
   }
 
   bool reach_hosts() {
     auto sources = deploy::needed_secrets(remote_.scope());
-    if (restoration_ == nullptr)
+    if (restoration_ == nullptr) {
       logins_.add(cluster_->model);
-    else
+    } else {
       for (auto& [name, source] : sources) source = restoration_->secrets.at(name);
+    }
     if (!outdated_.empty()) sources.merge(logins_.password_sources());
     auto secrets = deploy::resolve_secrets(sources, secret_settings(project_, options_), environment_);
     if (!secrets) return fail(secrets.failure().message);
@@ -295,8 +310,9 @@ class DeployCommand {
     const auto refuse = [&](const std::string& reason) {
       return fail(fmt::format("`--locked`: {}; deploy without `--locked`, and commit the changes", reason));
     };
-    if (!outdated_.empty())
+    if (!outdated_.empty()) {
       return refuse(fmt::format("herd.lock has no up-to-date build of {}", enumerate(keys_of(outdated_))));
+    }
     if (!is_lock_current()) return refuse("herd.lock is out of date");
     return is_generated(project_, *cluster_, options_) || refuse(tree() + " is out of date");
   }
@@ -343,15 +359,19 @@ class DeployCommand {
     if (!chosen) return chosen.failure();
     const auto& scope = remote_.scope();
     std::vector<std::string> candidates;
-    for (const auto& host : scope.cluster.hosts)
-      if (!host.is_retired && host.architecture == architecture && scope.hosts.contains(host.name))
+    for (const auto& host : scope.cluster.hosts) {
+      if (!host.is_retired && host.architecture == architecture && scope.hosts.contains(host.name)) {
         candidates.push_back(host.name);
-    for (const auto& host : candidates)
+      }
+    }
+    for (const auto& host : candidates) {
       if (chosen->contains(host)) return host;
+    }
     const auto engine = environment_.run({"docker", "version", "--format", "{{.Server.Arch}}"});
     const auto local = trim(engine.output, "\n");
-    if (engine.exit_code != 0 || local == architecture)
+    if (engine.exit_code != 0 || local == architecture) {
       return std::string();  // the script explains a failure
+    }
     if (!candidates.empty()) return candidates.front();
     return Failure{
         fmt::format("the images for {0} cannot be built: the Docker engine is {1}, and no selected host is "
@@ -369,13 +389,15 @@ class DeployCommand {
     const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
                                    host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
     if (!host->empty() && !options_.remote.yes &&
-        !remote_.confirm(title + ", and install Docker there if it is missing?"))
+        !remote_.confirm(title + ", and install Docker there if it is missing?")) {
       return false;
+    }
 
     deploy::ImageBuild build{tree(), {"--outdated", "--project=" + project_.root}, {}, *host};
     if (remote_.scope().cluster.has_registry) build.options.emplace_back("--push");
-    if (const auto& network = options_.remote.build_network; !network.empty())
+    if (const auto& network = options_.remote.build_network; !network.empty()) {
       build.options.push_back("--network=" + network);
+    }
     for (const auto& [name, source] : logins_.password_sources()) build.passwords[name] = secrets_.at(name);
     remote_.emit({Type::phase, "", "", title});
     const bool is_built = deploy::build_images(cluster_->tree, remote_.hosts(), build, remote_.emit);
@@ -389,8 +411,9 @@ class DeployCommand {
     run_->sink.take_since(0);                   // the warnings have been printed
     auto lock = run_->compilation.lowered.lock;
     if (!check(pin::record_builds(*cluster_, output_directory(project_, options_), *run_, lock, logins_,
-                                  read_settings(quiet_options()), environment_)))
+                                  read_settings(quiet_options()), environment_))) {
       return false;
+    }
     return accept_compilation() && write_lock(lock, run_->compilation.lock) == exit_success;
   }
 
@@ -422,8 +445,9 @@ int deploy_restored(Project& project, const Restoration& restoration, Remote& re
 }
 
 int run_deploy(const Options& options, Environment& environment) {
-  if (const auto status = require_confirmable(options); !status)
+  if (const auto status = require_confirmable(options); !status) {
     return report_fatal(status.failure().message, environment);
+  }
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   Remote remote(options, environment);
@@ -436,11 +460,13 @@ int run_deploy(const Options& options, Environment& environment) {
   auto before = read_tracked_files(*project, options, environment);
   const int status = command.run();
   std::vector<std::string> changed;
-  for (const auto& [path, contents] : read_tracked_files(*project, options, environment))
+  for (const auto& [path, contents] : read_tracked_files(*project, options, environment)) {
     if (before[path] != contents) changed.push_back(path);
-  if (!changed.empty())
+  }
+  if (!changed.empty()) {
     remote.emit(
         {deploy::Event::Type::summary, "", "", "These files changed and should be committed:", changed});
+  }
   return status;
 }
 

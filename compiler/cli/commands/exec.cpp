@@ -28,11 +28,12 @@ class ExecCommand {
     if (const auto* service = cluster_.find_service(name_)) return in_service(*service);
     Words names;
     for (const auto& service : cluster_.services) names.push_back(service.name);
-    for (const auto& launcher : cluster_.launchers)
+    for (const auto& launcher : cluster_.launchers) {
       for (const auto& [name, workload] : launcher.workloads) {
         if (name == name_) return in_app(launcher);
         names.push_back(name);
       }
+    }
     return Failure{fmt::format("unknown service or app `{}`; {}", name_,
                                suggest(name_, names, "possible values are").text)};
   }
@@ -69,8 +70,9 @@ class ExecCommand {
   Result<int> in_service(const deploy::Deployment::Service& service) {
     const auto host = choose_host(service.hosts);
     if (!host) return host.failure();
-    if (service.hosts.size() > 1 && options_.remote.host.empty() && !options_.dry_run)
+    if (service.hosts.size() > 1 && options_.remote.host.empty() && !options_.dry_run) {
       environment_.err << fmt::format("herdc: using {}; `--host` selects another host\n", *host);
+    }
     const auto words = deploy::concat({deploy::deployed_script(cluster_, name_, *host),
                                        {"--exec"},
                                        options_.remote.is_temporary ? Words{"--rm"} : Words{},
@@ -79,16 +81,19 @@ class ExecCommand {
   }
 
   Result<int> in_app(const deploy::Deployment::Launcher& launcher) {
-    if (schema::traits_of(launcher.engine).uses_mesos)
+    if (schema::traits_of(launcher.engine).uses_mesos) {
       return Failure{
           fmt::format("`{}` runs on {}, which cannot run a command in a task", name_, launcher.name)};
+    }
     if (options_.remote.is_temporary) return Failure{"`--rm` applies only to services and jobs on hosts"};
     auto words = deploy::concat({hosts_.launcher_words(launcher), {"--exec", name_}, command_words()});
     if (launcher.is_local) {
       const platform::TemporaryDirectory directory;
-      for (const auto& [path, file] : deploy::launcher_files(tree_, launcher.engine))
-        if (const auto written = deploy::write_file(join_path(directory.path(), path), file); !written)
+      for (const auto& [path, file] : deploy::launcher_files(tree_, launcher.engine)) {
+        if (const auto written = deploy::write_file(join_path(directory.path(), path), file); !written) {
           return written.failure();
+        }
+      }
       words.front() = join_path(directory.path(), words.front());
       return attach(launcher.name, [&] { return platform::run_attached(deploy::concat({{"bash"}, words})); });
     }
@@ -131,10 +136,11 @@ class ExecCommand {
 
 int run_exec(const Options& options, Environment& environment) {
   if (std::error_code ignored;
-      !options.file.ends_with(".herd") && !std::filesystem::is_directory(options.file, ignored))
+      !options.file.ends_with(".herd") && !std::filesystem::is_directory(options.file, ignored)) {
     return report_fatal(fmt::format("put `--` before the command: `herdc exec {} -- {}`",
                                     options.remote.service, options.file),
                         environment);
+  }
   return with_remote(
       options, environment, [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
         const auto status = ExecCommand(project, cluster.tree, remote, options, environment).run();

@@ -28,8 +28,9 @@ bool print_page(const std::string& text, Environment& environment) {
   std::vector<std::string> known;
   for (const auto& code : diagnostics::all_codes()) known.push_back(diagnostics::code_text(code));
   report_fatal(fmt::format("unknown diagnostic code `{}`", text), environment);
-  if (const auto near = did_you_mean(to_upper(text), known).text; !near.empty())
+  if (const auto near = did_you_mean(to_upper(text), known).text; !near.empty()) {
     environment.err << fmt::format("  help: {}\n", near);
+  }
   return false;
 }
 
@@ -42,13 +43,16 @@ bool contains_all(std::string_view text, const std::vector<std::string>& keyword
 /// Lists the pages that contain all `keywords`, ignoring case. Matches in the title come first.
 int search_pages(const std::vector<std::string>& keywords, Environment& environment) {
   std::string by_title, by_body;
-  for (const auto& code : diagnostics::all_codes())
-    if (const auto title = tools::title_of(code); contains_all(tools::page_of(code), keywords))
+  for (const auto& code : diagnostics::all_codes()) {
+    if (const auto title = tools::title_of(code); contains_all(tools::page_of(code), keywords)) {
       (contains_all(title, keywords) ? by_title : by_body) += title + "\n";
-  if (by_title.empty() && by_body.empty())
+    }
+  }
+  if (by_title.empty() && by_body.empty()) {
     return report_fatal(
         fmt::format("no diagnostic matches `{}`; run `herdc explain` to list all codes", join(keywords, " ")),
         environment);
+  }
   environment.out << by_title << by_body;
   return exit_success;
 }

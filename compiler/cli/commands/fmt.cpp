@@ -32,8 +32,9 @@ class Formatter {
       : options_(options), environment_(environment) {}
 
   int run() {
-    for (const auto& path : options_.words.empty() ? std::vector<std::string>{"."} : options_.words)
+    for (const auto& path : options_.words.empty() ? std::vector<std::string>{"."} : options_.words) {
       format_all(path);
+    }
     return status_;
   }
 
@@ -61,11 +62,12 @@ class Formatter {
       raise_status(exit_findings);
       return put(path, before, before);
     }
-    if (!formatted->valid)
+    if (!formatted->valid) {
       return fail(
           {fmt::format("internal error: formatting would change the meaning of `{}`, so it was left "
                        "unchanged; please report this with the file",
                        path)});
+    }
     put(path, before, formatted->text);
   }
 

@@ -29,26 +29,32 @@ bool keep_around(diagram::Pictures& all, const std::string& name) {
 
 /// Maps the deployed name of a service or app to its path in the source.
 std::string source_path(const pipeline::Compilation& c, const std::string& name) {
-  for (const auto& cluster : c.clusters)
-    for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job})
-      for (const auto id : cluster.model.of_kind(kind))
+  for (const auto& cluster : c.clusters) {
+    for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job}) {
+      for (const auto id : cluster.model.of_kind(kind)) {
         if (cluster.model[id].name == name) return cluster.model[id].path;
+      }
+    }
+  }
   return name;
 }
 
 /// Draws the neighborhood of `--around`. Returns no pictures if the name is unknown.
 diagram::Pictures pictures_around(const pipeline::Compilation& c, const Options& options) {
   // Images and volumes appear only with `everything`.
-  for (const auto& name : {options.around, source_path(c, options.around)})
-    for (const bool everything : {options.everything, true})
+  for (const auto& name : {options.around, source_path(c, options.around)}) {
+    for (const bool everything : {options.everything, true}) {
       if (auto all = draw(c, options, everything); keep_around(all, name)) return all;
+    }
+  }
   return {};
 }
 
 int report_unknown_name(const std::string& name, const diagram::Pictures& all, Environment& environment) {
   std::vector<std::string> known;
-  for (const auto& picture : all)
+  for (const auto& picture : all) {
     for (auto& word : diagram::names(picture)) known.push_back(std::move(word));
+  }
   report_fatal(fmt::format("unknown name `{}`", name), environment);
   const auto near = did_you_mean(name, known).text;
   environment.err << fmt::format("  help: {}\n",

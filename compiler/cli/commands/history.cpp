@@ -47,17 +47,21 @@ Status print_patch(const Project& project, const deploy::History& history, const
     return std::filesystem::path(path_in(project, path)).lexically_normal().string();
   };
   for (const auto& [path, present] : files) {  // patch would misread or skip these names
-    if (path.find_first_of(" \t\"\\") != std::string::npos)
+    if (path.find_first_of(" \t\"\\") != std::string::npos) {
       return Failure{fmt::format("a patch cannot name the file `{}`", path)};
-    if (levels_up(path) > 0 && levels_up(name_of(path)) > 0)
+    }
+    if (levels_up(path) > 0 && levels_up(name_of(path)) > 0) {
       return Failure{fmt::format("a patch cannot name `{}`; run this at the top of the repository", path)};
+    }
   }
-  for (const auto& [path, present] : files)
+  for (const auto& [path, present] : files) {
     if (const auto patch = unified_diff(name_of(path), present, snapshot->sources.files.at(path));
-        platform::output_is_terminal())
+        platform::output_is_terminal()) {
       remote.emit({deploy::Event::Type::output, "", "", patch});
-    else
+    } else {
       environment.out << patch;
+    }
+  }
   return success();
 }
 
@@ -104,9 +108,11 @@ class RollbackCommand {
     if (!status) return status;
     restoration_ = {
         history_entry(project_, options_, environment_), {}, deploy::grants_of(remote_.scope().cluster)};
-    for (const auto& declaration : (*cluster)->model.declarations)  // also the unused ones
-      if (const auto secret = model::as<model::SecretView>(declaration))
+    for (const auto& declaration : (*cluster)->model.declarations) {  // also the unused ones
+      if (const auto secret = model::as<model::SecretView>(declaration)) {
         if (auto source = backend::source_of(secret)) restoration_.secrets[secret->name] = std::move(*source);
+      }
+    }
     for (const auto& [name, source] : remote_.scope().cluster.secrets) restoration_.secrets[name] = source;
     return remote_.open();
   }
@@ -118,20 +124,24 @@ class RollbackCommand {
     const auto& wanted = options_.remote.entry;
     if (wanted.empty()) {
       const auto* previous = deploy::previous_deployment(*history);
-      if (previous == nullptr)
+      if (previous == nullptr) {
         return Failure{"the history has no earlier successful deployment; use `--to COMMIT`"};
+      }
       return use_entry(*previous);
     }
-    if (const auto entry = find_entry(*history, wanted); !deploy::entries_at(*history, wanted).empty())
+    if (const auto entry = find_entry(*history, wanted); !deploy::entries_at(*history, wanted).empty()) {
       return entry ? use_entry(**entry) : entry.failure();
+    }
     // The stored sources of a deployed commit are preferred, because the commit lacks the builds that its
     // deployment has added to herd.lock. If no host has them any more, the commit itself is used.
     const auto commit = platform::commit_id(project_.root, wanted, environment_);
     if (const auto* entry = deploy::deployment_of(*history, commit.empty() ? wanted : commit);
-        entry != nullptr && use_entry(*entry))
+        entry != nullptr && use_entry(*entry)) {
       return success();
-    if (commit.empty())
+    }
+    if (commit.empty()) {
       return Failure{fmt::format("`--to`: `{}` is neither an entry of `herdc history` nor a commit", wanted)};
+    }
     auto files = platform::open_revision(project_.root, commit, git_notes_, environment_);
     if (!files) return files.failure();
     restored_.files = std::move(*files);
@@ -163,18 +173,21 @@ class RollbackCommand {
     std::vector<std::string> steps;
     if (entry.restores.empty()) {
       steps.push_back(fmt::format("git restore --source={:.12} -- {}", entry.commit, project_.root));
-      if (!project_.files->location().empty())
+      if (!project_.files->location().empty()) {
         steps.emplace_back("# also restore any file that the project uses outside its directory");
+      }
     } else {
       std::vector<std::string> paths;
-      for (const auto& [path, present] : differing_files(project_, snapshot_))
+      for (const auto& [path, present] : differing_files(project_, snapshot_)) {
         paths.push_back(path_in(project_, path));
+      }
       if (paths.empty()) return;
       steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}", entry.restores,
                                   join(paths, ", ")));
       if (std::ranges::any_of((*select_cluster(current_->compilation, options_))->images.contexts,
-                              [](const auto& image) { return image.second.source != nullptr; }))
+                              [](const auto& image) { return image.second.source != nullptr; })) {
         steps.emplace_back("# also revert any change to the build contexts of images");
+      }
     }
     steps.emplace_back("herdc build");
     remote_.emit({Type::summary, "", "",
@@ -204,16 +217,18 @@ int run_history(const Options& options, Environment& environment) {
       const auto status = print_patch(project, *history, prefix, remote, environment);
       return status ? exit_success : report_fatal(status.failure().message, environment);
     }
-    if (const auto tail = options.remote.tail; tail && *tail < std::ssize(*history))
+    if (const auto tail = options.remote.tail; tail && *tail < std::ssize(*history)) {
       history->erase(history->begin(), history->end() - *tail);
+    }
     remote.output.print_history(*history);
     return exit_success;
   });
 }
 
 int run_rollback(const Options& options, Environment& environment) {
-  if (const auto status = require_confirmable(options); !status)
+  if (const auto status = require_confirmable(options); !status) {
     return report_fatal(status.failure().message, environment);
+  }
   const auto project = open_project(options.file, environment);
   return project ? RollbackCommand(*project, options, environment).run() : exit_fatal;
 }

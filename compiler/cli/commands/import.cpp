@@ -20,20 +20,24 @@ void show_remarks(const importer::Draft& draft, bool has_services, std::ostream&
   constexpr std::size_t most_listed = 6;
   std::optional<Remark::Kind> section;
   for (const auto& [remark, paths] : draft.remarks) {
-    if (std::exchange(section, remark.kind) != remark.kind)
+    if (std::exchange(section, remark.kind) != remark.kind) {
       out << fmt::format("\n{}:\n", titles[static_cast<std::size_t>(remark.kind)]);
+    }
     const auto listed = fmt::format("{}", fmt::join(paths, paths.size() > most_listed ? ",\n  " : ", "));
-    for (const auto& line : split(fmt::format("{}: {}", listed, remark.text), "\n"))
+    for (const auto& line : split(fmt::format("{}: {}", listed, remark.text), "\n")) {
       out << "  " << printable(trim(line)) << "\n";
+    }
   }
   std::vector<std::string> publishers;
-  for (const auto& field : draft.blocks.front().fields)
+  for (const auto& field : draft.blocks.front().fields) {
     if (field.group == "trusted_publishers") publishers.push_back(field.value.text);
+  }
   if (!publishers.empty()) out << fmt::format("\nTrusted publishers: {}\n", join(publishers, ", "));
-  if (has_services)
+  if (has_services) {
     out << "\nUnless a service sets them, herdc adds log rotation, a limit of 4096 processes, a stop "
            "timeout of 30s,\n"
            "and no swap beyond a memory limit. No process can gain privileges, as with sudo.\n";
+  }
 }
 
 }  // namespace
@@ -59,8 +63,9 @@ int run_import(const Options& options, Environment& environment) {
   const auto is_loss = [](const auto& remark) { return remark.first.kind == Remark::Kind::lost; };
   const bool has_losses = !given.accepts_losses && std::ranges::any_of(outcome->draft.remarks, is_loss);
   if (outcome->has_errors) environment.err << "herdc: the result has errors, which `herdc check` shows\n";
-  if (has_losses)
+  if (has_losses) {
     environment.err << "herdc: some settings were lost; add them manually, or use --accept-losses\n";
+  }
   return outcome->has_errors || has_losses ? exit_findings : exit_success;
 }
 

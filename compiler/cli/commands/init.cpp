@@ -56,9 +56,11 @@ Result<std::vector<tools::NewHost>> starter_hosts(const Options& options, Enviro
   auto hosts = tools::parse_new_hosts(options.new_hosts, environment);
   if (!hosts) return hosts;
   // In a container, the name of a host would hide the service of the same name.
-  for (auto& host : *hosts)
-    if (std::ranges::count(starter_names, host.name) > 0)
+  for (auto& host : *hosts) {
+    if (std::ranges::count(starter_names, host.name) > 0) {
       host = {host.name + "-server", host.address, host.user};
+    }
+  }
   return hosts;
 }
 
@@ -74,8 +76,9 @@ void show_first_steps(const Options& options, const std::vector<tools::NewHost>&
       "copy of {} on another machine.\n",
       backup_key_file);
   const auto need = [&](const std::string& program, const std::string& package) {
-    if (!platform::is_installed(program, environment.variable("PATH").value_or("")))
+    if (!platform::is_installed(program, environment.variable("PATH").value_or(""))) {
       missing.push_back(package);
+    }
   };
   // Since Debian 13, docker.io only recommends its client.
   const bool has_daemon = platform::is_installed("dockerd", environment.variable("PATH").value_or(""));
@@ -99,8 +102,10 @@ int run_init(const Options& options, Environment& environment) {
       {std::string(backup_key_file), platform::random_hex(48) + "\n"},
       {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
-  if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment); !written)
+  if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment);
+      !written) {
     return report_fatal(written.failure().message, environment);
+  }
   show_first_steps(options, *hosts, environment);
   return exit_success;
 }

@@ -35,10 +35,12 @@ std::string find_lineage_key(const pipeline::Cluster& cluster, const std::string
   const auto& lineage = cluster.images.lineage;
   const auto is_named = [&](const model::Declaration& d) { return d.name == name || d.path == name; };
   if (lineage.images.contains(name)) return name;
-  for (const auto& [id, key] : lineage.names)
+  for (const auto& [id, key] : lineage.names) {
     if (is_named(cluster.model[id])) return key;
-  for (const auto workload : model::all<model::Workload>(cluster.model))
+  }
+  for (const auto workload : model::all<model::Workload>(cluster.model)) {
     if (is_named(*workload) && workload.image()) return lineage.names.at(*workload.image());
+  }
   const auto reference = dockerfile::parse_image_name(name);
   return reference && lineage.images.contains(reference->text()) ? reference->text() : "";
 }
@@ -65,8 +67,9 @@ std::vector<LineageReport> select_lineage(const pipeline::Compilation& c, const 
 
 int report_unknown_image(const pipeline::Compilation& c, const std::string& name, Environment& environment) {
   std::vector<std::string> known;
-  for (const auto& cluster : c.clusters)
+  for (const auto& cluster : c.clusters) {
     for (const auto& [id, key] : cluster.images.lineage.names) known.push_back(cluster.model[id].name);
+  }
   report_fatal(fmt::format("unknown image `{}`", printable(name)), environment);
   const auto near = did_you_mean(name, known).text;
   environment.err << fmt::format("  help: {}\n",
@@ -102,8 +105,9 @@ class LineageTree {
     text_ += printable(name) + (repeated ? " (see above)\n" : "\n");
     if (repeated || found == lineage_.images.end()) return;
     const auto& image = found->second;
-    for (const auto& line : detail_lines(image::facts_of(image), image.suppressed, sources_))
+    for (const auto& line : detail_lines(image::facts_of(image), image.suppressed, sources_)) {
       text_ += indent + (image.parents.empty() ? "   " : "│  ") + printable(line) + "\n";
+    }
     for (const auto& parent : image.parents) {
       const bool last = &parent == &image.parents.back();
       text_ += fmt::format("{}{} {} ", indent, last ? "└─" : "├─", image::names_of(parent.relation).phrase);
@@ -125,10 +129,12 @@ std::string lineage_text(const std::vector<LineageReport>& reports, const Source
     text += fmt::format("{}cluster {}\n", text.empty() ? "" : "\n", cluster);
     if (lineage.images.empty()) text += "\nno images are declared\n";
     std::set<std::string> parents;
-    for (const auto& [name, image] : lineage.images)
+    for (const auto& [name, image] : lineage.images) {
       for (const auto& parent : image.parents) parents.insert(parent.name);
-    for (const auto& [name, image] : lineage.images)
+    }
+    for (const auto& [name, image] : lineage.images) {
       if (!parents.contains(name)) LineageTree(lineage, sources, text += "\n").print(name, "");
+    }
     for (const auto& [name, suppressed] : lineage.untraced) {
       text += fmt::format("\nundeclared images of {}\n", name);
       for (const auto& line : detail_lines({}, suppressed, sources)) text += "   " + printable(line) + "\n";
@@ -145,33 +151,36 @@ json::Value string_or_null(const std::string& text) {
 
 json::Value suppressions_json(const std::vector<Suppressed>& suppressed, const SourceMap& sources) {
   json::Value::Array list;
-  for (const auto& [message, span, by] : suppressed)
+  for (const auto& [message, span, by] : suppressed) {
     list.emplace_back(json::Value::Object{{"code", diagnostics::code_text(by.code)},
                                           {"message", message},
                                           {"reason", by.reason},
                                           {"until", string_or_null(by.until)},
                                           {"location", sources.place(by.place)}});
+  }
   return list;
 }
 
 json::Value ancestry_json(const std::string& name, const Ancestry& image, const SourceMap& sources) {
   json::Value::Array parents;
-  for (const auto& parent : image.parents)
+  for (const auto& parent : image.parents) {
     parents.emplace_back(json::Value::Object{
         {"name", parent.name}, {"relation", std::string(image::names_of(parent.relation).key)}});
+  }
   json::Value::Object object{{"name", name},
                              {"third_party", image.is_third_party},
                              {"parents", std::move(parents)},
                              {"suppressions", suppressions_json(image.suppressed, sources)}};
-  if (image.is_third_party)
+  if (image.is_third_party) {
     object.insert({{"digest", string_or_null(image.digest)},
                    {"verdicts", json::Value::Object(image.verdicts.begin(), image.verdicts.end())},
                    {"sources", json::Value::Array(image.sources.begin(), image.sources.end())},
                    {"trusted", image.trusted}});
-  else
+  } else {
     object.insert({{"dockerfile", string_or_null(image.dockerfile)},
                    {"target", string_or_null(image.target)},
                    {"hermetic", image.hermetic}});
+  }
   return object;
 }
 
@@ -180,9 +189,10 @@ std::string lineage_json(const std::vector<LineageReport>& reports, const Source
   for (const auto& [cluster, lineage] : reports) {
     json::Value::Array images, untraced;
     for (const auto& [name, image] : lineage.images) images.push_back(ancestry_json(name, image, sources));
-    for (const auto& [name, suppressed] : lineage.untraced)
+    for (const auto& [name, suppressed] : lineage.untraced) {
       untraced.emplace_back(json::Value::Object{{"declaration", name},
                                                 {"suppressions", suppressions_json(suppressed, sources)}});
+    }
     clusters.emplace_back(json::Value::Object{
         {"name", cluster}, {"images", std::move(images)}, {"undeclared", std::move(untraced)}});
   }
@@ -195,15 +205,17 @@ std::string lineage_json(const std::vector<LineageReport>& reports, const Source
 std::vector<std::string> box_lines(const Ancestry& image) {
   constexpr std::size_t short_digest = std::string_view("sha256:").size() + 12;
   std::vector<std::string> lines;
-  for (const auto& [label, value] : image::facts_of(image))
+  for (const auto& [label, value] : image::facts_of(image)) {
     lines.push_back(label + ": " + (label == "digest" ? value.substr(0, short_digest) : value));
+  }
   return lines;
 }
 
 diagram::Node lineage_node(schema::BlockType kind, const std::string& name, std::vector<std::string> lines,
                            const std::vector<Suppressed>& suppressed) {
-  for (const auto& entry : suppressed)
+  for (const auto& entry : suppressed) {
     lines.push_back(fmt::format("allow {}: {}", diagnostics::code_text(entry.by.code), entry.by.reason));
+  }
   lines.erase(std::unique(lines.begin(), lines.end()), lines.end());
   constexpr std::string_view official = "docker.io/library/";  // It would take up half of the box.
   return {.kind = kind,
@@ -225,7 +237,7 @@ diagram::Picture lineage_picture(const LineageReport& report) {
                                        box_lines(image), image.suppressed));
   }
   std::set<diagram::Edge> edges;
-  for (const auto& [name, image] : report.lineage.images)
+  for (const auto& [name, image] : report.lineage.images) {
     for (const auto& parent : image.parents) {
       const auto [to, is_new] = indices.emplace(parent.name, drawn.nodes.size());
       if (is_new) drawn.nodes.push_back(lineage_node(BlockType::base, parent.name, {"the empty image"}, {}));
@@ -233,9 +245,11 @@ diagram::Picture lineage_picture(const LineageReport& report) {
       edges.insert({indices.at(name), to->second,
                     is_base ? diagram::Dependency::extends : diagram::Dependency::needs});
     }
+  }
   drawn.edges.assign(edges.begin(), edges.end());
-  for (const auto& [name, suppressed] : report.lineage.untraced)
+  for (const auto& [name, suppressed] : report.lineage.untraced) {
     drawn.nodes.push_back(lineage_node(BlockType::app, name, {"runs undeclared images"}, suppressed));
+  }
   return drawn;
 }
 

@@ -54,24 +54,28 @@ int run_lock(const Options& options, Environment& environment) {
   const auto first = compile_project(*project, compile_only, environment);
   if (const auto vendored =
           pin::vendor_git_packages(*project, first->compilation, pin_settings(options), environment);
-      !vendored)
+      !vendored) {
     return report_fatal(vendored.failure().message, environment);
+  }
   bool has_new_pins = false, has_new_id = false;
   const int status = update_lock(*project, options, environment, [&](const auto& lock, const auto& previous) {
-    for (const auto& [image, count] : lock.rebuilds)
-      if (std::ranges::count(options.refresh, image) > 0 && !options.quiet)
+    for (const auto& [image, count] : lock.rebuilds) {
+      if (std::ranges::count(options.refresh, image) > 0 && !options.quiet) {
         environment.out << fmt::format(
             "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
             image);
+      }
+    }
     has_new_pins =
         lock.bases != previous.bases || lock.debs != previous.debs || lock.addresses != previous.addresses;
     has_new_id = previous.project_id.empty();
     const int saved = save_lock(*project, pin::with_project_id(lock), previous, options, environment);
     return saved != exit_success ? saved : report_provenance(*project, options, environment);
   });
-  if (status == exit_success && (has_new_pins || has_new_id) && !options.quiet)
+  if (status == exit_success && (has_new_pins || has_new_id) && !options.quiet) {
     environment.out << fmt::format("run `herdc build` to use the new {}\n",
                                    has_new_pins ? "pins" : "project ID");
+  }
   return status;
 }
 

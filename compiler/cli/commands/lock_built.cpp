@@ -16,11 +16,13 @@ int run_lock_built(const Options& options, Environment& environment) {
   if (!project) return exit_fatal;
   const auto run = compile_project(*project, options, environment);
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
-  for (auto& cluster : run->compilation.clusters)
+  for (auto& cluster : run->compilation.clusters) {
     if (const auto hashed =
             image::hash_checkout(cluster.model, cluster.graph, *project->files, cluster.images);
-        !hashed)
+        !hashed) {
       return report_fatal(hashed.failure().message, environment);
+    }
+  }
   const auto& c = run->compilation;
   auto lock = pin::with_project_id(c.lowered.lock);
   const auto directory = output_directory(*project, options);
@@ -35,17 +37,20 @@ int run_lock_built(const Options& options, Environment& environment) {
     logins.add(cluster.model);
     if (const auto recorded =
             pin::record_builds(cluster, directory, *run, lock, logins, read_settings(options), environment);
-        !recorded)
+        !recorded) {
       return report_fatal(recorded.failure().message, environment);
+    }
   }
-  if (!any)
+  if (!any) {
     return report_fatal(fmt::format("no generated directory in `{}` contains {}; run images/build.sh first",
                                     directory, output::builds_name),
                         environment);
+  }
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
   const auto status = save_lock(*project, lock, c.lock, options, environment);
-  if (status == exit_success && lock != c.lock && environment.terminal && !options.quiet)
+  if (status == exit_success && lock != c.lock && environment.terminal && !options.quiet) {
     environment.err << "next: run `herdc build`, and commit herd.lock with the generated files\n";
+  }
   return status;
 }
 

@@ -16,17 +16,20 @@ namespace {
 /// Replaces each number with `0`, so that "16.4-alpine" is comparable with "17.10-alpine" but not with "17".
 std::string shape_of(std::string_view tag) {
   std::string shape;
-  for (const char c : tag)
-    if (const bool is_digit = c >= '0' && c <= '9'; !is_digit || !shape.ends_with('0'))
+  for (const char c : tag) {
+    if (const bool is_digit = c >= '0' && c <= '9'; !is_digit || !shape.ends_with('0')) {
       shape += is_digit ? '0' : c;
+    }
+  }
   return shape;
 }
 
 /// Returns the latest of `tags` that has the shape of `current` and starts with `prefix`, or else `current`.
 std::string latest_tag(const std::vector<std::string>& tags, std::string current, std::string_view prefix) {
   const auto shape = shape_of(current);
-  for (const auto& tag : tags)
+  for (const auto& tag : tags) {
     if (tag.starts_with(prefix) && shape_of(tag) == shape && natural_less(current, tag)) current = tag;
+  }
   return current;
 }
 
@@ -37,8 +40,9 @@ class OutdatedReport {
   void add_image(const dockerfile::ImageName& name, const std::string& pinned, RegistryLogins& logins) {
     const auto state = pin::query_tag(name, logins, environment_);
     if (!state) return fail(name.text(), state.failure());
-    if (!pinned.empty() && state->digest != pinned)
+    if (!pinned.empty() && state->digest != pinned) {
       add(name.text(), fmt::format("digest {:.19}", state->digest), "herdc lock --refresh " + name.text());
+    }
     add_tags(name.text(), name.tag, state->tags);
   }
 
@@ -46,8 +50,9 @@ class OutdatedReport {
     const auto commits = platform::list_tags(pin.url, environment_);
     if (!commits) return fail(pin.url, commits.failure());
     const auto name = fmt::format("{} {}", root, pin.tag);
-    if (const auto found = commits->find(pin.tag); found != commits->end() && found->second != pin.commit)
+    if (const auto found = commits->find(pin.tag); found != commits->end() && found->second != pin.commit) {
       add(name, fmt::format("commit {:.12}", found->second), "herdc lock --refresh " + root);
+    }
     const auto tags = *commits | std::views::keys;
     add_tags(name, pin.tag, {tags.begin(), tags.end()});
   }
@@ -98,16 +103,18 @@ int run_lock_outdated(const Options& options, Environment& environment) {
     if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
     for (const auto& cluster : run->compilation.clusters) {
       logins.add(cluster.model);
-      for (const auto& use : image::third_party_images(cluster.model))
+      for (const auto& use : image::third_party_images(cluster.model)) {
         if (use.name.digest.empty()) images.emplace(use.name.text(), use);
+      }
     }
   }
   OutdatedReport report(environment);
   for (const auto& [reference, use] : images) report.add_image(use.name, use.digest, logins);
   // Only the packages in the source are queried, because other URLs in herd.lock have not been validated.
   const auto& compilation = check.runs.front()->compilation;
-  for (const auto& [root, wanted] : compilation.program.git_packages)
+  for (const auto& [root, wanted] : compilation.program.git_packages) {
     report.add_package(root, compilation.lock.git_packages.at(root));
+  }
   return report.finish();
 }
 

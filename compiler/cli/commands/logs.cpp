@@ -36,7 +36,7 @@ class LogFinder {
     }
     std::vector<LogSource> sources;
     std::string on_mesos;
-    for (const auto& launcher : topology::launchers_of(model_))
+    for (const auto& launcher : topology::launchers_of(model_)) {
       for (const auto id : launcher.workloads) {
         names.push_back(model_[id].name);
         if (model_[id].name != name_ && model_[id].path != name_) continue;
@@ -51,9 +51,11 @@ class LogFinder {
         if (!source) return source.failure();
         sources.push_back(*source);
       }
-    if (sources.empty() && on_mesos.empty())
+    }
+    if (sources.empty() && on_mesos.empty()) {
       return Failure{fmt::format("unknown service, app or job `{}`; {}", name_,
                                  suggest(name_, names, "possible values are").text)};
+    }
     if (sources.empty()) return Failure{on_mesos};
     if (!on_mesos.empty()) environment_.err << "note: " << on_mesos << "\n";
     return sources;
@@ -81,18 +83,20 @@ class LogFinder {
   }
 
   Result<std::vector<LogSource>> of_service(const deploy::Deployment::Service& service) const {
-    if (model::ServiceView(model_[service.id]).log().driver() == "none")
+    if (model::ServiceView(model_[service.id]).log().driver() == "none") {
       return Failure{fmt::format("`{}` has no logs, because its logging driver is `none`", name_)};
+    }
     const auto hosts = narrow(service.hosts, name_);
     if (!hosts) return hosts.failure();
     std::vector<LogSource> sources;
-    for (const auto& replica : remote_.scope().cluster.services)
+    for (const auto& replica : remote_.scope().cluster.services) {
       for (const auto& host : *hosts) {
         if (replica.name != name_ && replica.replica_of != name_) break;
         sources.push_back(
             {host, deploy::logs_command(remote_.scope().cluster, model_, replica.name, host, log_options()),
              replica.name == name_ ? "" : replica.name});
       }
+    }
     return sources;
   }
 
@@ -141,8 +145,9 @@ int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
         const auto result = remote.transport().run(hosts[host], sources[i].command);
         if (result && result->exit_code == 0) return;
         succeeded = false;
-        if (platform::InterruptCounter::count() == 0)
+        if (platform::InterruptCounter::count() == 0) {
           remote.emit({Type::error, host, "", result ? "cannot read the logs" : result.failure().message});
+        }
       });
   return Remote::exit_status(succeeded);
 }

@@ -9,9 +9,10 @@ namespace herdc::cli {
 int run_lsp(const Options&, Environment& environment) {
   auto input = platform::open_stream("-");
   if (!input) return report_fatal(input.failure().message, environment);
-  if (platform::input_is_terminal())
+  if (platform::input_is_terminal()) {
     environment.err
         << "herdc lsp is started by an editor; see docs/how-to/editors.md. Press Ctrl-D to exit.\n";
+  }
   // An editor sends the request that follows an edit at once, and its answer must not wait for the
   // diagnostics.
   constexpr std::chrono::milliseconds delay{3};

@@ -20,15 +20,20 @@ using deploy::Maintenance;
 /// Fails unless each of `names` is that of a service, a proxy or an app.
 Status check_workload_names(const deploy::Deployment& cluster, const std::vector<std::string>& names) {
   std::vector<std::string> known;
-  for (const auto& service : cluster.services)
+  for (const auto& service : cluster.services) {
     if (!service.job && service.replica_of.empty()) known.push_back(service.name);
-  for (const auto& launcher : cluster.launchers)
-    for (const auto& [name, workload] : launcher.workloads)
+  }
+  for (const auto& launcher : cluster.launchers) {
+    for (const auto& [name, workload] : launcher.workloads) {
       if (!workload.is_job) known.push_back(name);
-  for (const auto& name : names)
-    if (std::ranges::count(known, name) == 0)
+    }
+  }
+  for (const auto& name : names) {
+    if (std::ranges::count(known, name) == 0) {
       return Failure{fmt::format("unknown service, proxy or app `{}`; {}", name,
                                  suggest(name, known, "possible values are").text)};
+    }
+  }
   return success();
 }
 
@@ -38,8 +43,9 @@ Result<deploy::Names> find_targets(const Remote& remote, const std::vector<std::
   const auto selected = remote.find_hosts(patterns, option);
   if (!selected) return selected;
   deploy::Names targets;
-  for (const auto& host : remote.scope().cluster.hosts)
+  for (const auto& host : remote.scope().cluster.hosts) {
     if (!host.is_retired && selected->contains(host.name)) targets.insert(host.name);
+  }
   if (targets.empty()) return Failure{"no selected host is a machine or an agent in service"};
   return targets;
 }
@@ -85,15 +91,17 @@ Result<Maintenance> describe_maintenance(Maintenance::Kind kind, const std::vect
   const auto& given = options.remote;
   if (const auto known =
           check_workload_names(remote.scope().cluster, deploy::concat({given.only, given.tolerated}));
-      !known)
+      !known) {
     return known.failure();
+  }
   const auto targets =
       kind == Maintenance::Kind::restart
           ? deploy::Names{}
           : find_targets(remote, patterns, kind == Maintenance::Kind::reboot ? "--limit" : "HOST");
   if (!targets) return targets.failure();
-  if (!std::ranges::includes(remote.scope().hosts, *targets))
+  if (!std::ranges::includes(remote.scope().hosts, *targets)) {
     return Failure{"`--limit` leaves out one of the named hosts"};
+  }
   return Maintenance{kind,          *targets,      {given.tolerated.begin(), given.tolerated.end()},
                      given.upgrade, own_machine(), given.only_outdated};
 }
@@ -115,8 +123,9 @@ int run_undrain(const Options& options, Environment& environment) {
 }
 
 int run_reboot(const Options& options, Environment& environment) {
-  if (const auto status = require_confirmable(options); !status)
+  if (const auto status = require_confirmable(options); !status) {
     return report_fatal(status.failure().message, environment);
+  }
   // --limit selects the hosts to reboot. The scope keeps all hosts, because their health and proxies matter.
   auto unlimited = options;
   unlimited.remote.hosts.clear();

@@ -67,12 +67,13 @@ herdc explain HERD3001
 std::string escaped(std::string_view text) {
   std::string result;
   for (const char c : text) {
-    if (c == '\\')
+    if (c == '\\') {
       result += "\\e";
-    else if (c == '-')
+    } else if (c == '-') {
       result += "\\-";
-    else
+    } else {
       result += c;
+    }
   }
   return result.starts_with('.') || result.starts_with('\'') ? "\\&" + result : result;
 }
@@ -93,8 +94,9 @@ std::string section(const CommandUsage& command) {
   auto text = fmt::format(".SS herdc {}\n{}\n", command.name, escaped(command.summary));
   for (const auto& option : command.options) {
     text += fmt::format(".TP\n{}\n{}\n", heading(option), escaped(option.summary));
-    if (!mentions_all(option.summary, option.words))
+    if (!mentions_all(option.summary, option.words)) {
       text += escaped(fmt::format("({})\n", join(option.words, ", ")));
+    }
   }
   return text;
 }

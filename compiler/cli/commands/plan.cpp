@@ -25,7 +25,7 @@ using tools::Traced;
 std::optional<Project> open_baseline(const Project& project, const Options& options, Notes& notes,
                                      Environment& environment) {
   Project baseline{options.from, project.entry, nullptr};
-  if (!options.from.empty())
+  if (!options.from.empty()) {
     if (auto files = platform::open_working_tree(options.from, environment)) {
       if (options.from.find('/') == std::string::npos &&
           !platform::commit_id(project.root, options.from, environment).empty()) {
@@ -38,6 +38,7 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
       baseline.files = std::move(*files);
       return baseline;
     }
+  }
   baseline.root = project.root;
   if (!options.has_from && platform::has_no_history(project.root, environment)) {
     notes.push_back(
@@ -65,18 +66,21 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
                   Environment& environment) {
   std::set<std::string> added;
   const auto add_if_new = [&](const std::string& path) {
-    if (!path.starts_with(standard_prefix) && baseline.files->status(path).kind == FileKind::missing)
+    if (!path.starts_with(standard_prefix) && baseline.files->status(path).kind == FileKind::missing) {
       added.insert(path);
+    }
   };
   for (const auto& cluster : now.compilation.clusters) {
     for (const auto& file : cluster.model.files) add_if_new(file.path);
-    for (const auto& [id, context] : cluster.model.source_contexts)
+    for (const auto& [id, context] : cluster.model.source_contexts) {
       for (const auto& entry : context->entries) add_if_new(join_path(context->directory, entry.path));
+    }
   }
   const auto ignored = platform::ignored_files(project.root, added, environment);
-  if (!ignored.empty())
+  if (!ignored.empty()) {
     notes.push_back(fmt::format("git ignores {}, so other checkouts will build differently",
                                 backend::abbreviated_list(ignored)));
+  }
 }
 
 bool changes_something(const std::vector<diff::ClusterPlan>& cluster_plans) {
@@ -110,9 +114,10 @@ std::vector<diagnostics::Diagnostic> errors_of(const CompiledProject& run) {
 std::vector<diff::Finding> to_findings(const std::vector<diagnostics::Diagnostic>& list,
                                        const CompiledProject& run) {
   std::vector<diff::Finding> findings;
-  for (const auto& found : list)
+  for (const auto& found : list) {
     findings.push_back({code_text(found.code), is_error(found.code.severity) ? "error" : "warning",
                         run.compilation.sources.place(found.span), found.message, found.hints});
+  }
   return findings;
 }
 
@@ -128,11 +133,13 @@ std::vector<diff::Finding> all_findings(const CompiledProject& before, const Com
 
 void show_plan_diagnostics(const CompiledProject& run, const Options& options, Environment& environment) {
   diagnostics::Quota quota(options.limits.errors);
-  for (const auto& one : plan_diagnostics(run))  // these cannot be suppressed
-    if (quota.admit(one))
+  for (const auto& one : plan_diagnostics(run)) {  // these cannot be suppressed
+    if (quota.admit(one)) {
       environment.err << diagnostics::render_text(one, run.compilation.sources,
                                                   text_style(options, environment, run.root))
                       << fmt::format("run `herdc explain {}` for details\n\n", code_text(one.code));
+    }
+  }
   environment.err << quota.summary();
 }
 
@@ -142,19 +149,21 @@ int run_plan(const Options& options, Environment& environment) {
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   if (project->files->status(project->entry).kind == FileKind::missing &&
-      !platform::commit_id(project->root, options.file, environment).empty())
+      !platform::commit_id(project->root, options.file, environment).empty()) {
     return report_fatal(
         fmt::format("`{0}` is a git revision, not a file; did you mean `herdc plan --from {0}`?",
                     options.file),
         environment);
+  }
   Notes notes;
   auto baseline = open_baseline(*project, options, notes, environment);
   if (!baseline) return exit_fatal;
   const auto settings = settings_of(options, environment);
   auto now = trace(*project, settings);
   if (now.run->sink.has_errors()) {
-    if (options.format != "text")
+    if (options.format != "text") {
       environment.out << show({{}, notes, to_findings(errors_of(*now.run), *now.run)}, options.format);
+    }
     return show_diagnostics(*now.run, options, environment);
   }
   auto before = compile_baseline(*baseline, options.from, settings, *now.run, notes);
@@ -166,14 +175,16 @@ int run_plan(const Options& options, Environment& environment) {
                         environment);
   }
   for (const auto& status :
-       {hash_contexts(*baseline, *before.run, true), hash_contexts(*project, *now.run, false)})
+       {hash_contexts(*baseline, *before.run, true), hash_contexts(*project, *now.run, false)}) {
     if (!status) return report_fatal(status.failure().message, environment);
+  }
   const auto cluster_plans = compare(before, now, options.changeable_volumes);
   environment.out << show({cluster_plans, notes, all_findings(*before.run, *now.run)}, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_plan_diagnostics(*run, options, environment);
   const int code = exit_code_of(*now.run);
-  for (auto* side : {&before, &now})
+  for (auto* side : {&before, &now}) {
     environment.retained.push_back(std::make_shared<Traced>(std::move(*side)));
+  }
   return code == exit_success && options.exit_code && changes_something(cluster_plans) ? exit_findings : code;
 }
 

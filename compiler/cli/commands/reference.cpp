@@ -50,8 +50,9 @@ Value describe(const schema::BlockTypeInfo& shape) {
 
 Value describe_all(bool kinds) {
   Value::Object block_types;
-  for (const auto& shape : schema::all_block_types())
+  for (const auto& shape : schema::all_block_types()) {
     if (shape.is_kind == kinds) block_types.emplace(shape.name, describe(shape));
+  }
   return block_types;
 }
 
@@ -89,17 +90,20 @@ std::string sentence(std::string_view doc) {
 
 std::string summary_of(const BlockTypeInfo& shape) {
   auto text = sentence(shape.doc);
-  if (!shape.short_form.empty())
+  if (!shape.short_form.empty()) {
     text += fmt::format(" A single value is shorthand for `{}`.", shape.short_form);
+  }
   return text;
 }
 
 /// Returns the block types in schema order, declarations before records.
 std::vector<const BlockTypeInfo*> sorted_block_types() {
   std::vector<const BlockTypeInfo*> block_types;
-  for (const bool declares : {true, false})
-    for (const auto& shape : schema::all_block_types())
+  for (const bool declares : {true, false}) {
+    for (const auto& shape : schema::all_block_types()) {
       if (shape.is_kind == declares) block_types.push_back(&shape);
+    }
+  }
   return block_types;
 }
 
@@ -133,11 +137,13 @@ listed is supported wherever its record is. An engine may also reject individual
 /// Returns the backends of the engines that run declarations of `kind`.
 std::vector<const backend::Backend*> engines_for(schema::BlockType kind) {
   std::vector<const backend::Backend*> engines;
-  for (const auto& one : backend::all())
+  for (const auto& one : backend::all()) {
     if (one.engine != nullptr &&
         backend::support_of(*one.engine, *schema::find_field(kind, "image")).fidelity !=
-            Fidelity::unsupported)
+            Fidelity::unsupported) {
       engines.push_back(&one);
+    }
+  }
   return engines;
 }
 
@@ -152,18 +158,21 @@ void collect_fields(schema::BlockType shape, std::vector<const Field*>& found) {
     if (std::ranges::count(found, &field) > 0) return;
     found.push_back(&field);
     const auto& type = field.type.element.empty() ? field.type : field.type.element.front();
-    for (const auto inner : type.shapes)
+    for (const auto inner : type.shapes) {
       if (!schema::info(inner).is_kind || inner == schema::BlockType::volume ||
-          inner == schema::BlockType::secret)
+          inner == schema::BlockType::secret) {
         collect_fields(inner, found);
+      }
+    }
   }
 }
 
 std::string matrix(schema::BlockType kind) {
   const auto engines = engines_for(kind);
   std::string head = "| field |", rule = "|---|", rows, notes;
-  for (const auto* engine : engines)
+  for (const auto* engine : engines) {
     head += fmt::format(" {} |", schema::traits_of(engine->name).title), rule += "---|";
+  }
   std::vector<const Field*> fields;
   collect_fields(kind, fields);
   for (const auto* field : fields) {
@@ -176,9 +185,10 @@ std::string matrix(schema::BlockType kind) {
       const auto support = backend::support_of(*engine->engine, field->id);
       cells += fmt::format(" {} |", support_word(support.fidelity));
       is_listed |= support.fidelity != Fidelity::exact;
-      if (support.fidelity == Fidelity::approximate)
+      if (support.fidelity == Fidelity::approximate) {
         notes +=
             fmt::format("- `{}` on {}: {}.\n", name, schema::traits_of(engine->name).title, support.note);
+      }
     }
     if (is_listed) rows += fmt::format("| `{}` |{}\n", name, cells);
   }
@@ -196,8 +206,9 @@ std::string markdown_page() {
 
 std::string list() {
   std::string text;
-  for (const auto* shape : sorted_block_types())
+  for (const auto* shape : sorted_block_types()) {
     text += fmt::format("{:<15}{}{}\n", shape->name, shape->is_kind ? "" : "(record) ", shape->doc);
+  }
   return text +
          "\nRun `herdc reference KIND` to list the fields of a block, or `herdc reference KIND.FIELD` for "
          "details.\nRun `herdc reference std` to list the standard library.\n";
@@ -217,11 +228,13 @@ std::string details(const BlockTypeInfo& shape) {
 
 /// Describes the values of `type`.
 std::string describe_values(const Type& type) {
-  if (type.form == Type::Form::list || type.form == Type::Form::map)
+  if (type.form == Type::Form::list || type.form == Type::Form::map) {
     return describe_values(type.element.front());
-  if (type.form == Type::Form::record)
+  }
+  if (type.form == Type::Form::record) {
     return fmt::format("a record; run `herdc reference {0}` for its fields",
                        schema::info(type.shapes.front()).name);
+  }
   return sema::describe_field_type(type);
 }
 
@@ -229,19 +242,21 @@ std::string details(const BlockTypeInfo& shape, const Field& field) {
   auto text =
       fmt::format("{}.{}: {}\n\n  type      {}\n", shape.name, field.name, field.doc, field.type_text);
   text += fmt::format("  values    {}\n", describe_values(field.type));
-  if (field.type.form == Type::Form::map)
+  if (field.type.form == Type::Form::map) {
     text += fmt::format("  keys      {}\n", sema::describe_scalar_type(field.type.key));
+  }
   if (!field.fallback.empty()) text += fmt::format("  default   {}\n", field.fallback);
   text += fmt::format("  required  {}\n", field.is(schema::required) ? "yes" : "no");
   text +=
       fmt::format("  per host  {}\n", field.is(schema::varies) ? "yes (values may refer to `host`)" : "no");
-  if (shape.shape == schema::BlockType::app || shape.shape == schema::BlockType::job)
+  if (shape.shape == schema::BlockType::app || shape.shape == schema::BlockType::job) {
     for (const auto* engine : engines_for(shape.shape)) {
       const auto support = backend::support_of(*engine->engine, field.id);
       text += fmt::format("  on {}: {}{}\n", schema::traits_of(engine->name).title,
                           support_word(support.fidelity),
                           support.note.empty() ? "" : fmt::format(" ({})", support.note));
     }
+  }
   return text;
 }
 
@@ -279,9 +294,10 @@ int show(const std::string& word, Environment& environment) {
   if (found == block_types.end()) return report_unknown(name, "block type", names, environment);
   if (dot == std::string::npos) return environment.out << details(**found), exit_success;
   const auto field = schema::find_field((*found)->shape, word.substr(dot + 1));
-  if (!field)
+  if (!field) {
     return report_unknown(word.substr(dot + 1), name + " field", schema::field_names((*found)->shape),
                           environment);
+  }
   environment.out << details(**found, schema::info(*field));
   return exit_success;
 }
@@ -289,9 +305,10 @@ int show(const std::string& word, Environment& environment) {
 }  // namespace
 
 int run_reference(const Options& options, Environment& environment) {
-  if (options.markdown && options.words == std::vector<std::string>{"std"})
+  if (options.markdown && options.words == std::vector<std::string>{"std"}) {
     return environment.out << tools::library_markdown(tools::read_library(pipeline::standard_library())),
            exit_success;
+  }
   if (options.markdown) return environment.out << markdown_page(), exit_success;
   if (options.json) return environment.out << reference_json(), exit_success;
   if (options.words.empty()) return environment.out << list(), exit_success;

@@ -10,11 +10,14 @@ namespace {
 
 std::vector<std::string> job_names(const deploy::Deployment& cluster) {
   std::vector<std::string> jobs;
-  for (const auto& service : cluster.services)
+  for (const auto& service : cluster.services) {
     if (service.job) jobs.push_back(service.name);
-  for (const auto& launcher : cluster.launchers)
-    for (const auto& [name, workload] : launcher.workloads)
+  }
+  for (const auto& launcher : cluster.launchers) {
+    for (const auto& [name, workload] : launcher.workloads) {
       if (workload.is_job) jobs.push_back(name);
+    }
+  }
   return jobs;
 }
 
@@ -30,11 +33,12 @@ int run_job(const Options& options, Environment& environment) {
   return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
     using Type = deploy::Event::Type;
     const auto& job = options.remote.service;
-    if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0)
+    if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0) {
       return report_fatal(
           fmt::format("unknown job `{}`; {}", job,
                       jobs.empty() ? "the cluster has none" : suggest(job, jobs, "the jobs are").text),
           environment);
+    }
     const auto hosts = remote.hosts();
     const auto* service = remote.scope().cluster.find_service(job);
     const auto host = service == nullptr ? "" : service->hosts.front();
@@ -46,13 +50,15 @@ int run_job(const Options& options, Environment& environment) {
       deploy::append_entry(hosts, host, entry, remote.emit);
     }
     const auto answer = hosts.run_job(job, options.remote.arguments, options.dry_run);
-    if (!options.dry_run)
+    if (!options.dry_run) {
       deploy::append_entry(hosts, host, deploy::end_entry(entry, answer.ok()), remote.emit);
-    if (answer.ok())
+    }
+    if (answer.ok()) {
       remote.emit({Type::output, "", job, answer.log});
-    else
+    } else {
       remote.emit(
           {Type::error, "", "", fmt::format("job {} {}", job, describe_failure(answer)), {answer.reason()}});
+    }
     return Remote::exit_status(answer.ok());
   });
 }

@@ -34,8 +34,9 @@ json::Value object(const std::string& cluster, const std::vector<Loss>& losses,
                    const std::vector<checks::Risk>& risks) {
   json::Value::Array list, apps;
   for (const auto& loss : losses) list.push_back(object(loss));
-  for (const auto& [app, reason] : risks)
+  for (const auto& [app, reason] : risks) {
     apps.push_back(json::Value::Object{{"app", app}, {"reason", reason}});
+  }
   return json::Value::Object{{"name", cluster}, {"losses", list}, {"risks", apps}};
 }
 
@@ -64,12 +65,14 @@ std::string title_of(const Loss& loss) {
 /// per failure.
 Names titles_of(const FailureRow& row, const std::vector<const Loss*>& losses) {
   std::set<std::string, NaturalLess> units;
-  for (const auto* loss : losses)
+  for (const auto* loss : losses) {
     for (const auto& name : row.racks > 0 ? loss->racks : loss->machines) units.insert(name);
+  }
   const bool mixed = row.racks > 0 && row.racks < row.size;
-  if (losses.size() > 1 && !mixed && losses.size() == binomial(units.size(), row.size))
+  if (losses.size() > 1 && !mixed && losses.size() == binomial(units.size(), row.size)) {
     return {fmt::format("any {} of {}{}", row.size, row.racks > 0 ? "the racks " : "",
                         enumerate({units.begin(), units.end()}))};
+  }
   Names titles;
   for (const auto* loss : losses) titles.push_back(title_of(*loss));
   return titles;
@@ -104,23 +107,28 @@ void add_row(std::string& table, const std::string& title, const FailureRow& row
   add("stops", row.lost), add("no quorum", row.no_majority), add("cut off", row.cut_off);
   const auto left = wrapped(title, first_column);
   right.resize(std::max(left.size(), right.size()));
-  for (std::size_t i = 0; i < right.size(); ++i)
+  for (std::size_t i = 0; i < right.size(); ++i) {
     add_line(table, i < left.size() ? left[i] : "", right[i].first, right[i].second);
+  }
 }
 
 std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
   LossRows rows;
-  for (const auto& loss : losses)
-    if (loss.is_minimal)
+  for (const auto& loss : losses) {
+    if (loss.is_minimal) {
       rows[{loss.machines.size() + loss.racks.size(), loss.racks.size(), loss.lost, loss.no_majority,
             loss.cut_off}]
           .push_back(&loss);
-  if (rows.empty())
+    }
+  }
+  if (rows.empty()) {
     return fmt::format("all services survive the failure of any {} of the hosts and racks\n", most);
+  }
   std::string table;
   add_line(table, "FAILURE", "EFFECT", "AFFECTED");
-  for (const auto& [row, same] : rows)
+  for (const auto& [row, same] : rows) {
     for (const auto& title : titles_of(row, same)) add_row(table, title, row);
+  }
   return table + "Larger combinations with no additional effect are omitted.\n";
 }
 
@@ -155,9 +163,10 @@ int show_json(const CompiledProject& run, std::size_t most, Environment& environ
 }  // namespace
 
 int run_survive(const Options& options, Environment& environment) {
-  if (options.format != "text" && options.format != "json")
+  if (options.format != "text" && options.format != "json") {
     return report_fatal(fmt::format("--survive supports the formats text and json, not {}", options.format),
                         environment);
+  }
   const auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   const auto run = compile_project(*project, options, environment);

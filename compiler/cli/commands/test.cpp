@@ -13,8 +13,9 @@ namespace {
 
 std::string indented(std::string_view text) {
   std::string result;
-  for (const auto& line : split(text, "\n"))
+  for (const auto& line : split(text, "\n")) {
     if (!line.empty()) result += fmt::format("      {}\n", line);
+  }
   return result;
 }
 
@@ -44,9 +45,11 @@ int run_test(const Options& options, Environment& environment) {
   if (!project) return exit_fatal;
   const auto tests = tools::run_tests(inputs_for(*project, *project->files, options), options.today);
   const auto& results = tests.results;
-  if (results.empty())  // errors would otherwise go unnoticed
-    if (const auto run = compile_project(*project, options, environment); run->sink.has_errors())
+  if (results.empty()) {  // errors would otherwise go unnoticed
+    if (const auto run = compile_project(*project, options, environment); run->sink.has_errors()) {
       return show_diagnostics(*run, options, environment);
+    }
+  }
   environment.out << (options.format == "junit" ? tools::junit(results)
                                                 : render_results(tests, options.quiet));
   const bool success =

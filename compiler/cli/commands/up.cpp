@@ -30,8 +30,9 @@ std::string checkout_id(const Project& project) {
 Result<fs::path> state_directory(const Project& project, const Environment& environment) {
   fs::path base = environment.variable("XDG_STATE_HOME").value_or("");
   if (!base.is_absolute()) base = fs::path(environment.variable("HOME").value_or("")) / ".local/state";
-  if (!base.is_absolute())
+  if (!base.is_absolute()) {
     return Failure{"set HOME or XDG_STATE_HOME to a directory for the Compose project"};
+  }
   return base / "herdc" / checkout_id(project);
 }
 
@@ -39,17 +40,21 @@ Result<fs::path> state_directory(const Project& project, const Environment& envi
 Status write_files(const artifact::Tree& files, const fs::path& directory) try {
   fs::create_directories(directory);
   fs::permissions(directory, fs::perms::owner_all);
-  if (fs::exists(directory / "images"))
-    for (const auto& entry : fs::directory_iterator(directory / "images"))
+  if (fs::exists(directory / "images")) {
+    for (const auto& entry : fs::directory_iterator(directory / "images")) {
       if (entry.path().filename() != "built.json") fs::remove_all(entry.path());
+    }
+  }
   for (const auto& [name, file] : files.artifacts) {
     const auto path = directory / name;
     fs::create_directories(path.parent_path());
     // The users in containers need access whatever the umask is.
-    for (auto parent = path.parent_path(); parent != directory; parent = parent.parent_path())
+    for (auto parent = path.parent_path(); parent != directory; parent = parent.parent_path()) {
       fs::permissions(parent, fs::perms{0755});
-    if (!name.starts_with("config/") || !fs::exists(path))
+    }
+    if (!name.starts_with("config/") || !fs::exists(path)) {
       if (auto written = platform::replace_file(path.string(), file.bytes); !written) return written;
+    }
     fs::permissions(path, file.executable ? fs::perms{0755} : fs::perms{0644});
   }
   return success();
@@ -68,9 +73,11 @@ Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> so
   const auto secrets = deploy::resolve_secrets(sources, settings, environment);
   if (!secrets) return secrets.failure();
   fs::create_directory(directory / "secrets", directory);
-  for (const auto& [name, value] : *secrets)
-    if (auto written = platform::replace_file(directory / "secrets" / (".vault-" + name), value); !written)
+  for (const auto& [name, value] : *secrets) {
+    if (auto written = platform::replace_file(directory / "secrets" / (".vault-" + name), value); !written) {
       return written;
+    }
+  }
   return success();
 }
 
@@ -81,11 +88,12 @@ backend::Input input_of(const pipeline::Compilation& compilation, const pipeline
 /// Returns whether herd.lock lacks something that the compilation or a local container needs. A pin whose
 /// error is suppressed is not needed if only the schedulers and the hosts use it.
 bool needs_lock(CompiledProject& run, const Options& options) {
-  if (run.sink.has_errors())
+  if (run.sink.has_errors()) {
     return std::ranges::any_of(run.sink.sorted(), [](const auto& diagnostic) {
       return diagnostic.code.number == catalog::missing_pin.code.number ||
              diagnostic.code.number == catalog::unlocked_package.code.number;
     });
+  }
   const auto selected = select_cluster(run.compilation, options);
   return selected && local::lacks_pins(input_of(run.compilation, **selected));
 }
@@ -121,8 +129,9 @@ int run_up(const Options& options, Environment& environment) {
                                      options.local.port);
   environment.err << "Differences from production:\n"
                      "  - All containers share one network, and ports are published only on 127.0.0.1.\n";
-  for (const auto& difference : local.differences)
+  for (const auto& difference : local.differences) {
     environment.err << fmt::format("  - {}\n", printable(difference));
+  }
   if (local.containers == 0) return report_fatal("the cluster has nothing that can run locally", environment);
   if (options.local.print) {
     environment.out << local.files.artifacts.at(local::compose_file).bytes;
@@ -132,13 +141,15 @@ int run_up(const Options& options, Environment& environment) {
   if (!state) return report_fatal(state.failure().message, environment);
   const auto directory = *state / cluster.tree.name;
   auto written = write_files(local.files, directory);
-  if (written)
+  if (written) {
     written =
         write_vault_secrets(local.vault_secrets, directory, secret_settings(*project, options), environment);
+  }
   if (!written) return report_fatal(written.failure().message, environment);
   std::vector<std::string> words{"up", fs::canonical(project->root).string()};
-  if (const auto& network = options.remote.build_network; !network.empty())
+  if (const auto& network = options.remote.build_network; !network.empty()) {
     words.push_back("--network=" + network);
+  }
   return run_script(directory, std::move(words), environment);
 }
 
@@ -151,9 +162,11 @@ int run_down(const Options& options, Environment& environment) {
   std::vector<std::string> words{"down"};
   if (options.local.volumes) words.emplace_back("--volumes");
   std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(*state, missing))
-    if (const int status = run_script(entry.path(), words, environment); status != exit_success)
+  for (const auto& entry : fs::directory_iterator(*state, missing)) {
+    if (const int status = run_script(entry.path(), words, environment); status != exit_success) {
       return status;
+    }
+  }
   if (missing) environment.out << "Nothing to stop: `herdc up` has not run in this project.\n";
   return exit_success;
 }

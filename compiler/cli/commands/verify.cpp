@@ -39,12 +39,13 @@ Result<Trees> find_trees(const Directory& directory) {
     if (!entry) return entry.failure();
     const bool is_directory = entry->kind == FileKind::directory;
     auto below = is_directory ? directory.open_below(name) : Result<Directory>(Failure{""});
-    if (below && output::has_manifest(*below))
+    if (below && output::has_manifest(*below)) {
       found.trees.push_back(std::move(*below));
-    else if (is_directory)
+    } else if (is_directory) {
       found.others.push_back({"foreign", name + "/", "", fmt::format("it has no {}", output::manifest_name)});
-    else
+    } else {
       found.others.push_back({"foreign", name});
+    }
   }
   return found;
 }
@@ -56,9 +57,10 @@ class VerifyCommand {
 
   int run() {
     for (const auto& path : options_.directories) verify_path(path);
-    if (status_ == exit_findings)
+    if (status_ == exit_findings) {
       environment_.out << "restore modified files with `git checkout` and missing files with `herdc build`; "
                           "to keep a change, make it in the sources\n";
+    }
     return status_;
   }
 
@@ -72,9 +74,10 @@ class VerifyCommand {
     if (output::has_manifest(*directory)) return verify(*directory);
     const auto found = find_trees(*directory);
     if (!found) return fail(found.failure().message);
-    if (found->trees.empty())
+    if (found->trees.empty()) {
       return fail(fmt::format("`{}` is not a generated directory: no {} found in it or its subdirectories",
                               path, output::manifest_name));
+    }
     for (const auto& tree : found->trees) verify(tree);
     show(*directory, found->others);
   }
@@ -90,11 +93,12 @@ class VerifyCommand {
     const auto& [files, deviations] = **result;
     show(tree, deviations);
     const auto name = printable(tree.display_path());
-    if (!deviations.empty())
+    if (!deviations.empty()) {
       environment_.out << fmt::format("{}: {} from the manifest\n", name,
                                       count_noun(deviations.size(), "difference"));
-    else if (!options_.quiet)
+    } else if (!options_.quiet) {
       environment_.out << fmt::format("{}: {} files match the manifest\n", name, files);
+    }
   }
 
   void show(const Directory& tree, const std::vector<Deviation>& deviations) {

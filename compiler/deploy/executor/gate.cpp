@@ -27,8 +27,9 @@ std::string find_gate_objection(const Hosts& hosts, const Traffic& traffic, cons
                                 const Step& step) {
   if (step.kind != Step::Kind::service || !step.stops) return "";
   const auto& service = *hosts.scope.cluster.find_service(step.name);
-  if (!service.has_builtin_gate || std::ranges::count(hosts.settings.service_options, "--force") > 0)
+  if (!service.has_builtin_gate || std::ranges::count(hosts.settings.service_options, "--force") > 0) {
     return "";
+  }
 
   std::map<std::string, Member> members;
   for (const auto& host : service.hosts) members[host] = {};  // so that the threads do not insert
@@ -39,13 +40,17 @@ std::string find_gate_objection(const Hosts& hosts, const Traffic& traffic, cons
   // that has become unhealthy since does not, because it may only be waiting for another member.
   const auto& own = members.at(step.host);
   if (!own.problem.empty() && step.is_urgent) return "";
-  for (const auto& [host, member] : members)
-    if (host != step.host && !member.problem.empty())
+  for (const auto& [host, member] : members) {
+    if (host != step.host && !member.problem.empty()) {
       return member.problem + "; if it is permanently lost, pass --service-option=--force";
-  for (const auto& other : stage)
+    }
+  }
+  for (const auto& other : stage) {
     if (own.is_leader && other.kind == step.kind && other.stops && !other.is_done &&
-        !members.at(other.host).is_leader)
+        !members.at(other.host).is_leader) {
       return "it is the leader, which is updated after " + other.host;
+    }
+  }
   return "";
 }
 

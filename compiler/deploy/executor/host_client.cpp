@@ -29,9 +29,10 @@ std::string probe_entry(std::string_view kind, const std::string& resource, Word
 /// host. The longest come first, because one may contain another.
 std::string redact(std::string text, const Secrets& secrets) {
   Words lines;
-  for (const auto& [name, value] : secrets)
+  for (const auto& [name, value] : secrets) {
     std::ranges::copy_if(split(value, "\n"), std::back_inserter(lines),
                          [](const auto& line) { return line.size() >= 4; });
+  }
   std::ranges::sort(lines, std::greater{}, &std::string::size);
   for (const auto& line : lines) text = replace_all(text, line, "********");
   return text;
@@ -43,8 +44,9 @@ void redact(Answer& answer, const Secrets& secrets) {
   hide(answer.log);
   for (auto& report : answer.report.lines) {
     for (auto* text : {&report.error, &report.waiting, &report.summary}) hide(*text);
-    for (auto* list : {&report.changes, &report.notes, &report.drift, &report.removals})
+    for (auto* list : {&report.changes, &report.notes, &report.drift, &report.removals}) {
       std::ranges::for_each(*list, hide);
+    }
   }
 }
 
@@ -66,8 +68,9 @@ Words concat(std::initializer_list<Words> lists) {
 }
 
 std::string Answer::reason() const {
-  for (auto line = report.lines.rbegin(); line != report.lines.rend(); ++line)
+  for (auto line = report.lines.rbegin(); line != report.lines.rend(); ++line) {
     if (const auto& text = status == status_waiting ? line->waiting : line->error; !text.empty()) return text;
+  }
   const auto text = trim(log, "\n");
   return text.empty() ? fmt::format("the script exited with status {}", status) : std::string(text);
 }
@@ -134,11 +137,12 @@ Answer Hosts::launch(const Deployment::Launcher& launcher, const Words& argument
   const auto host = scope.host_of(launcher);
   std::string output, log;
   Command command{.words = {}, .files = std::move(secrets)};
-  if (on_log)
+  if (on_log) {
     command.on_line = [&](bool is_stderr, std::string_view line) {
       (is_stderr ? log : output).append(line).append("\n");
       if (is_stderr) on_log(redact(std::string(line), secrets_));
     };
+  }
   if (launcher.is_local) {
     command.words = launch_command(launcher, concat({{"--json"}, arguments}));
     command.files.merge(launcher_files(tree_, launcher.engine));
@@ -162,22 +166,27 @@ Words Hosts::probe_commands(const std::string& host, const std::string& mode) co
     commands.push_back(
         probe_entry("service", name, concat({{"core/" + name + ".sh", mode}, service_options()})));
     if (const auto script = "core/" + name + "-members.sh";
-        mode == "--plan" && std::ranges::count(service->files, script) > 0)
+        mode == "--plan" && std::ranges::count(service->files, script) > 0) {
       commands.push_back(probe_entry("members", name, {script, mode}));
+    }
   }
-  if (const auto provision = provision_command(host); !provision.empty())
+  if (const auto provision = provision_command(host); !provision.empty()) {
     commands.push_back(probe_entry("agent", group, concat({provision, {mode}})));
-  for (const auto& launcher : scope.cluster.launchers)
-    if (scope.host_of(launcher) == host)
+  }
+  for (const auto& launcher : scope.cluster.launchers) {
+    if (scope.host_of(launcher) == host) {
       commands.push_back(probe_entry("launcher", launcher.name, launch_command(launcher, {mode})));
+    }
+  }
   return commands;
 }
 
 Answer Hosts::probe(const std::string& host, const std::string& mode, const Words& lock) const {
   auto files = mode == "--plan" ? secret_files(host_secrets(scope, hosts_.at(host))) : Files{};
   if (!is_machine(host)) {
-    for (const auto& launcher : scope.cluster.launchers)
+    for (const auto& launcher : scope.cluster.launchers) {
       if (scope.host_of(launcher) == host) return launch(launcher, {mode}, std::move(files));
+    }
     return {0};
   }
   files.merge(release_files(host));
@@ -209,15 +218,18 @@ Answer Hosts::probe_launcher(const std::string& host, const Deployment::Launcher
 
 Answer Hosts::run_job(const std::string& name, const Words& arguments, bool is_dry_run) const {
   const auto options = concat({is_dry_run ? Words{"--dry-run"} : Words{}, {"--"}, arguments});
-  if (const auto* job = scope.cluster.find_service(name); job != nullptr && job->job)
+  if (const auto* job = scope.cluster.find_service(name); job != nullptr && job->job) {
     return !scope.hosts.contains(job->hosts.front())
                ? Answer{2, {}, "--limit excludes its host"}
                : call(job->hosts.front(),
                       {concat({{"run_job", name}, options}),
                        {{"SHA256SUMS", {checksums({job->files.begin(), job->files.end()})}}}});
-  for (const auto& launcher : scope.cluster.launchers)
-    if (launcher.workloads.contains(name) && !scope.host_of(launcher).empty())
+  }
+  for (const auto& launcher : scope.cluster.launchers) {
+    if (launcher.workloads.contains(name) && !scope.host_of(launcher).empty()) {
       return run_launcher(launcher, concat({{"--run", name}, options}));
+    }
+  }
   return {2, {}, "no selected host can run the launcher of its scheduler"};
 }
 
@@ -233,8 +245,9 @@ Answer Hosts::run_launcher(const Deployment::Launcher& launcher, const Words& ar
 
 Words Hosts::claims(const std::string& host) const {
   Words names;
-  for (const auto& service : scope.cluster.services)
+  for (const auto& service : scope.cluster.services) {
     if (service.runs_on(host)) names.push_back(service.name);
+  }
   if (hosts_.at(host).is_agent) names.push_back("agent:" + hosts_.at(host).group);
   return names;
 }
@@ -258,8 +271,9 @@ Files Hosts::release_files(const std::string& host) const {
 
 Files Hosts::generated(const Names& paths, const std::string& prefix) const {
   Files files;
-  for (const auto& path : paths)
+  for (const auto& path : paths) {
     files[prefix + path] = {tree_.artifacts.at(path).bytes, tree_.artifacts.at(path).executable};
+  }
   return files;
 }
 
@@ -307,8 +321,9 @@ Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& a
 
 Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher) {
   Names names;
-  for (const auto& name : scope.workloads_of(launcher))
+  for (const auto& name : scope.workloads_of(launcher)) {
     names.merge(Names(launcher.workloads.at(name).secrets));
+  }
   return names;
 }
 
@@ -321,17 +336,20 @@ Names agent_secrets(const Scope& scope, const Deployment::Host& host) {
 Names host_secrets(const Scope& scope, const Deployment::Host& host) {
   auto names = agent_secrets(scope, host);
   for (const auto* service : scope.services_on(host.name)) names.merge(Names(service->secrets));
-  for (const auto& launcher : scope.cluster.launchers)
+  for (const auto& launcher : scope.cluster.launchers) {
     if (scope.host_of(launcher) == host.name) names.merge(launcher_secrets(scope, launcher));
+  }
   return names;
 }
 
 std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope) {
   Names names;
-  for (const auto& host : scope.cluster.hosts)
+  for (const auto& host : scope.cluster.hosts) {
     if (scope.hosts.contains(host.name)) names.merge(host_secrets(scope, host));
-  for (const auto& launcher : scope.cluster.launchers)
+  }
+  for (const auto& launcher : scope.cluster.launchers) {
     if (!scope.host_of(launcher).empty()) names.merge(launcher_secrets(scope, launcher));
+  }
   auto sources = scope.cluster.secrets;
   std::erase_if(sources, [&](const auto& entry) { return !names.contains(entry.first); });
   return sources;
@@ -345,48 +363,59 @@ Names grants_of(const Deployment& cluster) {
     grants.insert(fmt::format("deploys to {} {}", place, way));
     for (const auto& name : secrets) grants.insert(fmt::format("sends the secret `{}` to {}", name, place));
   };
-  for (const auto& host : cluster.hosts)
-    if (const auto& ssh = host.ssh; !host.is_retired)
+  for (const auto& host : cluster.hosts) {
+    if (const auto& ssh = host.ssh; !host.is_retired) {
       add(host.name,
           ssh.is_local
               ? "on this machine"
               : fmt::format("at {}{}{}", ssh.host, ssh.port ? fmt::format(", port {}", *ssh.port) : "",
                             ssh.jump_host.empty() ? "" : ", through " + ssh.jump_host),
           host_secrets(everything, host));
-  for (const auto& launcher : cluster.launchers)
+    }
+  }
+  for (const auto& launcher : cluster.launchers) {
     if (launcher.is_local) add(launcher.name, "from this machine", launcher_secrets(everything, launcher));
+  }
   return grants;
 }
 
 Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
   Files files;
-  for (const auto& [path, file] : tree.artifacts)
+  for (const auto& [path, file] : tree.artifacts) {
     if (path.starts_with(std::string(engine) + "/")) files[path] = {file.bytes, file.executable};
+  }
   return files;
 }
 
 std::vector<StatusRow> query_status(const Hosts& hosts) {
   auto answers = hosts.on_each(hosts.scope.hosts, [&](const auto& name) {
     auto answer = hosts.probe(name, "--status");
-    if (answer.ok() && std::ranges::any_of(hosts.scope.services_on(name), &Deployment::Service::lacks_limit))
+    if (answer.ok() &&
+        std::ranges::any_of(hosts.scope.services_on(name), &Deployment::Service::lacks_limit)) {
       std::ranges::copy(hosts.call(name, {{"measure"}}).report.lines,
                         std::back_inserter(answer.report.lines));
+    }
     return answer;
   });
   // If the first host of a launcher is down, the next one that is reachable reports its apps.
   auto reachable = hosts.scope;
   std::erase_if(reachable.hosts, [&](const auto& name) { return !answers.at(name).ok(); });
-  for (const auto& launcher : reachable.cluster.launchers)
-    if (const auto host = reachable.host_of(launcher); !host.empty() && host != hosts.scope.host_of(launcher))
+  for (const auto& launcher : reachable.cluster.launchers) {
+    if (const auto host = reachable.host_of(launcher);
+        !host.empty() && host != hosts.scope.host_of(launcher)) {
       std::ranges::move(hosts.probe_launcher(host, launcher).report.lines,
                         std::back_inserter(answers.at(host).report.lines));
+    }
+  }
 
   std::vector<StatusRow> rows;
-  for (const auto& [host, answer] : answers)
-    if (answer.ok())
+  for (const auto& [host, answer] : answers) {
+    if (answer.ok()) {
       std::ranges::move(status_rows(reachable, host, answer.report), std::back_inserter(rows));
-    else if (!hosts[host].is_retired)
+    } else if (!hosts[host].is_retired) {
       rows.push_back({host, "(host)", answer.is_lost() ? "unreachable" : "unknown", {answer.reason()}});
+    }
+  }
   std::ranges::stable_sort(rows, NaturalLess(), &StatusRow::host);
   return rows;
 }

@@ -73,8 +73,9 @@ Result<Words> ImageArchives::layers_of(const std::string& id) const {
   const auto text = platform::read_file(blob_path(id));
   const auto config = text ? oci::parse_config(*text) : Failure{"it has another image with that tag"};
   if (!config) return config.failure();
-  for (const auto& layer : config->diff_ids)
+  for (const auto& layer : config->diff_ids) {
     if (!sema::is_digest(layer) || !fs::exists(blob_path(layer))) return Failure{"a layer is missing"};
+  }
   return config->diff_ids;
 }
 
@@ -89,12 +90,14 @@ Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
       fmt::format("{}/images/bundle/{}.tar", directory_, image::build_key(image.name, image.architecture));
   // The first line of the checksum file names the image in the bundle.
   if (const auto label = platform::read_file(bundle + ".sha256");
-      !layers && label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(bundle))
+      !layers && label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(bundle)) {
     read(platform::open_stream(bundle));
+  }
   // The containerd image store cannot find an image by this ID, so the tag is the fallback. It may have
   // moved, but `layers_of` accepts only blobs with the right digests.
-  for (const auto& name : {image.id, image.release})
+  for (const auto& name : {image.id, image.release}) {
     if (!layers) read(platform::program_stream({"docker", "save", name}));
+  }
   if (layers) return layers;
   return Failure{fmt::format(
       "image {0} ({1}) is not on this host or in the registry, and the deploying machine cannot export it; "
@@ -130,9 +133,11 @@ Status ImageArchives::write_metadata(const std::string& directory, const std::st
       {"index.json", json::write(Object{{"schemaVersion", std::int64_t{2}},
                                         {"manifests", Array{describe("manifest.v1+json", digest)}}})},
       {"manifest.json", json::write(Array{Object{{"Config", member_of(id)}, {"Layers", members}}})}};
-  for (const auto& [path, bytes] : files)
-    if (auto written = platform::replace_cache_file(join_path(directory, path), bytes); !written)
+  for (const auto& [path, bytes] : files) {
+    if (auto written = platform::replace_cache_file(join_path(directory, path), bytes); !written) {
       return written;
+    }
+  }
   return success();
 }
 

@@ -30,12 +30,14 @@ Status write_build_directory(const artifact::Tree& tree, const std::string& dire
                              const std::string& copy) {
   for (const auto& [path, file] : tree.artifacts) {
     if (!path.starts_with("images/")) continue;
-    if (auto written = write_file(join_path(copy, path), {file.bytes, file.executable}); !written)
+    if (auto written = write_file(join_path(copy, path), {file.bytes, file.executable}); !written) {
       return written;
+    }
   }
   // The modes end up in the images, so they must not depend on the umask.
-  for (const auto& entry : fs::recursive_directory_iterator(copy))
+  for (const auto& entry : fs::recursive_directory_iterator(copy)) {
     if (entry.is_directory()) fs::permissions(entry, fs::perms(0755));
+  }
   fs::create_symlink(fs::absolute(directory + bundle_directory), copy + bundle_directory);
   return copy_builds(directory, copy);
 }
@@ -57,8 +59,9 @@ Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& buil
     variables.insert(variables.end(), {fmt::format("PATH={}/bin:{}", copy, path ? path : "/usr/bin:/bin"),
                                        "DOCKER_HOST=ssh://" + build.host, "DOCKER_CONTEXT="});
   }
-  for (const auto& [path, file] : files)
+  for (const auto& [path, file] : files) {
     if (auto written = write_file(path, file); !written) return written.failure();
+  }
   return variables;
 }
 
@@ -66,8 +69,9 @@ Status install_docker(const Hosts& hosts, const std::string& host) {
   if (hosts.scope.take_over.contains(host)) return success();  // it has run containers, but is not ours yet
   const auto script = "machines/" + hosts[host].group + "/prepare.sh";
   const auto answer = hosts.call(host, {{"run_script", script, "--docker"}, hosts.release_files(host)});
-  if (answer.ok() || answer.status == status_waiting)
+  if (answer.ok() || answer.status == status_waiting) {
     return success();  // the deployment lists the manual steps
+  }
   return Failure{fmt::format("cannot install Docker on {}: {}", host, answer.reason())};
 }
 
@@ -161,8 +165,9 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
     // This follows a failure too, so that the finished images are reused.
     status = copy_builds(copy.path(), build.directory);
     if (result.exit_code == platform::interrupted_status) return false;
-    if (result.exit_code != 0)
+    if (result.exit_code != 0) {
       status = Failure{"the images were not built; --verbose shows the whole log\n" + result.errors};
+    }
   } else {
     status = variables.failure();
   }
@@ -177,8 +182,9 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& 
   for (const auto& name : services) {
     const auto& service = *hosts.scope.cluster.find_service(name);
     secrets.merge(Names(service.secrets));
-    for (const auto& image : service.images)
+    for (const auto& image : service.images) {
       if (image.architecture == hosts[host].architecture) own[image.reference] = image;
+    }
   }
   const auto pull = [&] {
     return hosts.call(host, {concat({{"pull", hosts.release(host)}, services}), hosts.secret_files(secrets)});
@@ -196,13 +202,15 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& 
     for (const auto& [reference, image] : own) {
       const auto* missing = pulled.report.find(Report::Kind::image, reference);
       if (missing == nullptr) continue;
-      if (is_complete)
+      if (is_complete) {
         announce(image.name, " again with all layers, because the host could not reuse its own");
-      else if (hosts.scope.cluster.has_registry)
+      } else if (hosts.scope.cluster.has_registry) {
         announce(image.name, " over SSH, because the host cannot pull it: " + missing->summary);
+      }
       if (auto loaded = sender.send(image, is_complete);
-          !loaded.ok() && (is_complete || loaded.status != status_rejected))
+          !loaded.ok() && (is_complete || loaded.status != status_rejected)) {
         return loaded;
+      }
       has_sent = true;
     }
     if (has_sent) pulled = pull();

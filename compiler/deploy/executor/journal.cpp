@@ -35,9 +35,11 @@ void append_entry(const Hosts& hosts, const std::string& preferred, const Histor
   constexpr std::size_t max_copies = 3;
   Words candidates;
   if (hosts.keeps_records(preferred)) candidates.push_back(preferred);
-  for (const auto& host : hosts.scope.cluster.hosts)
-    if (candidates.size() < max_copies && host.name != preferred && hosts.keeps_records(host.name))
+  for (const auto& host : hosts.scope.cluster.hosts) {
+    if (candidates.size() < max_copies && host.name != preferred && hosts.keeps_records(host.name)) {
       candidates.push_back(host.name);
+    }
+  }
   const auto append = [&](const std::string& host) {
     return hosts.call(host, {.words = {"log_command"},
                              .files = entry_files(entry),
@@ -46,32 +48,38 @@ void append_entry(const Hosts& hosts, const std::string& preferred, const Histor
   // The start goes to one host, so that a host that is down does not delay the command.
   if (entry.result.empty() && !candidates.empty() && append(candidates.front()).ok()) return;
   const auto answers = hosts.on_each({candidates.begin(), candidates.end()}, append);
-  if (!answers.empty() && std::ranges::none_of(answers, [](const auto& one) { return one.second.ok(); }))
+  if (!answers.empty() && std::ranges::none_of(answers, [](const auto& one) { return one.second.ok(); })) {
     emit({Event::Type::finding, "", "",
           "warning: cannot write to the history: " + answers.begin()->second.reason()});
+  }
 }
 
 Result<History> read_history(const Hosts& hosts, const EventSink& emit) {
   const auto keepers = record_keepers(hosts);
   std::vector<std::string> logs;
   for (const auto& [host, answer] :
-       hosts.on_each(keepers, [&](const auto& name) { return hosts.read(name, {{"read_log"}}); }))
-    if (answer.ok())
+       hosts.on_each(keepers, [&](const auto& name) { return hosts.read(name, {{"read_log"}}); })) {
+    if (answer.ok()) {
       logs.push_back(answer.log);
-    else
+    } else {
       emit({Event::Type::finding, host, "",
             fmt::format("warning: cannot read the history of {}: {}", host, answer.reason())});
+    }
+  }
   if (logs.empty() && !keepers.empty()) return Failure{"the history cannot be read from any host"};
   return merge_logs(logs);
 }
 
 Result<Snapshot> read_snapshot(const Hosts& hosts, const HistoryEntry& entry) {
-  if (entry.sources.empty())
+  if (entry.sources.empty()) {
     return Failure{fmt::format("{} is not a deployment, but `{}`", entry.id, entry.command)};
-  for (const auto& host : record_keepers(hosts))
+  }
+  for (const auto& host : record_keepers(hosts)) {
     if (const auto answer = hosts.read(host, {{"read_log", entry.sources}});
-        answer.ok() && sha256(answer.log) == entry.sources)
+        answer.ok() && sha256(answer.log) == entry.sources) {
       return parse_snapshot(answer.log);
+    }
+  }
   return Failure{fmt::format("no host has the sources of {} any more", entry.id)};
 }
 

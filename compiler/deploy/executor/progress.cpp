@@ -76,8 +76,9 @@ void Progress::tell(Event::Type type, const Step& step, std::string message) con
 
 void Progress::fail(const std::string& host, const std::string& message, const Answer& answer) {
   has_failed = true;
-  if (!answer.is_lost() || platform::InterruptCounter::count() == 0)
+  if (!answer.is_lost() || platform::InterruptCounter::count() == 0) {
     emit({Event::Type::error, host, "", message, {answer.log.empty() ? answer.reason() : answer.log}});
+  }
 }
 
 void Progress::note(const std::string& host, const std::string& text) {
@@ -93,8 +94,9 @@ void Progress::postpone(const Step& step, const std::string& reason) {
 
 void Progress::give_up(const Stage& stage) {
   Words reasons;
-  for (const auto& step : stage)
+  for (const auto& step : stage) {
     if (!step.is_done) reasons.push_back(step.host + ": " + reasons_[&step]);
+  }
   emit({Event::Type::error, "", "",
         stage.front().name + " is still waiting; see `herdc status` and `herdc logs`:", reasons});
 }

@@ -25,8 +25,9 @@ json::Value to_json(const Event& event) {
                              {"message", event.message}};
   if (!event.host.empty()) object["host"] = event.host;
   if (!event.resource.empty()) object["resource"] = event.resource;
-  if (!event.details.empty())
+  if (!event.details.empty()) {
     object["details"] = json::Value::Array(event.details.begin(), event.details.end());
+  }
   return object;
 }
 
@@ -39,10 +40,11 @@ json::Value to_json(const StatusRow& row) {
   if (!row.scheduler.empty()) object["scheduler"] = row.scheduler;
   if (!row.usage.empty()) object["usage"] = row.usage;
   const auto or_null = [](const std::string& time) { return time.empty() ? json::Value() : time; };
-  if (row.is_job)
+  if (row.is_job) {
     object.insert({{"last_run", or_null(row.last_run)},
                    {"last_success", or_null(row.last_success)},
                    {"next_run", or_null(row.next_run)}});
+  }
   if (const auto restarts = parse_integer(row.restarts)) object["restarts"] = *restarts;
   return object;
 }
@@ -52,10 +54,11 @@ std::string simplify(std::string text) {
   text =
       replace_all(text, "sha256:" + std::string(64, '0'), "(to be built)");  // the placeholder of a dry run
   auto parts = split(text, "sha256:");
-  for (std::size_t i = 1; i < parts.size(); ++i)
+  for (std::size_t i = 1; i < parts.size(); ++i) {
     parts[i] = std::min(parts[i].find_first_not_of("0123456789abcdef"), parts[i].size()) == 64
                    ? parts[i].erase(12, 52)
                    : "sha256:" + parts[i];
+  }
   return replace_all(replace_all(join(parts, ""), "\\ ", " "), "\\,", ",");
 }
 
@@ -67,8 +70,9 @@ std::string with_suffix(const std::string& text, std::string_view suffix) {
 void append_column(std::vector<std::string>& lines, const std::string& title,
                    const std::function<std::string(std::size_t row)>& cell) {
   std::vector cells = {title};
-  for (std::size_t row = 0; row + 1 < lines.size(); ++row)
+  for (std::size_t row = 0; row + 1 < lines.size(); ++row) {
     cells.push_back(cell(row).empty() ? "-" : printable(cell(row)));
+  }
   const auto width = std::ranges::max(cells, {}, &std::string::size).size();
   for (std::size_t i = 0; i < cells.size(); ++i) lines[i] += fmt::format("{:{}}  ", cells[i], width);
 }
@@ -85,9 +89,10 @@ Renderer::Renderer(std::ostream& out, std::ostream& err, Style style) : out_(out
   ticker_ = std::jthread([this](const std::stop_token& stop) {
     std::condition_variable_any stopped;
     std::unique_lock lock(mutex_);
-    while (
-        !stopped.wait_for(lock, stop, std::chrono::milliseconds(200), [&] { return stop.stop_requested(); }))
+    while (!stopped.wait_for(lock, stop, std::chrono::milliseconds(200),
+                             [&] { return stop.stop_requested(); })) {
       draw_live_lines();
+    }
   });
 }
 
@@ -149,8 +154,9 @@ void Renderer::print_work(const Event& event) {
   auto& work = entry->second;
   if (event.type == Event::Type::progress) {
     // The details change quickly, as a count of bytes does, so only a live line shows them.
-    if (!style_.is_live && (is_new || work_line(work.latest) != work_line(event)))
+    if (!style_.is_live && (is_new || work_line(work.latest) != work_line(event))) {
       write(out_, work_line(event) + "...");
+    }
     work.latest = event;
     return;
   }
@@ -236,10 +242,12 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
   add_column("SERVICE", &StatusRow::service);
   add_column("HEALTH", &StatusRow::health);
   add_column("VERSION", &StatusRow::version);
-  if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); }))
+  if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); })) {
     add_column("RESTARTS", &StatusRow::restarts);
-  if (std::ranges::any_of(rows, [](const auto& row) { return !row.usage.empty(); }))
+  }
+  if (std::ranges::any_of(rows, [](const auto& row) { return !row.usage.empty(); })) {
     add_column("USAGE", &StatusRow::usage);
+  }
   if (schedulers.size() > 1) add_column("SCHEDULER", &StatusRow::scheduler);
   if (std::ranges::any_of(rows, &StatusRow::is_job)) {
     add_column("LAST RUN", &StatusRow::last_run);

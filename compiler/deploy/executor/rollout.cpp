@@ -58,10 +58,12 @@ class Executor {
         hooks_.between_batches();
         recheck_before(batch);
         if (must_stop()) return false;
-        if (const auto reason = find_gate_objection(hosts_, traffic_, stage, *batch.front()); reason.empty())
+        if (const auto reason = find_gate_objection(hosts_, traffic_, stage, *batch.front());
+            reason.empty()) {
           run_batch(batch);
-        else
+        } else {
           progress_.postpone(*batch.front(), reason);
+        }
       }
       if (must_stop()) return false;
       if (stage.front().kind == Kind::launch) return true;  // a launch is never repeated
@@ -87,9 +89,11 @@ class Executor {
     for (const auto& update : updated_ | std::views::filter(is_replaced)) replaced.insert(update.step->name);
     if (InterruptCounter::count() > 0) return;
     const auto unreachable = unreachable_services(hosts_, proxies_, replaced);
-    for (const auto& update : updated_ | std::views::reverse)
-      if (is_replaced(update) && unreachable.contains(update.step->name) && InterruptCounter::count() == 0)
+    for (const auto& update : updated_ | std::views::reverse) {
+      if (is_replaced(update) && unreachable.contains(update.step->name) && InterruptCounter::count() == 0) {
         revert(*update.step);
+      }
+    }
   }
 
  private:
@@ -105,9 +109,10 @@ class Executor {
     const auto has_broken = [&](const Names& names) {
       return std::ranges::any_of(names, [&](const auto& name) { return broken_.contains(name); });
     };
-    if (step.kind == Kind::launch)
+    if (step.kind == Kind::launch) {
       return std::ranges::any_of(launcher_of(step).workloads,
                                  [&](const auto& entry) { return has_broken(entry.second.after); });
+    }
     return step.kind != Kind::service || !cluster_.find_service(step.name)->is_proxy ||
            std::ranges::any_of(cluster_.backends, [&](const auto& entry) {
              return entry.first.first == step.name && has_broken(entry.second);
@@ -124,8 +129,9 @@ class Executor {
     if (step.kind != Kind::launch) return;
     has_failed_launch_ = true;
     const auto finished = report.workloads_on(step.name);
-    for (const auto& name : scope_.workloads_of(launcher_of(step)))
+    for (const auto& name : scope_.workloads_of(launcher_of(step))) {
       if (std::ranges::count(finished, name, &Report::resource) == 0) broken_.insert(name);
+    }
   }
 
   void run_batch(const Batch& batch) {
@@ -133,21 +139,24 @@ class Executor {
     if (batch.front()->kind == Kind::stop) traffic_.hand_over(*batch.front());
     const auto surges = start_surges(batch);
     const bool is_drained = !must_stop() && traffic_.drain(batch, surges);
-    if (is_drained)
+    if (is_drained) {
       for_each_step(batch, [&](Step& step) {
         if (!must_stop()) run_step(step);
       });
+    }
     const bool passes_route_checks = traffic_.resume(batch, is_drained);
     for_each_step(batch, [&](Step& step) {
       if (step.surges) end_surge(step);
     });
-    for (auto* step : batch)
+    for (auto* step : batch) {
       if (!passes_route_checks && step->is_done && step->stops && step->kind == Kind::service) revert(*step);
+    }
     for (auto* step : batch) verify_proxy(*step);
     // This step ends the maintenance of a host. A route to a leader may still be waiting for an election, and
     // the next host must not be taken down before that has ended.
-    if (batch.front()->kind == Kind::mark && batch.front()->arguments == Words{"serving"} && !must_stop())
+    if (batch.front()->kind == Kind::mark && batch.front()->arguments == Words{"serving"} && !must_stop()) {
       verify_all_routes();
+    }
   }
 
   void for_each_step(const Batch& batch, const std::function<void(Step&)>& body) const {
@@ -164,8 +173,9 @@ class Executor {
       progress_.tell(Type::progress, step, "starting the new container, and waiting until it is healthy");
       const auto answer = run_service(step, concat({service_options(step), {"--surge"}}));
       const auto* line = answer.report.find(Report::Kind::service);
-      if (!answer.ok())
+      if (!answer.ok()) {
         return progress_.fail(step.host, fmt::format("{}: {} failed", step.name, step.action), answer);
+      }
       const std::lock_guard lock(mutex_);
       if (line != nullptr && !line->endpoints.empty()) surges[step.host] = join(line->endpoints, ",");
     });
@@ -174,9 +184,10 @@ class Executor {
 
   void end_surge(const Step& step) {
     const Command command{.words = concat({script_words(step), {"--end-surge"}}), .tolerated_interrupts = 1};
-    if (const auto answer = hosts_.call(step.host, command); !answer.ok())
+    if (const auto answer = hosts_.call(step.host, command); !answer.ok()) {
       progress_.note(step.host,
                      fmt::format("{}.surge may be left; the next deployment removes it", step.name));
+    }
   }
 
   // --- Containers that fail after their first health check ---
@@ -190,9 +201,11 @@ class Executor {
   /// Checking all of them would make a rolling update quadratic.
   void recheck_before(const Batch& batch) {
     std::vector<Update> selected;
-    for (std::size_t i = 0; i < updated_.size(); ++i)
-      if (updated_[i].step->name == batch.front()->name && (selected.empty() || i >= rechecked_))
+    for (std::size_t i = 0; i < updated_.size(); ++i) {
+      if (updated_[i].step->name == batch.front()->name && (selected.empty() || i >= rechecked_)) {
         selected.push_back(updated_[i]);
+      }
+    }
     rechecked_ = updated_.size();
     recheck(selected);
   }
@@ -234,21 +247,26 @@ class Executor {
   }
 
   void verify_all_routes() {
-    for (const auto& routes : proxies_)
-      if (routes.was_down && !scope_.includes(routes.proxy))
+    for (const auto& routes : proxies_) {
+      if (routes.was_down && !scope_.includes(routes.proxy)) {
         progress_.note(routes.host,
                        "proxy " + routes.proxy + " is not running, so its routes were not checked");
+      }
+    }
     platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel,
                                     [&](std::size_t i) { verify_routes(proxies_[i], proxies_[i].expected); });
   }
 
   /// Rolls back the update of a healthy proxy that breaks a route.
   void verify_proxy(Step& step) {
-    if (step.kind != Kind::service || !step.is_done || step.is_urgent || step.is_parallel || must_stop())
+    if (step.kind != Kind::service || !step.is_done || step.is_urgent || step.is_parallel || must_stop()) {
       return;
-    for (const auto& routes : proxies_)
-      if (routes.host == step.host && routes.proxy == step.name && !verify_routes(routes, routes.working))
+    }
+    for (const auto& routes : proxies_) {
+      if (routes.host == step.host && routes.proxy == step.name && !verify_routes(routes, routes.working)) {
         revert(step);
+      }
+    }
   }
 
   /// Deploys the version that the host had before `step`.
@@ -256,9 +274,10 @@ class Executor {
     if (plan_.is_maintenance) return;  // it has deployed no other version
     progress_.tell(Type::progress, step, "rolling back");
     const auto answer = change_version("revert", step, {});
-    if (!answer.ok())
+    if (!answer.ok()) {
       return progress_.fail(step.host,
                             step.name + " was not rolled back; deploy a fix or the previous commit", answer);
+    }
     traffic_.restore_routes(step);
     step.is_done = false;
     progress_.tell(Type::done, step, "rolled back");
@@ -270,9 +289,11 @@ class Executor {
     if (std::ranges::count(files, "haproxy/" + step.name + ".settings") == 0) return;
     progress_.tell(Type::progress, step, "waiting for its certificates");
     const auto answer = traffic_.call(step.host, {"certificates", step.name, acme_seconds});
-    if (const auto* line = answer.report.find(Report::Kind::certificates))
-      for (const auto& problem : line->notes)
+    if (const auto* line = answer.report.find(Report::Kind::certificates)) {
+      for (const auto& problem : line->notes) {
         progress_.note(step.host, fmt::format("proxy {}: {}", step.name, problem));
+      }
+    }
   }
 
   // --- Steps ---
@@ -286,16 +307,18 @@ class Executor {
       return progress_.postpone(step, answer.reason());
     }
     Words manual_steps;
-    for (const auto& line : answer.report.lines)
+    for (const auto& line : answer.report.lines) {
       std::ranges::copy(line.notes, std::back_inserter(manual_steps));
+    }
     const bool awaits_operator =
         answer.status == status_waiting && !manual_steps.empty() &&
         (step.kind == Kind::setup || step.kind == Kind::agent || step.kind == Kind::prune);
     // A server that is still down after `resume` has a step of its service.
     const bool may_fail = !answer.is_lost() && (step.kind == Kind::cleanup || step.kind == Kind::resume);
     if (!answer.ok() && !awaits_operator && !may_fail) return fail_step(step, answer);
-    if (!answer.ok() && step.kind == Kind::cleanup)
+    if (!answer.ok() && step.kind == Kind::cleanup) {
       manual_steps.push_back("cannot remove old images: " + answer.reason());
+    }
     for (const auto& text : manual_steps) progress_.note(step.host, text);
     finish_step(step, answer);
   }
@@ -359,10 +382,12 @@ class Executor {
     const auto answer = hosts_.is_machine(step.host) ? hosts_.probe_launcher(step.host, launcher_of(step))
                                                      : hosts_.probe(step.host, "--status");
     const auto apps = answer.report.workloads_on(step.name);
-    for (const auto& name : step.arguments)
+    for (const auto& name : step.arguments) {
       if (const auto app = std::ranges::find(apps, name, &Report::resource);
-          answer.ok() && (app == apps.end() || !(*app)->is_healthy()))
+          answer.ok() && (app == apps.end() || !(*app)->is_healthy())) {
         return {status_waiting, {}, name + " is not healthy"};
+      }
+    }
     return {answer.status, {}, answer.log};
   }
 
@@ -422,14 +447,17 @@ class Executor {
             hosts_.launch(launcher, step.arguments, hosts_.secret_files(launcher_secrets(scope_, launcher)),
                           [&](std::string_view line) {
                             // Indented lines repeat the plan, or are the details of an error.
-                            if (!line.starts_with(' ') && !line.ends_with(": keep"))
+                            if (!line.starts_with(' ') && !line.ends_with(": keep")) {
                               progress_.tell(Type::progress, step, std::string(line));
+                            }
                           });
         // Without a script, `launch` only prepares the other hosts to report on this scheduler. They are
         // fallbacks, so an error there does not fail the deployment.
-        for (const auto& other : launcher.hosts)
-          if (answer.ok() && other != host && scope_.hosts.contains(other))
+        for (const auto& other : launcher.hosts) {
+          if (answer.ok() && other != host && scope_.hosts.contains(other)) {
             hosts_.call(other, {{"launch", hosts_.release(other), step.name}});
+          }
+        }
         return answer;
       }
       case Kind::cleanup:
@@ -448,8 +476,9 @@ class Executor {
       case Kind::reboot:
         return restart_host(step, {concat({{"reboot"}, step.arguments})});
       case Kind::fetch_os:
-        if (const auto exported = export_images(hosts_, host, archives_); !exported)
+        if (const auto exported = export_images(hosts_, host, archives_); !exported) {
           return {1, {}, exported.failure().message};
+        }
         return fetch_os(hosts_, host);
       case Kind::reinstall:
         return restart_host(step, reinstall_command(hosts_, host, "reinstall"));

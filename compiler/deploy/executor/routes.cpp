@@ -22,8 +22,9 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
            step.kind == stop || step.kind == reboot || step.kind == reinstall;
   };
   if (!plan.checks_routes || std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
-      std::ranges::count(hosts.service_options(), "--force") > 0)
+      std::ranges::count(hosts.service_options(), "--force") > 0) {
     return {};
+  }
 
   const auto& scope = hosts.scope;
   // `working` starts with every backend that should have a server. The dead ones are removed below.
@@ -33,9 +34,11 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
     if (!plan.is_maintenance && scope.deploys_route(proxy, backend)) by_proxy[proxy].expected.insert(backend);
   }
   std::vector<ProxyRoutes> proxies;
-  for (const auto& [proxy, routes] : by_proxy)
-    for (const auto& host : scope.cluster.find_service(proxy)->hosts)
+  for (const auto& [proxy, routes] : by_proxy) {
+    for (const auto& host : scope.cluster.find_service(proxy)->hosts) {
       if (scope.hosts.contains(host)) proxies.push_back({host, proxy, routes.working, routes.expected});
+    }
+  }
 
   platform::for_each_concurrently(proxies.size(), hosts.settings.parallel, [&](std::size_t i) {
     auto& routes = proxies[i];
@@ -54,8 +57,9 @@ RouteCheck check_routes(const Hosts& hosts, const ProxyRoutes& routes, const Nam
   RouteCheck check{hosts.call(
       routes.host, {concat({{"routes", routes.proxy, route_seconds}, {backends.begin(), backends.end()}})})};
   if (const auto* line = check.answer.report.find(Report::Kind::routes)) {
-    for (const auto& backend : line->notes)
+    for (const auto& backend : line->notes) {
       if (backends.contains(backend)) check.dead.insert(backend);
+    }
   } else if (check.answer.ok() && (!routes.working.empty() || hosts.scope.includes(routes.proxy))) {
     // Only a proxy that was down before, and that is not being deployed, may stay down.
     check.answer = {.status = 1, .log = "the proxy is not running, or its runtime API does not respond"};
@@ -71,14 +75,16 @@ Names unreachable_services(const Hosts& hosts, const std::vector<ProxyRoutes>& p
   };
   platform::for_each_concurrently(proxies.size(), hosts.settings.parallel, [&](std::size_t i) {
     Names backends;
-    for (const auto& name : services)
-      for (const auto& route : hosts.scope.cluster.find_service(name)->routes)
+    for (const auto& name : services) {
+      for (const auto& route : hosts.scope.cluster.find_service(name)->routes) {
         if (applies(route, i)) backends.insert(backend_of(route));
+      }
+    }
     dead[i] = check_routes(hosts, proxies[i], backends).dead;
   });
 
   Names unreachable;
-  for (const auto& name : services)
+  for (const auto& name : services) {
     for (const auto& route : hosts.scope.cluster.find_service(name)->routes) {
       int worked = 0, failing = 0;
       for (std::size_t i = 0; i < proxies.size(); ++i) {
@@ -88,6 +94,7 @@ Names unreachable_services(const Hosts& hosts, const std::vector<ProxyRoutes>& p
       }
       if (worked > 0 && failing == worked) unreachable.insert(name);
     }
+  }
   return unreachable;
 }
 

@@ -19,25 +19,29 @@ bool was_interrupted() {
 
 std::string explain_failure(const std::string& host, const Answer& answer) {
   if (const auto* lock = answer.report.find(Report::Kind::lock);
-      lock != nullptr && answer.status == status_locked)
+      lock != nullptr && answer.status == status_locked) {
     return fmt::format(
         "another deployment is in progress: {}@{} (process {}) since {}; if it is no longer running, pass "
         "--break-lock",
         lock->user, lock->machine, lock->pid, lock->since);
-  if (const auto* owner = answer.report.find(Report::Kind::host); owner != nullptr && owner->claimable)
+  }
+  if (const auto* owner = answer.report.find(Report::Kind::host); owner != nullptr && owner->claimable) {
     return fmt::format("{}\nIf it is the right machine, `--take-over {}` claims it, and restarts nothing.",
                        answer.reason(), host);
+  }
   return answer.reason();
 }
 
 /// Appends the reports in `answers` to `reports`, and emits an error for each failure. Returns whether there
 /// was none.
 bool collect(const std::map<std::string, Answer>& answers, HostReports& reports, const EventSink& emit) {
-  for (const auto& [host, answer] : answers)
-    if (answer.ok())
+  for (const auto& [host, answer] : answers) {
+    if (answer.ok()) {
       std::ranges::copy(answer.report.lines, std::back_inserter(reports[host].lines));
-    else if (!was_interrupted())
+    } else if (!was_interrupted()) {
       emit({Event::Type::error, host, "", explain_failure(host, answer)});
+    }
+  }
   return std::ranges::all_of(answers, [](const auto& entry) { return entry.second.ok(); });
 }
 
@@ -88,13 +92,15 @@ class DeploymentRun {
     const auto identify = [&](const auto& host) {
       return hosts_.call(host, {concat({{"identify"}, hosts_.claims(host)})});
     };
-    for (const auto& [host, answer] : hosts_.on_each(others, identify))
-      if (answer.ok())
+    for (const auto& [host, answer] : hosts_.on_each(others, identify)) {
+      if (answer.ok()) {
         identities_[host] = answer.report;
-      else
+      } else {
         emit_({Type::finding, host, "",
                fmt::format("warning: continuing without the lock and the deployment record of {}: {}", host,
                            answer.reason())});
+      }
+    }
   }
 
   /// Locks the first host, so that deployments exclude each other even if their --limit options differ.
@@ -130,18 +136,21 @@ class DeploymentRun {
         command.files = entry_files(end_entry(entry(), succeeded));
         command.files["sources"] = {request_.snapshot};
       }
-      if (!record.empty() && !record.starts_with(record_on(host) + "\n") && should_keep_record(host))
+      if (!record.empty() && !record.starts_with(record_on(host) + "\n") && should_keep_record(host)) {
         command.files["record"] = {record};
+      }
       return hosts_.call(host, std::move(command));
     };
     const bool has_first = locked_.erase(first_host_) > 0;
     auto answers = hosts_.on_each(locked_, unlock_host);
     if (has_first) answers[first_host_] = unlock_host(first_host_);
-    for (const auto& [host, answer] : answers)
-      if (!answer.ok())
+    for (const auto& [host, answer] : answers) {
+      if (!answer.ok()) {
         plan_.notes.push_back(
             host +
             ": the lock was not released, or the deployment record was not stored: " + answer.reason());
+      }
+    }
   }
 
   // --- The history ---
@@ -167,8 +176,9 @@ class DeploymentRun {
 
   /// Reads each distinct record. That of the first host may have changed since the hosts were identified.
   bool read_record() {
-    if (std::ranges::all_of(identities_, [&](const auto& entry) { return record_on(entry.first).empty(); }))
+    if (std::ranges::all_of(identities_, [&](const auto& entry) { return record_on(entry.first).empty(); })) {
       identify_others(other_machines());  // --limit may select only new hosts
+    }
     std::vector<Record> records;
     Names seen = {""};  // first lines
     for (const auto& [host, report] : identities_) {
@@ -189,8 +199,9 @@ class DeploymentRun {
 
   Names other_machines() const {
     Names others;
-    for (const auto& host : scope_.cluster.hosts)
+    for (const auto& host : scope_.cluster.hosts) {
       if (hosts_.keeps_records(host.name) && !scope_.hosts.contains(host.name)) others.insert(host.name);
+    }
     return others;
   }
 
@@ -203,12 +214,14 @@ class DeploymentRun {
     });
     if (is_known) return;
     for (auto& [host, answer] :
-         hosts_.on_each(other_machines(), [&](const auto& name) { return hosts_.list_containers(name); }))
-      if (answer.ok())
+         hosts_.on_each(other_machines(), [&](const auto& name) { return hosts_.list_containers(name); })) {
+      if (answer.ok()) {
         std::ranges::move(answer.report.lines, std::back_inserter(reports_[host].lines));
-      else
+      } else {
         emit_({Type::finding, host, "",
                fmt::format("warning: cannot look for data on {}: {}", host, answer.reason())});
+      }
+    }
   }
 
   /// Identifies the machines outside the scope if a host is new, because their firewalls must admit it.
@@ -220,9 +233,11 @@ class DeploymentRun {
     });
     if (!has_new_host) return;
     identify_others(others);
-    for (const auto& host : others)
-      if (const auto known = identities_.find(host); known != identities_.end())
+    for (const auto& host : others) {
+      if (const auto known = identities_.find(host); known != identities_.end()) {
         std::ranges::copy(known->second.lines, std::back_inserter(reports_[host].lines));
+      }
+    }
   }
 
   std::string next_record() const {
@@ -263,16 +278,18 @@ class DeploymentRun {
 
   /// Locks the hosts of the scope, except in a dry run, and collects their reports.
   bool probe() {
-    for (const auto& host : scope_.hosts)
+    for (const auto& host : scope_.hosts) {
       if (!request_.is_dry_run && hosts_.is_machine(host)) locked_.insert(host);
+    }
     const auto* mode = request_.maintenance ? "--status" : "--plan";
     const auto answers = hosts_.on_each(scope_.hosts, [&](const auto& host) {
       if (request_.is_dry_run) return hosts_.probe(host, mode);
       return with_lock([&](const Words& lock) { return hosts_.probe(host, mode, lock); });
     });
-    for (const auto* job : excluded_jobs(scope_))
+    for (const auto* job : excluded_jobs(scope_)) {
       std::ranges::copy(hosts_.probe_job(*job).report.lines,
                         std::back_inserter(reports_[job->hosts.front()].lines));
+    }
     return collect(answers, reports_, emit_);
   }
 
@@ -306,9 +323,11 @@ class DeploymentRun {
   bool make_plan() {
     plan_ = request_.maintenance ? plan_maintenance(scope_, reports_, *request_.maintenance)
                                  : plan_deployment(scope_, reports_, record_, request_.target);
-    for (const auto& stage : plan_.stages)
-      for (const auto& step : stage)
+    for (const auto& stage : plan_.stages) {
+      for (const auto& step : stage) {
         if (!step.is_implied) emit_(event_of(Type::change, step));
+      }
+    }
     if (!plan_.outages.empty()) say("Unavailable while a host is down:", plan_.outages);
     for (const auto& finding : plan_.findings) emit_({Type::finding, "", "", finding.text});
     for (const auto& refusal : plan_.refusals) emit_({Type::error, "", "", refusal});
@@ -346,12 +365,15 @@ class DeploymentRun {
   bool finish_adoption(bool succeeded) {
     if (hosts_.settings.adopts && !succeeded) {
       emit_({Type::phase, "", "", "Restore the previous containers"});
-      if (!everywhere({"end_adoptions", "restore"}))
+      if (!everywhere({"end_adoptions", "restore"})) {
         plan_.notes.emplace_back(
             "the previous containers MAY NOT BE RUNNING; see `docker ps --all` on the hosts");
-      for (auto& step : plan_.stages | std::views::join)
-        if (step.kind == Step::Kind::service && scope_.cluster.find_service(step.name)->adopts)
+      }
+      for (auto& step : plan_.stages | std::views::join) {
+        if (step.kind == Step::Kind::service && scope_.cluster.find_service(step.name)->adopts) {
           step.is_done = false;
+        }
+      }
       return false;
     }
     if (!succeeded || (hosts_.settings.adopts && !everywhere({"end_adoptions", "commit"}))) return false;
@@ -370,16 +392,18 @@ class DeploymentRun {
     for (const auto& stage : plan_.stages) {
       if (stage.front().is_implied || (stage.front().name.empty() && !plan_.is_maintenance)) continue;
       Words done, pending, parts;
-      for (const auto& step : stage)
+      for (const auto& step : stage) {
         (step.is_done ? done : pending).push_back(event_of(Type::summary, step).host);
+      }
       if (!done.empty()) parts.push_back("done on " + list_hosts(done));
       if (!pending.empty()) parts.push_back("not done on " + list_hosts(pending));
       lines.push_back(
           fmt::format("{}: {}", event_of(Type::summary, stage.front()).resource, fmt::join(parts, "; ")));
     }
-    if (!abandoned_.empty())
+    if (!abandoned_.empty()) {
       lines.push_back(fmt::format("The last step may still be running on {}.",
                                   list_hosts({abandoned_.begin(), abandoned_.end()})));
+    }
     return lines;
   }
 
@@ -389,13 +413,16 @@ class DeploymentRun {
     if (succeeded) return say(fmt::format("Finished in {:.0f} s.", seconds_since_start()));
     auto state = describe_state();
     Names marked;
-    for (const auto& step : plan_.stages | std::views::join)
-      if (step.kind == Step::Kind::mark && step.arguments.front() == "drained" && step.is_done)
+    for (const auto& step : plan_.stages | std::views::join) {
+      if (step.kind == Step::Kind::mark && step.arguments.front() == "drained" && step.is_done) {
         marked.insert(step.host);
-      else if (step.kind == Step::Kind::mark && step.is_done)
+      } else if (step.kind == Step::Kind::mark && step.is_done) {
         marked.erase(step.host);
-    for (const auto& host : marked)
+      }
+    }
+    for (const auto& host : marked) {
       state.push_back(fmt::format("{0} stays drained until `herdc undrain {0}`.", host));
+    }
     say(was_interrupted() ? "The command was interrupted." : "The command stopped.", state);
   }
 
@@ -403,36 +430,41 @@ class DeploymentRun {
 
   void summarize(bool succeeded) const {
     const auto& cluster = scope_.cluster;
-    for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end()))
+    for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end())) {
       emit_({Type::note, "", "", note});
+    }
     if (!succeeded && !has_applied_) return say("No host was changed.");
     if (plan_.is_maintenance) return summarize_maintenance(succeeded);
-    if (!succeeded)
+    if (!succeeded) {
       return say(
           fmt::format("The deployment {} again; it continues where it left off.",
                       was_interrupted() ? "was interrupted. Run it" : "stopped. Fix the error and run it"),
           describe_state());
+    }
 
     Words skipped;
     for (const auto& [name, pins] : cluster.unpinned) skipped.push_back(name + ": needs " + pins);
-    if (!skipped.empty() && scope_.only.empty())
+    if (!skipped.empty() && scope_.only.empty()) {
       say("Skipped because of missing pins; run `herdc lock` with internet access, and deploy again:",
           skipped);
+    }
     Names changed;
-    for (const auto& stage : plan_.stages)
+    for (const auto& stage : plan_.stages) {
       for (const auto& step : stage) changed.insert(step.host);
+    }
     const bool is_partial = scope_.is_limited() || !scope_.only.empty() || !skipped.empty() ||
                             std::ranges::any_of(cluster.launchers, [](const auto& one) {
                               return one.hosts.empty() && !one.workloads.empty();
                             });
-    if (changed.empty())
+    if (changed.empty()) {
       say(fmt::format("No changes. The {} match the source.",
                       is_partial ? "selected hosts and services" : "hosts"));
-    else if (request_.is_dry_run)
+    } else if (request_.is_dry_run) {
       say("This was a dry run, so no host was changed.");
-    else
+    } else {
       say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"),
                       seconds_since_start()));
+    }
     if (!cluster.urls.empty() && !request_.is_dry_run) say("Routes:", cluster.urls);
   }
 
@@ -460,8 +492,9 @@ std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& e
                                           const Names& dispensable) {
   auto machines = hosts.scope.hosts;
   std::erase_if(machines, [&](const auto& host) { return !hosts.is_machine(host); });
-  if (!machines.empty())
+  if (!machines.empty()) {
     emit({Event::Type::phase, "", "", "Connect to " + count_noun(machines.size(), "host")});
+  }
   const auto answers = hosts.on_each(machines, [&](const auto& host) {
     return hosts.call(host, {concat({{"identify"}, hosts.take_over_option(host), hosts.claims(host)})});
   });
@@ -469,15 +502,16 @@ std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& e
   for (const auto& [host, answer] : answers) {
     const bool is_retired = hosts[host].is_retired;
     const auto* identity = answer.report.find(Report::Kind::host);
-    if (is_retired && answer.ok() && identity != nullptr && identity->is_new)
+    if (is_retired && answer.ok() && identity != nullptr && identity->is_new) {
       emit({Event::Type::finding, host, "",
             fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host)});
-    else if (!answer.ok() && !was_interrupted() && (is_retired || dispensable.contains(host)))
+    } else if (!answer.ok() && !was_interrupted() && (is_retired || dispensable.contains(host))) {
       emit({Event::Type::finding, host, "",
             fmt::format("warning: continuing without {}{}: {}", host,
                         is_retired ? ", so nothing is removed from it" : "", answer.reason())});
-    else
+    } else {
       required[host] = answer;
+    }
   }
   HostReports reports;
   bool is_valid = collect(required, reports, emit);
@@ -485,8 +519,9 @@ std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& e
     const auto& host = hosts[name];
     const auto* line = report.find(Report::Kind::host);
     if (line == nullptr || host.is_retired || line->architecture.empty() ||
-        line->architecture == host.architecture)
+        line->architecture == host.architecture) {
       continue;
+    }
     emit({Event::Type::error, name, "",
           fmt::format("this host is {}, but the `architecture` of {} is {}", line->architecture, host.group,
                       host.architecture)});

@@ -12,9 +12,11 @@ Answer Traffic::call(const std::string& host, Words words, Files files) const {
 
 std::map<std::string, Words> Traffic::servers_of(const Step& step) const {
   std::map<std::string, Words> servers;
-  for (const auto& route : scope_.cluster.find_service(step.name)->routes)
-    for (const auto& host : scope_.cluster.find_service(route.proxy)->hosts)
+  for (const auto& route : scope_.cluster.find_service(step.name)->routes) {
+    for (const auto& host : scope_.cluster.find_service(route.proxy)->hosts) {
       if (!lost_proxies_.contains(host)) servers[host].push_back(route.server_prefix + step.host);
+    }
+  }
   return servers;
 }
 
@@ -31,21 +33,24 @@ bool Traffic::drain(const Batch& batch, const Surges& surges) {
   if (drained_.empty()) return true;
   has_surges_ = !surges.empty();
 
-  for (const auto* step : batch)
+  for (const auto* step : batch) {
     progress_.tell(Event::Type::progress, *step, "draining, and waiting for the requests in progress");
+  }
   const auto& service = *scope_.cluster.find_service(batch.front()->name);
   auto peers = service.hosts;
   std::erase_if(peers, [&](const auto& host) { return !scope_.hosts.contains(host); });
   const auto answers = hosts_.on_each(drained_, [&](const auto& host) {
     Names configurations;
-    for (const auto& route : service.routes)
-      if (!is_maintenance_ && scope_.cluster.find_service(route.proxy)->runs_on(host))
+    for (const auto& route : service.routes) {
+      if (!is_maintenance_ && scope_.cluster.find_service(route.proxy)->runs_on(host)) {
         configurations.insert("haproxy/" + route.proxy + ".cfg");
+      }
+    }
     return call(host, concat({{"drain", "--wait=" + wait_seconds_, join(peers, ",")}, servers.at(host)}),
                 hosts_.generated(configurations));
   });
   std::string refusal;
-  for (const auto& [host, answer] : answers)
+  for (const auto& [host, answer] : answers) {
     if (answer.is_lost() && !scope_.hosts.contains(host)) {  // it is probably excluded because it is down
       progress_.note(host, "the proxy was not drained: " + answer.reason());
       drained_.erase(host);
@@ -55,6 +60,7 @@ bool Traffic::drain(const Batch& batch, const Surges& surges) {
     } else if (!answer.ok()) {
       progress_.fail(host, "cannot drain " + service.name, answer);
     }
+  }
   if (refusal.empty()) return !progress_.has_failed;
   for (const auto* step : batch) progress_.postpone(*step, refusal);
   return false;
@@ -62,9 +68,11 @@ bool Traffic::drain(const Batch& batch, const Surges& surges) {
 
 bool Traffic::resume(const Batch& batch, bool has_run) {
   if (drained_.empty()) return true;
-  for (const auto* step : batch)
-    if (step->is_done)
+  for (const auto* step : batch) {
+    if (step->is_done) {
       progress_.tell(Event::Type::progress, *step, "waiting for the health checks of the proxies");
+    }
+  }
   const bool requires_health = has_run && !progress_.must_stop();
   // After a failure, a surge container must keep serving until the previous version passes its checks again.
   const bool waits = requires_health || (has_run && has_surges_);
@@ -77,8 +85,9 @@ bool Traffic::resume(const Batch& batch, bool has_run) {
   drained_.clear();
   bool passes_check = true;
   for (const auto& [host, answer] : answers) {
-    if (answer.is_lost())
+    if (answer.is_lost()) {
       progress_.note(host, "a server may still be drained; the next deployment restores it");
+    }
     if (!requires_health || answer.ok()) continue;
     progress_.fail(host, batch.front()->name + " receives no requests from this proxy", answer);
     if (!answer.is_lost()) passes_check = false;  // an unreachable proxy is no reason to roll back
@@ -94,14 +103,17 @@ void Traffic::hand_over(const Step& step) const {
   progress_.tell(Event::Type::progress, step, "waiting until the proxies no longer use them");
   const auto answers = hosts_.on_each(scope_.hosts, [&](const auto& host) {
     Words proxies;
-    for (const auto& service : scope_.cluster.services)
+    for (const auto& service : scope_.cluster.services) {
       if (service.is_proxy && service.runs_on(host)) proxies.push_back(service.name);
+    }
     return proxies.empty() ? Answer{0} : call(host, concat({{"hand_over", wait_seconds_}, proxies}));
   });
-  for (const auto& [host, answer] : answers)
-    if (!answer.ok())
+  for (const auto& [host, answer] : answers) {
+    if (!answer.ok()) {
       progress_.fail(
           host, "a proxy still depends on the previous tasks, so they keep running on " + step.name, answer);
+    }
+  }
 }
 
 }  // namespace herdc::deploy

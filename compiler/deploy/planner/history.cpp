@@ -28,7 +28,7 @@ json::Value to_json(const HistoryEntry& entry) {
 
 History merge_logs(const std::vector<std::string>& logs) {
   std::map<std::pair<std::string, std::string>, HistoryEntry> entries;
-  for (const auto& log : logs)
+  for (const auto& log : logs) {
     for (const auto& line : split(log, "\n")) {
       const auto object = json::parse(line);
       if (!object || object->text_at("id").empty()) continue;
@@ -37,6 +37,7 @@ History merge_logs(const std::vector<std::string>& logs) {
       for (const auto& [key, member] : entry_strings) entry.*member = object->text_at(key);
       for (const auto& [key, member] : entry_flags) entry.*member = object->is_true_at(key);
     }
+  }
   const auto values = entries | std::views::values;
   return {values.begin(), values.end()};
 }
@@ -64,17 +65,20 @@ const HistoryEntry* previous_deployment(const History& history) {
 std::vector<const HistoryEntry*> entries_at(const History& history, const std::string& prefix) {
   std::vector<const HistoryEntry*> found;
   if (!Regex(R"(\d{4}-\d\d-\d\d.*)").matches(prefix)) return found;
-  for (const auto& entry : history)
+  for (const auto& entry : history) {
     if (entry.id.starts_with(prefix)) found.push_back(&entry);
+  }
   return found;
 }
 
 const HistoryEntry* deployment_of(const History& history, const std::string& commit) {
   constexpr std::size_t shortest_abbreviation = 7;
-  for (const auto& entry : history | std::views::reverse)
+  for (const auto& entry : history | std::views::reverse) {
     if (commit.size() >= shortest_abbreviation && entry.commit.starts_with(commit) && !entry.is_modified &&
-        !entry.sources.empty() && entry.has_succeeded())
+        !entry.sources.empty() && entry.has_succeeded()) {
       return &entry;
+    }
+  }
   return nullptr;
 }
 

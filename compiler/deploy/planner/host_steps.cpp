@@ -19,8 +19,10 @@ class HostPlanner {
     const auto* files = setup == nullptr ? nullptr : require(Report::Kind::files, "", "its files");
     if (files == nullptr) return;  // every other script would report the same cause
 
-    if (const auto* owner = report_.find(Report::Kind::host); owner != nullptr && owner->action == take_over)
+    if (const auto* owner = report_.find(Report::Kind::host);
+        owner != nullptr && owner->action == take_over) {
       add(Step::Kind::take_over, "", "take over", owner->changes);
+    }
     if (files->is_drained) note(fmt::format("it is drained; `herdc undrain {}` puts it back", host_.name));
     add_script(Step::Kind::setup, "", *setup);
     for (const auto* service : scope_.services_on(host_.name)) plan_service(*service, setup->needs_docker);
@@ -28,12 +30,15 @@ class HostPlanner {
     plan_agent();
 
     const auto is_linked = [&](const auto& name) { return std::ranges::count(files->linked, name) > 0; };
-    if (files->action != keep || !std::ranges::all_of(in_sync_, is_linked))
+    if (files->action != keep || !std::ranges::all_of(in_sync_, is_linked)) {
       add(Step::Kind::files, "", "update").arguments = in_sync_;
-    if (!need_images_.empty())
+    }
+    if (!need_images_.empty()) {
       add(Step::Kind::images, "", "deliver", {"for " + join(need_images_, ", ")}).arguments = need_images_;
-    if (!files->drained.empty())
+    }
+    if (!files->drained.empty()) {
       add(Step::Kind::resume, "", "restore", {"still drained: " + join(files->drained, ", ")});
+    }
     if (replaces_container_) add(Step::Kind::cleanup, "", "remove old images").is_implied = true;
   }
 
@@ -43,16 +48,19 @@ class HostPlanner {
     if (require(Report::Kind::files, "", "its files") == nullptr) return;
     add(Step::Kind::files, "", "update").is_implied = true;
     plan_removals();
-    for (const auto& [app, workload] : apps_for(host_, draft_))
-      if (app->tasks_on(host_.name, host_.address) > 0)
+    for (const auto& [app, workload] : apps_for(host_, draft_)) {
+      if (app->tasks_on(host_.name, host_.address) > 0) {
         draft_.guard_data(workload->volumes,
                           fmt::format("{} would continue without its data on {}", app->resource, host_.name));
+      }
+    }
     std::ranges::move(schedule_agent(host_, "drain", {}, draft_), std::back_inserter(draft_.steps));
     add(Step::Kind::retire, "", "retire", {"its secrets, units and rules are deleted, and its data is kept"});
-    if (scope_.is_limited())
+    if (scope_.is_limited()) {
       draft_.plan.refusals.push_back(fmt::format(
           "retiring {0} changes the other hosts too; remove --limit, or exclude it with `--limit '!{0}'`",
           host_.name));
+    }
   }
 
  private:
@@ -105,10 +113,12 @@ class HostPlanner {
     const bool is_healthy = service.job || line->is_healthy(), is_running = !service.job && line->running;
     if (action == keep && is_healthy && !line->unfinished) {
       in_sync_.push_back(name);
-      if (const auto* certificates = report_.find(Report::Kind::certificates, name))
+      if (const auto* certificates = report_.find(Report::Kind::certificates, name)) {
         for (const auto& problem : certificates->notes) note(fmt::format("proxy {}: {}", name, problem));
-      if (const auto* routes = report_.find(Report::Kind::routes, name))
+      }
+      if (const auto* routes = report_.find(Report::Kind::routes, name)) {
         plan_dead_routes(name, routes->notes);
+      }
       return;
     }
     if (service.is_proxy) warn_about_private_proxy(name);
@@ -128,11 +138,13 @@ class HostPlanner {
   /// any service step makes the executor check the routes at the end; see `sample_routes`.
   void plan_dead_routes(const std::string& proxy, const Report::Strings& dead) {
     std::vector<std::string> awaited;
-    for (const auto& backend : dead)
-      if (draft_.scope.deploys_route(proxy, backend))
+    for (const auto& backend : dead) {
+      if (draft_.scope.deploys_route(proxy, backend)) {
         awaited.push_back(fmt::format("route {} has no healthy server", backend));
-      else if (draft_.scope.cluster.needs_server(proxy, backend))
+      } else if (draft_.scope.cluster.needs_server(proxy, backend)) {
         note(fmt::format("proxy {}: route {} had no healthy server before this deployment", proxy, backend));
+      }
+    }
     if (awaited.empty()) return;
     add(Step::Kind::service, proxy, "wait for its routes", awaited).is_parallel = true;
   }
@@ -142,18 +154,20 @@ class HostPlanner {
   void plan_members(const std::string& name) {
     const auto* line = report_.find(Report::Kind::members, name);
     if (line == nullptr || !line->error.empty() || line->action == keep ||
-        std::ranges::count(line->joining, host_.name) > 0)
+        std::ranges::count(line->joining, host_.name) > 0) {
       return;
+    }
     const auto is_planned = [&](const Step& step) {
       return step.kind == Step::Kind::members && step.name == name;
     };
-    if (std::ranges::none_of(draft_.steps, is_planned))
+    if (std::ranges::none_of(draft_.steps, is_planned)) {
       add(Step::Kind::members, name, "change the members", line->changes);
+    }
   }
 
   /// Moves each virtual IP address away from a host that leaves its proxy, if another host can take it.
   void release_addresses() {
-    for (const auto& proxy : scope_.cluster.services)
+    for (const auto& proxy : scope_.cluster.services) {
       if (!proxy.virtual_address.empty() && !proxy.runs_on(host_.name) && scope_.includes(proxy.name) &&
           report_.find(Report::Kind::container, proxy.name) != nullptr &&
           std::ranges::any_of(proxy.hosts,
@@ -163,17 +177,19 @@ class HostPlanner {
         add(Step::Kind::exclude, proxy.name, "release " + proxy.virtual_address).arguments = {drained.begin(),
                                                                                               drained.end()};
       }
+    }
   }
 
   void warn_about_private_proxy(const std::string& proxy) {
     const auto* identity = report_.find(Report::Kind::host);
     if (!host_.has_private_proxy || identity == nullptr) return;
     if (const auto found = std::ranges::find_if(identity->addresses, topology::is_public_address);
-        found != identity->addresses.end())
+        found != identity->addresses.end()) {
       draft_.plan.findings.push_back({fmt::format(
           "warning: {}: proxy {} listens only on the private address {}; to accept requests on {}, set the "
           "host's `public_address`\n",
           host_.name, proxy, host_.address, *found)});
+    }
   }
 
   void plan_removals() {
@@ -181,14 +197,16 @@ class HostPlanner {
     Names names;  // a service can have several containers
     for (const auto& line : report_.lines) {
       if (line.kind != Report::Kind::container) continue;
-      if (!line.error.empty() && !host_.is_agent)  // an agent may run its tasks without Docker
+      if (!line.error.empty() && !host_.is_agent) {  // an agent may run its tasks without Docker
         draft_.plan.refusals.push_back(host_.name + ": " + line.error);
+      }
       if (!line.service.empty()) names.insert(line.service);
     }
     for (const auto& name : names) {
       const auto* service = scope_.cluster.find_service(name);
-      if ((service == nullptr || !service->runs_on(host_.name)) && scope_.includes(name))
+      if ((service == nullptr || !service->runs_on(host_.name)) && scope_.includes(name)) {
         add(Step::Kind::remove, name, "remove", {"the data is kept"}).stops = service != nullptr;
+      }
     }
   }
 
@@ -197,8 +215,9 @@ class HostPlanner {
     const auto* line = require(Report::Kind::agent, "", "its agent");
     if (line == nullptr) return;
     add_script(Step::Kind::agent, host_.group, *line);
-    if (scope_.prune && scope_.only.empty() && !line->removals.empty())
+    if (scope_.prune && scope_.only.empty() && !line->removals.empty()) {
       add(Step::Kind::prune, host_.group, "prune", line->removals);
+    }
   }
 
   const Deployment::Host& host_;
@@ -225,10 +244,13 @@ void choose_surges(Draft& draft) {
   const auto drained = draft.drained_hosts();
   // The hosts of the containers that can take requests, by declared service. One with replicas repeats them.
   std::map<std::string, std::multiset<std::string>> serving;
-  for (const auto& service : cluster.services)
-    for (const auto& host : service.hosts)
-      if (!drained.contains(host) && draft.is_healthy(host, service.name))
+  for (const auto& service : cluster.services) {
+    for (const auto& host : service.hosts) {
+      if (!drained.contains(host) && draft.is_healthy(host, service.name)) {
         serving[service.declared_name()].insert(host);
+      }
+    }
+  }
 
   for (auto& step : draft.steps) {
     if (step.kind != Step::Kind::service || !step.stops) continue;

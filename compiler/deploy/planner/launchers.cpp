@@ -38,25 +38,29 @@ class LauncherPlanner {
   void note(std::string text) { draft_.plan.notes.push_back(std::move(text)); }
 
   void plan_launcher(const Launcher& launcher) {
-    if (launcher.hosts.empty() && !launcher.workloads.empty())
+    if (launcher.hosts.empty() && !launcher.workloads.empty()) {
       note(fmt::format(
           "the apps are not deployed, because {} has no hosts; use --launch-host and --launch-option",
           launcher.name));
+    }
     const auto host = scope_.host_of(launcher);
     if (host.empty()) return;
     const auto* result = draft_.find(host, Report::Kind::launcher, launcher.name);
-    if (result == nullptr || !result->error.empty())
+    if (result == nullptr || !result->error.empty()) {
       return plan_uncompared(launcher,
                              result == nullptr ? "it has not been compared with the source" : result->error);
+    }
 
     std::vector<const Report*> undeclared;
-    for (const auto* line : draft_.reports.at(host).workloads_on(launcher.name))
-      if (!line->error.empty())
+    for (const auto* line : draft_.reports.at(host).workloads_on(launcher.name)) {
+      if (!line->error.empty()) {
         draft_.plan.refusals.push_back(fmt::format("{} on {}: {}", line->id, launcher.name, line->error));
-      else if (line->action == Report::Action::remove)
+      } else if (line->action == Report::Action::remove) {
         undeclared.push_back(line);
-      else
+      } else {
         plan_workload(launcher, *line);
+      }
+    }
     plan_removals(launcher, undeclared);
   }
 
@@ -65,14 +69,16 @@ class LauncherPlanner {
   void plan_uncompared(const Launcher& launcher, const std::string& reason) {
     if (launcher.is_local) return draft_.plan.refusals.push_back(launcher.name + ": " + reason);
     launch(launcher).details.push_back(reason);
-    if (scope_.prune)
+    if (scope_.prune) {
       note(fmt::format("the apps and jobs on {} could not be listed; deploy again to prune them",
                        launcher.name));
+    }
   }
 
   void plan_workload(const Launcher& launcher, const Report& line) {
-    for (const auto& drift : line.drift)
+    for (const auto& drift : line.drift) {
       note(fmt::format("{} on {} has drifted: {}", line.id, launcher.name, drift));
+    }
     if (line.action != Report::Action::keep) {
       auto& details = launch(launcher).details;
       details.push_back(fmt::format("{}: {}", line.id, to_text(line.action)));
@@ -119,8 +125,9 @@ class LauncherPlanner {
   /// Returns the schedulers to which an app or a job has moved from `former`, or none if it was deleted.
   std::vector<const Launcher*> new_schedulers_of(const std::string& name, const Launcher& former) const {
     std::vector<const Launcher*> homes;
-    for (const auto& other : cluster_.launchers)
+    for (const auto& other : cluster_.launchers) {
       if (other.workloads.contains(name) && !former.workloads.contains(name)) homes.push_back(&other);
+    }
     return homes;
   }
 
@@ -133,20 +140,24 @@ class LauncherPlanner {
     const bool has_started = std::ranges::any_of(
         draft_.reports.at(host).workloads_on(to.name),
         [&](const auto* line) { return line->resource == name && line->action != Report::Action::add; });
-    if (stops || !has_started)
+    if (stops || !has_started) {
       draft_.guard_data(to.workloads.at(name).volumes,
                         fmt::format("{} would run on {} without its data on {}", name, to.name, from.name));
+    }
     if (stops) launch(to);  // it waits until the successor is healthy, even if that is up to date
   }
 
   /// Restarts the apps whose secrets change on an agent, which their scheduler cannot detect.
   void plan_restarts() {
     Names apps;
-    for (const auto& host : cluster_.hosts)
-      if (const auto* agent = draft_.find(host.name, Report::Kind::agent))
-        for (const auto* entry : scope_.agent_secrets_on(host))
+    for (const auto& host : cluster_.hosts) {
+      if (const auto* agent = draft_.find(host.name, Report::Kind::agent)) {
+        for (const auto* entry : scope_.agent_secrets_on(host)) {
           if (std::ranges::count(agent->restarts, entry->app) > 0) apps.insert(entry->app);
-    for (const auto& app : apps)
+        }
+      }
+    }
+    for (const auto& app : apps) {
       for (const auto& launcher : cluster_.launchers) {
         if (!schema::traits_of(launcher.engine).uses_mesos || !launcher.workloads.contains(app)) continue;
         if (scope_.host_of(launcher).empty() || !scope_.includes(app)) {
@@ -157,6 +168,7 @@ class LauncherPlanner {
         launch(launcher).arguments.push_back("--restart=" + app);
         launch(launcher).details.push_back(app + ": restart with its new secrets");
       }
+    }
   }
 
   Draft& draft_;

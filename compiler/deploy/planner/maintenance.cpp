@@ -32,8 +32,9 @@ class MaintenancePlanner {
       if (change_.kind == reinstall) plan_reinstallation(host);
     }
     // If the only selected host is this machine, the note that it is skipped becomes an error.
-    if (change_.kind == reboot && plan_.stages.empty())
+    if (change_.kind == reboot && plan_.stages.empty()) {
       std::ranges::move(std::exchange(plan_.notes, {}), std::back_inserter(plan_.refusals));
+    }
   }
 
  private:
@@ -60,7 +61,7 @@ class MaintenancePlanner {
   // --- Restarting ---
 
   void restart_services() {
-    for (const auto& service : cluster_.services)
+    for (const auto& service : cluster_.services) {
       for (const auto& host : service.hosts) {
         if (!scope_.only.contains(service.declared_name()) || !scope_.hosts.contains(host)) continue;
         const auto* line = draft_.find(host, Report::Kind::service, service.name);
@@ -80,6 +81,7 @@ class MaintenancePlanner {
                                 .is_urgent = !line->is_healthy(),
                                 .is_last = line->leader});
       }
+    }
     choose_surges(draft_);
     for (auto& step : draft_.steps) {
       if (plan_.stages.empty() || plan_.stages.back().front().name != step.name) plan_.stages.emplace_back();
@@ -95,17 +97,19 @@ class MaintenancePlanner {
       for (const auto& app : scope_.workloads_of(launcher)) {
         if (!scope_.only.contains(app)) continue;
         const auto line = std::ranges::find(lines, app, &Report::resource);
-        if (line == lines.end() || (*line)->action != Report::Action::keep || !(*line)->error.empty())
+        if (line == lines.end() || (*line)->action != Report::Action::keep || !(*line)->error.empty()) {
           plan_.refusals.push_back(
               fmt::format("this version of {0} is not deployed on {1}; see `herdc status`, and run `herdc "
                           "deploy --only {0}`",
                           app, launcher.name));
-        else
+        } else {
           add_stage({{Kind::schedule, host, launcher.name, "restart " + app, {}, {"--restart=" + app, app}}});
+        }
       }
     }
-    if (plan_.stages.empty() && plan_.refusals.empty())
+    if (plan_.stages.empty() && plan_.refusals.empty()) {
       plan_.refusals.emplace_back("it runs on none of the selected hosts; check --limit");
+    }
   }
 
   // --- What a host's absence costs ---
@@ -127,44 +131,52 @@ class MaintenancePlanner {
       return other != host.name && !drained_.contains(other) && draft_.is_healthy(other, service.name);
     });
     const auto declared = service.hosts.size();
-    if (declared == 1)
+    if (declared == 1) {
       add_outage(service.name, "it runs only on " + host.name, true);
-    else if (service.is_ensemble && others * 2 <= declared)
+    } else if (service.is_ensemble && others * 2 <= declared) {
       add_outage(service.name,
                  fmt::format("without {}, {} of {} members are healthy and not drained, which is no quorum",
                              host.name, others, declared),
                  declared == 2);
-    else if (service.keeps_data)
+    } else if (service.keeps_data) {
       add_outage(service.name, fmt::format("{} has the only copy of its data there", host.name), true);
-    else if (others == 0)
+    } else if (others == 0) {
       add_outage(service.name, fmt::format("{} is its only host that is healthy and not drained", host.name),
                  false);
-    else if (service.is_proxy && service.virtual_address.empty())
+    } else if (service.is_proxy && service.virtual_address.empty()) {
       plan_.outages.push_back(fmt::format("{0} on {1}, for the clients that connect to {1}: it has no `vip`",
                                           service.name, host.name));
+    }
   }
 
   /// The scripts of an unpinned service do not run, so its health and its quorum are unknown.
   void refuse_unpinned(const Host& host) {
-    for (const auto& line : draft_.reports.at(host.name).lines)
+    for (const auto& line : draft_.reports.at(host.name).lines) {
       if (line.kind == Report::Kind::container && cluster_.unpinned.contains(line.service) &&
-          !change_.tolerated.contains(line.service))
+          !change_.tolerated.contains(line.service)) {
         plan_.refusals.push_back(fmt::format(
             "cannot check {} on {}, because it lacks a pin; run `herdc lock`, or use the deployed source",
             line.service, host.name));
+      }
+    }
   }
 
   void find_outages(const Host& host) {
     refuse_unpinned(host);
-    for (const auto* service : scope_.services_on(host.name))
+    for (const auto* service : scope_.services_on(host.name)) {
       if (!service->job && service->replica_of.empty() && !holds_address(cluster_, *service) &&
-          draft_.is_healthy(host.name, service->name))
+          draft_.is_healthy(host.name, service->name)) {
         find_outage(*service, host);
-    for (const auto& [app, workload] : apps_for(host, draft_))
-      if (const auto tasks = app->tasks_on(host.name, host.address); tasks > 0 && !workload->volumes.empty())
+      }
+    }
+    for (const auto& [app, workload] : apps_for(host, draft_)) {
+      if (const auto tasks = app->tasks_on(host.name, host.address);
+          tasks > 0 && !workload->volumes.empty()) {
         add_outage(app->resource, "it has data on " + host.name, true);
-      else if (tasks > 0 && tasks == app->hosts.size())
+      } else if (tasks > 0 && tasks == app->hosts.size()) {
         add_outage(app->resource, "all its tasks run on " + host.name, tasks == 1);
+      }
+    }
   }
 
   // --- Draining ---
@@ -182,14 +194,16 @@ class MaintenancePlanner {
   void update_proxies(const std::string& action) {
     for (const auto& proxy : cluster_.services) {
       Stage stage;
-      for (const auto& host : proxy.hosts)
-        if (proxy.is_proxy && scope_.hosts.contains(host))
+      for (const auto& host : proxy.hosts) {
+        if (proxy.is_proxy && scope_.hosts.contains(host)) {
           stage.push_back({.kind = Kind::exclude,
                            .host = host,
                            .name = proxy.name,
                            .action = action,
                            .arguments = {drained_.begin(), drained_.end()},
                            .is_implied = true});
+        }
+      }
       add_stage(std::move(stage));
     }
   }
@@ -222,16 +236,18 @@ class MaintenancePlanner {
   /// Waits for the services of a host. After a reboot, these are the ones that were healthy before it, so
   /// that an earlier failure does not stop the command. Before an undrain, they are the unhealthy ones.
   void await_services(const Host& host) {
-    for (const auto* service : scope_.services_on(host.name))
+    for (const auto* service : scope_.services_on(host.name)) {
       if (const auto* line = draft_.find(host.name, Report::Kind::service, service->name);
           !service->job && line != nullptr && !line->image.empty() &&
-          line->is_healthy() == (change_.kind == Maintenance::Kind::reboot))
+          line->is_healthy() == (change_.kind == Maintenance::Kind::reboot)) {
         add_stage({{.kind = Kind::service,
                     .host = host.name,
                     .name = service->name,
                     .action = "wait until healthy",
                     .is_implied = true,
                     .is_parallel = true}});
+      }
+    }
   }
 
   // --- Rebooting ---
@@ -241,11 +257,12 @@ class MaintenancePlanner {
   }
 
   void plan_reboot(const Host& host) {
-    if (runs_herdc(host))
+    if (runs_herdc(host)) {
       return plan_.notes.push_back(
           fmt::format("{0} is not rebooted, because herdc runs on it; run `herdc drain {0}`, reboot it, and "
                       "run `herdc undrain {0}`",
                       host.name));
+    }
     const bool was_drained = drained_.contains(host.name);
     take_out(host);
     add_stage({{Kind::reboot,
@@ -265,28 +282,34 @@ class MaintenancePlanner {
     const auto* installed = draft_.find(host.name, Report::Kind::os);
     if (change_.skips_current && (!host.os || installed == nullptr)) return false;
     if (change_.skips_current && installed->image == host.os->id) {
-      if (drained_.contains(host.name))  // its reinstallation may have failed at the end
+      if (drained_.contains(host.name)) {  // its reinstallation may have failed at the end
         plan_.refusals.push_back(
             fmt::format("{0} has its current image, but is drained; run `herdc undrain {0}`, or leave it out",
                         host.name));
+      }
       return false;
     }
     Report::Strings obstacles;
-    if (!host.os)
+    if (!host.os) {
       obstacles = {"it needs a `mac` and an `os`, and the cluster a `pxe` block"};
-    else if (installed == nullptr)
+    } else if (installed == nullptr) {
       obstacles = {"herdc did not install it; see \"Replace or reinstall a machine\" in the documentation"};
-    else if (runs_herdc(host))
+    } else if (runs_herdc(host)) {
       obstacles = {"herdc runs on it; run the command on another machine"};
-    else
+    } else {
       obstacles = installed->notes;
-    for (const auto& name : {host.group, host.os ? host.os->publisher : ""})
+    }
+    for (const auto& name : {host.group, host.os ? host.os->publisher : ""}) {
       if (cluster_.unpinned.contains(name)) obstacles.push_back(name + " lacks a pin; run `herdc lock`");
-    for (const auto& service : cluster_.services)
-      if (service.runs_on(host.name) && cluster_.unpinned.contains(service.name))
+    }
+    for (const auto& service : cluster_.services) {
+      if (service.runs_on(host.name) && cluster_.unpinned.contains(service.name)) {
         obstacles.push_back(service.name + " lacks a pin; run `herdc lock`");
-    for (const auto& obstacle : obstacles)
+      }
+    }
+    for (const auto& obstacle : obstacles) {
       plan_.refusals.push_back(fmt::format("cannot reinstall {}: {}", host.name, obstacle));
+    }
     return obstacles.empty();
   }
 
@@ -330,10 +353,12 @@ std::vector<std::pair<const Report*, const Deployment::Workload*>> apps_for(cons
   const auto* launcher = scheduler_of(draft.scope.cluster, agent);
   const auto host = launcher == nullptr ? "" : draft.scope.host_of(*launcher);
   if (host.empty()) return apps;
-  for (const auto* line : draft.reports.at(host).workloads_on(launcher->name))
+  for (const auto* line : draft.reports.at(host).workloads_on(launcher->name)) {
     if (const auto found = launcher->workloads.find(line->resource);
-        found != launcher->workloads.end() && !found->second.is_job)
+        found != launcher->workloads.end() && !found->second.is_job) {
       apps.emplace_back(line, &found->second);
+    }
+  }
   return apps;
 }
 
@@ -360,8 +385,9 @@ std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::strin
               .name = launcher->name,
               .action = "wait until healthy",
               .is_implied = true};
-  for (const auto& [app, workload] : apps_for(agent, draft))
+  for (const auto& [app, workload] : apps_for(agent, draft)) {
     if (app->is_healthy() && !tolerated.contains(app->resource)) settle.arguments.push_back(app->resource);
+  }
   return {{Step::Kind::schedule,
            host,
            launcher->name,

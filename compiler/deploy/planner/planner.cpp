@@ -54,12 +54,14 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
       return of_service(Phase::services);
     case Step::Kind::remove:
       // A gated service leaves in the stage of its update, where the gate decides the order.
-      if (cluster.is_retired(step.host) && (service == nullptr || !service->is_gated))
+      if (cluster.is_retired(step.host) && (service == nullptr || !service->is_gated)) {
         return {Phase::retired_services, service == nullptr ? 1 : -(service - cluster.services.data()),
                 step.name};
-      if (service == nullptr)
+      }
+      if (service == nullptr) {
         return {is_former_replica(cluster, step.name) ? Phase::former_hosts : Phase::deleted_services, 0,
                 step.name};
+      }
       return of_service(service->routes.empty() || service->is_gated ? Phase::services : Phase::former_hosts);
     case Step::Kind::agent:
       return {Phase::agents, 0, step.name};
@@ -90,12 +92,14 @@ bool may_remove_from(const Scope& scope, const std::string& host) {
 std::vector<Stage> order_steps(Draft& draft) {
   std::ranges::stable_sort(draft.steps, {}, &Step::kind);
   std::map<StageKey, Stage> by_key;
-  for (const auto& step : draft.steps)
-    if (step.kind == Step::Kind::remove && !may_remove_from(draft.scope, step.host))
+  for (const auto& step : draft.steps) {
+    if (step.kind == Step::Kind::remove && !may_remove_from(draft.scope, step.host)) {
       draft.plan.notes.push_back(
           fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name));
-    else
+    } else {
       by_key[stage_of(draft.scope.cluster, step)].push_back(step);
+    }
+  }
   std::vector<Stage> stages;
   for (auto& [key, stage] : by_key) stages.push_back(std::move(stage));
   return stages;
@@ -104,8 +108,9 @@ std::vector<Stage> order_steps(Draft& draft) {
 /// Returns the hosts of the steps of one kind and name.
 std::vector<std::string> hosts_with(const Draft& draft, Step::Kind kind, const std::string& name) {
   std::vector<std::string> hosts;
-  for (const auto& step : draft.steps)
+  for (const auto& step : draft.steps) {
     if (step.kind == kind && step.name == name) hosts.push_back(step.host);
+  }
   return hosts;
 }
 
@@ -115,23 +120,27 @@ void guard_members(const Deployment::Service& service, Draft& draft) {
   if (!service.is_gated || draft.scope.prune) return;
   const auto changers = hosts_with(draft, Step::Kind::members, service.name);
   auto leaving = hosts_with(draft, Step::Kind::remove, service.name);
-  if (!changers.empty())
+  if (!changers.empty()) {
     std::ranges::copy(draft.find(changers.front(), Report::Kind::members, service.name)->leaving,
                       std::back_inserter(leaving));
+  }
   const bool shrinks =
       !std::ranges::all_of(leaving, [&](const auto& host) { return may_remove_from(draft.scope, host); });
   const bool is_changed = !changers.empty() || !hosts_with(draft, Step::Kind::service, service.name).empty();
-  if (shrinks && is_changed)
+  if (shrinks && is_changed) {
     draft.plan.refusals.push_back(
         fmt::format("this deployment removes a member of {}; pass --prune to allow that", service.name));
+  }
 }
 
 /// Returns the volumes with data that the containers of a service write to on a host.
 Names reported_volumes(const Draft& draft, const std::string& host, const std::string& service) {
   Names volumes;
-  for (const auto& line : draft.reports.at(host).lines)
-    if (line.kind == Report::Kind::container && line.service == service)
+  for (const auto& line : draft.reports.at(host).lines) {
+    if (line.kind == Report::Kind::container && line.service == service) {
       volumes.insert(line.volumes.begin(), line.volumes.end());
+    }
+  }
   return volumes;
 }
 
@@ -141,17 +150,23 @@ Record::VolumesByHost locate_data(const Deployment::Service& service, const Draf
   Record::VolumesByHost data;
   // A service that is no longer declared may have been renamed to this one.
   const auto add = [&](const std::string& name, const std::string& host, const auto& volumes) {
-    for (const auto& volume : volumes)
+    for (const auto& volume : volumes) {
       if (name == service.name ||
-          (service.volumes.contains(volume) && draft.scope.cluster.find_service(name) == nullptr))
+          (service.volumes.contains(volume) && draft.scope.cluster.find_service(name) == nullptr)) {
         data[host].insert(volume);
+      }
+    }
   };
-  for (const auto& [name, by_host] : draft.record.data)
+  for (const auto& [name, by_host] : draft.record.data) {
     for (const auto& [host, volumes] : by_host) add(name, host, volumes);
-  for (const auto& [host, report] : draft.reports)
-    for (const auto& line : report.lines)
-      if (line.kind == Report::Kind::container && !service.runs_on(host))
+  }
+  for (const auto& [host, report] : draft.reports) {
+    for (const auto& line : report.lines) {
+      if (line.kind == Report::Kind::container && !service.runs_on(host)) {
         add(line.service, host, line.volumes);
+      }
+    }
+  }
   return data;
 }
 
@@ -168,34 +183,38 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
 
   for (const auto& [host, volumes] : locate_data(service, draft)) {
     const auto* identity = draft.find(host, Report::Kind::host);
-    if (!service.runs_on(host))
+    if (!service.runs_on(host)) {
       draft.guard_data(volumes, fmt::format("{} would start on {} without its data on {}", service.name,
                                             backend::describe_hosts(new_hosts), host));
-    else if (std::ranges::count(new_hosts, host) > 0 && identity != nullptr && identity->record.empty())
+    } else if (std::ranges::count(new_hosts, host) > 0 && identity != nullptr && identity->record.empty()) {
       draft.guard_data(
           volumes,
           fmt::format("{} would start without its data, because {} is another machine now or was reinstalled",
                       service.name, host));
+    }
   }
 }
 
 /// Refuses to remove an instance whose data the remaining instances do not have.
 void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
   if (!service.keeps_data || service.is_gated) return;
-  for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name))
-    if (may_remove_from(draft.scope, host))
+  for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name)) {
+    if (may_remove_from(draft.scope, host)) {
       draft.guard_data(reported_volumes(draft, host, service.name),
                        fmt::format("{} would continue without its data on {}", service.name, host));
+    }
+  }
 }
 
 /// Refuses to take a routed service from a host if only drained ones would remain.
 void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
   if (service.routes.empty() || hosts_with(draft, Step::Kind::remove, service.name).empty()) return;
   const auto drained = draft.drained_hosts();
-  if (std::ranges::all_of(service.hosts, [&](const auto& host) { return drained.contains(host); }))
+  if (std::ranges::all_of(service.hosts, [&](const auto& host) { return drained.contains(host); })) {
     draft.plan.refusals.push_back(
         fmt::format("{} would run only on drained hosts; run `herdc undrain {}` first", service.name,
                     service.hosts.front()));
+  }
 }
 
 /// Refuses to update a service that waits for a job which has not succeeded, and which --limit excludes.
@@ -206,11 +225,12 @@ void guard_excluded_jobs(Draft& draft) {
   for (const auto* job : excluded_jobs(draft.scope)) {
     const auto* line = draft.find(job->hosts.front(), Report::Kind::service, job->name);
     const bool has_succeeded = line != nullptr && line->error.empty() && line->action != Report::Action::run;
-    if (!has_succeeded && std::ranges::any_of(waiting_for(draft.scope.cluster, job->name), changes))
+    if (!has_succeeded && std::ranges::any_of(waiting_for(draft.scope.cluster, job->name), changes)) {
       draft.plan.refusals.push_back(
           fmt::format("job {0} must succeed first, but --limit excludes its host {1}; add that host, or run "
                       "`herdc deploy --only {0}` first",
                       job->name, job->hosts.front()));
+    }
   }
 }
 
@@ -230,19 +250,22 @@ void guard_firewalls(Draft& draft) {
     blocked.assign(unknown.begin(), unknown.end());
     blocking.push_back(other.name);
   }
-  if (!blocking.empty())
+  if (!blocking.empty()) {
     draft.plan.refusals.push_back(fmt::format(
         "the ports with `allow_from = \"cluster\"` on {0} do not admit {1} yet; add {0} to --limit",
         backend::describe_hosts(blocking), backend::describe_hosts(blocked)));
+  }
 }
 
 /// Returns the hosts that take part in deploying each service, agent pool, app and job, by its name.
 std::map<std::string, Names> hosts_by_name(const Scope& scope) {
   std::map<std::string, Names> hosts;
-  for (const auto& service : scope.cluster.services)
+  for (const auto& service : scope.cluster.services) {
     hosts[service.name].insert(service.hosts.begin(), service.hosts.end());
-  for (const auto& host : scope.cluster.hosts)
+  }
+  for (const auto& host : scope.cluster.hosts) {
     if (host.is_agent && !host.is_retired) hosts[host.group].insert(host.name);
+  }
   for (const auto& launcher : scope.cluster.launchers) {
     const auto host = scope.host_of(launcher);
     for (const auto& [name, workload] : launcher.workloads) hosts[name].insert(host);
@@ -258,27 +281,31 @@ bool is_selected(const Scope& scope, const Names& hosts) {
 void guard_names(Draft& draft) {
   const auto& cluster = draft.scope.cluster;
   const auto declared = hosts_by_name(draft.scope);
-  for (const auto& name : draft.scope.only)
-    if (cluster.unpinned.contains(name))
+  for (const auto& name : draft.scope.only) {
+    if (cluster.unpinned.contains(name)) {
       draft.plan.refusals.push_back(fmt::format(
           "cannot deploy {}: herd.lock does not pin {}; run `herdc lock`", name, cluster.unpinned.at(name)));
-    else if (!declared.contains(name) && hosts_with(draft, Step::Kind::remove, name).empty())
+    } else if (!declared.contains(name) && hosts_with(draft, Step::Kind::remove, name).empty()) {
       draft.plan.refusals.push_back(name +
                                     " is not a service, job, proxy, agent pool or app of this cluster");
-    else if (declared.contains(name) && !is_selected(draft.scope, declared.at(name)) &&
-             hosts_with(draft, Step::Kind::remove, name).empty())
+    } else if (declared.contains(name) && !is_selected(draft.scope, declared.at(name)) &&
+               hosts_with(draft, Step::Kind::remove, name).empty()) {
       draft.plan.refusals.push_back(
           fmt::format("none of the selected hosts can deploy {}; check --limit", name));
+    }
+  }
 }
 
 void run_plan_checks(const Target& target, Draft& draft) {
   Names deployed;
-  for (const auto& [name, hosts] : hosts_by_name(draft.scope))
+  for (const auto& [name, hosts] : hosts_by_name(draft.scope)) {
     if (draft.scope.includes(name) && is_selected(draft.scope, hosts)) deployed.insert(name);
+  }
   std::ranges::move(check_against_record(draft.record, target, deployed, draft.scope.changeable_volumes),
                     std::back_inserter(draft.plan.findings));
-  if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error))
+  if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error)) {
     draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");
+  }
 }
 
 /// Adds a step for each proxy whose list of the drained hosts is out of date.
@@ -287,15 +314,17 @@ void plan_exclusions(Draft& draft) {
   const std::vector list(drained.begin(), drained.end());
   for (const auto& proxy : draft.scope.cluster.services) {
     if (!proxy.is_proxy || !draft.scope.includes(proxy.name)) continue;
-    for (const auto& host : proxy.hosts)
+    for (const auto& host : proxy.hosts) {
       if (const auto* routes = draft.find(host, Report::Kind::routes, proxy.name);
-          draft.scope.hosts.contains(host) && (routes == nullptr ? !list.empty() : routes->drained != list))
+          draft.scope.hosts.contains(host) && (routes == nullptr ? !list.empty() : routes->drained != list)) {
         draft.steps.push_back({Step::Kind::exclude,
                                host,
                                proxy.name,
                                "update the drained hosts",
                                {list.empty() ? "none" : join(list, ", ")},
                                list});
+      }
+    }
   }
 }
 
@@ -312,7 +341,7 @@ Turn turn_of(const Step& step) {
 /// Returns the hosts with a step that is not done, by the name of its service, agent pool, app or job.
 std::map<std::string, Names> unfinished_hosts(const Deployment& cluster, const Plan& plan) {
   std::map<std::string, Names> unfinished;
-  for (const auto& stage : plan.stages)
+  for (const auto& stage : plan.stages) {
     for (const auto& step : stage) {
       if (step.is_done) continue;
       if (step.kind != Step::Kind::launch) {
@@ -322,12 +351,14 @@ std::map<std::string, Names> unfinished_hosts(const Deployment& cluster, const P
       const auto launcher = std::ranges::find(cluster.launchers, step.name, &Deployment::Launcher::name);
       for (const auto& [name, workload] : launcher->workloads) unfinished[name].insert(step.host);
     }
+  }
   return unfinished;
 }
 
 void add_batches(const Batch& steps, std::size_t size, std::vector<Batch>& batches) {
-  for (std::size_t i = 0; i < steps.size(); i += size)
+  for (std::size_t i = 0; i < steps.size(); i += size) {
     batches.emplace_back(steps.begin() + i, steps.begin() + std::min(i + size, steps.size()));
+  }
 }
 
 }  // namespace
@@ -344,13 +375,17 @@ bool Draft::is_healthy(const std::string& host, const std::string& service) cons
 
 Names Draft::drained_hosts() const {
   Names drained, remembered;
-  for (const auto& [host, report] : reports)
-    for (const auto& line : report.lines)
+  for (const auto& [host, report] : reports) {
+    for (const auto& line : report.lines) {
       if (line.kind == Report::Kind::routes) remembered.insert(line.drained.begin(), line.drained.end());
-  for (const auto& host : scope.cluster.hosts)
+    }
+  }
+  for (const auto& host : scope.cluster.hosts) {
     if (const auto* files = find(host.name, Report::Kind::files);
-        !host.is_retired && (files == nullptr ? remembered.contains(host.name) : files->is_drained))
+        !host.is_retired && (files == nullptr ? remembered.contains(host.name) : files->is_drained)) {
       drained.insert(host.name);
+    }
+  }
   return drained;
 }
 
@@ -367,10 +402,11 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
   Draft draft{scope, reports, record};
   for (const auto& host : scope.cluster.hosts) {
     if (!scope.hosts.contains(host.name)) continue;
-    if (host.is_retired)
+    if (host.is_retired) {
       plan_retirement(host, draft);
-    else
+    } else {
       plan_host(host, draft);
+    }
   }
   plan_launchers(draft);
   plan_exclusions(draft);
@@ -391,9 +427,11 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
 
 std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
   std::vector<const Deployment::Service*> jobs;
-  for (const auto& job : scope.cluster.services)
-    if (!job.before.empty() && scope.includes(job.name) && !scope.hosts.contains(job.hosts.front()))
+  for (const auto& job : scope.cluster.services) {
+    if (!job.before.empty() && scope.includes(job.name) && !scope.hosts.contains(job.hosts.front())) {
       jobs.push_back(&job);
+    }
+  }
   return jobs;
 }
 
@@ -430,15 +468,17 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
   for (const auto& [name, hosts] : declared) {
     if (!scope.includes(name)) continue;
     Names updated;
-    for (const auto& host : hosts)
+    for (const auto& host : hosts) {
       if (scope.hosts.contains(host) && !unfinished[name].contains(host)) updated.insert(host);
+    }
     if (!updated.empty()) started.insert(name);
     if (updated == hosts) {
       completed.insert(name);
       record.data.erase(name);
     }
-    if (const auto* service = scope.cluster.find_service(name); service != nullptr && service->keeps_data)
+    if (const auto* service = scope.cluster.find_service(name); service != nullptr && service->keeps_data) {
       for (const auto& host : updated) record.data[name][host] = service->volumes;
+    }
   }
 
   // A name that has left the source is kept until the others have caught up, because it may have been

@@ -32,11 +32,13 @@ Names names_at(const json::Value& object, const std::string& key) {
 json::Value to_json(const Record::Version& version) {
   const auto& sources = version.sources;
   Array params, files;
-  for (const auto& [name, value] : sources.choices.params)
+  for (const auto& [name, value] : sources.choices.params) {
     params.push_back(Object{{"name", name}, {"value", value}});
-  for (const auto& [path, bytes] : sources.files)
+  }
+  for (const auto& [path, bytes] : sources.files) {
     files.push_back(utf8::first_invalid(bytes) ? Object{{"path", path}, {"hex", to_hex(bytes)}}
                                                : Object{{"path", path}, {"text", bytes}});
+  }
   return Object{{"entry", sources.entry},
                 {"cluster", sources.cluster},
                 {"environment", sources.choices.environment},
@@ -48,10 +50,12 @@ json::Value to_json(const Record::Version& version) {
 
 Record::Version version_from(const json::Value& object) {
   Sources sources{object.text_at("entry"), object.text_at("cluster"), {object.text_at("environment"), {}}};
-  for (const auto& param : object.items_at("params"))
+  for (const auto& param : object.items_at("params")) {
     sources.choices.params.emplace_back(param.text_at("name"), param.text_at("value"));
-  for (const auto& file : object.items_at("files"))
+  }
+  for (const auto& file : object.items_at("files")) {
     sources.files[file.text_at("path")] = file.text_at("text") + from_hex(file.text_at("hex")).value_or("");
+  }
   sources.executables = names_at(object, "executables");
   return {std::move(sources), names_at(object, "names")};
 }
@@ -68,8 +72,9 @@ Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
     if (!sink.has_errors()) return compilation;
     for (const auto& found : sink.sorted()) {
       if (!is_error(found.code.severity)) continue;
-      if (found.code.severity == diagnostics::Severity::error || attempt == max_attempts)
+      if (found.code.severity == diagnostics::Severity::error || attempt == max_attempts) {
         return Failure{compilation.sources.place(found.span) + ": " + found.message};
+      }
       suppressions.push_back({found.code, found.span, {}});
     }
   }
@@ -82,8 +87,9 @@ void add_findings(const DiagnosticSink& sink, const SourceMap& sources, const Ta
     const bool is_about_data = found.code.number == catalog::data_left_behind.code.number ||
                                found.code.number == catalog::data_stays_on_scheduler.code.number;
     if (!is_about_data && target.skipped_checks.contains(code)) continue;
-    if (!is_about_data && is_error(found.code.severity))
+    if (!is_about_data && is_error(found.code.severity)) {
       found.with_hint(fmt::format("to deploy anyway, pass `--skip-check {}`", code));
+    }
     Finding finding{diagnostics::render_text(found, sources, target.style), is_error(found.code.severity)};
     if (std::ranges::count(findings, finding) == 0) findings.push_back(std::move(finding));
   }
@@ -130,10 +136,12 @@ Result<Snapshot> parse_snapshot(std::string_view text) {
   const auto document = json::parse(text);
   if (!document) return document.failure();
   auto [sources, names] = version_from(*document);
-  for (const auto& [path, bytes] : sources.files)
+  for (const auto& [path, bytes] : sources.files) {
     if (path.empty() || printable(path) != path || normalize_path(path) != path ||
-        std::ranges::count(split(path, "/"), ".git") > 0)
+        std::ranges::count(split(path, "/"), ".git") > 0) {
       return Failure{fmt::format("the stored sources have the invalid path `{}`", path)};
+    }
+  }
   return Snapshot{std::move(sources), std::move(names)};
 }
 
@@ -144,15 +152,17 @@ std::unique_ptr<FileSystem> open_sources(const Sources& sources) {
 }
 
 void trust_recorded_builds(pipeline::Cluster& cluster) {
-  for (auto& [id, context] : cluster.images.contexts)
+  for (auto& [id, context] : cluster.images.contexts) {
     if (const auto* build = context.any_build()) context.checkout_digest = build->context;
+  }
 }
 
 FileStatus SourceCollector::status(const std::string& path) const {
   const auto found = files_.status(path);
   if ((found.kind == FileKind::regular || found.kind == FileKind::symlink) &&
-      seen_.files.try_emplace(path).second)
+      seen_.files.try_emplace(path).second) {
     unread_.insert(path);
+  }
   if (found.executable) seen_.executables.insert(path);
   return found;
 }
@@ -168,11 +178,12 @@ Result<std::string> SourceCollector::read(const std::string& path, std::uint64_t
 Snapshot SourceCollector::snapshot(const model::Model& model, const std::string& entry,
                                    const sema::BuildConfig& choices) const {
   Snapshot snapshot{{entry, model[model.cluster].name, choices, seen_.files, seen_.executables}, unread_};
-  for (const auto& declaration : model.declarations)  // also those of other clusters
+  for (const auto& declaration : model.declarations) {  // also those of other clusters
     if (const auto vault = model::as<model::SecretView>(declaration).vault()) {
       snapshot.sources.files[vault.file()->path] = vault_placeholder;
       snapshot.placeholders.insert(vault.file()->path);
     }
+  }
   return snapshot;
 }
 
@@ -193,10 +204,12 @@ Sources SourceCollector::finish(const model::Model& model, const std::string& en
 std::string write_record(const Record& record) {
   Array versions, data;
   for (const auto& version : record.versions) versions.push_back(to_json(version));
-  for (const auto& [service, by_host] : record.data)
-    for (const auto& [host, volumes] : by_host)
+  for (const auto& [service, by_host] : record.data) {
+    for (const auto& [host, volumes] : by_host) {
       data.push_back(
           Object{{"service", service}, {"host", host}, {"volumes", Array(volumes.begin(), volumes.end())}});
+    }
+  }
   const auto body = json::write(Object{{"versions", std::move(versions)}, {"data", std::move(data)}});
   return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
 }
@@ -207,14 +220,18 @@ Result<Record> parse_record(std::string_view text) {
   const auto first_line = text.substr(0, text.find('\n')), body = text.substr(text.find('\n') + 1);
   const auto document = json::parse(body);
   if (!document || !first_line.ends_with(sha256(body)) ||
-      document->items_at("versions").size() > Record::max_versions)
+      document->items_at("versions").size() > Record::max_versions) {
     return Failure{"the deployment record is damaged"};
+  }
   std::from_chars(first_line.data(), first_line.data() + first_line.size(), record.serial);
-  if (first_line.find(" stale ") == std::string_view::npos)
-    for (const auto& version : document->items_at("versions"))
+  if (first_line.find(" stale ") == std::string_view::npos) {
+    for (const auto& version : document->items_at("versions")) {
       record.versions.push_back(version_from(version));
-  for (const auto& entry : document->items_at("data"))
+    }
+  }
+  for (const auto& entry : document->items_at("data")) {
     record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
+  }
   return record;
 }
 
@@ -223,10 +240,13 @@ Record merge_records(const std::vector<Record>& records) {
   // Of two records with the same serial, the one that the playbook has marked as stale is the later one.
   auto merged = std::ranges::max(
       records, {}, [](const Record& one) { return std::pair(one.serial, one.versions.empty()); });
-  for (const auto& record : records)
-    for (const auto& [service, by_host] : record.data)
-      for (const auto& [host, volumes] : by_host)
+  for (const auto& record : records) {
+    for (const auto& [service, by_host] : record.data) {
+      for (const auto& [host, volumes] : by_host) {
         merged.data[service][host].insert(volumes.begin(), volumes.end());
+      }
+    }
+  }
   return merged;
 }
 
@@ -234,16 +254,19 @@ std::vector<Finding> check_against_record(const Record& record, const Target& ta
                                           const Names& changeable_volumes) {
   std::vector<Finding> findings;
   auto new_names = deployed;  // each may be the successor of anything
-  for (const auto& version : record.versions)
+  for (const auto& version : record.versions) {
     std::erase_if(new_names, [&](const auto& name) { return version.names.contains(name); });
+  }
   for (auto version : record.versions) {
     if (version.sources == target.sources) continue;
     version.names.insert(new_names.begin(), new_names.end());
-    if (const auto checked = check_version(version, target, deployed, changeable_volumes, findings); !checked)
+    if (const auto checked = check_version(version, target, deployed, changeable_volumes, findings);
+        !checked) {
       findings.push_back(
           {"warning: the checks of `herdc plan` were skipped, because the deployed version does not "
            "compile: " +
            checked.failure().message + "\n"});
+    }
   }
   return findings;
 }

@@ -89,9 +89,11 @@ const Report* HostReport::find(Report::Kind kind, std::string_view resource) con
 
 std::vector<const Report*> HostReport::workloads_on(std::string_view scheduler) const {
   std::vector<const Report*> found;
-  for (const auto& line : lines)
-    if ((line.kind == Report::Kind::app || line.kind == Report::Kind::job) && line.scheduler == scheduler)
+  for (const auto& line : lines) {
+    if ((line.kind == Report::Kind::app || line.kind == Report::Kind::job) && line.scheduler == scheduler) {
       found.push_back(&line);
+    }
+  }
   return found;
 }
 

@@ -20,10 +20,12 @@ struct Selectable {
 
 std::vector<Selectable> selectable_hosts(const Deployment& cluster) {
   std::vector<Selectable> all;
-  for (const auto& host : cluster.hosts)  // the inventory spells a group with underscores
+  for (const auto& host : cluster.hosts) {  // the inventory spells a group with underscores
     all.push_back({host.name, {"all", host.group, replace_all(host.group, "-", "_")}});
-  for (const auto& launcher : cluster.launchers)
+  }
+  for (const auto& launcher : cluster.launchers) {
     if (launcher.is_local) all.push_back({launcher.hosts.front(), {"all", launcher.name}});
+  }
   return all;
 }
 
@@ -33,10 +35,11 @@ void split_pattern(std::string_view pattern, std::vector<std::string>& terms) {
   int depth = 0;
   for (const char c : pattern) {
     depth += (c == '[' || c == '(') - (c == ']' || c == ')');
-    if (c == ':' && depth == 0)
+    if (c == ':' && depth == 0) {
       terms.emplace_back();
-    else if (c != ' ')
+    } else if (c != ' ') {
       terms.back() += c;
+    }
   }
 }
 
@@ -48,8 +51,9 @@ std::vector<std::string> slice(const std::vector<std::string>& hosts, const std:
     return number < 0 ? number + std::ssize(hosts) : number;
   };
   std::vector<std::string> selected;
-  for (std::int64_t i = 0; i < std::ssize(hosts); ++i)
+  for (std::int64_t i = 0; i < std::ssize(hosts); ++i) {
     if (i >= position(ends.front(), 0) && i <= position(ends.back(), -1)) selected.push_back(hosts[i]);
+  }
   return selected;
 }
 
@@ -70,8 +74,9 @@ Result<std::vector<std::string>> match_term(const std::vector<Selectable>& all, 
   std::vector<std::string> selected;
   Names known;
   for (const auto& [name, aliases] : all) {
-    if (matches(name) || name.starts_with(term + ".") || std::ranges::any_of(aliases, matches))
+    if (matches(name) || name.starts_with(term + ".") || std::ranges::any_of(aliases, matches)) {
       selected.push_back(name);
+    }
     known.insert({name, aliases[1]});
   }
   if (!selected.empty() || term.find_first_of("~*?[") != std::string::npos) return selected;
@@ -107,14 +112,17 @@ bool Scope::includes_all(const Deployment::Launcher& launcher) const {
 
 std::vector<std::string> Scope::workloads_of(const Deployment::Launcher& launcher) const {
   std::vector<std::string> names;
-  for (const auto& [name, workload] : launcher.workloads)
+  for (const auto& [name, workload] : launcher.workloads) {
     if (includes(name)) names.push_back(name);
+  }
   return names;
 }
 
 std::string Scope::host_of(const Deployment::Launcher& launcher) const {
-  if (cluster.unpinned.contains(launcher.name) || (!includes_all(launcher) && workloads_of(launcher).empty()))
+  if (cluster.unpinned.contains(launcher.name) ||
+      (!includes_all(launcher) && workloads_of(launcher).empty())) {
     return "";
+  }
   const auto found =
       std::ranges::find_if(launcher.hosts, [&](const auto& host) { return hosts.contains(host); });
   return found == launcher.hosts.end() ? "" : *found;
@@ -124,9 +132,10 @@ bool Scope::deploys_route(const std::string& proxy, const std::string& backend) 
   const auto found = cluster.backends.find({proxy, backend});
   return found != cluster.backends.end() && std::ranges::any_of(found->second, [&](const auto& name) {
            if (!includes(name)) return false;
-           if (const auto* service = cluster.find_service(name))
+           if (const auto* service = cluster.find_service(name)) {
              return std::ranges::any_of(service->hosts,
                                         [&](const auto& host) { return hosts.contains(host); });
+           }
            return std::ranges::any_of(cluster.launchers, [&](const auto& launcher) {
              return launcher.workloads.contains(name) && !host_of(launcher).empty();
            });
@@ -135,18 +144,21 @@ bool Scope::deploys_route(const std::string& proxy, const std::string& backend) 
 
 std::vector<const Deployment::Service*> Scope::services_on(const std::string& host) const {
   std::vector<const Deployment::Service*> services;
-  for (const auto& service : cluster.services)
+  for (const auto& service : cluster.services) {
     if (service.runs_on(host) && includes(service.name)) services.push_back(&service);
+  }
   return services;
 }
 
 std::vector<const Deployment::AgentSecrets*> Scope::agent_secrets_on(const Deployment::Host& host) const {
   std::vector<const Deployment::AgentSecrets*> entries;
-  for (const auto& entry : cluster.agent_secrets)
+  for (const auto& entry : cluster.agent_secrets) {
     if (host.is_agent && !host.is_retired && entry.pool == host.group &&
         (entry.hosts.empty() || entry.hosts.contains(host.name)) &&
-        (includes(entry.pool) || (!entry.app.empty() && includes(entry.app))))
+        (includes(entry.pool) || (!entry.app.empty() && includes(entry.app)))) {
       entries.push_back(&entry);
+    }
+  }
   return entries;
 }
 
@@ -160,8 +172,9 @@ bool holds_address(const Deployment& cluster, const Deployment::Service& service
 
 Names waiting_for(const Deployment& cluster, const std::string& name) {
   Names waiting;
-  for (const auto& job : cluster.services)  // the start order puts each job before those that wait for it
+  for (const auto& job : cluster.services) {  // the start order puts each job before those that wait for it
     if (job.name == name || waiting.contains(job.name)) waiting.insert(job.before.begin(), job.before.end());
+  }
   return waiting;
 }
 
@@ -179,12 +192,13 @@ Result<Names> select_hosts(const Deployment& cluster, const std::vector<std::str
     const auto hosts = match_term(all, adds(term) ? term : term.substr(1));
     if (!hosts) return hosts.failure();
     Names matched(hosts->begin(), hosts->end());
-    if (adds(term))
+    if (adds(term)) {
       selected.merge(matched);
-    else if (term.starts_with('!'))
+    } else if (term.starts_with('!')) {
       std::erase_if(selected, [&](const auto& host) { return matched.contains(host); });
-    else
+    } else {
       std::erase_if(selected, [&](const auto& host) { return !matched.contains(host); });
+    }
   }
   if (selected.empty()) return Failure{fmt::format("`{}` selects no host", join(patterns, ","))};
   return selected;

@@ -11,8 +11,9 @@ std::vector<std::string> drift_of(const Report& line) {
   if (!line.error.empty()) return {line.error};
   if (line.action == add) return {"not deployed"};
   auto drift = line.action == keep ? Report::Strings{} : line.changes;
-  if (line.action != keep && drift.empty())
+  if (line.action != keep && drift.empty()) {
     drift.emplace_back(line.action == run ? "has not run yet" : "out of date");
+  }
   if (line.unfinished) drift.emplace_back("the last update is unfinished");
   drift.insert(drift.end(), line.drift.begin(), line.drift.end());
   return drift;
@@ -26,18 +27,21 @@ class StatusTable {
   std::vector<StatusRow> build() && {
     if (const auto host = std::ranges::find(cluster_.hosts, host_, &Deployment::Host::name);
         host != cluster_.hosts.end() && host->is_retired) {
-      if (std::ranges::any_of(report_.lines, [](const auto& line) { return !line.service.empty(); }))
+      if (std::ranges::any_of(report_.lines, [](const auto& line) { return !line.service.empty(); })) {
         add_problem("(host)", "retired", "it still has containers; `herdc deploy` removes them");
+      }
     } else if (host != cluster_.hosts.end()) {
-      for (const auto& service : cluster_.services)
+      for (const auto& service : cluster_.services) {
         if (service.runs_on(host_)) add_service(service);
+      }
       add_strays(host->is_agent);
       if (host->is_agent) add_agent(host->group);
       add_host();
       if (host->os) add_os(*host->os);
     }
-    for (const auto& launcher : cluster_.launchers)
+    for (const auto& launcher : cluster_.launchers) {
       if (scope_.host_of(launcher) == host_) add_workloads(launcher);
+    }
     return std::move(rows_);
   }
 
@@ -49,8 +53,9 @@ class StatusTable {
   }
 
   StatusRow& add(const std::string& name, const Report* line) {
-    if (line == nullptr || !line->error.empty())
+    if (line == nullptr || !line->error.empty()) {
       return add_problem(name, "unknown", line == nullptr ? "not reported" : line->error);
+    }
     constexpr std::string_view prefix = "sha256:";
     return rows_.emplace_back(
         StatusRow{.host = host_,
@@ -71,18 +76,24 @@ class StatusTable {
 
   void add_service(const Deployment::Service& service) {
     if (cluster_.unpinned.contains(service.name)) return add_unpinned(service.name);
-    if (const auto* setup = report_.find(Kind::setup); setup != nullptr && setup->needs_docker)
+    if (const auto* setup = report_.find(Kind::setup); setup != nullptr && setup->needs_docker) {
       add_problem(service.name, "absent", "not deployed");
-    else
+    } else {
       add(service.name, report_.find(Kind::service, service.name)).is_job = service.job.has_value();
+    }
     if (const auto* usage = report_.find(Kind::usage, service.name)) rows_.back().usage = usage->summary;
-    if (const auto* certificates = report_.find(Kind::certificates, service.name))
-      for (const auto& problem : certificates->notes)
+    if (const auto* certificates = report_.find(Kind::certificates, service.name)) {
+      for (const auto& problem : certificates->notes) {
         add_problem(service.name + " (certificate)", "unhealthy", problem);
-    if (const auto* routes = report_.find(Kind::routes, service.name))
-      for (const auto& route : routes->notes)
-        if (cluster_.needs_server(service.name, route))
+      }
+    }
+    if (const auto* routes = report_.find(Kind::routes, service.name)) {
+      for (const auto& route : routes->notes) {
+        if (cluster_.needs_server(service.name, route)) {
           add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");
+        }
+      }
+    }
   }
 
   /// Adds the containers that the source does not declare on this host.
@@ -90,12 +101,13 @@ class StatusTable {
     for (const auto& line : report_.lines) {
       if (line.kind != Kind::container || (may_lack_docker && !line.error.empty())) continue;
       const auto* service = cluster_.find_service(line.service);
-      if (!line.error.empty())
+      if (!line.error.empty()) {
         add(line.resource, &line);
-      else if (line.service.empty())
+      } else if (line.service.empty()) {
         add_problem(line.resource, line.health, "not from herd.lock").version = line.image;
-      else if (service == nullptr || !service->runs_on(host_))
+      } else if (service == nullptr || !service->runs_on(host_)) {
         add_problem(line.resource, line.health, "no longer declared");
+      }
     }
   }
 
@@ -146,8 +158,9 @@ class StatusTable {
                       ? add(line->id, line)
                       : add_problem(name, "unknown",
                                     result == nullptr ? "not launched from this host yet" : result->error);
-      if (line != nullptr && !line->is_healthy())
+      if (line != nullptr && !line->is_healthy()) {
         std::ranges::copy(line->notes, std::back_inserter(row.drift));
+      }
       row.scheduler = launcher.name;
       row.is_job = launcher.workloads.at(name).is_job;
     }

@@ -17,9 +17,10 @@ namespace {
 /// Returns the output of a program, without one final newline.
 Result<std::string> output_of(const std::vector<std::string>& words, const std::string& directory) {
   auto [status, output, errors] = platform::run({.words = words, .directory = directory});
-  if (status != 0)
+  if (status != 0) {
     return Failure{fmt::format("{} exited with status {}{}{}", words.front(), status,
                                errors.empty() ? "" : ": ", trim(errors, "\n"))};
+  }
   if (output.ends_with('\n')) output.pop_back();
   return output;
 }
@@ -28,8 +29,9 @@ Result<std::vector<std::string>> vault_passwords(const SecretSettings& settings,
                                                  const platform::Environment& environment) {
   auto identities = settings.vault_password_files;
   identities.push_back(environment.variable("ANSIBLE_VAULT_PASSWORD_FILE").value_or(""));
-  for (const auto& identity : split(environment.variable("ANSIBLE_VAULT_IDENTITY_LIST").value_or(""), ","))
+  for (const auto& identity : split(environment.variable("ANSIBLE_VAULT_IDENTITY_LIST").value_or(""), ",")) {
     identities.emplace_back(trim(identity));
+  }
   std::erase(identities, "");
 
   std::vector<std::string> passwords;
@@ -38,8 +40,9 @@ Result<std::vector<std::string>> vault_passwords(const SecretSettings& settings,
     auto path = has_label ? identity.substr(identity.find('@') + 1) : identity;
     if (path.starts_with("~/")) path.replace(0, 1, environment.variable("HOME").value_or("~"));
     std::vector<std::string> arguments;
-    if (std::filesystem::path(path).stem().string().ends_with("-client"))  // Ansible's convention
+    if (std::filesystem::path(path).stem().string().ends_with("-client")) {  // Ansible's convention
       arguments = {"--vault-id", has_label ? split(identity, "@").front() : "default"};
+    }
     const auto password = read_password(path, "Vault", arguments);
     if (!password) return password.failure();
     passwords.emplace_back(trim(*password, " \t\r\n"));
@@ -73,9 +76,10 @@ Result<Secrets> resolve_secrets(const std::map<std::string, backend::Deployment:
   Secrets secrets;
   for (const auto& [name, source] : sources) {
     auto value = resolve(source, settings.directory, *passwords, environment);
-    if (!value || value->empty())
+    if (!value || value->empty()) {
       return Failure{fmt::format("cannot resolve secret {}: {}", name,
                                  value ? "the value is empty" : value.failure().message)};
+    }
     secrets[name] = std::move(*value);
   }
   return secrets;

@@ -63,8 +63,9 @@ std::optional<std::string> open_envelope(const Envelope& envelope, const std::st
 Result<std::string> decrypt(const std::string& text, const std::vector<std::string>& passwords) {
   const auto envelope = parse_envelope(text);
   if (!envelope) return Failure{"it is not a valid vault"};
-  for (const auto& password : passwords)
+  for (const auto& password : passwords) {
     if (auto plain = open_envelope(*envelope, password)) return std::move(*plain);
+  }
   return Failure{std::string(passwords.empty() ? "it needs a password" : "the password is wrong") +
                  "; use --vault-password-file, --ask-vault-password or ANSIBLE_VAULT_PASSWORD_FILE"};
 }

@@ -65,8 +65,9 @@ std::string privilege_script(Command::User user, bool sends_password) {
 std::string command_script(const Command& command, std::size_t archive_size) {
   const auto start = fmt::format("echo {}; ", start_marker);
   // Without a terminal, a closed connection sends no signal, so the end of the input does.
-  if (command.files.empty() && command.on_line)
+  if (command.files.empty() && command.on_line) {
     return start + R"(exec 3<&0; { cat <&3; kill $$; } >/dev/null 2>&1 & exec "$@" 2>&1 </dev/null)";
+  }
   if (command.files.empty()) return start + R"(exec "$@")";
   // The signals are caught so that the secrets are always deleted. dd reads nothing beyond the archive.
   return start +
@@ -94,18 +95,21 @@ std::string last_line(std::string_view text) {
 std::string explain_ssh_error(const backend::Deployment::Host& host, const std::string& errors) {
   const auto says = [&](std::string_view text) { return errors.find(text) != std::string::npos; };
   const auto address = host.ssh.host + (host.ssh.jump_host.empty() ? "" : " (or its jump host)");
-  if (says("HOST IDENTIFICATION HAS CHANGED"))
+  if (says("HOST IDENTIFICATION HAS CHANGED")) {
     return fmt::format(
         "the host key of {} has changed; find out why, and pass `--accept-new-host {}` if the host was "
         "reinstalled",
         address, host.name);
-  if (says("Host key verification failed"))
+  }
+  if (says("Host key verification failed")) {
     return fmt::format(
         "the host key of {} is unknown; pass `--accept-new-host {}` to `herdc deploy`, or connect once with "
         "ssh",
         address, host.name);
-  if (says("Permission denied"))
+  }
+  if (says("Permission denied")) {
     return address + " rejected the SSH key; check `ssh.user`, and use ssh-add or --identity-file";
+  }
   return "unreachable: " + (errors.empty() ? "the connection was lost" : last_line(errors));
 }
 
@@ -152,8 +156,9 @@ Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Wo
   if (needs_password && !has_terminal) {  // the password must not be an argument
     const platform::TemporaryDirectory directory(platform::memory_directory());
     const auto script = directory.path() + "/attach";
-    if (auto written = platform::replace_cache_file(script, shell_command(host, words)); !written)
+    if (auto written = platform::replace_cache_file(script, shell_command(host, words)); !written) {
       return written.failure();
+    }
     return platform::run_attached({"bash", script});
   }
   auto command = words;
@@ -179,12 +184,13 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
 
   Attempt attempt;
   std::string early_errors;
-  if (command.on_line)
+  if (command.on_line) {
     program.on_line = [&](bool is_stderr, std::string_view line) {
       if (attempt.has_started) return command.on_line(is_stderr, line);
       attempt.has_started = !is_stderr && line.ends_with(start_marker);
       if (is_stderr && early_errors.size() < 65536) early_errors.append(line).append("\n");
     };
+  }
   attempt.result = platform::run(std::move(program));
   attempt.result.errors += early_errors;
   if (const auto marker = attempt.result.output.find(start_marker); marker != std::string::npos) {
@@ -231,8 +237,9 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
 
   const auto& [status, output, errors] = last.result;
   if (platform::InterruptCounter::count() > command.tolerated_interrupts) return Failure{"interrupted"};
-  if (status == ssh_failed)
+  if (status == ssh_failed) {
     return Failure{last.has_started ? "the connection was lost" : explain_ssh_error(host, errors)};
+  }
   if (last.has_started) return std::move(last.result);
   return Failure{fmt::format(
       "cannot become root: {}; allow sudo for this user, {}, or set `ssh.user` to \"root\"",
@@ -260,8 +267,9 @@ Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSetti
 Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key) {
   // `ssh -G` prints the effective configuration, with the known_hosts files and the host's name in them.
   std::map<std::string, std::string> config;
-  for (const auto& line : split(platform::run({ssh_words(target, settings, {"-G"})}).output, "\n"))
+  for (const auto& line : split(platform::run({ssh_words(target, settings, {"-G"})}).output, "\n")) {
     config[line.substr(0, line.find(' '))] = line.substr(line.find(' ') + 1);
+  }
   config.try_emplace("hostkeyalias", config["port"] == "22"
                                          ? config["hostname"]
                                          : fmt::format("[{}]:{}", config["hostname"], config["port"]));
@@ -271,12 +279,14 @@ Status trust_host_key(const topology::SshTarget& target, const SshSettings& sett
   for (const auto& path : paths) {
     if (!fs::is_regular_file(path, ignored)) continue;
     if (const auto removal = platform::run({{"ssh-keygen", "-R", config["hostkeyalias"], "-f", path}});
-        removal.exit_code != 0)
+        removal.exit_code != 0) {
       return Failure{
           fmt::format("cannot remove the old host key from {}: {}", path, last_line(removal.errors))};
+    }
   }
-  if (const auto parent = fs::path(paths.front()).parent_path(); fs::create_directory(parent, ignored))
+  if (const auto parent = fs::path(paths.front()).parent_path(); fs::create_directory(parent, ignored)) {
     fs::permissions(parent, fs::perms::owner_all, ignored);
+  }
   const auto known = platform::read_file(paths.front());
   std::ofstream file(paths.front(), std::ios::app);
   if (known && !known->empty() && !known->ends_with('\n')) file << '\n';

@@ -62,8 +62,9 @@ std::string yaml_string(std::string_view text) {
   if (is_plain_yaml(text)) return std::string(text);
   std::string quoted = "\"";
   // Most strings need no escapes, and creating an emitter is slow.
-  if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; }))
+  if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; })) {
     return quoted.append(text) += '"';
+  }
   std::size_t pending = 0;
   for (std::size_t at = 0; at < text.size();) {
     const auto [code_point, size] = utf8::decode(text, at);
@@ -254,8 +255,9 @@ const std::string& Document::string_at(std::string_view path) const {
 
 std::int64_t integer_of(const Document& value) {
   std::int64_t result = 0;
-  if (const auto* number = value.as_number(); number != nullptr && number->is_integer())
+  if (const auto* number = value.as_number(); number != nullptr && number->is_integer()) {
     std::from_chars(number->digits.data(), number->digits.data() + number->digits.size(), result);
+  }
   return result;
 }
 

@@ -17,8 +17,9 @@ Lines& Lines::add(std::string_view text, std::span<const Span> origins) {
   bytes_ += text;
   end_line(origins);
   for (auto newline = text.find('\n'); newline != std::string_view::npos;
-       newline = text.find('\n', newline + 1))
+       newline = text.find('\n', newline + 1)) {
     origins_.add(origins, fallback_);
+  }
   return *this;
 }
 

@@ -56,8 +56,9 @@ std::string ansi_c(std::string_view value) {
 }  // namespace
 
 ShellWord ShellWord::literal(std::string_view value) {
-  if (!value.empty() && std::all_of(value.begin(), value.end(), is_plain))
+  if (!value.empty() && std::all_of(value.begin(), value.end(), is_plain)) {
     return ShellWord(std::string(value), value);
+  }
   if (!is_printable_utf8(value)) return ShellWord(ansi_c(value), value);
   return ShellWord("'" + replace_all(value, "'", "'\\''") + "'", value);
 }
@@ -76,8 +77,9 @@ std::string ShellWord::expand(const std::function<std::string(const std::string&
 }
 
 std::string posix_word(std::string_view value) {
-  if (!value.empty() && std::ranges::all_of(value, [](char c) { return is_plain(c) || c == ','; }))
+  if (!value.empty() && std::ranges::all_of(value, [](char c) { return is_plain(c) || c == ','; })) {
     return std::string(value);
+  }
   return "'" + replace_all(value, "'", "'\\''") + "'";
 }
 

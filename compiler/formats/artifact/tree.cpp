@@ -33,13 +33,15 @@ bool is_device_name(std::string_view component) {
 std::string validate_component(std::string_view component) {
   if (component.empty()) return "it has an empty component";
   if (component == "." || component == "..") return fmt::format("`{}` is not a file name", component);
-  if (component.size() > max_component)
+  if (component.size() > max_component) {
     return fmt::format("a component is longer than {} bytes", max_component);
+  }
   // mesos-init-wrapper marks a flag without a value by a leading `?`, as in the file `?no-strict`.
   const auto name = component.substr(component.starts_with('?') ? 1 : 0);
   if (name.empty() ||
-      !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c) || c == '@'; }))
+      !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c) || c == '@'; })) {
     return fmt::format("`{}` contains characters other than letters, digits and `. _ + - @`", component);
+  }
   if (component.front() == '-') return fmt::format("`{}` starts with a dash", component);
   if (component.back() == '.') return fmt::format("`{}` ends with a dot", component);
   if (is_git_metadata(component)) return fmt::format("`{}` is reserved by Git", component);
@@ -51,8 +53,9 @@ std::string format_origins(std::span<const Span> origins, const SourceMap& sourc
   std::vector<std::string> locations;
   for (const auto& span : origins) {
     auto location = sources.place(span);
-    if (std::find(locations.begin(), locations.end(), location) == locations.end())
+    if (std::find(locations.begin(), locations.end(), location) == locations.end()) {
       locations.push_back(std::move(location));
+    }
   }
   return join(locations, ", ");
 }
@@ -62,12 +65,13 @@ std::string format_origins(std::span<const Span> origins, const SourceMap& sourc
 void Tree::add(Artifact file) {
   auto [stored, is_new] = artifacts.try_emplace(file.path);
   size = size - stored->second.bytes.size() + file.bytes.size();
-  if (!is_too_large())
+  if (!is_too_large()) {
     stored->second = std::move(file);
-  else if (is_new)
+  } else if (is_new) {
     artifacts.erase(stored);
-  else
+  } else {
     size += stored->second.bytes.size();  // the earlier file stays
+  }
 }
 
 std::string validate_path(std::string_view path) {
@@ -93,9 +97,10 @@ std::vector<std::string> collisions(const std::vector<std::string_view>& paths) 
     const auto before = problems.size();
     for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1)) {
       const auto directory = by_lower_case.find(to_lower(path.substr(0, slash)));
-      if (directory != by_lower_case.end())
+      if (directory != by_lower_case.end()) {
         problems.push_back(
             fmt::format("`{}` is both a file and a parent directory of `{}`", directory->second, path));
+      }
     }
     if (problems.size() == before) checked_parent = parent;
   }
@@ -104,9 +109,11 @@ std::vector<std::string> collisions(const std::vector<std::string_view>& paths) 
 
 std::string dump(const Tree& tree, const SourceMap& sources) {
   std::string text;
-  for (const auto& [path, artifact] : tree.artifacts)
-    for (std::size_t i = 0; i < artifact.origins.size(); ++i)
+  for (const auto& [path, artifact] : tree.artifacts) {
+    for (std::size_t i = 0; i < artifact.origins.size(); ++i) {
       text += fmt::format("{}:{} <- {}\n", path, i + 1, format_origins(artifact.origins[i], sources));
+    }
+  }
   return text;
 }
 

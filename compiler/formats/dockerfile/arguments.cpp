@@ -46,14 +46,15 @@ bool matches_component(std::string_view pattern, std::string_view part) {
 
 bool Quoting::is_literal(char c) {
   const bool literal = escaped_ || quote_ != 0;
-  if (escaped_)
+  if (escaped_) {
     escaped_ = false;
-  else if (c == escape_ && quote_ != '\'')
+  } else if (c == escape_ && quote_ != '\'') {
     escaped_ = true;
-  else if (quote_ == 0 && (c == '"' || c == '\''))
+  } else if (quote_ == 0 && (c == '"' || c == '\'')) {
     quote_ = c;
-  else if (c == quote_)
+  } else if (c == quote_) {
     quote_ = 0;
+  }
   return literal;
 }
 
@@ -98,8 +99,9 @@ std::vector<Word> written_sources(const Instruction& instruction) {
 
 std::string without_quotes(std::string_view word) {
   std::string text;
-  for (const char c : word)
+  for (const char c : word) {
     if (c != '"' && c != '\'' && c != '\\') text += c;
+  }
   return text;
 }
 
@@ -107,10 +109,11 @@ std::string path_in_context(std::string_view source) {
   std::vector<std::string> parts;
   for (const auto& part : split(source, "/")) {
     if (part.empty() || part == ".") continue;
-    if (part != "..")
+    if (part != "..") {
       parts.push_back(part);
-    else if (!parts.empty())
+    } else if (!parts.empty()) {
       parts.pop_back();
+    }
   }
   return join(parts, "/");
 }
@@ -129,8 +132,9 @@ std::vector<Word> run_words(const Instruction& run) {
   const auto listed = json_arguments(run);
   if (!listed) return run.words;
   std::vector<Word> words;
-  for (const auto& item : *listed)
+  for (const auto& item : *listed) {
     for (auto& word : shell_words(item)) words.push_back({std::move(word), run.arguments.range});
+  }
   return words;
 }
 

@@ -117,8 +117,9 @@ std::size_t find_program(const Command& command, std::size_t at, Each each) {
     const std::string_view word = command[at].text;
     if (is_one_of(wrappers, base_name(word))) {
       // `command -v x` locates x without running it.
-      if (word == "command" && at + 1 < command.size() && to_lower(command[at + 1].text) == "-v")
+      if (word == "command" && at + 1 < command.size() && to_lower(command[at + 1].text) == "-v") {
         return command.size();
+      }
       each(at);
       wrapped = true;
     } else if (wrapped && word.starts_with('-')) {
@@ -162,8 +163,9 @@ std::vector<Word> located_shell_words(const Word& script) {
       words.back().text += c;
       ++words.back().range.end;
     }
-    if (c == '\n' && !words.empty() && !continues_command(words.back().text))
+    if (c == '\n' && !words.empty() && !continues_command(words.back().text)) {
       words.push_back({";", {at, at}});
+    }
     if (!in_comment) quoting.is_literal(c);
     in_word = is_part;
     ++at;

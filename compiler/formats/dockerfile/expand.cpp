@@ -21,11 +21,13 @@ std::vector<std::size_t> matching_prefixes(std::string_view pattern, std::string
   for (const char c : pattern) {
     if (lengths.empty()) break;
     std::vector<std::size_t> next;
-    if (c == '*')
+    if (c == '*') {
       for (auto length = lengths.front(); length <= text.size(); ++length) next.push_back(length);
-    else
-      for (const auto length : lengths)
+    } else {
+      for (const auto length : lengths) {
         if (length < text.size() && (c == '?' || c == text[length])) next.push_back(length + 1);
+      }
+    }
     lengths = std::move(next);
   }
   return lengths;
@@ -115,8 +117,9 @@ class Expander {
   }
 
   std::string read_name() {
-    if (!rest_.empty() && std::string_view("@*#?-$!").find(rest_[0]) != std::string_view::npos)
+    if (!rest_.empty() && std::string_view("@*#?-$!").find(rest_[0]) != std::string_view::npos) {
       return take(1);
+    }
     const auto end = std::ranges::find_if_not(
         rest_, [&](char c) { return is_digit(c) || (!is_digit(rest_[0]) && (is_letter(c) || c == '_')); });
     return take(static_cast<std::size_t>(end - rest_.begin()));
@@ -134,8 +137,9 @@ class Expander {
     if (rest_.empty()) return fail("a closing `}` is missing");
     const auto operation = take(rest_.starts_with(':') ? 2 : 1);
     if (operation == "#" || operation == "%" || operation == "/") return read_edit(name, operation[0]);
-    if (operation.find_first_of("-+?") == std::string::npos)
+    if (operation.find_first_of("-+?") == std::string::npos) {
       return fail(fmt::format("builders do not support the operator `{}`", operation));
+    }
     const auto operand = read_until('}');
     const auto value = lookup_(name);
     const bool is_missing = !value || (operation.starts_with(':') && value->empty());
@@ -151,8 +155,9 @@ class Expander {
     const auto replacement = operation == '/' ? read_until('}') : "";
     const auto value = lookup_(name);
     if (!value) return value_of(name);
-    if (std::max(value->size(), pattern.size()) > max_pattern_operand_bytes)
+    if (std::max(value->size(), pattern.size()) > max_pattern_operand_bytes) {
       return fail("the value or the pattern is too long");
+    }
     if (operation == '/') return with_replacement(*value, pattern, replacement, doubled);
     if (operation == '#') return without_prefix(*value, pattern, doubled);
     return reversed(without_prefix(reversed(*value), reversed(pattern), doubled));

@@ -41,13 +41,15 @@ std::vector<Feature> required_features(const File& file) {
   std::vector<Feature> features;
   const auto add = [&](const std::string& name, Range range) {
     const auto row = std::ranges::find(feature_versions, name, &FeatureVersions::name);
-    if (row != feature_versions.end() && std::ranges::count(features, name, &Feature::name) == 0)
+    if (row != feature_versions.end() && std::ranges::count(features, name, &Feature::name) == 0) {
       features.push_back({name, range, selects_frontend ? "" : row->docker, row->buildah});
+    }
   };
   for (const auto& written : file.instructions) {
     const auto& instruction = written.trigger.empty() ? written : written.trigger.front();
-    for (const auto& flag : instruction.flags)
+    for (const auto& flag : instruction.flags) {
       add(instruction.keyword + " " + flag.text.substr(0, flag.text.find('=')), flag.range);
+    }
     if (!instruction.heredocs.empty()) add("a here-document", instruction.heredocs.front().marker);
   }
   return features;

@@ -29,8 +29,9 @@ std::vector<GitPattern> read_gitignore(const FileSystem& files, const std::strin
     if (negated) line.erase(0, 1);
     if (directories_only) line.pop_back();
     if (line.empty()) continue;
-    if (auto glob = IgnoreFile::parse(line.find('/') == line.npos ? "**/" + line : line))
+    if (auto glob = IgnoreFile::parse(line.find('/') == line.npos ? "**/" + line : line)) {
       patterns.push_back({std::move(*glob), negated, directories_only});
+    }
   }
   return patterns;
 }
@@ -51,9 +52,12 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
     for (std::size_t start = top;;) {
       const auto [entry, is_new] = by_directory.try_emplace(path.substr(0, start));
       if (is_new) entry->second = read_gitignore(files, entry->first + ".gitignore");
-      for (const auto& pattern : entry->second)
-        if ((is_directory || !pattern.directories_only) && pattern.glob.match(path.substr(start), {}).ignored)
+      for (const auto& pattern : entry->second) {
+        if ((is_directory || !pattern.directories_only) &&
+            pattern.glob.match(path.substr(start), {}).ignored) {
           excluded = !pattern.negated;
+        }
+      }
       const auto slash = path.find('/', start);
       if (slash == path.npos) return excluded;
       start = slash + 1;
@@ -64,8 +68,10 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
     const auto path = root.empty() && levels_up(given) > 0 ? via_top(files.location(), given) : given;
     const auto top = root.empty() ? 3 * levels_up(path) : root.size() + 1;
     bool excluded = is_excluded(path, top, false);
-    for (auto slash = path.find('/', top); !excluded && slash != path.npos; slash = path.find('/', slash + 1))
+    for (auto slash = path.find('/', top); !excluded && slash != path.npos;
+         slash = path.find('/', slash + 1)) {
       excluded = is_excluded(path.substr(0, slash), top, true);
+    }
     if (excluded) ignored.push_back(given);
   }
   return ignored;

@@ -43,10 +43,11 @@ std::string clean_pattern(std::string_view pattern) {
   std::vector<std::string> parts;
   for (auto& part : split(pattern, "/")) {
     if (part.empty() || part == ".") continue;
-    if (part == ".." && !parts.empty() && parts.back() != "..")
+    if (part == ".." && !parts.empty() && parts.back() != "..") {
       parts.pop_back();
-    else if (part != ".." || !pattern.starts_with('/'))
+    } else if (part != ".." || !pattern.starts_with('/')) {
       parts.push_back(std::move(part));
+    }
   }
   return parts.empty() ? "." : join(parts, "/");
 }
@@ -54,15 +55,17 @@ std::string clean_pattern(std::string_view pattern) {
 /// Removes and returns one character, which may be escaped with a backslash.
 Result<char32_t> take_literal(std::string_view& text) {
   if (take_prefix(text, "\\") && (text.empty() || is_letter(text[0]) || is_digit(text[0]) ||
-                                  static_cast<unsigned char>(text[0]) >= 0x80))
+                                  static_cast<unsigned char>(text[0]) >= 0x80)) {
     return Failure{"a backslash can only escape punctuation; separate directories with `/`"};
+  }
   return take_character(text);
 }
 
 Result<char32_t> take_class_member(std::string_view& text) {
   if (text.empty()) return Failure{"`[` is not closed"};
-  if (std::string_view("]-*?").find(text[0]) != std::string_view::npos || text.starts_with("[:"))
+  if (std::string_view("]-*?").find(text[0]) != std::string_view::npos || text.starts_with("[:")) {
     return Failure{fmt::format("`{}` must be escaped at this position in a character class", text[0])};
+  }
   if (static_cast<unsigned char>(text[0]) >= 0x7F) return Failure{"a character class can contain only ASCII"};
   return take_literal(text);
 }
@@ -123,18 +126,21 @@ std::vector<char> run_pattern(const PatternTokens& tokens, std::string_view path
   std::vector<char> states(tokens.size() + 1), next(states.size());
   states[0] = before;
   while (true) {
-    for (std::size_t i = 0; i < tokens.size(); ++i)
+    for (std::size_t i = 0; i < tokens.size(); ++i) {
       if ((states[i] & before) != 0 && tokens[i].kind != Kind::one) states[i + 1] |= before;
-    if (path.empty() || std::all_of(states.begin(), states.end(), [](char s) { return s == 0; }))
+    }
+    if (path.empty() || std::all_of(states.begin(), states.end(), [](char s) { return s == 0; })) {
       return states;
+    }
     const auto c = take_character(path);
     std::fill(next.begin(), next.end(), 0);
     for (std::size_t i = 0; i < tokens.size(); ++i) {
       if (states[i] == 0 || !accepts_character(tokens[i], c)) continue;
-      if (tokens[i].kind == Kind::one)
+      if (tokens[i].kind == Kind::one) {
         next[i + 1] |= before;
-      else
+      } else {
         next[i] |= tokens[i].kind == Kind::many || c == '/' ? before : inside;
+      }
     }
     states.swap(next);
   }
@@ -154,10 +160,12 @@ std::string class_regex(const PatternToken& token) {
     return accepts_character(token, static_cast<char32_t>(c)) != token.negated ? std::string(1, c) : "";
   };
   auto members = member(']');
-  for (char c = 1; c < 0x7F; ++c)
+  for (char c = 1; c < 0x7F; ++c) {
     if (c != ']' && c != '^' && c != '-') members += member(c);
-  if (token.negated)
+  }
+  if (token.negated) {
     return "([^" + members + member('^') + "\x80-\xff" + member('-') + "]|[\xc0-\xff][\x80-\xbf]*)";
+  }
   return "[" + (members.empty() ? member('-') + member('^') : members + member('^') + member('-')) + "]";
 }
 
@@ -201,8 +209,9 @@ IgnoreFile::Match IgnoreFile::match(std::string_view path, const Match& parent) 
   for (std::size_t i = 0; i < patterns_.size(); ++i) {
     const auto& pattern = patterns_[i];
     // Like Docker, skip a pattern that cannot change the result. Its match is then not inherited either.
-    if (!result.patterns[i] && pattern.exception == result.ignored)
+    if (!result.patterns[i] && pattern.exception == result.ignored) {
       result.patterns[i] = run_pattern(pattern.tokens, path).back() != 0;
+    }
     if (result.patterns[i]) result.ignored = !pattern.exception;
   }
   return result;
@@ -225,8 +234,9 @@ std::vector<IgnoreFile::Rule> IgnoreFile::rules() const {
     std::string paths;
     std::vector<std::string> directories;
     for (const auto& token : tokens) {
-      if (accepts_character(token, '/'))
+      if (accepts_character(token, '/')) {
         directories.push_back(token.kind == Token::Kind::one ? paths : paths + ".*");
+      }
       paths += token_regex(token);
     }
     std::erase(directories, "");

@@ -31,9 +31,10 @@ Result<std::string> normalize_repository(std::string_view repository) {
   static const Regex path_grammar(component + "(/" + component + ")*");
   const auto [registry, path] = split_registry(repository);
   if (!registry_grammar.matches(registry)) return Failure{"the registry must have the form host[:port]"};
-  if (path.size() > max_repository_bytes || !path_grammar.matches(path))
+  if (path.size() > max_repository_bytes || !path_grammar.matches(path)) {
     return Failure{
         "the repository must consist of lowercase letters and digits, separated by `/`, `.`, `_` or `-`"};
+  }
   return registry + "/" + path;
 }
 
@@ -52,14 +53,16 @@ Result<ImageName> parse_image_name(std::string_view text) {
   ImageName name;
   if (const auto at = text.find('@'); at != std::string_view::npos) {
     name.digest = text.substr(at + 1);
-    if (!digest_grammar.matches(name.digest))
+    if (!digest_grammar.matches(name.digest)) {
       return Failure{"the digest must be \"sha256:\" and 64 hexadecimal digits"};
+    }
     text = text.substr(0, at);
   }
   if (const auto colon = text.find_last_of(":/"); colon != std::string_view::npos && text[colon] == ':') {
     name.tag = text.substr(colon + 1);
-    if (!tag_grammar.matches(name.tag))
+    if (!tag_grammar.matches(name.tag)) {
       return Failure{"a tag consists of up to 128 letters, digits, `_`, `.` and `-`"};
+    }
     text = text.substr(0, colon);
   }
   auto repository = normalize_repository(text);

@@ -112,8 +112,9 @@ Instruction split_instruction(const Joined& line, std::string_view rest, char es
   while (rest.starts_with("--")) {
     const auto flag = take_flag(line, rest, escape);
     instruction.flags.push_back(flag.word(flag.text));
-    for (const auto source : flag_sources(instruction.keyword, flag.text))
+    for (const auto source : flag_sources(instruction.keyword, flag.text)) {
       if (!source.empty()) instruction.sources.push_back(flag.word(source));
+    }
   }
   if (!rest.empty()) instruction.arguments = line.word(rest);
   while (!rest.empty()) instruction.words.push_back(line.word(take_word(rest)));
@@ -159,11 +160,12 @@ class Parser {
       const auto line = line_at(text_, at_);
       auto directive = directive_in(line);
       if (!directive) return;
-      if (std::ranges::count(file_.directives, directive->name, &Directive::name) > 0)
+      if (std::ranges::count(file_.directives, directive->name, &Directive::name) > 0) {
         file_.errors.push_back(
             {fmt::format("duplicate directive `{}`", directive->name), line, "remove one of them"});
-      else
+      } else {
         file_.directives.push_back(*directive);
+      }
       if (directive->name == "escape" && !has_shebang) set_escape(directive->value);
       at_ = line.end + 1;
     }
@@ -182,10 +184,11 @@ class Parser {
   }
 
   void set_escape(const Word& value) {
-    if (value.text == "`" || value.text == "\\")
+    if (value.text == "`" || value.text == "\\") {
       escape_ = value.text[0];
-    else
+    } else {
       file_.errors.push_back({"invalid escape character", value.range, "use a backslash or a backtick"});
+    }
   }
 
   void read_instruction() {
@@ -234,10 +237,11 @@ class Parser {
   bool add_line(Joined& joined, Range line) {
     const auto end = trimmed_end(text_, line);
     const bool continues = text_[end - 1] == escape_;
-    if (continues && end - line.begin >= 2 && text_[end - 2] == escape_)
+    if (continues && end - line.begin >= 2 && text_[end - 2] == escape_) {
       file_.ambiguities.push_back({"a line that ends in two escape characters",
                                    {end - 2, end},
                                    "to continue the line, put a space before the last one"});
+    }
     for (auto at = line.begin; at < (continues ? end - 1 : end); ++at) joined.add(text_[at], at);
     return continues;
   }
@@ -247,16 +251,18 @@ class Parser {
     const auto line = trim(joined.text, line_spaces);
     if (line.empty()) return;
     auto instruction = split_instruction(joined, line, escape_);
-    if (instruction.keyword == "ONBUILD" && !instruction.words.empty())
+    if (instruction.keyword == "ONBUILD" && !instruction.words.empty()) {
       instruction.trigger = {
           split_instruction(joined, line.substr(line.size() - instruction.arguments.text.size()), escape_)};
+    }
     auto& executed = instruction.trigger.empty() ? instruction : instruction.trigger.front();
     static const Regex has_marker(R"((?s).*\s\d*<<[^<].*)");
     if (line.find("<<") != std::string_view::npos && has_marker.matches(line) && takes_heredocs(executed)) {
-      if (!has_plain_words(line))
+      if (!has_plain_words(line)) {
         file_.ambiguities.push_back(
             {"`<<` in a line with unbalanced quotes or a complex `${…}`", instruction.range,
              "move the expression into the here-document, or into another instruction"});
+      }
       read_heredocs(joined, executed);
     }
     file_.instructions.push_back(std::move(instruction));
@@ -280,8 +286,9 @@ class Parser {
         heredoc.gap = {heredoc.marker.end, next.begin};
         heredoc.marker.end = next.end;
       }
-      if (name.find("${") != std::string_view::npos)
+      if (name.find("${") != std::string_view::npos) {
         file_.ambiguities.push_back({"a variable in a terminator", heredoc.marker, "write `<<EOF`"});
+      }
       read_body(heredoc, strips_tabs);
       instruction.heredocs.push_back(std::move(heredoc));
     }
@@ -293,9 +300,11 @@ class Parser {
   }
 
   bool has_line_ahead(std::string_view line) {
-    if (last_offsets_.empty())  // Searching the file each time would take quadratic time.
-      for (std::size_t at = 0; at < text_.size(); at = line_at(text_, at).end + 1)
+    if (last_offsets_.empty()) {  // Searching the file each time would take quadratic time.
+      for (std::size_t at = 0; at < text_.size(); at = line_at(text_, at).end + 1) {
         last_offsets_[without_line_end(line_at(text_, at))] = at;
+      }
+    }
     const auto found = last_offsets_.find(line);
     return found != last_offsets_.end() && found->second >= at_;
   }

@@ -58,9 +58,11 @@ std::optional<std::size_t> match_at_end(std::string_view pattern, std::string_vi
 class RootFinder {
  public:
   void add(std::string_view path) {
-    for (const auto& marker : root_markers)
-      if (const auto begin = match_at_end(marker.pattern, path))
+    for (const auto& marker : root_markers) {
+      if (const auto begin = match_at_end(marker.pattern, path)) {
         markers_[std::string(path.substr(0, *begin))].emplace(marker.kind, path.substr(*begin));
+      }
+    }
   }
 
   /// Returns the outermost directories with markers of two kinds; a directory of configuration files may have
@@ -102,8 +104,9 @@ class ArchiveLister {
     for (const auto support :
          {archive_read_support_filter_gzip, archive_read_support_filter_bzip2, archive_read_support_filter_xz,
           archive_read_support_filter_zstd, archive_read_support_format_tar, archive_read_support_format_cpio,
-          archive_read_support_format_zip})
+          archive_read_support_format_zip}) {
       support(reader.get());
+    }
     archive_read_set_seek_callback(reader.get(), seek);
     if (archive_read_open2(reader.get(), this, nullptr, fill, skip, nullptr) != ARCHIVE_OK) return;
     const bool is_compressed = archive_filter_count(reader.get()) > 1;
@@ -154,8 +157,9 @@ bool is_tar(std::string_view bytes) {
   for (std::size_t i = 0; i < tar_block; ++i) {
     const bool in_sum = i >= checksum_begin && i < checksum_end;
     sum += in_sum ? ' ' : static_cast<unsigned char>(bytes[i]);
-    if (in_sum && bytes[i] >= '0' && bytes[i] <= '7')
+    if (in_sum && bytes[i] >= '0' && bytes[i] <= '7') {
       written = written * 8 + static_cast<std::size_t>(bytes[i] - '0');
+    }
   }
   return sum == written;
 }
@@ -199,10 +203,11 @@ std::vector<RootFileSystem> root_file_systems(const std::map<std::string, std::s
     const auto outer = std::find_if(roots.begin(), end, [&, &file = path](const RootFileSystem& root) {
       return root.path.empty() || file.starts_with(root.path + "/");
     });
-    if (outer != end)
+    if (outer != end) {
       outer->files.push_back(path);
-    else
+    } else {
       roots.push_back({path, {path}, evidence});
+    }
   }
   return roots;
 }

@@ -8,11 +8,12 @@ namespace {
 
 /// Returns the name of the first shell or other interpreter that `pipeline` runs, or an empty string.
 std::string interpreter_in(const Pipeline& pipeline) {
-  for (const auto& command : pipeline)
+  for (const auto& command : pipeline) {
     for (const auto at : programs_of(command)) {
       const auto name = base_name(command[at].text);
       if (is_one_of(shells, name) || is_other_interpreter(name)) return std::string(name);
     }
+  }
   return "";
 }
 
@@ -33,9 +34,11 @@ std::string interpreter_of(const Instruction& run, const Heredoc& heredoc) {
         interpreter_in(split_commands(shell_words(body.substr(2, body.find('\n') - 2))).front());
     return name.empty() ? "sh" : name;
   }
-  for (const auto& pipeline : split_commands(words))
-    for (const auto& command : pipeline)
+  for (const auto& pipeline : split_commands(words)) {
+    for (const auto& command : pipeline) {
       if (std::ranges::count(command, marker, &Token::word) > 0) return interpreter_in(pipeline);
+    }
+  }
   return "";
 }
 
@@ -48,8 +51,9 @@ std::vector<Script> scripts_of(const Instruction& instruction) {
   for (const auto& heredoc : instruction.heredocs) {
     const auto interpreter = is_run ? interpreter_of(instruction, heredoc) : "";
     auto words = located_shell_words(heredoc.body);
-    if (is_other_interpreter(interpreter))
+    if (is_other_interpreter(interpreter)) {
       words.insert(words.begin(), {Word{interpreter, heredoc.marker}, Word{"-c", heredoc.marker}});
+    }
     scripts.push_back({std::move(words), is_one_of(shells, interpreter)});
   }
   return scripts;

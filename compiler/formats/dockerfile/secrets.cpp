@@ -66,8 +66,9 @@ NameWords words_of_name(std::string_view name) {
     if (boundary && !words.back().empty()) words.emplace_back();
     if (is_alphanumeric(name[i])) words.back() += to_lower(name.substr(i, 1));
   }
-  if (!is_one_of(secret_qualifiers, words.back()))
+  if (!is_one_of(secret_qualifiers, words.back())) {
     words.back().erase(words.back().find_last_not_of("0123456789") + 1);
+  }
   if (words.back().empty()) words.pop_back();
   return words;
 }
@@ -76,8 +77,9 @@ bool is_secret_word(const NameWords& words, std::size_t i) {
   const auto& word = words[i];
   const std::string_view before = i == 0 ? std::string_view() : words[i - 1];
   if (is_one_of(switch_words, before) || (word == "pass" && is_one_of(gateway_words, before))) return false;
-  if (word == "token" && before == "cluster" && i > 1 && words[i - 2] == "initial")
+  if (word == "token" && before == "cluster" && i > 1 && words[i - 2] == "initial") {
     return false;  // etcd's cluster name
+  }
   return is_one_of(secret_words, word) || (word == "key" && is_one_of(secret_key_kinds, before)) ||
          (word == "cookie" && before == "erlang") ||
          std::ranges::any_of(secret_endings, [&](auto ending) { return word.ends_with(ending); });
@@ -104,10 +106,11 @@ bool looks_generated(std::string_view value) {
 /// Recognizes BASIC_AUTH=user:password, NEO4J_AUTH=user/password, and `auth` in Docker's config.json.
 bool is_login(const NameWords& words, std::string_view value) {
   if (words.back() != "auth") return false;
-  if (words.size() == 1)
+  if (words.size() == 1) {
     return value.size() >= 12 && value.size() % 4 == 0 && std::ranges::any_of(value, is_upper) &&
            std::ranges::all_of(value,
                                [](char c) { return is_alphanumeric(c) || c == '+' || c == '/' || c == '='; });
+  }
   const auto& kind = words[words.size() - 2];
   return (kind == "basic" || kind == "http" || kind == "neo4j") &&
          value.find_first_of(":/") != std::string_view::npos;
@@ -134,8 +137,9 @@ bool has_secret_name(const NameWords& words, std::string_view value) {
   if (end == 0) return false;
   if (words[end - 1] == "pass" && value.find("://") != std::string_view::npos) return false;  // an upstream
   const auto rest = std::next(words.begin(), static_cast<std::ptrdiff_t>(end));
-  if (std::all_of(rest, words.end(), [](const auto& word) { return is_one_of(secret_qualifiers, word); }))
+  if (std::all_of(rest, words.end(), [](const auto& word) { return is_one_of(secret_qualifiers, word); })) {
     return rest == words.end() || words.back() != "hash" || value.size() > 15;  // PASSWORD_HASH=bcrypt
+  }
   return looks_generated(value) &&
          std::none_of(rest, words.end(), [](const auto& word) { return is_one_of(setting_words, word); });
 }
@@ -162,10 +166,12 @@ std::string_view assigned_value(std::string_view name, std::string_view rest) {
     return text.substr(std::min(text.find_first_not_of(' '), text.size()));
   };
   if (rest.starts_with('=') && !rest.starts_with("==")) return leading_value(rest.substr(1));
-  if (rest.starts_with("\":") && after_spaces(rest.substr(2)).starts_with('"'))
+  if (rest.starts_with("\":") && after_spaces(rest.substr(2)).starts_with('"')) {
     return leading_value(after_spaces(rest.substr(2)));
-  if (name.starts_with("--") && rest.starts_with(' ') && after_spaces(rest).find_first_of("->") != 0)
+  }
+  if (name.starts_with("--") && rest.starts_with(' ') && after_spaces(rest).find_first_of("->") != 0) {
     return leading_value(after_spaces(rest));
+  }
   return {};
 }
 
@@ -176,11 +182,13 @@ bool looks_like_secret(std::string_view name, std::string_view value) {
   if (!is_literal(value) || name == "PWD" || name == "OLDPWD") return false;
   const auto lower = to_lower(name);
   if (std::ranges::none_of(secret_fragments,
-                           [&](auto part) { return lower.find(part) != std::string::npos; }))
+                           [&](auto part) { return lower.find(part) != std::string::npos; })) {
     return false;
+  }
   if (is_one_of(switch_values, to_lower(value)) ||
-      std::ranges::any_of(path_prefixes, [&](auto prefix) { return value.starts_with(prefix); }))
+      std::ranges::any_of(path_prefixes, [&](auto prefix) { return value.starts_with(prefix); })) {
     return false;
+  }
   const auto words = words_of_name(name);
   return is_login(words, value) || has_secret_name(words, value);
 }
@@ -191,8 +199,9 @@ bool has_url_password(std::string_view text) {
     const auto credentials = rest.substr(0, rest.find_first_of("/?# \"'"));
     const auto end = credentials.rfind('@'), colon = credentials.find(':');
     if (end == std::string_view::npos || colon == std::string_view::npos || colon + 1 >= end) continue;
-    if (credentials.substr(colon + 1, end - colon - 1).find_first_of("$<{") == std::string_view::npos)
+    if (credentials.substr(colon + 1, end - colon - 1).find_first_of("$<{") == std::string_view::npos) {
       return true;
+    }
   }
   return false;
 }
@@ -235,12 +244,13 @@ bool has_armored_private_key(std::string_view bytes) {
     rest.remove_prefix(end + 5);
     const auto size = rest.size();
     while (!rest.empty()) {
-      if (rest.starts_with("\\n") || rest.starts_with("\\r"))
+      if (rest.starts_with("\\n") || rest.starts_with("\\r")) {
         rest.remove_prefix(2);
-      else if (std::string_view(" \t\r\n").find(rest[0]) != rest.npos)
+      } else if (std::string_view(" \t\r\n").find(rest[0]) != rest.npos) {
         rest.remove_prefix(1);
-      else
+      } else {
         break;
+      }
     }
     const bool data = !rest.empty() && (is_letter(rest[0]) || is_digit(rest[0]));
     if (data && (rest.size() < size || rest.starts_with('M'))) return true;  // DER in base64 starts with M.
@@ -268,8 +278,10 @@ bool is_private_key(std::string_view bytes) {
 bool is_environment_file(std::string_view path) {
   constexpr std::array<std::string_view, 4> templates = {"example", "sample", "template", "dist"};
   const auto name = to_lower(path.substr(path.rfind('/') + 1));
-  if (!name.ends_with(".env") && !name.starts_with(".env.") && !name.starts_with(".env-") && name != ".envrc")
+  if (!name.ends_with(".env") && !name.starts_with(".env.") && !name.starts_with(".env-") &&
+      name != ".envrc") {
     return false;
+  }
   const auto parts = split(replace_all(name, "-", "."), ".");
   return std::none_of(parts.begin(), parts.end(),
                       [&](const auto& part) { return is_one_of(templates, part); });

@@ -63,11 +63,14 @@ std::vector<Word> mounted_paths(const Instruction& run) {
   for (const auto& flag : run.flags) {
     if (!flag.text.starts_with("--mount=")) continue;
     Variables options = {{"type", "bind"}, {"source", "."}};
-    for (const auto& option : split(flag.text.substr(8), ","))
-      if (const auto equals = option.find('='); equals != std::string::npos)
+    for (const auto& option : split(flag.text.substr(8), ",")) {
+      if (const auto equals = option.find('='); equals != std::string::npos) {
         options[option.starts_with("src=") ? "source" : option.substr(0, equals)] = option.substr(equals + 1);
-    if (to_lower(options["type"]) == "bind" && options["from"].empty())
+      }
+    }
+    if (to_lower(options["type"]) == "bind" && options["from"].empty()) {
       paths.push_back({options["source"], flag.range});
+    }
   }
   return paths;
 }
@@ -76,8 +79,9 @@ std::vector<Word> written_operands(const Instruction& instruction) {
   const auto& keyword = instruction.keyword;
   if (keyword == "COPY" || keyword == "ADD") return written_sources(instruction);
   if (keyword == "RUN") return mounted_paths(instruction);
-  if ((keyword == "WORKDIR" || keyword == "USER") && !instruction.words.empty())
+  if ((keyword == "WORKDIR" || keyword == "USER") && !instruction.words.empty()) {
     return {instruction.arguments};
+  }
   return {};
 }
 
@@ -90,22 +94,26 @@ class StageResolver {
         globals_(predefined_arguments(options, platform_)) {}
 
   Build run() {
-    for (const auto& directive : file_.directives)
+    for (const auto& directive : file_.directives) {
       if (directive.name == "syntax") add_frontend(directive.value);
-    for (const auto& instruction : file_.instructions)
-      if (instruction.keyword == "FROM") all_names_.insert(stage_name(instruction));
-    for (const auto& instruction : file_.instructions) {
-      if (instruction.keyword == "FROM" && !instruction.words.empty())
-        add_stage(instruction);
-      else if (!build_.stages.empty())
-        add_step(instruction.trigger.empty() ? instruction : instruction.trigger.front());
-      else if (instruction.keyword == "ARG")
-        assign(*build_.arguments.emplace_back(&instruction), globals_);
     }
-    if (!options_.target.empty())
+    for (const auto& instruction : file_.instructions) {
+      if (instruction.keyword == "FROM") all_names_.insert(stage_name(instruction));
+    }
+    for (const auto& instruction : file_.instructions) {
+      if (instruction.keyword == "FROM" && !instruction.words.empty()) {
+        add_stage(instruction);
+      } else if (!build_.stages.empty()) {
+        add_step(instruction.trigger.empty() ? instruction : instruction.trigger.front());
+      } else if (instruction.keyword == "ARG") {
+        assign(*build_.arguments.emplace_back(&instruction), globals_);
+      }
+    }
+    if (!options_.target.empty()) {
       build_.target = stage_named(options_.target);
-    else if (!build_.stages.empty())
+    } else if (!build_.stages.empty()) {
       build_.target = build_.stages.size() - 1;
+    }
     mark_unused_references();
     return std::move(build_);
   }
@@ -143,12 +151,15 @@ class StageResolver {
   void add_step(const Instruction& instruction) {
     auto& variables = scopes_.back().variables;
     Step step{&instruction, written_operands(instruction), {}};
-    for (auto& operand : step.operands)
-      if (auto text = expand(operand.text, lookup_in(variables), instruction.escape, Unset::kept))
+    for (auto& operand : step.operands) {
+      if (auto text = expand(operand.text, lookup_in(variables), instruction.escape, Unset::kept)) {
         operand.text = std::move(*text);
+      }
+    }
     for (const auto& flag : instruction.flags) check_mount_variables(flag, instruction.escape);
-    for (const auto& source : instruction.sources)
+    for (const auto& source : instruction.sources) {
       if (const auto stage = add_source(instruction, source)) step.stages.push_back(*stage);
+    }
     if (instruction.keyword == "ARG" || instruction.keyword == "ENV") assign(instruction, variables);
     build_.stages.back().steps.push_back(std::move(step));
   }
@@ -157,9 +168,10 @@ class StageResolver {
   void check_mount_variables(const Word& flag, char escape) {
     if (!flag.text.starts_with("--mount=")) return;
     const auto text = expand(flag.text, lookup_in(scopes_.back().variables), escape);
-    if (text && std::ranges::count(*text, ',') != std::ranges::count(flag.text, ','))
+    if (text && std::ranges::count(*text, ',') != std::ranges::count(flag.text, ',')) {
       build_.errors.push_back({"a variable changes the options of this mount", flag.range,
                                "remove the comma from its value, and write each option in the flag"});
+    }
   }
 
   /// Adds the reference in a flag of COPY or RUN, and returns the stage that it names, if any.
@@ -196,9 +208,10 @@ class StageResolver {
   }
 
   static SyntaxError invalid_reference(const Word& written, const Result<std::string>& text) {
-    if (written.text.find('$') == std::string::npos)
+    if (written.text.find('$') == std::string::npos) {
       return {fmt::format("`{}` is not an image reference", written.text), written.range,
               "write `NAME:TAG`, or the name of a stage"};
+    }
     const auto problem = !text ? "cannot be expanded: " + text.failure().message
                          : text->empty()
                              ? "expands to an empty string"
@@ -236,8 +249,9 @@ class StageResolver {
     auto end = build_.references.size();
     for (auto index = build_.stages.size(); index-- > 0;) {
       const auto& stage = build_.stages[index];
-      for (; end > scopes_[index].first_reference; --end)
+      for (; end > scopes_[index].first_reference; --end) {
         build_.references[end - 1].is_used = used.contains(index);
+      }
       if (!used.contains(index)) continue;
       if (stage.parent) used.insert(*stage.parent);
       for (const auto& step : stage.steps) used.insert(step.stages.begin(), step.stages.end());
@@ -275,8 +289,9 @@ Reference first_from(const File& file, const BuildOptions& options) {
   const auto chain = stage_chain(file, options);
   if (chain.empty()) return {};
   const auto from = chain.front().range;
-  for (const auto& reference : references(file, options))
+  for (const auto& reference : references(file, options)) {
     if (reference.range.begin >= from.begin && reference.range.end <= from.end) return reference;
+  }
   return {};
 }
 

@@ -28,8 +28,9 @@ bool runs_its_input(const Command& command, std::size_t program) {
   for (auto at = program + 1; at < command.size(); ++at) {
     const std::string_view word = command[at].text;
     if (word == "-" || word == "-s" || word == "/dev/stdin") return true;
-    if (word == "--" && !shell)
+    if (word == "--" && !shell) {
       return base_name(command[program].text).starts_with("php");  // The others expect a file name.
+    }
     if (word.find_first_of("<>") != std::string_view::npos) {
       if (word.ends_with('>') || word.ends_with('<')) ++at;
     } else if (word == "-o" || word == "+o") {
@@ -78,8 +79,9 @@ std::optional<Download> in_command(const Command& command) {
 std::optional<Download> piped_download(const std::vector<std::string>& words) {
   for (const auto& pipeline : split_commands(words)) {
     if (const auto download = in_pipeline(pipeline)) return download;
-    for (const auto& command : pipeline)
+    for (const auto& command : pipeline) {
       if (const auto download = in_command(command)) return download;
+    }
   }
   return std::nullopt;
 }
@@ -118,8 +120,9 @@ std::optional<std::string_view> file_of_flag(const Command& command, std::size_t
   const std::string_view flag = command[at].text;
   const auto next = at + 1 < command.size() ? std::string_view(command[at + 1].text) : std::string_view();
   if (flag == "--output" || flag == "--output-document" || flag == "--out") return next;
-  for (const std::string_view name : {"--output=", "--output-document=", "--out="})
+  for (const std::string_view name : {"--output=", "--output-document=", "--out="}) {
     if (flag.starts_with(name)) return flag.substr(name.size());
+  }
   if (!has_letter(flag, letter)) return std::nullopt;
   const auto attached = flag.substr(flag.find(letter) + 1);
   return attached.empty() ? next : attached;
@@ -155,10 +158,11 @@ std::vector<std::string> files_written(const Command& command) {
     if (word.starts_with('1')) word.remove_prefix(1);
     if (word.starts_with('>')) {
       word.remove_prefix(std::min(word.find_first_not_of(">|"), word.size()));
-      if (!word.empty())
+      if (!word.empty()) {
         files.emplace_back(word);
-      else if (at + 1 < command.size())
+      } else if (at + 1 < command.size()) {
         files.push_back(command[at + 1].text);
+      }
     } else if (base_name(command[0].text) == "tee" && at > 0 && !is_flag(word)) {
       files.emplace_back(word);
     }
@@ -198,8 +202,9 @@ bool verifies(const Pipeline& pipeline) {
   // In `test "$(cat x | sha512sum)" = …`, the substitution starts in an earlier command.
   bool in_substitution = false;
   for (const auto& command : pipeline) {
-    for (const auto program : programs_of(command))
+    for (const auto program : programs_of(command)) {
       if (verifies(command, program, in_substitution || &command != &pipeline.back())) return true;
+    }
     in_substitution = in_substitution || std::ranges::count(command, substitution, &Token::text) > 0;
   }
   return false;
@@ -231,9 +236,10 @@ std::span<const Token> executed_arguments(const Command& command, std::size_t pr
   const auto arguments = std::span(command).subspan(program + 1);
   if (name == "install" && installs_data(arguments)) return {};
   if (is_one_of(runners, name)) return arguments;
-  if (name == "chmod")
+  if (name == "chmod") {
     return arguments.first(std::ranges::any_of(arguments, makes_executable, &Token::text) ? arguments.size()
                                                                                           : 0);
+  }
   const bool is_other = is_other_interpreter(name);
   if (!is_other && !is_one_of(shells, name) && !is_one_of(evaluators, name)) return {};
   if (is_other && verifies(command, program, false)) return {};
@@ -258,8 +264,9 @@ std::size_t unpinned_package(const Command& command, std::size_t program) {
     if (is_redirection(word)) {
       at += takes_operand ? 1 : 0;
     } else if (is_flag(word)) {
-      if (word == "-o" || word == "-t" || word == "-c" || word == "--option" || word == "--target-release")
+      if (word == "-o" || word == "-t" || word == "-c" || word == "--option" || word == "--target-release") {
         ++at;
+      }
     } else if (!installs) {
       if (word != "install") return command.size();
       installs = true;
@@ -295,8 +302,9 @@ std::optional<Finding> fetching_program(const std::vector<std::string>& words) {
     constexpr std::array<std::string_view, 5> flags = {" -c", " -e", " -r", " -n", " -p"};
     const auto fetcher = std::find_if(download_apis.begin(), download_apis.end(), mentions);
     if (fetcher == download_apis.end() || std::none_of(flags.begin(), flags.end(), mentions) ||
-        std::none_of(execution_apis.begin(), execution_apis.end(), mentions))
+        std::none_of(execution_apis.begin(), execution_apis.end(), mentions)) {
       return std::nullopt;
+    }
     return Finding{Finding::Kind::piped_download, name, std::string(*fetcher), i};
   }
   return std::nullopt;
@@ -315,8 +323,9 @@ class StepAnalyzer {
         read(command, program);
         if (is_fetcher(base_name(command[program].text))) fetcher = base_name(command[program].text);
       }
-      if (!fetcher.empty())
+      if (!fetcher.empty()) {
         for (const auto& file : files_written(command)) note(file, fetcher);
+      }
     }
     if (!verifies(pipeline)) return;
     fetched_.clear();
@@ -333,40 +342,47 @@ class StepAnalyzer {
   void read(const Command& command, std::size_t program) {
     const auto name = base_name(command[program].text);
     if (is_one_of(privilege_tools, name)) add(Finding::Kind::sudo, name, "", command[program].word);
-    if (is_one_of(container_clients, name) && uses_images(command, program))
+    if (is_one_of(container_clients, name) && uses_images(command, program)) {
       add(Finding::Kind::docker, name, "", command[program].word);
+    }
     if (is_one_of(installers, name)) {
       const auto package = unpinned_package(command, program);
-      if (package < command.size())
+      if (package < command.size()) {
         add(Finding::Kind::unpinned_package, command[package].text, name, command[package].word);
+      }
     }
     run(command[program]);
     for (const auto& argument : executed_arguments(command, program)) {
-      if (name == "chmod")
+      if (name == "chmod") {
         executable_.push_back(argument);
-      else
+      } else {
         run(argument);
+      }
     }
     follow(command, program);
-    if (is_fetcher(name))
+    if (is_fetcher(name)) {
       for (const auto& file : files_of_fetcher(command, program)) note(file, name);
+    }
   }
 
   /// Tracks unverified downloads through renames and decompression.
   void follow(const Command& command, std::size_t program) {
     const auto name = base_name(command[program].text);
     if (!is_one_of(movers, name) && name.find("zip") == std::string_view::npos &&
-        name.find("xz") == std::string_view::npos)
+        name.find("xz") == std::string_view::npos) {
       return;
+    }
     for (auto at = program + 1; at < command.size(); ++at) {
       const auto known = fetched_.find(file_key(command[at].text));
       if (known == fetched_.end()) continue;
       const auto fetcher = known->second;
       if (is_one_of(movers, name)) note(command.back().text, fetcher);
-      for (const auto suffix : compression_suffixes)
-        if (command[at].text.ends_with(suffix))
+      for (const auto suffix : compression_suffixes) {
+        if (command[at].text.ends_with(suffix)) {
           note(std::string_view(command[at].text).substr(0, command[at].text.size() - suffix.size()),
                fetcher);
+        }
+      }
     }
   }
 
@@ -399,11 +415,12 @@ std::vector<Finding> Stage::run(const std::vector<std::string>& words) {
   StepAnalyzer analyzer(fetched_);
   for (const auto& pipeline : split_commands(words)) analyzer.read(pipeline);
   auto findings = analyzer.finish();
-  if (const auto download = piped_download(words))
+  if (const auto download = piped_download(words)) {
     findings.push_back(
         {Finding::Kind::piped_download, download->interpreter, download->fetcher, download->word});
-  else if (auto program = fetching_program(words))
+  } else if (auto program = fetching_program(words)) {
     findings.push_back(std::move(*program));
+  }
   return findings;
 }
 

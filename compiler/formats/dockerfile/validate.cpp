@@ -60,26 +60,31 @@ std::string before_equals(std::string_view text) {
 
 MaybeError check_mount_options(const Word& flag, std::string_view value) {
   const auto known = split(mount_options, " ");
-  for (const auto& option : split(value, ","))
-    if (const auto name = before_equals(option); !has_name(known, name))
+  for (const auto& option : split(value, ",")) {
+    if (const auto name = before_equals(option); !has_name(known, name)) {
       return SyntaxError{fmt::format("unknown mount option `{}`", name), flag.range,
                          suggest(to_lower(name), known, "the options are").text};
+    }
+  }
   return std::nullopt;
 }
 
 MaybeError check_flag_value(const Word& flag, const std::string& name, bool needs_value) {
   const bool has_value = flag.text.size() > name.size();
   const auto value = has_value ? flag.text.substr(name.size() + 1) : "";
-  if (needs_value && value.empty())
+  if (needs_value && value.empty()) {
     return SyntaxError{fmt::format("`{}` requires a value", name), flag.range,
                        fmt::format("write `{}=VALUE`, without spaces", name)};
-  if (!needs_value && has_value && to_lower(value) != "true" && to_lower(value) != "false")
+  }
+  if (!needs_value && has_value && to_lower(value) != "true" && to_lower(value) != "false") {
     return SyntaxError{fmt::format("`{}` must be `true` or `false`", name), flag.range,
                        fmt::format("write `{}` without a value to enable it", name)};
+  }
   // BuildKit splits flags byte by byte, and takes the bytes 0x85 and 0xA0 of a UTF-8 sequence for spaces.
-  if (std::any_of(value.begin(), value.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x80; }))
+  if (std::any_of(value.begin(), value.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x80; })) {
     return SyntaxError{fmt::format("the value of `{}` is not ASCII", name), flag.range,
                        "use only ASCII characters; Docker corrupts other characters in flags"};
+  }
   return name == "--mount" ? check_mount_options(flag, value) : std::nullopt;
 }
 
@@ -94,12 +99,14 @@ MaybeError check_instruction_flags(const Instruction& instruction, const Instruc
   std::set<std::string> seen;
   for (const auto& flag : instruction.flags) {
     const auto name = before_equals(flag.text);
-    if (!has_name(names, name))
+    if (!has_name(names, name)) {
       return SyntaxError{fmt::format("unknown flag `{}` for {}", name, rule.keyword), flag.range,
                          names.empty() ? fmt::format("{} has no flags", rule.keyword)
                                        : suggest(to_lower(name), names, "the flags are").text};
-    if (!seen.insert(name).second && !has_name(forms, name + "=*"))
+    }
+    if (!seen.insert(name).second && !has_name(forms, name + "=*")) {
       return SyntaxError{fmt::format("duplicate flag `{}`", name), flag.range, "remove one of them"};
+    }
     if (auto error = check_flag_value(flag, name, !has_name(forms, name))) return error;
   }
   return std::nullopt;
@@ -112,8 +119,9 @@ bool is_meant_as_json(std::string_view text) {
   if (json::parse(text)) return true;
   auto at = text.find_first_not_of(" \t", 1);
   if (text[at] != '"') return false;
-  for (++at; at < text.size() && text[at] != '"'; ++at)
+  for (++at; at < text.size() && text[at] != '"'; ++at) {
     if (text[at] == '\\') ++at;
+  }
   at = text.find_first_not_of(" \t", at + 1);
   return at != text.npos && (text[at] == ',' || at + 1 == text.size());
 }
@@ -130,8 +138,9 @@ MaybeError check_assignment_list(const Instruction& instruction) {
   if (keyword != "ARG" && !has_value(words[0]) && words.size() > 1) return std::nullopt;  // `ENV NAME value`
   for (const auto word : words) {
     if (word.starts_with('=')) return error(fmt::format("{} has a value without a name", keyword));
-    if (keyword != "ARG" && !has_value(word))
+    if (keyword != "ARG" && !has_value(word)) {
       return error(fmt::format("{} has a name without a value", keyword));
+    }
   }
   return std::nullopt;
 }
@@ -148,14 +157,16 @@ MaybeError check_instruction_arguments(const Instruction& instruction, const Ins
   const auto& keyword = instruction.keyword;
   const auto& arguments = instruction.arguments;
   const auto listed = rule.takes_json ? json_arguments(instruction) : std::nullopt;
-  if ((listed ? listed->size() : instruction.words.size()) < rule.min_arguments)
+  if ((listed ? listed->size() : instruction.words.size()) < rule.min_arguments) {
     return SyntaxError{fmt::format("{} requires {}", keyword,
                                    rule.min_arguments == 1 ? "an argument" : "a source and a destination"),
                        instruction.keyword_range,
                        "to continue an instruction on the next line, end the line with `\\`"};
-  if (rule.takes_json && !listed && (keyword == "SHELL" || is_meant_as_json(arguments.text)))
+  }
+  if (rule.takes_json && !listed && (keyword == "SHELL" || is_meant_as_json(arguments.text))) {
     return SyntaxError{fmt::format("the arguments of {} are not a JSON array of strings", keyword),
                        arguments.range, "write `[\"first\", \"second\"]`, with JSON escapes only"};
+  }
   if (keyword == "ENV" || keyword == "LABEL" || keyword == "ARG") return check_assignment_list(instruction);
   return keyword == "HEALTHCHECK" ? check_health_arguments(instruction) : std::nullopt;
 }
@@ -163,13 +174,15 @@ MaybeError check_instruction_arguments(const Instruction& instruction, const Ins
 MaybeError check_stage(const Instruction& from, std::set<std::string>& stages) {
   const auto& words = from.words;
   if (words.size() == 1) return std::nullopt;
-  if (words.size() != 3 || to_lower(words[1].text) != "as")
+  if (words.size() != 3 || to_lower(words[1].text) != "as") {
     return SyntaxError{"invalid arguments for FROM", from.arguments.range,
                        "write `FROM IMAGE` or `FROM IMAGE AS NAME`; a comment needs its own line"};
+  }
   const auto name = to_lower(words[2].text);
-  if (!is_letter(name[0]) || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.") != name.npos)
+  if (!is_letter(name[0]) || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.") != name.npos) {
     return SyntaxError{fmt::format("invalid stage name `{}`", words[2].text), words[2].range,
                        "start with a letter, and use only letters, digits, `-`, `_` and `.`"};
+  }
   if (stages.insert(name).second) return std::nullopt;
   return SyntaxError{fmt::format("duplicate stage name `{}`", words[2].text), words[2].range,
                      "rename one of the stages"};
@@ -190,9 +203,10 @@ MaybeError check_instruction(const Instruction& instruction) {
   if (auto error = check_instruction_flags(instruction, *rule)) return error;
   if (instruction.trigger.empty()) return check_instruction_arguments(instruction, *rule);
   const auto& trigger = instruction.trigger.front();
-  if (trigger.keyword == "FROM" || trigger.keyword == "ONBUILD" || trigger.keyword == "MAINTAINER")
+  if (trigger.keyword == "FROM" || trigger.keyword == "ONBUILD" || trigger.keyword == "MAINTAINER") {
     return SyntaxError{fmt::format("{} is not allowed after ONBUILD", trigger.keyword), trigger.keyword_range,
                        "remove ONBUILD"};
+  }
   return check_instruction(trigger);
 }
 
@@ -208,9 +222,10 @@ std::vector<SyntaxError> validate(const std::vector<Instruction>& instructions) 
     const auto& keyword = instruction.keyword;
     auto error = check_instruction(instruction);
     if (!error && keyword == "FROM") error = check_stage(instruction, stages);
-    if (!error && before_from && keyword != "ARG" && keyword != "FROM")
+    if (!error && before_from && keyword != "ARG" && keyword != "FROM") {
       error = SyntaxError{fmt::format("{} comes before the first FROM", keyword), instruction.keyword_range,
                           "move it below FROM; only ARG can come first"};
+    }
     if (keyword != "ARG") before_from = false;
     if (error) errors.push_back(std::move(*error));
   }

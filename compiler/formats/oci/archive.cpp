@@ -26,8 +26,9 @@ std::optional<std::string> link_target(const TarEntry& link) {
   std::string_view target = link.target;
   if (target.starts_with('/')) return std::nullopt;
   auto directory = link.kind == TarEntry::Kind::symlink ? parent_path(link.path) : "";
-  for (; target.starts_with("../") && !directory.empty(); target.remove_prefix(3))
+  for (; target.starts_with("../") && !directory.empty(); target.remove_prefix(3)) {
     directory = parent_path(directory);
+  }
   return normalize_member(join_path(directory, target));
 }
 
@@ -40,10 +41,12 @@ class Members {
     using enum TarEntry::Kind;
     if (entry.kind == directory) return success();
     if (entry.is_absolute) return Failure{fmt::format("member `/{}` is outside the archive", entry.path)};
-    if (entry.kind == sparse || entry.kind == other)
+    if (entry.kind == sparse || entry.kind == other) {
       return Failure{fmt::format("member `{}` is a sparse file, a device or a FIFO", entry.path)};
-    if (auto kept = budget_.count_kept(sizeof entry + 2 * entry.path.size() + entry.target.size()); !kept)
+    }
+    if (auto kept = budget_.count_kept(sizeof entry + 2 * entry.path.size() + entry.target.size()); !kept) {
       return kept;
+    }
     if (entry.kind != regular) return add_link(entry);
     auto blob = read_blob(contents, budget_);
     if (!blob) return blob.failure();
@@ -52,10 +55,12 @@ class Members {
   }
 
   Status check_links() const {
-    for (const auto& [path, target] : links_)
-      if (!blobs_.contains(target))
+    for (const auto& [path, target] : links_) {
+      if (!blobs_.contains(target)) {
         return Failure{
             fmt::format("member `{}` links to `{}`, which is not a file in the archive", path, target)};
+      }
+    }
     return success();
   }
 
@@ -68,9 +73,10 @@ class Members {
  private:
   Status add_link(const TarEntry& link) {
     const auto target = link_target(link);
-    if (!target)
+    if (!target) {
       return Failure{
           fmt::format("member `{}` links to `{}`, which is outside the archive", link.path, link.target)};
+    }
     links_.emplace(link.path, *target);
     return success();
   }

@@ -39,8 +39,9 @@ void summarize(const TarEntry& entry, LayerFiles& files) {
   ++files.written_count;
   files.bytes += entry.size;
   list_path(files.written, entry.path);
-  if (entry.size > 0 && name.starts_with('.') && is_session_file(name))
+  if (entry.size > 0 && name.starts_with('.') && is_session_file(name)) {
     list_path(files.session_files, entry.path);
+  }
 }
 
 /// Leaves `diff_id` empty if the layer is not compressed, so that its bytes are hashed only once.
@@ -91,12 +92,13 @@ Result<Blob> read_blob(const ByteStream& contents, Budget& budget) {
   };
   auto input = peek(hashed);
   if (!input) return input.failure();
-  if (input->head.empty())
+  if (input->head.empty()) {
     blob.layer = Layer{};
-  else if (is_compressed(input->head) || input->head.find('\0') != std::string::npos)
+  } else if (is_compressed(input->head) || input->head.find('\0') != std::string::npos) {
     blob.layer = read_layer(std::move(*input), budget);
-  else
+  } else {
     blob.document = read_document(*input);
+  }
   const auto kept = budget.count_kept(sizeof blob + (blob.document ? blob.document->size() : 0) +
                                       (blob.layer ? footprint(blob.layer->files) : 0));
   if (!kept) return kept.failure();
@@ -108,8 +110,9 @@ Result<Blob> read_blob(const ByteStream& contents, Budget& budget) {
 
 std::size_t footprint(const LayerFiles& files) {
   std::size_t bytes = sizeof files;
-  for (const auto* list : {&files.written, &files.removed, &files.session_files})
+  for (const auto* list : {&files.written, &files.removed, &files.session_files}) {
     for (const auto& path : *list) bytes += sizeof(std::string) + path.size();
+  }
   return bytes;
 }
 

@@ -23,11 +23,13 @@ Status Budget::count_kept(std::uint64_t bytes) {
 }
 
 Status Budget::status() const {
-  if (is_bomb_)
+  if (is_bomb_) {
     return Failure{fmt::format("it decompresses to more than {} times its size, like a decompression bomb",
                                max_compression_ratio)};
-  if (kept_ > max_kept_bytes)
+  }
+  if (kept_ > max_kept_bytes) {
     return Failure{fmt::format("its metadata needs more than {} MiB of memory", max_kept_bytes >> 20)};
+  }
   return success();
 }
 

@@ -37,8 +37,9 @@ class ConfigFields {
   template <class T>
   const T& as(const json::Value& value, std::string_view key) const {
     if (const auto* typed = std::get_if<T>(&value.data)) return *typed;
-    if (!std::holds_alternative<std::nullptr_t>(value.data))
+    if (!std::holds_alternative<std::nullptr_t>(value.data)) {
       problem_ = fmt::format("`{}` has the wrong type", key);
+    }
     static const T empty{};
     return empty;
   }
@@ -57,8 +58,9 @@ class ConfigFields {
 };
 
 void read_settings(const ConfigFields& fields, ImageConfig& config) {
-  for (const auto& [name, value] : fields.get<json::Value::Object>("Labels"))
+  for (const auto& [name, value] : fields.get<json::Value::Object>("Labels")) {
     config.labels[name] = fields.as<std::string>(value, "Labels");
+  }
   config.on_build = fields.strings("OnBuild");
   for (const auto& [path, value] : fields.get<json::Value::Object>("Volumes")) config.volumes.push_back(path);
   config.user = fields.string("User");
@@ -67,8 +69,9 @@ void read_settings(const ConfigFields& fields, ImageConfig& config) {
 
 SourceContainer read_source_container(const ConfigFields& fields) {
   SourceContainer container{fields.string("Image"), fields.strings("Cmd")};
-  for (const auto* key : {"Tty", "OpenStdin", "AttachStdout", "AttachStderr"})
+  for (const auto* key : {"Tty", "OpenStdin", "AttachStdout", "AttachStderr"}) {
     container.attached |= fields.get<bool>(key);
+  }
   return container;
 }
 
@@ -94,8 +97,9 @@ Result<ImageConfig> parse_config(std::string_view json) {
                               entry.get<bool>("empty_layer")});
   }
   read_settings(fields.object("config"), config);
-  if (!fields.string("container").empty())
+  if (!fields.string("container").empty()) {
     config.container = read_source_container(fields.object("container_config"));
+  }
   if (!problem.empty()) return Failure{problem};
   return config;
 }

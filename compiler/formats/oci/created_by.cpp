@@ -18,10 +18,11 @@ constexpr std::string_view nop_marker = " #(nop) ";
 std::string single_spaced(std::string_view text) {
   std::string result;
   for (const char c : text) {
-    if (std::string_view(" \t\r\n").find(c) == std::string_view::npos)
+    if (std::string_view(" \t\r\n").find(c) == std::string_view::npos) {
       result += c;
-    else if (!result.empty() && result.back() != ' ')
+    } else if (!result.empty() && result.back() != ' ') {
       result += ' ';
+    }
   }
   return std::string(trim(result));
 }
@@ -38,9 +39,10 @@ std::vector<std::string> command_spellings(const dockerfile::Instruction& run) {
   }
   std::vector<std::string> spellings = {line, with_bodies, with_terminators};
   // BuildKit passes a lone here-document to the shell, or runs it as a file if it starts with `#!`.
-  if (const auto& first = run.heredocs.front(); line.starts_with("<<"))
+  if (const auto& first = run.heredocs.front(); line.starts_with("<<")) {
     spellings.push_back(trim(first.body.text).starts_with("#!") ? "/dev/pipes/" + first.name
                                                                 : first.body.text);
+  }
   return spellings;
 }
 
@@ -77,10 +79,11 @@ std::set<std::string> plain_words(std::string_view text) {
   std::set<std::string> words;
   std::string word;
   for (const char c : to_lower(text) + " ") {
-    if (is_letter(c) || is_digit(c))
+    if (is_letter(c) || is_digit(c)) {
       word += c;
-    else if (c != '"' && c != '\'' && !word.empty())
+    } else if (c != '"' && c != '\'' && !word.empty()) {
       words.insert(std::exchange(word, {}));
+    }
   }
   return words;
 }
@@ -98,8 +101,9 @@ std::string_view literal_arguments(const dockerfile::Instruction& instruction) {
   if (text.find("..") != std::string_view::npos) return {};  // paths are normalized
   // The word before a variable continues with its value.
   while (end > 0 && end < text.size() &&
-         std::string_view(" =/").find(text[end - 1]) == std::string_view::npos)
+         std::string_view(" =/").find(text[end - 1]) == std::string_view::npos) {
     --end;
+  }
   return text.substr(0, end);
 }
 

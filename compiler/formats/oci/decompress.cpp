@@ -34,17 +34,19 @@ class GzipDecoder {
 
   /// Consumes a prefix of `input` and returns the number of bytes written to `output`.
   Result<std::size_t> step(std::string_view& input, std::string& output) {
-    if (complete_)
+    if (complete_) {
       return Failure{input.front() == gzip_magic.front() ? "it has a second gzip member"
                                                          : "it has trailing data after the gzip stream"};
+    }
     const auto offered = std::min(input.size(), output_size);
     state_.next_in = reinterpret_cast<const Bytef*>(input.data());
     state_.avail_in = static_cast<uInt>(offered);
     state_.next_out = reinterpret_cast<Bytef*>(output.data());
     state_.avail_out = static_cast<uInt>(output.size());
     const int status = inflate(&state_, Z_NO_FLUSH);
-    if (status != Z_OK && status != Z_STREAM_END && status != Z_BUF_ERROR)
+    if (status != Z_OK && status != Z_STREAM_END && status != Z_BUF_ERROR) {
       return Failure{fmt::format("its gzip data is corrupt ({})", state_.msg ? state_.msg : zError(status))};
+    }
     complete_ = status == Z_STREAM_END;
     input.remove_prefix(offered - state_.avail_in);
     return output.size() - state_.avail_out;
@@ -71,8 +73,9 @@ class ZstdDecoder {
     ZSTD_inBuffer in{input.data(), input.size(), 0};
     ZSTD_outBuffer out{output.data(), output.size(), 0};
     const auto status = ZSTD_decompressStream(state_.get(), &out, &in);
-    if (ZSTD_isError(status))
+    if (ZSTD_isError(status)) {
       return Failure{fmt::format("its zstd data is corrupt ({})", ZSTD_getErrorName(status))};
+    }
     complete_ = status == 0;
     input.remove_prefix(in.pos);
     return out.pos;
@@ -104,8 +107,9 @@ ByteStream decoded(ByteStream input, Budget& budget) {
           if (!size) return size.failure();
           if (const auto counted = budget.count_unpacked(*size); !counted) return counted.failure();
           if (*size > 0) return std::string_view(output.data(), *size);
-          if (at_end && !decoder.is_complete())
+          if (at_end && !decoder.is_complete()) {
             return Failure{fmt::format("its {} data is truncated", Decoder::name)};
+          }
         }
       };
 }

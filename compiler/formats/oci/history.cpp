@@ -47,20 +47,24 @@ bool is_dockerfile_step(const HistoryEntry& entry) {
 
 std::optional<std::string_view> other_builder_of(const ImageConfig& config, std::size_t index) {
   const auto& entry = config.history[index];
-  for (const auto& signature : builder_signatures)
+  for (const auto& signature : builder_signatures) {
     if ((entry.*signature.field).starts_with(signature.prefix)) return signature.builder;
+  }
   // Red Hat's build service ends a Dockerfile with its own labels, and then adds a bill of materials with
   // `buildah commit`. UBI 9 has this entry, and so do the official images that are built on it.
   if (index > 0 && entry.created_by == "/bin/sh" &&
-      config.history[index - 1].created_by.find(R"("vcs-type"="git")") != std::string::npos)
+      config.history[index - 1].created_by.find(R"("vcs-type"="git")") != std::string::npos) {
     return "Konflux";
+  }
   // Source-to-Image commits the container that ran its `assemble` script.
-  if (entry.created_by.ends_with("/assemble") && config.labels.contains("io.openshift.s2i.build.image"))
+  if (entry.created_by.ends_with("/assemble") && config.labels.contains("io.openshift.s2i.build.image")) {
     return "Source-to-Image";
+  }
   // The history entries of buildpacks are empty before Platform API 0.12.
   static const Regex buildpacks("(Buildpacks |Application |Layer: |Software Bill).*|");
-  if (config.labels.contains("io.buildpacks.lifecycle.metadata") && buildpacks.matches(entry.created_by))
+  if (config.labels.contains("io.buildpacks.lifecycle.metadata") && buildpacks.matches(entry.created_by)) {
     return "buildpacks";
+  }
   return std::nullopt;
 }
 
@@ -121,20 +125,23 @@ std::optional<std::string_view> commit_evidence(const ImageConfig& config, std::
   static const Regex idle(R"((\S*sh -c )?(/\S*/)?(sleep infinity|tail -f /dev/null)|(/usr)?/sbin/init)");
   const auto& step = config.history[entry];
   if (other_builder_of(config, entry)) return std::nullopt;
-  if (entry + 1 == config.history.size() && was_started_by_user(config))
+  if (entry + 1 == config.history.size() && was_started_by_user(config)) {
     return "it was committed from a container that `docker run` or `docker create` made";
+  }
   // buildah writes this entry for a Dockerfile that has only a FROM instruction.
   if (step.created_by == "/bin/sh" && !changes_files(config, entry)) return std::nullopt;
   if (shell.matches(step.created_by)) return "it was committed from a container whose command was a shell";
   if (idle.matches(step.created_by)) return "it was committed from a container whose command never exits";
-  if (!is_dockerfile_step(step) && ran_default_command(config, entry))
+  if (!is_dockerfile_step(step) && ran_default_command(config, entry)) {
     return "it was committed from a container that ran the image's default command";
+  }
   return std::nullopt;
 }
 
 std::optional<std::string_view> manual_evidence(const ImageConfig& config, std::size_t entry) {
-  if (config.history[entry].comment.starts_with("Imported from "))
+  if (config.history[entry].comment.starts_with("Imported from ")) {
     return "it was imported from an archive, as by `docker import`";
+  }
   return commit_evidence(config, entry);
 }
 
@@ -150,19 +157,22 @@ Classification classify_by_builder(const ImageConfig& config) {
   const auto& history = config.history;
   auto last = history.size() - 1;
   while (last > 0 && history[last].empty_layer && !is_dockerfile_step(history[last])) --last;
-  if (const auto builder = other_builder_of(config, last))
+  if (const auto builder = other_builder_of(config, last)) {
     return decided_by(config, last, Verdict::other_builder, fmt::format("it was built by {}", *builder));
+  }
 
   bool above_base = false;
   for (std::size_t entry = 0; entry <= last; ++entry) {
     const auto& step = history[entry];
-    if (is_dockerfile_step(step))
+    if (is_dockerfile_step(step)) {
       above_base |= !step.empty_layer;
-    else if (entry == last || (above_base && !step.empty_layer && !other_builder_of(config, entry)))
+    } else if (entry == last || (above_base && !step.empty_layer && !other_builder_of(config, entry))) {
       return decided_by(config, entry, Verdict::unknown, "its history entry names no known builder");
+    }
   }
-  if (layers_before(config, history.size()) != config.diff_ids.size())
+  if (layers_before(config, history.size()) != config.diff_ids.size()) {
     return decided_by(config, last, Verdict::unknown, "the history does not account for every layer");
+  }
   return decided_by(config, last, Verdict::dockerfile, "it was built from a Dockerfile");
 }
 
@@ -181,14 +191,17 @@ std::optional<Verdict> parse_verdict(std::string_view name) {
 Classification classify(const ImageConfig& config, std::string_view repository) {
   const auto& history = config.history;
   if (history.empty()) return {Verdict::unknown, 0, "", "the image has no history"};
-  if (history.size() > max_history_entries)
+  if (history.size() > max_history_entries) {
     return {Verdict::unknown, 0, "", "the history is implausibly long"};
+  }
 
   const auto root = static_cast<std::size_t>(std::ranges::find(history, false, &HistoryEntry::empty_layer) -
                                              history.begin());
-  for (auto entry = root + 1; entry < history.size(); ++entry)
-    if (const auto evidence = manual_evidence(config, entry))
+  for (auto entry = root + 1; entry < history.size(); ++entry) {
+    if (const auto evidence = manual_evidence(config, entry)) {
       return decided_by(config, entry, Verdict::handcrafted, *evidence);
+    }
+  }
 
   const auto evidence = root < history.size() ? manual_evidence(config, root) : std::nullopt;
   if (!evidence || names_distribution(config, repository)) return classify_by_builder(config);

@@ -23,8 +23,9 @@ bool is_sha256_hex(std::string_view text) {
 
 /// Converts keys to lowercase, because Go's decoder ignores case. Returns false if that is ambiguous.
 bool fold_keys(json::Value& value) {
-  if (auto* array = std::get_if<json::Value::Array>(&value.data))
+  if (auto* array = std::get_if<json::Value::Array>(&value.data)) {
     return std::ranges::all_of(*array, fold_keys);
+  }
   auto* object = std::get_if<json::Value::Object>(&value.data);
   if (object == nullptr) return true;
   json::Value::Object folded;
@@ -110,23 +111,27 @@ class ImageCollector {
     const auto blob = find_(*path);
     if (!blob) return Failure{blob.failure().message};
     if (*blob == nullptr) return Failure{fmt::format("`{}` is missing", name)};
-    if (const auto named = digest_in_name(*path); !named.empty() && named != (*blob)->digest)
+    if (const auto named = digest_in_name(*path); !named.empty() && named != (*blob)->digest) {
       return Failure{fmt::format("`{}` has the digest {}", name, (*blob)->digest)};
+    }
     return blob;
   }
 
   /// Finds the blob of a descriptor, and verifies its digest and size.
   Found described(const json::Value& descriptor) {
     const auto digest = string_of(field(descriptor, "digest"));
-    if (!digest.starts_with("sha256:") || !is_sha256_hex(digest.substr(7)))
+    if (!digest.starts_with("sha256:") || !is_sha256_hex(digest.substr(7))) {
       return Failure{fmt::format("`{:.100}` is not a SHA-256 digest", digest)};
-    if (!items_of(field(descriptor, "urls")).empty())
+    }
+    if (!items_of(field(descriptor, "urls")).empty()) {
       return Failure{fmt::format("{} refers to a URL outside the archive", digest)};
+    }
     const auto blob = file(blob_path(descriptor));
     const auto* size = field(descriptor, "size").integer();
-    if (blob && (size == nullptr || static_cast<std::uint64_t>(*size) != (*blob)->size))
+    if (blob && (size == nullptr || static_cast<std::uint64_t>(*size) != (*blob)->size)) {
       return Failure{
           fmt::format("the descriptor of {} does not have its size of {} bytes", digest, (*blob)->size)};
+    }
     return blob;
   }
 
@@ -143,8 +148,9 @@ class ImageCollector {
   Result<json::Value> parse(const Blob& blob, std::string_view name) {
     const auto text = reserve(blob);
     auto value = text ? json::parse(*text) : text.failure();
-    if (value && !fold_keys(*value))
+    if (value && !fold_keys(*value)) {
       value = Failure{"a key is repeated in another letter case, or is not ASCII"};
+    }
     if (!value) return Failure{fmt::format("cannot parse `{}`: {:.200}", name, value.failure().message)};
     return value;
   }
@@ -158,9 +164,10 @@ class ImageCollector {
       const auto config = file(string_of(field(entry, "config")));
       if (!config) return config.failure();
       const auto& tags = items_of(field(entry, "repotags"));
-      if (has_index && !tags.empty() && !images_.contains((*config)->digest))
+      if (has_index && !tags.empty() && !images_.contains((*config)->digest)) {
         return Failure{fmt::format("`manifest.json` and `index.json` disagree about image `{:.200}`",
                                    string_of(tags[0]))};
+      }
       auto& image = add_image(**config, items_of(field(entry, "layers")),
                               [&](const json::Value& path) { return file(string_of(path)); });
       for (const auto& tag : tags) image.names.insert(string_of(tag));
@@ -179,8 +186,9 @@ class ImageCollector {
       auto name = string_of(field(annotations, "io.containerd.image.name"));
       if (name.empty()) name = string_of(field(annotations, "org.opencontainers.image.ref.name"));
       if (auto kept = budget_.count_kept(ids->size() * name.size()); !kept) return kept;
-      for (const auto& id : *ids)
+      for (const auto& id : *ids) {
         if (!name.empty()) images_[id].names.insert(name);
+      }
     }
     return success();
   }
@@ -202,8 +210,9 @@ class ImageCollector {
     const bool is_manifest = document->member("layers") || document->member("config");
     const bool has_manifests = document->member("manifests") != nullptr;
     if (has_manifests != is_index || is_manifest == is_index ||
-        (document->member("mediatype") && is_index_type(media_type(*document)) != is_index))
+        (document->member("mediatype") && is_index_type(media_type(*document)) != is_index)) {
       return ambiguous(path);
+    }
     auto ids = is_index ? add_index(*document, path, depth) : add_manifest(*document);
     if (!ids) return ids;
     if (auto kept = budget_.count_kept(ids->size() * json_value_bytes); !kept) return kept.failure();
@@ -231,10 +240,12 @@ class ImageCollector {
     const auto config = described(field(manifest, "config"));
     if (!config) return config.failure();
     const auto& layers = items_of(field(manifest, "layers"));
-    if (!is_artifact(manifest))
+    if (!is_artifact(manifest)) {
       return Ids{add_image(**config, layers, [&](const json::Value& layer) { return described(layer); }).id};
-    for (const auto& layer : layers)
+    }
+    for (const auto& layer : layers) {
       if (const auto blob = described(layer); !blob) return blob.failure();
+    }
     return Ids{};
   }
 
@@ -245,31 +256,36 @@ class ImageCollector {
     if (image.id.empty()) {
       image.id = config.digest;
       const auto text = reserve(config);
-      if (auto parsed = text ? parse_config(*text) : text.failure())
+      if (auto parsed = text ? parse_config(*text) : text.failure()) {
         image.config = std::move(*parsed);
-      else
+      } else {
         image.inconsistency =
             fmt::format("cannot parse its configuration: {:.200}", parsed.failure().message);
+      }
     }
-    if (image.inconsistency.empty())
-      if (const auto status = verify_layers(image, layers, find_layer); !status)
+    if (image.inconsistency.empty()) {
+      if (const auto status = verify_layers(image, layers, find_layer); !status) {
         image.inconsistency = status.failure().message;
+      }
+    }
     return image;
   }
 
   Status verify_layers(Image& image, const json::Value::Array& layers, const LayerFinder& find_layer) {
     const auto& diff_ids = image.config.diff_ids;
-    if (layers.size() != diff_ids.size())
+    if (layers.size() != diff_ids.size()) {
       return Failure{fmt::format("its manifest lists {}, but its configuration lists {}",
                                  count_noun(layers.size(), "layer"), diff_ids.size())};
+    }
     for (std::size_t i = 0; i < layers.size(); ++i) {
       const auto blob = find_layer(layers[i]);
       if (!blob) return Failure{fmt::format("layer {}: {}", i + 1, blob.failure().message)};
       const auto& layer = (*blob)->layer;
       if (!layer) return Failure{fmt::format("layer {} is invalid: {}", i + 1, layer.failure().message)};
-      if (layer->diff_id != diff_ids[i])
+      if (layer->diff_id != diff_ids[i]) {
         return Failure{fmt::format("layer {} has the digest {}, but the configuration lists {:.100}", i + 1,
                                    layer->diff_id, diff_ids[i])};
+      }
       if (i < image.layers.size()) continue;  // another manifest of the same image
       if (auto kept = budget_.count_kept(footprint(layer->files)); !kept) return kept;
       image.layers.push_back(layer->files);

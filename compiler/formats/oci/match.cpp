@@ -22,15 +22,18 @@ struct ExpectedStep {
 /// Returns the steps in the order in which builders run them: ONBUILD triggers follow the next FROM.
 std::vector<ExpectedStep> expected_steps(std::span<const DockerfileBuild> builds, const BaseImage& base) {
   std::vector<ExpectedStep> steps, triggers;
-  for (const auto& text : base.on_build)
-    for (auto& trigger : dockerfile::parse(text).instructions)
+  for (const auto& text : base.on_build) {
+    for (auto& trigger : dockerfile::parse(text).instructions) {
       triggers.push_back({std::move(trigger), 0, false});
+    }
+  }
   for (std::size_t build = 0; build < builds.size(); ++build) {
     for (const auto& instruction : dockerfile::stage_chain(builds[build].file, builds[build].options)) {
       steps.push_back({instruction, build});
       for (const auto& trigger : instruction.trigger) triggers.push_back({trigger, build});
-      if (instruction.keyword == "FROM")
+      if (instruction.keyword == "FROM") {
         for (auto& trigger : std::exchange(triggers, {})) steps.push_back(std::move(trigger));
+      }
     }
   }
   if (!steps.empty()) steps.push_back({steps.front().instruction, builds.size() - 1, false});
@@ -62,8 +65,9 @@ std::vector<PlacedEntry> placed_entries(const ImageConfig& config) {
 bool ends_stage(const HistoryEntry& entry) {
   const auto keyword = recorded_keyword(entry.created_by);
   if (keyword == "LABEL") return true;
-  if (entry.created_by.empty())
+  if (entry.created_by.empty()) {
     return entry.comment.starts_with("merge sha256:") || entry.comment.starts_with("create new from sha256:");
+  }
   return keyword.empty() || (entry.created_by == "/bin/sh" && entry.empty_layer);
 }
 
@@ -74,9 +78,11 @@ using Alignments = std::map<std::size_t, std::size_t>;
 Alignments first_alignments(const std::vector<PlacedEntry>& history, std::size_t layers,
                             std::optional<std::size_t> base_layers) {
   Alignments alignments;
-  for (std::size_t next = 0; next <= history.size(); ++next)
-    if (!base_layers || *base_layers == (next < history.size() ? history[next].below : layers))
+  for (std::size_t next = 0; next <= history.size(); ++next) {
+    if (!base_layers || *base_layers == (next < history.size() ? history[next].below : layers)) {
       alignments[next] = next;
+    }
+  }
   return alignments;
 }
 
@@ -89,8 +95,9 @@ Alignments advance(const Alignments& alignments, const dockerfile::Instruction& 
   for (const auto& [next, first] : boundary ? result : alignments) {
     if (next == history.size()) break;
     const auto& entry = *history[next].entry;
-    if (boundary ? ends_stage(entry) : records(entry.created_by, instruction))
+    if (boundary ? ends_stage(entry) : records(entry.created_by, instruction)) {
       result.emplace(next + 1, first);
+    }
   }
   return result;
 }
@@ -147,10 +154,12 @@ std::optional<Mismatch> compare_files(std::span<const PlacedEntry> history,
     copies |= keyword == "COPY" || keyword == "ADD";
     if (placed.entry->empty_layer || placed.below >= layers.size()) continue;
     const auto& files = layers[placed.below];
-    if (!runs && !copies && files.written_count + files.removed_count > 0)
+    if (!runs && !copies && files.written_count + files.removed_count > 0) {
       return mismatch_at(placed, "a layer changes files, although its instruction cannot");
-    if (!copies && std::ranges::any_of(files.session_files, is_unexplained))
+    }
+    if (!copies && std::ranges::any_of(files.session_files, is_unexplained)) {
       return mismatch_at(placed, "a layer contains the history of an interactive shell");
+    }
     runs = copies = false;
   }
   return std::nullopt;
@@ -170,8 +179,9 @@ std::optional<Mismatch> match(const ImageConfig& config, std::span<const Dockerf
   const auto steps = expected_steps(builds, start);
   if (steps.empty()) return Mismatch{"the Dockerfile has no target stage"};
   if (config.history.size() > max_history_entries) return Mismatch{"the history is implausibly long"};
-  if (start.diff_ids)
+  if (start.diff_ids) {
     if (auto mismatch = compare_base(config, *start.diff_ids)) return mismatch;
+  }
 
   const auto history = placed_entries(config);
   const auto base_layers = start.diff_ids ? std::optional(start.diff_ids->size()) : std::nullopt;
@@ -190,10 +200,12 @@ std::optional<Mismatch> match(const ImageConfig& config, std::span<const Dockerf
     alignments = std::move(next);
     if (step.instruction.keyword != "FROM") ++matched;
   }
-  if (!mismatch && !rest().empty())
+  if (!mismatch && !rest().empty()) {
     mismatch = mismatch_at(rest().front(), "the history continues after the last instruction");
-  if (!mismatch)
+  }
+  if (!mismatch) {
     mismatch = compare_files(std::span(history).subspan(alignments.rbegin()->second), layers, steps);
+  }
   if (mismatch) mismatch->matched = matched;
   return mismatch;
 }

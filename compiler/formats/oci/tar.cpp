@@ -47,17 +47,20 @@ Result<TarEntry> describe_member(archive_entry* header) {
   const bool is_hardlink = kind == TarEntry::Kind::hardlink;
   const auto name = text(archive_entry_pathname(header));
   const auto target = text(is_hardlink ? archive_entry_hardlink(header) : archive_entry_symlink(header));
-  if (std::max(name.size(), target.size()) > max_name_bytes)
+  if (std::max(name.size(), target.size()) > max_name_bytes) {
     return Failure{fmt::format("a member has a name of more than {} bytes", max_name_bytes)};
+  }
   auto path = normalize_member(name);
   if (!path) return Failure{fmt::format("member `{}` is outside the archive", name)};
-  if (is_hardlink && !normalize_member(target))
+  if (is_hardlink && !normalize_member(target)) {
     return Failure{fmt::format("member `{}` links to `{}`, which is outside the archive", name, target)};
+  }
   const auto size = archive_entry_size(header);
   // Go's reader expects no contents after a link, so it would take them for further members.
   const bool has_contents = kind == TarEntry::Kind::regular || kind == TarEntry::Kind::sparse;
-  if (size < 0 || (size > 0 && !has_contents))
+  if (size < 0 || (size > 0 && !has_contents)) {
     return Failure{fmt::format("member `{}` has an invalid size", name)};
+  }
   return TarEntry{kind, std::move(*path), name.starts_with('/'), std::string(target),
                   static_cast<std::uint64_t>(size)};
 }
@@ -69,14 +72,16 @@ class MemberNames {
   Status add(const TarEntry& entry) {
     std::uint64_t hash = 14695981039346656037u;  // FNV-1a, which yields the hash of each parent on the way
     for (const char c : entry.path) {
-      if (c == '/' && symlinks_.contains(hash))
+      if (c == '/' && symlinks_.contains(hash)) {
         return Failure{fmt::format("member `{}` is below a symbolic link", entry.path)};
+      }
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211u;
     }
     const bool is_directory = entry.kind == TarEntry::Kind::directory;
     const auto [known, is_new] = is_directory_.emplace(hash, is_directory);
-    if (!is_new && !(is_directory && known->second))  // ko and Bazel repeat directories
+    if (!is_new && !(is_directory && known->second)) {  // ko and Bazel repeat directories
       return Failure{fmt::format("it has a duplicate member `{}`", entry.path)};
+    }
     if (entry.kind == TarEntry::Kind::symlink) symlinks_.insert(hash);
     if (++count_ > max_members) return Failure{fmt::format("it has more than {} members", max_members)};
     return success();
@@ -96,8 +101,9 @@ class TarReader {
   }
 
   Status read(EndMarker end, const TarVisitor& visit) {
-    if (archive_read_open(archive_.get(), this, nullptr, supply, nullptr) != ARCHIVE_OK)
+    if (archive_read_open(archive_.get(), this, nullptr, supply, nullptr) != ARCHIVE_OK) {
       return failure_.value_or(Failure{"it is not a tar archive"});
+    }
     const ByteStream contents = [this] { return next_contents(); };
     for (MemberNames names;;) {
       archive_entry* header = nullptr;
@@ -158,12 +164,14 @@ class TarReader {
   /// libarchive stops at the first zero block, and also accepts an archive that ends without one.
   Status finish(EndMarker end) {
     const auto marker = static_cast<std::uint64_t>(archive_read_header_position(archive_.get()));
-    while (end_of_data_ <= marker && !at_end_)
+    while (end_of_data_ <= marker && !at_end_) {
       if (const auto chunk = next_input(); !chunk) return chunk.failure();
+    }
     if (failure_) return *failure_;
     if (end_of_data_ > marker) return Failure{"it has trailing data after the end of the tar archive"};
-    if (end == EndMarker::required && position_ < marker + end_marker_bytes)
+    if (end == EndMarker::required && position_ < marker + end_marker_bytes) {
       return Failure{"it is truncated"};
+    }
     return success();
   }
 
@@ -178,9 +186,10 @@ class TarReader {
   }
 
   Failure fail() {
-    if (!failure_)
+    if (!failure_) {
       failure_ =
           Failure{at_end_ ? "it is truncated" : fmt::format("its tar data is corrupt ({})", error_text())};
+    }
     return *failure_;
   }
 

@@ -43,20 +43,24 @@ EvalResult map_element(Evaluator& ev, const model::Map& map, const std::string& 
 }
 
 EvalResult subscript(Evaluator& ev, const Value& value, const Value& key, Span span, const Frame& frame) {
-  if (const auto* map = value.get<model::Map>())
+  if (const auto* map = value.get<model::Map>()) {
     if (const auto string = string_form(ev, key)) return map_element(ev, *map, *string, span, frame);
+  }
   const auto* list = value.get<model::List>();
   const auto* index = list == nullptr ? nullptr : key.get<std::int64_t>();
-  if (index != nullptr && *index >= 0 && *index < std::ssize(*list))
+  if (index != nullptr && *index >= 0 && *index < std::ssize(*list)) {
     return (*list)[static_cast<std::size_t>(*index)];
+  }
   const auto element = index != nullptr ? fmt::format("[{}]", *index) : describe(ev, key);
   auto& diagnostic = ev.report(frame, catalog::no_such_element, span, describe(ev, value), element);
   if (list != nullptr) diagnostic.with_hint("list indexes start at 0");
-  if (value.get<DeclId>() != nullptr && key.get<model::List>() != nullptr)
+  if (value.get<DeclId>() != nullptr && key.get<model::List>() != nullptr) {
     diagnostic.with_hint("a host pattern is a string: \"ops[1..3]\"");
-  if (index != nullptr && !list->empty())
+  }
+  if (index != nullptr && !list->empty()) {
     diagnostic.with_fix(
         {"use the last element", false, {{span, fmt::format("[{}]", list->size() - 1), element}}});
+  }
   return std::nullopt;
 }
 
@@ -202,10 +206,12 @@ EvalResult read_other_instance(Evaluator& ev, DeclId id, const std::string& name
 
 /// Returns the output of `decl` that is called `name`, or null. With `include_lets` it also finds a `let`.
 const ast::Binding* find_binding(const BlockDecl& decl, const std::string& name, bool include_lets) {
-  for (const auto& item : decl.body->items)
+  for (const auto& item : decl.body->items) {
     if (const auto* binding = std::get_if<ast::Binding>(&item.node);
-        binding != nullptr && binding->name.text == name && (binding->output || include_lets))
+        binding != nullptr && binding->name.text == name && (binding->output || include_lets)) {
       return binding;
+    }
+  }
   return nullptr;
 }
 
@@ -224,11 +230,15 @@ EvalResult report_unknown_attribute(Evaluator& ev, DeclId id, const std::string&
               fmt::format("a `let` is private to its block; use `output {} = …` to export the value", name));
       return std::nullopt;
     }
-    for (const auto& item : layer.decl->body->items)
-      if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
+    for (const auto& item : layer.decl->body->items) {
+      if (const auto* binding = std::get_if<ast::Binding>(&item.node);
+          binding != nullptr && binding->output) {
         candidates.push_back(binding->name.text);
-    for (const auto& [param, entry] : layer.decl->names)
+      }
+    }
+    for (const auto& [param, entry] : layer.decl->names) {
       if (entry.kind == NameEntry::Kind::param) candidates.push_back(param);
+    }
   }
   for (const auto& [owned, member] : instance.members) candidates.push_back(owned);
   return report_unknown_member(ev, object, name, candidates, span, frame);
@@ -238,8 +248,9 @@ EvalResult report_unknown_attribute(Evaluator& ev, DeclId id, const std::string&
 EvalResult read_attribute(Evaluator& ev, DeclId id, const std::string& name, Span span, const Frame& frame) {
   const auto& instance = ev.instance(id);
   const bool inside = id == frame.instance;
-  if (name == "name")
+  if (name == "name") {
     return Value{emitted_name(ev, id), ev.provenance().derive(span, {declaration_span(ev, id)})};
+  }
   if (const auto field = schema::find_field(instance.kind(), name)) {
     auto value = evaluate_field(ev, id, *field, span);
     const bool missing =
@@ -260,11 +271,13 @@ EvalResult read_attribute(Evaluator& ev, DeclId id, const std::string& name, Spa
       return value;
     }
     const auto entry = layer.decl->names.find(name);
-    if (entry != layer.decl->names.end() && entry->second.kind == NameEntry::Kind::param)
+    if (entry != layer.decl->names.end() && entry->second.kind == NameEntry::Kind::param) {
       return evaluate_param(ev, *entry->second.param, scope, span);
+    }
   }
-  if (auto* member = ev.instances().find_member(id, *instance.decl->module, name))
+  if (auto* member = ev.instances().find_member(id, *instance.decl->module, name)) {
     return evaluate_member(ev, *member, span, frame);
+  }
   if (name == "hosts" && instance.kind() == schema::BlockType::cluster) return cluster_hosts(ev, id, span);
   return report_unknown_attribute(ev, id, name, span, frame);
 }
@@ -283,15 +296,17 @@ void report_missing_entry(Evaluator& ev, DeclId id, const schema::Field& field, 
     return !validate_string_type(field.type.key, entry.first).empty();
   };
   // An invalid key, such as the port name `HTTP`, has been reported and may be the intended one.
-  if (instance.is_broken() || (is_string_type(field.type.key) && std::ranges::any_of(keys, is_invalid)))
+  if (instance.is_broken() || (is_string_type(field.type.key) && std::ranges::any_of(keys, is_invalid))) {
     return;
-  for (const auto& assignment : assignments_to(ev, id, field.name))
+  }
+  for (const auto& assignment : assignments_to(ev, id, field.name)) {
     if (assignment.removes(key)) {
       ev.report(frame, catalog::removed_block, span,
                 fmt::format("{}.{}[\"{}\"]", instance.path, field.name, key))
           .with_note(assignment.span(), "removed here");
       return;
     }
+  }
   ev.report(frame, catalog::no_such_element, span,
             fmt::format("`{}` of the {}", field.name, instance.title()), fmt::format("`{}`", key))
       .with_hint(keys.empty() ? "" : suggest(key, key_list(keys), "the keys are"));
@@ -340,16 +355,18 @@ void move_errors_to_argument(Evaluator& ev, const Value& argument, std::size_t m
 
 std::vector<std::string> public_names(const Module& library) {
   std::vector<std::string> names;
-  for (const auto& [name, entry] : library.names)
+  for (const auto& [name, entry] : library.names) {
     if (!name.starts_with('_') && entry.package == nullptr) names.push_back(name);
+  }
   return names;
 }
 
 EvalResult library_member(Evaluator& ev, const Module& library, const std::string& title,
                           const ast::Name& name, const Frame& frame) {
   const auto entry = library.names.find(name.text);
-  if (entry == library.names.end() || name.text.starts_with('_') || entry->second.package != nullptr)
+  if (entry == library.names.end() || name.text.starts_with('_') || entry->second.package != nullptr) {
     return report_unknown_member(ev, title, name.text, public_names(library), name.span, frame);
+  }
   return evaluate_symbol(ev, entry->second, name.text, {&library}, name.span, frame);
 }
 
@@ -360,16 +377,19 @@ const ast::Name* step_name(const ast::Step& step) {
 /// Evaluates `std.MODULE.NAME`.
 EvalResult standard_library_member(Evaluator& ev, const ast::Access& access, const Frame& frame) {
   const auto* module_name = step_name(access.steps.front());
-  if (module_name == nullptr)
+  if (module_name == nullptr) {
     return report_unknown_member(ev, "the standard library", "[…]", {}, access.steps.front().span, frame);
+  }
   const auto& modules = ev.symbols().standard;
   const auto library = modules.find(module_name->text);
-  if (library == modules.end())
+  if (library == modules.end()) {
     return report_unknown_member(ev, "the standard library", module_name->text, key_list(modules),
                                  module_name->span, frame);
+  }
   const auto title = fmt::format("`std.{}`", module_name->text);
-  if (const auto* name = access.steps.size() > 1 ? step_name(access.steps[1]) : nullptr)
+  if (const auto* name = access.steps.size() > 1 ? step_name(access.steps[1]) : nullptr) {
     return library_member(ev, *library->second, title, *name, frame);
+  }
   ev.report(frame, catalog::not_a_value, module_name->span, fmt::format("{} by itself", title))
       .with_hint(fmt::format("its members are {}", enumerate(public_names(*library->second))));
   return std::nullopt;
@@ -406,8 +426,9 @@ EvalResult access_root(Evaluator& ev, const ast::Access& access, std::size_t& ne
   }
   if (first != nullptr && root->name == "environment") {
     next = 1;
-    if (first->text != "name")
+    if (first->text != "name") {
       return report_unknown_member(ev, "`environment`", first->text, {"name"}, first->span, frame);
+    }
     return Value{ev.symbols().environment_name(),
                  ev.provenance().derive(first->span, {ev.symbols().environment_span()})};
   }
@@ -417,9 +438,11 @@ EvalResult access_root(Evaluator& ev, const ast::Access& access, std::size_t& ne
 /// Returns whether `value` is a string that one of the enclosing loop variables holds.
 bool is_loop_key(const Value& value, const Frame& frame) {
   const auto* string = value.get<std::string>();
-  for (const auto* local = frame.locals; local != nullptr && string != nullptr; local = local->outer)
-    if (const auto* other = local->value->get<std::string>(); other != nullptr && *other == *string)
+  for (const auto* local = frame.locals; local != nullptr && string != nullptr; local = local->outer) {
+    if (const auto* other = local->value->get<std::string>(); other != nullptr && *other == *string) {
       return true;
+    }
+  }
   return false;
 }
 
@@ -428,19 +451,21 @@ EvalResult value_attribute(Evaluator& ev, const Value& value, const std::string&
   if (const auto* id = value.get<DeclId>()) {
     const auto mark = ev.sink().mark();
     auto result = instance_attribute(ev, *id, name, span, frame);
-    if (!result && frame.module != nullptr && frame.module->is_library())
+    if (!result && frame.module != nullptr && frame.module->is_library()) {
       move_errors_to_argument(ev, value, mark);
+    }
     return result;
   }
   if (const auto* host = value.get<HostId>()) return host_attribute(ev, *host, name, span, frame);
   if (const auto* map = value.get<model::Map>()) return map_element(ev, *map, name, span, frame);
   if (value.get<model::Record>() != nullptr) return record_attribute(ev, value, name, span, frame);
   auto& diagnostic = ev.report(frame, catalog::unknown_member, span, describe(ev, value), name);
-  if (name == "length" || name == "size" || name == "count")
+  if (name == "length" || name == "size" || name == "count") {
     diagnostic.with_hint("use `count(x)` to get the length");
-  else if (is_loop_key(value, frame))
+  } else if (is_loop_key(value, frame)) {
     diagnostic.with_hint(
         "a loop over a map yields its keys; use `for key, value in …` to get the values too");
+  }
   return std::nullopt;
 }
 
@@ -456,8 +481,9 @@ EvalResult apply_entry_step(Evaluator& ev, DeclId id, const schema::Field& field
   if (const auto* name = step_name(step)) return instance_entry(ev, id, field, name->text, name->span, frame);
   const auto key = evaluate(ev, *std::get<ast::Box<ast::Expr>>(step.value), frame);
   if (!key) return std::nullopt;
-  if (const auto string = string_form(ev, *key))
+  if (const auto string = string_form(ev, *key)) {
     return instance_entry(ev, id, field, *string, step.span, frame);
+  }
   ev.report(frame, catalog::no_such_element, step.span, "a map", describe(ev, *key));
   return std::nullopt;
 }
@@ -468,8 +494,9 @@ EvalResult evaluate_access(Evaluator& ev, const ast::Access& access, const Frame
                            std::size_t max_steps) {
   const ScopedContext scope(ev);
   // In `unordered(x).y`, the read of `y` is unordered too.
-  if (const auto* call = std::get_if<ast::Call>(&access.object->node))
+  if (const auto* call = std::get_if<ast::Call>(&access.object->node)) {
     ev.context().unordered |= call->function.text == "unordered";
+  }
   const auto steps = std::span(access.steps).first(std::min(max_steps, access.steps.size()));
   std::size_t next = 0;
   const auto mark = ev.provenance().mark();

@@ -11,9 +11,12 @@ namespace {
 /// Returns the body with the schema's defaults for `type`, or null if it has none.
 const ast::Body* schema_defaults(const Evaluator& ev, schema::BlockType type) {
   const auto name = schema::info(type).name;
-  for (const auto& item : ev.symbols().program->defaults.items)
-    if (const auto* block = std::get_if<ast::Block>(&item.node); block != nullptr && block->kind.text == name)
+  for (const auto& item : ev.symbols().program->defaults.items) {
+    if (const auto* block = std::get_if<ast::Block>(&item.node);
+        block != nullptr && block->kind.text == name) {
       return &block->body;
+    }
+  }
   return nullptr;
 }
 
@@ -31,10 +34,11 @@ void add_assignments(const ast::Body& body, std::string_view name, bool keyed, c
   for (const auto& item : body.items) {
     if (assigned_name(item) != name) continue;
     const auto* block = std::get_if<ast::Block>(&item.node);
-    if (block == nullptr || (!keyed && !block->label))
+    if (block == nullptr || (!keyed && !block->label)) {
       assignments.push_back(to_assignment(item, frame));
-    else if (keyed && is_entry(*block))
+    } else if (keyed && is_entry(*block)) {
       assignments.push_back({.kind = Assignment::Kind::entries, .frame = frame, .block = block});
+    }
   }
 }
 
@@ -43,10 +47,11 @@ void add_removals(const BlockDecl& decl, std::string_view name, const Frame& fra
                   Assignments& assignments) {
   for (const auto& removal : decl.removals) {
     if (removal.target.field != name) continue;
-    if (removal.target.entry.empty())
+    if (removal.target.entry.empty()) {
       std::erase_if(assignments, [](const Assignment& lower) { return !lower.is_schema_default(); });
-    else
+    } else {
       assignments.push_back({.kind = Assignment::Kind::remove, .frame = frame, .removal = &removal});
+    }
   }
 }
 
@@ -59,8 +64,9 @@ Span Assignment::span() const {
 
 Assignment to_assignment(const ast::Item& item, const Frame& frame) {
   using Kind = Assignment::Kind;
-  if (const auto* field = std::get_if<ast::Field>(&item.node))
+  if (const auto* field = std::get_if<ast::Field>(&item.node)) {
     return {field->append ? Kind::append : Kind::set, frame, &field->value};
+  }
   return {.kind = Kind::merge, .frame = frame, .block = &std::get<ast::Block>(item.node)};
 }
 
@@ -69,8 +75,9 @@ Assignments assignments_to(const Evaluator& ev, DeclId id, std::string_view name
   const auto& instance = ev.instance(id);
   const auto field = schema::find_field(instance.kind(), name);
   const bool keyed = field && schema::info(*field).is(schema::keyed);
-  if (field && !schema::info(*field).fallback.empty())
+  if (field && !schema::info(*field).fallback.empty()) {
     assignments.push_back(default_assignment(ev, instance.kind(), schema::info(*field)));
+  }
   for (std::size_t i = 0; i < std::min(layer_count, instance.layers.size()); ++i) {
     const auto& decl = *instance.layers[i].decl;
     add_removals(decl, name, body_frame(decl, id), assignments);
@@ -83,10 +90,12 @@ Assignments project_param_assignments(const Evaluator& ev, std::string_view para
   const auto& symbols = ev.symbols();
   const Frame frame{symbols.project.get(), symbols.environment};
   Assignments assignments;
-  if (symbols.environment != nullptr)
+  if (symbols.environment != nullptr) {
     add_assignments(*symbols.environment->body, param, false, frame, assignments);
-  for (const auto& [declared, value] : symbols.given)
+  }
+  for (const auto& [declared, value] : symbols.given) {
     if (declared->name.text == param) assignments.push_back({Assignment::Kind::set, frame, value});
+  }
   return assignments;
 }
 
@@ -101,8 +110,9 @@ Assignment default_assignment(const Evaluator& ev, schema::BlockType type, const
 std::vector<schema::FieldId> assigned_fields(const Evaluator& ev, DeclId id) {
   const auto& instance = ev.instance(id);
   std::vector<schema::FieldId> fields;
-  for (const auto field : schema::info(instance.kind()).fields)
+  for (const auto field : schema::info(instance.kind()).fields) {
     if (!schema::info(field).fallback.empty()) fields.push_back(field);
+  }
   const auto add = [&](std::string_view name) {
     if (const auto field = schema::find_field(instance.kind(), name)) fields.push_back(*field);
   };
@@ -127,8 +137,9 @@ Span argument_span(const Evaluator& ev, DeclId id, schema::FieldId field, Span s
   if (span.provenance.valid()) return {};  // The provenance already leads to the argument.
   const auto source = ev.sources().text(span);
   const auto is_name_character = [](char c) { return is_lower(c) || is_digit(c) || c == '_'; };
-  if (source.empty() || is_digit(source.front()) || !std::ranges::all_of(source, is_name_character))
+  if (source.empty() || is_digit(source.front()) || !std::ranges::all_of(source, is_name_character)) {
     return {};
+  }
   Span argument;
   auto name = schema::info(field).name;
   // One component may pass the param on to the next.

@@ -14,8 +14,9 @@ bool Budget::spend_step(Span span, std::size_t count) {
 
 bool Budget::spend_bytes(std::size_t bytes, Span span) {
   bytes_ += bytes;
-  if (!exhausted_ && bytes_ > limits_.bytes)
+  if (!exhausted_ && bytes_ > limits_.bytes) {
     exceed(span, fmt::format("{} bytes of values", limits_.bytes), "bytes");
+  }
   return !exhausted_;
 }
 
@@ -30,9 +31,10 @@ bool Budget::spend_edges(std::size_t count, Span span) {
 }
 
 void Budget::exceed(Span span, std::string_view amount, std::string_view limit) {
-  if (!exhausted_)
+  if (!exhausted_) {
     sink_.report(catalog::limit_exceeded, span, amount)
         .with_hint(fmt::format("if this is intended, raise the limit with `--max {}=N`", limit));
+  }
   exhausted_ = true;
 }
 

@@ -38,18 +38,21 @@ void check_conflicting_changes(const std::vector<const BlockDecl*>& changes, Dia
   for (const auto* change : changes) {
     std::map<std::string, Span> paths;
     collect_set_paths(*change->body, "", paths);
-    for (const auto& [path, span] : paths)
-      if (const auto [first, is_new] = all.emplace(path, span); !is_new)
+    for (const auto& [path, span] : paths) {
+      if (const auto [first, is_new] = all.emplace(path, span); !is_new) {
         sink.report(catalog::field_written_twice, span, path)
             .with_note(first->second, "first set here, in the same layer");
+      }
+    }
   }
 }
 
 /// Returns whether `key` is a literal other than `element`. Without this test, a collection and one `change`
 /// for each of its elements would take a quadratic number of steps.
 bool is_other_literal(const ast::Expr& key, std::string_view element) {
-  if (const auto* string = std::get_if<ast::String>(&key.node))
+  if (const auto* string = std::get_if<ast::String>(&key.node)) {
     return string->constant() != nullptr && *string->constant() != element;
+  }
   const auto* number = std::get_if<ast::Number>(&key.node);
   return number != nullptr && number->unit.empty() && !number->digits.starts_with('0') &&
          std::ranges::all_of(number->digits, is_digit) && number->digits != element;
@@ -69,8 +72,9 @@ bool matches_target(Evaluator& ev, const Target& target, const Frame& frame, con
   for (auto step = target.path.rbegin(); step != target.path.rend(); ++step) {
     if (step->name != name) return false;
     if (step->key != nullptr &&
-        (is_other_literal(*step->key, key) || evaluate_target_key(ev, *step->key, frame) != key))
+        (is_other_literal(*step->key, key) || evaluate_target_key(ev, *step->key, frame) != key)) {
       return false;
+    }
     if (step + 1 == target.path.rend()) return owner == frame.instance;
     if (!owner.valid()) return false;
     const auto& outer = ev.instance(owner);
@@ -147,8 +151,9 @@ void add_change_layers(Evaluator& ev, DeclId id) {
       }
     }
   };
-  for (DeclId owner = instance.owner; owner.valid(); owner = ev.instance(owner).owner)
+  for (DeclId owner = instance.owner; owner.valid(); owner = ev.instance(owner).owner) {
     for (const auto& layer : ev.instance(owner).layers) collect(*layer.decl, owner, layer.environment);
+  }
   if (const auto* environment = ev.symbols().environment) collect(*environment, {}, true);
   for (const auto* group : {&from_owners, &for_every, &by_name}) {
     std::map<const BlockDecl*, std::vector<const BlockDecl*>> by_body;
@@ -163,27 +168,33 @@ const Removal* find_removal(Evaluator& ev, const BlockDecl& decl, std::string_vi
     for (const auto& removal : body.removals) {
       const auto& path = removal.target.path;
       const bool applies = key.empty() || path.empty() || path.back().key != nullptr;
-      if (applies && matches_target(ev, removal.target, body_frame(body, scope), decl, key, owner))
+      if (applies && matches_target(ev, removal.target, body_frame(body, scope), decl, key, owner)) {
         return &removal;
+      }
     }
     return nullptr;
   };
-  for (DeclId scope = owner; scope.valid(); scope = ev.instance(scope).owner)
-    for (const auto& layer : ev.instance(scope).layers)
+  for (DeclId scope = owner; scope.valid(); scope = ev.instance(scope).owner) {
+    for (const auto& layer : ev.instance(scope).layers) {
       if (const auto* removal = find_in(*layer.decl, scope)) return removal;
+    }
+  }
   return ev.symbols().environment != nullptr ? find_in(*ev.symbols().environment, {}) : nullptr;
 }
 
 void check_targets(Evaluator& ev, const BlockDecl& body, DeclId scope) {
   for (const auto* change : body.changes) check_target(ev, change->target, "change", body_frame(body, scope));
-  for (const auto& removal : body.removals)
+  for (const auto& removal : body.removals) {
     check_target(ev, removal.target, "remove", body_frame(body, scope));
+  }
 }
 
 void check_removed_fields(Evaluator& ev, DeclId id, std::size_t layer) {
-  for (const auto& removal : ev.instance(id).layers[layer].decl->removals)
-    if (!removal.target.field.empty() && !ev.instance(id).is_broken())
+  for (const auto& removal : ev.instance(id).layers[layer].decl->removals) {
+    if (!removal.target.field.empty() && !ev.instance(id).is_broken()) {
       check_removed_field(ev, id, layer, removal);
+    }
+  }
 }
 
 }  // namespace herdc::sema

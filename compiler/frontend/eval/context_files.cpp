@@ -39,11 +39,13 @@ struct ContextWalk {
       if (match.ignored && !ignore.has_exception_below(inner, match)) continue;
       const auto status = files.status(path);
       if (is_excluded(path, status.kind)) continue;
-      if (!match.ignored)
+      if (!match.ignored) {
         context.entries.push_back(
             {inner, status.kind, status.kind == FileKind::regular && status.executable});
-      if (status.kind == FileKind::directory)
+      }
+      if (status.kind == FileKind::directory) {
         if (auto visited = visit(inner, match); !visited) return visited;
+      }
     }
     return success();
   }
@@ -57,8 +59,9 @@ Result<std::string> read_ignore_file(const FileSystem& files, const std::string&
     const auto target = files.read_link(path);
     if (!target) return target;
     const auto resolved = normalize_path(join_path(parent_path(path), *target));
-    if (target->starts_with('/') || !is_within(resolved, directory))
+    if (target->starts_with('/') || !is_within(resolved, directory)) {
       return Failure{fmt::format("`{}` is a symbolic link that leaves the build context", path)};
+    }
     path = resolved;
   }
   return files.read(path, max_input_bytes);
@@ -71,8 +74,9 @@ Result<SourceContext> walk_context(const FileSystem& files, const std::string& d
   const auto ignore = dockerfile::IgnoreFile::parse(*text);
   if (!ignore) return Failure{fmt::format("`{}` has an {}", ignore_path, ignore.failure().message)};
   SourceContext context{directory, ignore_path, *text, {}, {}};
-  if (const auto status = ContextWalk{files, *ignore, is_excluded, context}.visit("", {}); !status)
+  if (const auto status = ContextWalk{files, *ignore, is_excluded, context}.visit("", {}); !status) {
     return status.failure();
+  }
   return context;
 }
 
@@ -112,16 +116,19 @@ Result<DirectoryListing> list_directory(const FileSystem& files, const std::stri
   std::set<std::string> with_metadata;
   for (const auto& entry : context->entries) {
     const auto path = join_path(directory, entry.path);
-    if (is_git_metadata(base_name(path)))
+    if (is_git_metadata(base_name(path))) {
       with_metadata.insert(parent_path(path));
-    else if (entry.kind != FileKind::directory)
+    } else if (entry.kind != FileKind::directory) {
       if (auto problem = collect_files(files, path, listing.files)) return Failure{*problem};
+    }
   }
   // Subdirectories come first, because a placeholder in one keeps its parents too.
   for (auto path = with_metadata.rbegin(); path != with_metadata.rend(); ++path) {
     const auto is_below = [&](const std::string& other) { return other.starts_with(*path + "/"); };
-    if (std::ranges::none_of(listing.files, is_below) && std::ranges::none_of(listing.placeholders, is_below))
+    if (std::ranges::none_of(listing.files, is_below) &&
+        std::ranges::none_of(listing.placeholders, is_below)) {
       listing.placeholders.insert(listing.placeholders.begin(), *path);
+    }
   }
   return listing;
 }

@@ -73,8 +73,9 @@ std::string map_hint(const Value& value, const Type& type, std::string_view name
   const auto& element = type.element.front();
   const auto* list = value.get<model::List>();
   const auto& first = list == nullptr || list->empty() ? value : list->front();
-  if (element.form == Type::Form::record && element.shapes.front() == schema::BlockType::port)
+  if (element.form == Type::Form::record && element.shapes.front() == schema::BlockType::port) {
     if (auto hint = syntax::port_hint(model::scalar_text(first).value_or("")); !hint.empty()) return hint;
+  }
   return type.key == Scalar::path
              ? fmt::format("write `{} {{ \"/path/in/the/container\" = {} }}`", name, example_entry(element))
              : fmt::format("write `{} {{ NAME = … }}`", name);
@@ -85,14 +86,16 @@ std::string map_hint(const Value& value, const Type& type, std::string_view name
 Suggestion key_suggestion(const std::string& key, Scalar scalar, std::string_view problem) {
   const auto plain = replace_all(key, "-", "_");
   std::vector candidates = {plain, schema::snake_case(plain), to_lower(plain)};
-  if (scalar == Scalar::port_name)  // Marathon accepts `-` in a port name, but not `_`
+  if (scalar == Scalar::port_name) {  // Marathon accepts `-` in a port name, but not `_`
     for (auto& candidate : candidates) candidate = replace_all(candidate, "_", "-");
+  }
   for (const auto& candidate : candidates) {
     const bool suggests_other =
         problem.find('`') != std::string_view::npos && problem.find(candidate) == std::string_view::npos;
     if (candidate != key && validate_string_type(scalar, candidate).empty() &&
-        !(scalar == Scalar::marathon_field && suggests_other))
+        !(scalar == Scalar::marathon_field && suggests_other)) {
       return diagnostics::replacing(fmt::format("write `{}`", candidate), key, candidate);
+    }
   }
   return "";
 }
@@ -105,10 +108,13 @@ bool parse_port(const Value& value, model::Record& record) {
   if (text == nullptr) return value.get<std::int64_t>() != nullptr;
   const auto parts = split(*text, "/");
   const auto bounds = split(parts.front(), "-");
-  if (parts.size() == 1 && (bounds.size() == 1 || bounds.front().empty()))
+  if (parts.size() == 1 && (bounds.size() == 1 || bounds.front().empty())) {
     return parse_quantity(*text).has_value();
-  if (parts.size() > 2 || bounds.size() > 2 || (parts.size() == 2 && parts[1] != "tcp" && parts[1] != "udp"))
+  }
+  if (parts.size() > 2 || bounds.size() > 2 ||
+      (parts.size() == 2 && parts[1] != "tcp" && parts[1] != "udp")) {
     return false;
+  }
   std::vector<std::int64_t> numbers;
   for (const auto& bound : bounds) {
     numbers.push_back(parse_integer(bound).value_or(0));
@@ -173,8 +179,9 @@ EvalResult Conversion::convert(const Value& value, const Type& type) {
 diagnostics::Diagnostic& Conversion::report_wrong_type(const Value& value, std::string_view expected) {
   const bool data = ev_.files().is_data(value.span);
   auto& diagnostic = report(catalog::wrong_type, data ? value.span : span_, name_, expected, describe(value));
-  if (value.span.known() && value.span != span_)
+  if (value.span.known() && value.span != span_) {
     diagnostic.with_note(data ? span_ : value.span, data ? "used here" : "the value comes from here");
+  }
   return diagnostic;
 }
 
@@ -194,8 +201,9 @@ EvalResult Conversion::convert_list(const Value& value, const Type& type) {
           model::List{{std::string("/bin/sh"), span_}, {std::string("-c"), span_}, *line}, span_);
     }
     // `allow_from = "cluster"` and `on = nomad` need no brackets.
-    if (text != nullptr ? type.element.front().scalar == Scalar::client_network : name_ == "on")
+    if (text != nullptr ? type.element.front().scalar == Scalar::client_network : name_ == "on") {
       return convert_list(model::make_shared_value(model::List{value}, value.span), type);
+    }
     report(catalog::wrong_type, span_, name_, "a list", describe(value))
         .with_hint(text != nullptr ? "write each argument as a separate element: [\"a\", \"b\"]"
                                    : "wrap a single element in brackets: [x]")
@@ -265,8 +273,9 @@ EvalResult Conversion::convert_choice(const Value& value, const Type& type) {
                             : "");
     return std::nullopt;
   }
-  for (const auto& word : type.words)
+  for (const auto& word : type.words) {
     if (word == *text || (type.any_case && to_lower(word) == to_lower(*text))) return Value{word, span_};
+  }
   report(catalog::not_a_choice, span_, *text, type.to_text()).with_hint(did_you_mean(*text, type.words));
   return std::nullopt;
 }
@@ -274,9 +283,10 @@ EvalResult Conversion::convert_choice(const Value& value, const Type& type) {
 bool check_key(Evaluator& ev, const std::string& key, Scalar scalar, Span span, const Frame& frame) {
   if (scalar == Scalar::text) return true;
   auto problem = validate_string_type(scalar, key);
-  if (problem.empty() && scalar == Scalar::path && (key.ends_with(":ro") || key.ends_with(":rw")))
+  if (problem.empty() && scalar == Scalar::path && (key.ends_with(":ro") || key.ends_with(":rw"))) {
     problem = fmt::format("`{}` is Docker syntax; write `{{ volume = NAME, read_only = true }}`",
                           key.substr(key.size() - 3));
+  }
   if (problem.empty()) return true;
   auto& diagnostic = ev.report(frame, catalog::bad_text, span, key, string_type_name(scalar), problem)
                          .with_hint(foreign_interpolation(key))
@@ -287,8 +297,9 @@ bool check_key(Evaluator& ev, const std::string& key, Scalar scalar, Span span, 
 
 EvalResult Conversion::convert_record(const Value& value, const Type& type) {
   const auto shape = type.shapes.front();
-  if (const auto* record = value.get<model::Record>(); record != nullptr && record->shape == shape)
+  if (const auto* record = value.get<model::Record>(); record != nullptr && record->shape == shape) {
     return value;
+  }
   if (const auto* map = value.get<model::Map>()) return record_from_map(*map, shape);
   const auto short_form = schema::info(shape).short_form;
   if (short_form.empty() && shape == schema::BlockType::step) return wrong_type(value, "a step");
@@ -350,8 +361,9 @@ bool Conversion::names_declaration(const std::string& text) {
 std::string Conversion::reference_hint(const std::string& text, const Type& type) {
   if (names_declaration(text)) return fmt::format("refer to a declaration without quotes: `{}`", text);
   const bool volume = type.shapes.front() == schema::BlockType::volume;
-  if (volume && text.starts_with('/'))
+  if (volume && text.starts_with('/')) {
     return fmt::format("declare `volume NAME {{ host_path = \"{}\" }}`, and refer to it here as NAME", text);
+  }
   return fmt::format("declare it first: `{} NAME {{ … }}`", schema::info(type.shapes.front()).name);
 }
 

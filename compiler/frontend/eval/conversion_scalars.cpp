@@ -42,8 +42,9 @@ std::string intended_literal(std::string_view text, Scalar scalar) {
   auto unit = text.substr(end);
   unit.remove_prefix(std::min(unit.find_first_not_of(' '), unit.size()));
   if (!parse_quantity(digits)) return "";
-  if (scalar == Scalar::bytes || scalar == Scalar::size_limit || scalar == Scalar::duration)
+  if (scalar == Scalar::bytes || scalar == Scalar::size_limit || scalar == Scalar::duration) {
     return intended_quantity(digits, unit, scalar);
+  }
   const bool fits = unit.empty() && (scalar == Scalar::number || digits.find('.') == std::string_view::npos);
   return fits ? std::string(digits) : "";
 }
@@ -52,11 +53,14 @@ std::string intended_literal(std::string_view text, Scalar scalar) {
 std::string port_name_for(const EvalResult& ports, const Value& number) {
   const auto* map = ports ? ports->get<model::Map>() : nullptr;
   if (map == nullptr || number.get<std::int64_t>() == nullptr) return "";
-  for (const auto& [name, port] : *map)
-    if (const auto* record = port.get<model::Record>())
+  for (const auto& [name, port] : *map) {
+    if (const auto* record = port.get<model::Record>()) {
       if (const auto* listen = record->find(schema::field::port::listen);
-          listen != nullptr && *listen->get<std::int64_t>() == *number.get<std::int64_t>())
+          listen != nullptr && *listen->get<std::int64_t>() == *number.get<std::int64_t>()) {
         return name;
+      }
+    }
+  }
   return "";
 }
 
@@ -89,9 +93,10 @@ EvalResult Conversion::convert_scalar(const Value& value, Scalar scalar) {
   if (scalar == Scalar::env_value) return convert_env_value(value);
   if (scalar == Scalar::text && value.get<model::SecretString>() != nullptr) return convert_any_scalar(value);
   if (scalar == Scalar::text && value.lines != nullptr) return value;
-  if (const auto* text = value.get<std::string>())  // A string from a data file is reported there.
+  if (const auto* text = value.get<std::string>()) {  // A string from a data file is reported there.
     return ev_.files().is_data(value.span) ? for_element(name_, value.span).convert_string(*text, scalar)
                                            : convert_string(*text, scalar);
+  }
   const auto* integer = value.get<std::int64_t>();
   const bool fits =
       (scalar == Scalar::boolean && value.get<bool>()) || (scalar == Scalar::integer && integer) ||
@@ -115,31 +120,37 @@ void Conversion::report_wrong_scalar(const Value& value, Scalar scalar) {
   const bool literal = !written.empty() && std::all_of(written.begin(), written.end(), is_digit);
   const auto* integer = value.get<std::int64_t>();
   const bool small_number = integer == nullptr || *integer < 64;
-  if ((scalar == Scalar::size_limit || scalar == Scalar::count_limit) && integer != nullptr && *integer == -1)
+  if ((scalar == Scalar::size_limit || scalar == Scalar::count_limit) && integer != nullptr &&
+      *integer == -1) {
     diagnostic.with_hint("use \"unlimited\" for no limit")
         .with_safe_fix("write `\"unlimited\"`", span, "\"unlimited\"", written == "-1");
-  else if ((scalar == Scalar::bytes || scalar == Scalar::size_limit) && number)
+  } else if ((scalar == Scalar::bytes || scalar == Scalar::size_limit) && number) {
     diagnostic.with_hint("a size needs a unit: B, KiB, MiB, GiB, TiB")
         .with_fix(literal ? diagnostics::replacement_fix({span.file, span.end, span.end},
                                                          small_number ? "GiB" : "MiB")
                           : diagnostics::Fix{});
-  if (scalar == Scalar::text && value.get<model::Map>() != nullptr)
+  }
+  if (scalar == Scalar::text && value.get<model::Map>() != nullptr) {
     diagnostic.with_hint("use `to_yaml(x)` or `to_json(x)` to format a map as a string");
-  if (scalar == Scalar::restart)
+  }
+  if (scalar == Scalar::restart) {
     diagnostic.with_hint("write \"always\", \"no\", \"unless-stopped\" or \"on-failure\"");
-  if (scalar == Scalar::duration && number)
+  }
+  if (scalar == Scalar::duration && number) {
     diagnostic.with_hint("a duration needs a unit: ms, s, min, h, d")
         .with_fix(literal ? diagnostics::replacement_fix({span.file, span.end, span.end}, "s")
                           : diagnostics::Fix{});
+  }
   if (number && scalar == Scalar::port_name && frame_.instance.valid()) {
     const auto ports = schema::find_field(ev_.instance(frame_.instance).kind(), "ports");
     const auto name = ports ? port_name_for(evaluate_field(ev_, frame_.instance, *ports), value) : "";
     const auto quoted = fmt::format("\"{}\"", name);
-    if (name.empty())
+    if (name.empty()) {
       diagnostic.with_hint("refer to a port by the name that it has in `ports { NAME = … }`");
-    else
+    } else {
       diagnostic.with_hint(fmt::format("the port with this number is named {}", quoted))
           .with_fix("write " + quoted, quoted);
+    }
   } else if (number && (scalar == Scalar::text ||
                         (is_string_type(scalar) && validate_string_type(scalar, written).empty()))) {
     // For a param, the error may be in the param's type instead, so the fix is not safe.
@@ -155,18 +166,22 @@ EvalResult Conversion::check_range(const Value& value, Scalar scalar) {
   const auto* integer = value.get<std::int64_t>();
   const auto report_range = [&](std::string_view expected) -> EvalResult {
     auto& diagnostic = report(catalog::out_of_range, span_, name_, expected, describe(value));
-    if (scalar == Scalar::port_number && name_ == "host_port" && *integer == 0)  // Marathon's `hostPort`
+    if (scalar == Scalar::port_number && name_ == "host_port" && *integer == 0) {  // Marathon's `hostPort`
       diagnostic.with_hint("omit it to let the scheduler choose a port")
           .with_fix(diagnostics::removal_fix(diagnostic.span));
+    }
     return std::nullopt;
   };
-  if (scalar == Scalar::port_number && (*integer < 1 || *integer > 65535))
+  if (scalar == Scalar::port_number && (*integer < 1 || *integer > 65535)) {
     return report_range("a port from 1 to 65535");
+  }
   if (scalar == Scalar::count_limit && *integer < 0) return report_range("zero or more, or \"unlimited\"");
-  if (const auto* bytes = value.get<model::Bytes>(); bytes != nullptr && bytes->count < 0)
+  if (const auto* bytes = value.get<model::Bytes>(); bytes != nullptr && bytes->count < 0) {
     return report_range("zero or more");
-  if (const auto* time = value.get<model::Duration>(); time != nullptr && time->milliseconds < 0)
+  }
+  if (const auto* time = value.get<model::Duration>(); time != nullptr && time->milliseconds < 0) {
     return report_range("zero or more");
+  }
   if (scalar == Scalar::number && integer != nullptr) {
     const auto decimal = Decimal::from_integer(*integer);
     return decimal ? EvalResult(Value{*decimal, span_}) : report_range("at most 9223372036854");
@@ -178,14 +193,16 @@ EvalResult Conversion::check_range(const Value& value, Scalar scalar) {
 /// becomes its name, and a secret a template. Lowering decides whether the field can hold a template.
 EvalResult Conversion::convert_any_scalar(const Value& value) {
   if (value.get<std::string>() != nullptr) return value;
-  if (auto text = string_form(ev_, value))
+  if (auto text = string_form(ev_, value)) {
     return value.get<HostId>() == nullptr ? value : Value{std::move(*text), value.span};
+  }
   if (const auto* text = value.get<model::SecretString>()) {
     for (const auto secret : text->secrets) ev_.record_read(secret, span_);
     return value;
   }
-  if (auto text = template_of(ev_, value, span_))
+  if (auto text = template_of(ev_, value, span_)) {
     return model::make_shared_value(std::move(*text), value.span);
+  }
   if (value.get<model::Bytes>() != nullptr || value.get<model::Duration>() != nullptr) {
     report_no_string_form(ev_, value, span_, frame_);
     return std::nullopt;
@@ -201,8 +218,9 @@ EvalResult Conversion::convert_any_scalar(const Value& value) {
 /// Also accepts a secret, which stays a reference that Marathon or the service's script resolves.
 EvalResult Conversion::convert_env_value(const Value& value) {
   const auto* id = value.get<DeclId>();
-  if (id == nullptr || ev_.instance(*id).kind() != schema::BlockType::secret)
+  if (id == nullptr || ev_.instance(*id).kind() != schema::BlockType::secret) {
     return convert_any_scalar(value);
+  }
   ev_.record_read(*id, span_);
   return Value{*id, span_};
 }
@@ -229,8 +247,9 @@ EvalResult Conversion::report_wrong_string(const std::string& text, Scalar scala
 EvalResult Conversion::convert_string(const std::string& text, Scalar scalar) {
   const bool limit = scalar == Scalar::count_limit || scalar == Scalar::size_limit;
   if (scalar == Scalar::text || (limit && text == "unlimited")) return Value{text, span_};
-  if (scalar == Scalar::file || scalar == Scalar::dockerfile || scalar == Scalar::directory)
+  if (scalar == Scalar::file || scalar == Scalar::dockerfile || scalar == Scalar::directory) {
     return convert_files(text, scalar);
+  }
   if (scalar == Scalar::bytes || scalar == Scalar::duration || scalar == Scalar::port_number) {
     auto data = parse_quantity(text);
     if (!data || std::holds_alternative<Decimal>(*data)) return report_wrong_string(text, scalar);
@@ -246,8 +265,9 @@ EvalResult Conversion::convert_string(const std::string& text, Scalar scalar) {
   if (ev_.sink().has_syntax_error_in(span_)) return std::nullopt;
   auto& diagnostic = report(catalog::bad_text, span_, text, string_type_name(scalar), problem)
                          .with_hint(foreign_interpolation(text));
-  if (scalar == Scalar::path && !text.empty() && is_letter(text.front()))
+  if (scalar == Scalar::path && !text.empty() && is_letter(text.front())) {
     diagnostic.with_fix({fmt::format("write `/{}`", text), false, {{span_, "/" + text, text}}});
+  }
   return std::nullopt;
 }
 
@@ -285,17 +305,19 @@ bool Conversion::collect_hosts(const Value& value, std::vector<HostId>& found) {
     found.push_back(*host);
     return true;
   }
-  if (const auto* list = value.get<model::List>())
+  if (const auto* list = value.get<model::List>()) {
     return std::all_of(list->begin(), list->end(), [&](const Value& item) {
       return for_element(name_, here).collect_hosts(item, found);
     });
+  }
   if (const auto* id = value.get<DeclId>();
       id != nullptr && schema::defines_hosts(ev_.instance(*id).kind())) {
     ev_.record_read(*id, span_);
     const auto hosts = read_hosts(ev_, *id);
     const auto hosts_field = *schema::hosts_field(ev_.instance(*id).kind());
-    if (const auto known = evaluate_field(ev_, *id, hosts_field); !known || known->is_none())
+    if (const auto known = evaluate_field(ev_, *id, hosts_field); !known || known->is_none()) {
       return false;  // reported
+    }
     found.insert(found.end(), hosts.begin(), hosts.end());
     return true;
   }
@@ -332,15 +354,16 @@ EvalResult Conversion::convert_endpoint(const Value& value) {
   auto& diagnostic =
       report(catalog::wrong_type, span_, name_, "a port of a service or an app", describe(value));
   const auto* text = value.get<std::string>();
-  if (const auto* id = value.get<DeclId>())
+  if (const auto* id = value.get<DeclId>()) {
     diagnostic.with_hint(fmt::format("select one of its ports: `{}.ports.NAME`", ev_.instance(*id).path));
-  else if (text != nullptr && names_port(*text))
+  } else if (text != nullptr && names_port(*text)) {
     diagnostic.with_hint(diagnostics::replacing(fmt::format("refer to a port without quotes: `{}`", *text),
                                                 fmt::format("\"{}\"", *text), *text));
-  else if (text != nullptr && ev_.instances().visible_member(*text, frame_) != nullptr)
+  } else if (text != nullptr && ev_.instances().visible_member(*text, frame_) != nullptr) {
     diagnostic.with_hint(fmt::format("select one of its ports, without quotes: `{}.ports.NAME`", *text));
-  else
+  } else {
     diagnostic.with_hint("for a server outside this cluster, write `servers = [\"10.0.0.9:8080\"]`");
+  }
   return std::nullopt;
 }
 
@@ -350,13 +373,15 @@ bool Conversion::check_plain_data(const Value& value) {
   if (!ev_.budget().spend_step(span_)) return false;
   if (const auto* text = value.get<std::string>()) return ev_.budget().spend_bytes(text->size(), span_);
   const auto here = span_of(value);
-  if (const auto* list = value.get<model::List>())
+  if (const auto* list = value.get<model::List>()) {
     return std::all_of(list->begin(), list->end(),
                        [&](const Value& item) { return for_element(name_, here).check_plain_data(item); });
-  if (const auto* map = value.get<model::Map>())
+  }
+  if (const auto* map = value.get<model::Map>()) {
     return std::all_of(map->begin(), map->end(), [&](const auto& item) {
       return for_element(item.first, here).check_plain_data(item.second);
     });
+  }
   // The raw block of an app or a job can name the image of a sidecar.
   if (const auto* id = value.get<DeclId>(); id != nullptr && name_ == "image" && frame_.instance.valid()) {
     using enum schema::BlockType;
@@ -366,8 +391,9 @@ bool Conversion::check_plain_data(const Value& value) {
   const bool is_reference = value.get<DeclId>() != nullptr || value.get<model::Record>() != nullptr ||
                             value.get<model::Files>() != nullptr ||
                             value.get<model::SecretString>() != nullptr;
-  if (is_reference)
+  if (is_reference) {
     report_wrong_type(value, "a string, number, bool, size or duration, or a list or map of these");
+  }
   return !is_reference;
 }
 

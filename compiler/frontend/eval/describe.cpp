@@ -90,17 +90,19 @@ void report_no_string_form(Evaluator& ev, const Value& value, Span span, const F
   };
   if (value.get<model::Bytes>() != nullptr) suggest_call("mib", "MiB");
   if (value.get<model::Duration>() != nullptr) suggest_call("seconds", "seconds");
-  if (value.get<model::List>() != nullptr)
+  if (value.get<model::List>() != nullptr) {
     diagnostic.with_hint("use `join(list, \",\")` to turn a list into a string");
+  }
   const auto* id = value.get<DeclId>();
   if (id == nullptr) return;
-  if (ev.instance(*id).kind() == schema::BlockType::secret)
+  if (ev.instance(*id).kind() == schema::BlockType::secret) {
     diagnostic.with_hint(
         fmt::format("a secret cannot be used as a string; make it the whole value of a variable in `env`, or "
                     "add `secrets = [{}]` to the service and read the file /run/secrets/{}",
                     ev.instance(*id).path, emitted_name(ev, *id)));
-  else
+  } else {
     diagnostic.with_hint("read one of its fields, such as `.name`");
+  }
 }
 
 std::string describe(const Evaluator& ev, const Value& value) {
@@ -108,15 +110,17 @@ std::string describe(const Evaluator& ev, const Value& value) {
   if (const auto* v = value.get<bool>()) return *v ? "`true`" : "`false`";
   if (const auto* v = value.get<std::int64_t>()) return fmt::format("the number {}", *v);
   if (const auto* v = value.get<Decimal>()) return fmt::format("the number {}", v->to_text());
-  if (const auto* v = value.get<std::string>())
+  if (const auto* v = value.get<std::string>()) {
     return fmt::format("the string \"{}\"", utf8::shortened(*v, 41));
+  }
   if (const auto* v = value.get<model::Bytes>()) return fmt::format("the size {}", to_text(*v));
   if (const auto* v = value.get<model::Duration>()) return fmt::format("the duration {}", to_text(*v));
   if (const auto* v = value.get<HostId>()) return fmt::format("the host `{}`", ev.hosts()[*v].name);
   if (const auto* v = value.get<DeclId>()) return fmt::format("the {}", ev.instance(*v).title());
   if (const auto* v = value.get<model::List>()) return "a list of " + count_noun(v->size(), "element");
-  if (const auto* v = value.get<model::Map>())
+  if (const auto* v = value.get<model::Map>()) {
     return "a map with " + count_noun(v->size(), "entry", "entries");
+  }
   if (const auto* v = value.get<model::Record>()) return fmt::format("a {}", schema::info(v->shape).name);
   return value.get<model::SecretString>() != nullptr ? "a string that contains a secret" : "files";
 }

@@ -40,8 +40,9 @@ EvalResult Evaluator::force(DeclId owner, ThunkKey key, ThunkName name, Span spa
     const auto own = reader->reads.size();
     inherit_reads(thunk->dependencies.reads);
     // The reader depends on these declarations only because of the reference at `span`.
-    for (auto& read : std::span(reader->reads).subspan(own))
+    for (auto& read : std::span(reader->reads).subspan(own)) {
       read.span = provenance_.derive(read.span, {span.without_provenance()});
+    }
   }
   if (thunk->value) provenance_.read(thunk->value->span);
   return thunk->value;
@@ -70,22 +71,25 @@ void Evaluator::report_cycle(const Thunk& thunk, Span span) {
   HERDC_ASSERT(first != stack_.end(), "a running thunk is on the stack");
   const auto name = first->name.to_string();
   auto& diagnostic = sink_.report(catalog::value_cycle, span, name);
-  for (auto reader = first; reader + 1 != stack_.end(); ++reader)
+  for (auto reader = first; reader + 1 != stack_.end(); ++reader) {
     diagnostic.with_note(reader[1].span, fmt::format("`{}` reads `{}` here", reader->name.to_string(),
                                                      reader[1].name.to_string()));
+  }
   diagnostic.with_note(span, fmt::format("`{}` reads `{}` again", stack_.back().name.to_string(), name));
 
   // `image = zookeeper.image` in a block named `zookeeper` probably lacks the `std.` prefix.
   const auto dot = name.find('.');
   const auto library = symbols_.standard.find(name.substr(0, dot));
   if (&thunk == stack_.back().thunk && dot != std::string::npos && library != symbols_.standard.end() &&
-      library->second->names.contains(name.substr(dot + 1)))
+      library->second->names.contains(name.substr(dot + 1))) {
     diagnostic.with_hint(fmt::format("to refer to the standard library, write `std.{}`", name));
+  }
 }
 
 void Evaluator::record_read(DeclId target, Span span, bool uses_name) {
-  if (context_.dependencies != nullptr)
+  if (context_.dependencies != nullptr) {
     context_.dependencies->reads.push_back({target, context_.unordered, span, uses_name});
+  }
 }
 
 void Evaluator::record_varying() {
@@ -95,21 +99,26 @@ void Evaluator::record_varying() {
 // Each copied read costs one step, so that the step limit also limits the memory for reads.
 void Evaluator::inherit_reads(const std::vector<Read>& reads) {
   if (context_.dependencies == nullptr || reads.empty() ||
-      !budget_.spend_step(reads.front().span, reads.size()))
+      !budget_.spend_step(reads.front().span, reads.size())) {
     return;
-  for (const auto& read : reads)
+  }
+  for (const auto& read : reads) {
     context_.dependencies->reads.push_back(
         {read.target, read.unordered || context_.unordered, read.span, read.uses_name});
+  }
 }
 
 void Evaluator::inherit_start_order(const std::vector<Read>& reads) {
   if (context_.dependencies == nullptr || reads.empty() ||
-      !budget_.spend_step(reads.front().span, reads.size()))
+      !budget_.spend_step(reads.front().span, reads.size())) {
     return;
-  for (const auto& read : reads)
-    if (read.target.valid() && schema::hosts_field(instances_[read.target].kind()))
+  }
+  for (const auto& read : reads) {
+    if (read.target.valid() && schema::hosts_field(instances_[read.target].kind())) {
       context_.dependencies->reads.push_back(
           {read.target, read.unordered || context_.unordered, read.span, read.uses_name});
+    }
+  }
 }
 
 }  // namespace herdc::sema

@@ -16,12 +16,14 @@ namespace {
 /// Explains why a number literal cannot be represented.
 std::string_view literal_range_hint(const ast::Number& number) {
   const bool fraction = number.digits.find('.') != std::string::npos;
-  if (number.unit.empty())
+  if (number.unit.empty()) {
     return fraction ? "a number has at most six decimal places, and its maximum is 9223372036854.775807"
                     : "the largest integer is 9223372036854775807";
+  }
   const bool bytes = number.unit.ends_with('B');
-  if (fraction)
+  if (fraction) {
     return bytes ? "it must be a whole number of bytes" : "it must be a whole number of milliseconds";
+  }
   return bytes ? "the largest size is 9223372036854775807B" : "the longest duration is 9223372036854775807ms";
 }
 
@@ -64,8 +66,9 @@ struct ExprVisitor {
 
   EvalResult operator()(const ast::List& node) const {
     model::List items;
-    for (const auto& item : node.items)
+    for (const auto& item : node.items) {
       if (auto value = evaluate(ev, item, frame)) items.push_back(std::move(*value));
+    }
     return items.size() == node.items.size() ? make_container(std::move(items)) : std::nullopt;
   }
 
@@ -79,8 +82,9 @@ struct ExprVisitor {
       if (!key || !value) continue;
       value->key = key_span;
       value->position = static_cast<std::uint32_t>(entries.size());
-      if (!entries.emplace(*key, std::move(*value)).second)
+      if (!entries.emplace(*key, std::move(*value)).second) {
         ev.report(frame, catalog::duplicate_key, entry.key.span, *key);
+      }
     }
     return entries.size() == node.entries.size() ? make_container(std::move(entries)) : std::nullopt;
   }
@@ -119,12 +123,14 @@ struct ExprVisitor {
   EvalResult operator()(const ast::Negate& node) const {
     // The digits of the smallest integer do not fit without their sign.
     if (const auto* literal = std::get_if<ast::Number>(&node.operand->node);
-        literal != nullptr && literal->unit.empty())
+        literal != nullptr && literal->unit.empty()) {
       if (const auto negative = parse_integer("-" + literal->digits)) return Value{*negative, span};
+    }
     const auto value = evaluate(ev, *node.operand, frame);
     if (!value) return std::nullopt;
-    if (value->get<std::int64_t>() != nullptr || value->get<Decimal>() != nullptr)
+    if (value->get<std::int64_t>() != nullptr || value->get<Decimal>() != nullptr) {
       return evaluate_binary(ev, ast::Operator::subtract, Value{std::int64_t{0}, span}, *value, span, frame);
+    }
     ev.report(frame, catalog::wrong_operands, span, "-", describe(ev, *value))
         .with_hint("only numbers can be negated");
     return std::nullopt;
@@ -148,13 +154,16 @@ struct ExprVisitor {
   EvalResult operator()(const ast::EveryKind& every) const {
     const auto kind = schema::find_kind(every.kind.text);
     const auto* finished = ev.features().model;
-    if (!kind || frame.decl == nullptr || !is_policy_or_test(*frame.decl) || finished == nullptr)
+    if (!kind || frame.decl == nullptr || !is_policy_or_test(*frame.decl) || finished == nullptr) {
       return std::nullopt;
+    }
     const bool by_path = ev.instances().clusters().size() > 1;
     model::Map found;
-    for (const auto id : finished->of_kind(*kind))
-      if (!finished->runners.contains(id))
+    for (const auto id : finished->of_kind(*kind)) {
+      if (!finished->runners.contains(id)) {
         found[by_path ? ev.instance(id).path : (*finished)[id].name] = Value{id, span};
+      }
+    }
     return make_container(std::move(found));
   }
 
@@ -211,8 +220,9 @@ struct ExprVisitor {
     const auto* string = left.get<std::string>();
     const auto* literal = std::get_if<ast::String>(&right.node);
     if (string != nullptr && literal != nullptr && literal->constant() != nullptr &&
-        ev.files().is_data(left.span))
+        ev.files().is_data(left.span)) {
       ev.features().compared_strings[&right].insert(*string);
+    }
   }
 };
 
@@ -225,10 +235,11 @@ EvalResult evaluate(Evaluator& ev, const ast::Expr& expr, const Frame& frame) {
   auto value = std::visit(ExprVisitor{ev, expr.span, frame}, expr.node);
   ev.provenance().end(value, expr.span);
   if (auto* trace = ev.context().trace) {
-    if (value)
+    if (value) {
       trace->values.emplace_back(&expr, *value);
-    else if (trace->failed == nullptr && !std::holds_alternative<ast::NameRef>(expr.node))
+    } else if (trace->failed == nullptr && !std::holds_alternative<ast::NameRef>(expr.node)) {
       trace->failed = &expr;
+    }
   }
   return value;
 }
@@ -270,9 +281,10 @@ std::optional<std::vector<Iteration>> iterate(Evaluator& ev, const ast::ForClaus
     return iterations;
   }
   if (const auto* map = source.get<model::Map>()) {
-    for (const auto& [key, value] : *map)
+    for (const auto& [key, value] : *map) {
       iterations.emplace_back(Value{key, ev.provenance().derive(loop.source.span, {value.key_span()})},
                               value);
+    }
     return iterations;
   }
   ev.report(frame, catalog::wrong_type, loop.source.span, "for",
@@ -292,8 +304,9 @@ std::optional<std::string> element_key(Evaluator& ev, const Value& key, Span spa
     ev.report(frame, catalog::bad_name, span, "", "an element", "it is empty");
     return std::nullopt;
   }
-  if (string != nullptr || key.get<std::int64_t>() != nullptr || key.get<HostId>() != nullptr)
+  if (string != nullptr || key.get<std::int64_t>() != nullptr || key.get<HostId>() != nullptr) {
     return string_form(ev, key);
+  }
   ev.report(frame, catalog::wrong_type, span, "for", "strings, integers or hosts as element names",
             describe(ev, key));
   return std::nullopt;
@@ -304,11 +317,12 @@ void report_misspelled_comparisons(Evaluator& ev) {
     const auto& literal = *std::get<ast::String>(expr->node).constant();
     if (strings.contains(literal)) continue;
     const auto suggestion = did_you_mean(literal, {strings.begin(), strings.end()});
-    if (suggestion.sure)
+    if (suggestion.sure) {
       ev.sink()
           .report(catalog::never_equal, expr->span, "the value from the data file",
                   fmt::format("\"{}\"", literal))
           .with_hint(suggestion);
+    }
   }
 }
 

@@ -24,8 +24,9 @@ class LowerLayers {
         end_input_(ev.provenance().mark()) {}
 
   void drop_reads() const {
-    if (read_count_ > 0)
+    if (read_count_ > 0) {
       dependencies_->reads.erase(dependencies_->reads.begin(), dependencies_->reads.begin() + read_count_);
+    }
   }
   void drop() const {
     drop_reads();
@@ -117,28 +118,34 @@ EvalResult apply_to_entry(Evaluator& ev, const schema::Type& map_type, Value cur
                           const Assignment& assignment, const std::string& key) {
   const auto& frame = assignment.frame;
   if (assignment.is_none_literal()) return current;
-  if (assignment.kind == Assignment::Kind::entries)
+  if (assignment.kind == Assignment::Kind::entries) {
     return apply_entry_block(ev, map_type, std::move(current), assignment, key);
-  if (const auto* literal = assignment.map_literal())
+  }
+  if (const auto* literal = assignment.map_literal()) {
     return literal_entry(ev, map_type, *literal, key, frame);
+  }
   HERDC_ASSERT(assignment.kind == Assignment::Kind::merge, "only sub-blocks and literals have known keys");
   const auto& body = assignment.block->body;
-  if (const auto item = find_by_static_key(ev, body.items, key))
+  if (const auto item = find_by_static_key(ev, body.items, key)) {
     return *item == nullptr ? current : merge_entry(ev, map_type, key, std::move(current), **item, frame);
+  }
   const auto items = enabled_items(ev, body, frame);
   if (!items) return std::nullopt;
   EvalResult result = std::move(current);
-  for (const auto* item : *items)
-    if (result && item_key(ev, *item, frame) == key)
+  for (const auto* item : *items) {
+    if (result && item_key(ev, *item, frame) == key) {
       result = merge_entry(ev, map_type, key, *result, *item, frame);
+    }
+  }
   return result;
 }
 
 /// Returns whether `assignment` is an entry block whose constant label is not `key`.
 bool is_other_entry(const Assignment& assignment, const std::string& key) {
   if (assignment.kind != Assignment::Kind::entries || assignment.block->for_clause ||
-      !assignment.block->label)
+      !assignment.block->label) {
     return false;
+  }
   const auto* label = constant_key(*assignment.block->label);
   return label != nullptr && *label != key;
 }
@@ -275,8 +282,9 @@ EvalResult compute_field(Evaluator& ev, DeclId id, const schema::Field& field, c
   ev.context().resolve_hosts = true;
   if (schema::hosts_field(instance.kind()) == field.id) ev.context().host_domain = {};  // It defines `host`.
   const bool is_map = field.type.form == schema::Type::Form::map;
-  if (const auto keys = is_map ? static_keys(all) : std::nullopt)
+  if (const auto keys = is_map ? static_keys(all) : std::nullopt) {
     return collect_entries(ev, id, field, all, *keys, all.back().span());
+  }
   const auto assignments = enabled_assignments(ev, all);
   if (!assignments || !check_unique_keys(ev, *assignments)) return std::nullopt;
   if (is_host_definition(instance, field.id)) return compute_defined_hosts(ev, id, *assignments);
@@ -306,8 +314,9 @@ EvalResult evaluate_field_on_all_hosts(Evaluator& ev, DeclId id, schema::FieldId
   const ScopedContext context(ev, root_context(ev, id, dependencies));
   auto shared = evaluate_field(ev, id, field);
   if (!dependencies.varies) return shared;
-  if (schema::info(field).type.form == schema::Type::Form::map)
+  if (schema::info(field).type.form == schema::Type::Form::map) {
     if (auto entries = entries_on_all_hosts(ev, id, schema::info(field))) return entries;
+  }
   return on_each_host(ev, hosts_of(ev, ev.context().host_domain),
                       [&] { return evaluate_field(ev, id, field); });
 }
@@ -328,8 +337,9 @@ EvalResult evaluate_entry_keys(Evaluator& ev, DeclId id, const schema::Field& fi
 EvalResult evaluate_entry(Evaluator& ev, DeclId id, const schema::Field& field,
                           const Assignments& assignments, const std::string& key, Span span) {
   const auto compute = [&] { return compute_entry(ev, field.type, assignments, key); };
-  if (key.empty())
+  if (key.empty()) {
     return compute();  // An empty key is invalid, and its thunk would be that of the whole field.
+  }
   return ev.force(id, {field.id, key}, {ev.instance(id).path, field.name, key}, span, std::cref(compute));
 }
 

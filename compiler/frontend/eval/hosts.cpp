@@ -42,17 +42,21 @@ void report_host_limit(Budget& budget, Span span) {
 }
 
 Suggestion unknown_host_hint(Evaluator& ev, const std::string& name, const Frame& frame, bool in_range) {
-  if (ev.instances().visible_member(name, frame) != nullptr)
+  if (ev.instances().visible_member(name, frame) != nullptr) {
     return diagnostics::replacing(fmt::format("`{}` is a declaration; refer to it without quotes", name),
                                   fmt::format("\"{}\"", name), name);
+  }
   const auto names = key_list(ev.hosts().by_name());
-  for (const auto& known : names)
+  for (const auto& known : names) {
     if (known.starts_with(name + ".")) return fmt::format("use the name as it is declared: `{}`", known);
+  }
   std::string last;
-  for (const auto& known : names)
+  for (const auto& known : names) {
     if (in_range && strip_trailing_digits(known) == strip_trailing_digits(name) &&
-        (last.empty() || natural_less(last, known)))
+        (last.empty() || natural_less(last, known))) {
       last = known;
+    }
+  }
   if (!last.empty()) return fmt::format("the last host with this prefix is `{}`", last);
   const auto similar = did_you_mean(name, names);
   return similar.empty() ? "declare hosts in a `machines` block" : similar;
@@ -72,7 +76,7 @@ class HostDefiner {
   /// Defines the hosts that `value` names, as copies of `attributes`. Returns false after an error.
   bool add(const Value& value, const model::Host& attributes, Span outer) {
     const auto span = value.span.known() ? value.span : outer;
-    if (const auto* list = value.get<model::List>())
+    if (const auto* list = value.get<model::List>()) {
       return std::ranges::all_of(*list, [&](const Value& item) {
         const auto* row = item.get<model::Map>();
         if (row == nullptr || !row->contains("name")) return add(item, attributes, span);
@@ -81,7 +85,8 @@ class HostDefiner {
         return row_attributes &&
                add(with_span(name, ev_.provenance().derive(name.span, {item.span})), *row_attributes, span);
       });
-    if (const auto* map = value.get<model::Map>())
+    }
+    if (const auto* map = value.get<model::Map>()) {
       return std::ranges::all_of(*map, [&](const auto& entry) {
         const auto& [pattern, row] = entry;
         const auto row_attributes = parse_attributes(row, span);
@@ -89,6 +94,7 @@ class HostDefiner {
             ev_.provenance().derive(row.key.known() ? row.key : span, {row.key, row.span});
         return row_attributes && add(Value{pattern, pattern_span}, *row_attributes, span);
       });
+    }
     const auto* pattern = value.get<std::string>();
     if (pattern == nullptr) {
       Conversion(ev_, "hosts", outer, frame_)
@@ -115,11 +121,12 @@ class HostDefiner {
 
   /// Returns the hosts that are not retired. Reports a name in `retired` that was not added.
   std::vector<HostId> take_hosts() {
-    for (const auto& [name, span] : retired_)
+    for (const auto& [name, span] : retired_) {
       ev_.report(frame_, catalog::unknown_host, span, name)
           .with_hint(
               "a retired host stays in `hosts` until a deployment has retired it; then remove it from both "
               "fields");
+    }
     return std::move(hosts_);
   }
 
@@ -147,15 +154,16 @@ class HostDefiner {
 
   void report_duplicate(const model::Host& first, Span span) {
     auto& diagnostic = ev_.report(frame_, catalog::duplicate_host, span, first.name);
-    if (ev_.instances().cluster_of(first.machines) == ev_.instances().cluster_of(machines_))
+    if (ev_.instances().cluster_of(first.machines) == ev_.instances().cluster_of(machines_)) {
       diagnostic.with_note(first.span, "first declared here");
-    else
+    } else {
       diagnostic
           .with_note(first.span,
                      fmt::format("first declared here, for {}", ev_.instance(first.machines).title()))
           .with_hint(
               "host names must be unique across all clusters; add a prefix from a param, as in "
               "\"\\(prefix)core[1..3]\"");
+    }
   }
 
   /// Parses `{ rack = "a", address = "10.0.0.1", firmware = "uefi", serial = "…" }`.
@@ -176,8 +184,9 @@ class HostDefiner {
       if (auto* own = key == "rack"      ? &host.rack
                       : key == "address" ? &host.address
                       : key == "mac"     ? &host.mac
-                                         : nullptr)
+                                         : nullptr) {
         *own = model::AnyView(*converted).text().value_or("");
+      }
     }
     return host;
   }
@@ -191,21 +200,25 @@ class HostDefiner {
     };
     Conversion conversion(ev_, key, item.span, frame_);
     if (const auto id = schema::find_field(kind, key)) {
-      if (!is_per_host(schema::info(*id)))
+      if (!is_per_host(schema::info(*id))) {
         return report_unknown_attribute(
             key, item, fmt::format("`{}` is the same for all hosts; set it in the block", key));
+      }
       return item.is_none() ? item : conversion.convert(item, schema::info(*id).type);
     }
     if (key == "rack") return item.is_none() ? item : conversion.convert_scalar(item, schema::Scalar::scalar);
-    if (key == "number" || key == "ordinal")
+    if (key == "number" || key == "ordinal") {
       return report_unknown_attribute(key, item,
                                       fmt::format("herdc computes `host.{}`; choose another name", key));
+    }
     if (own_attributes_.insert(key).second) {
       std::vector<std::string> known{"rack"};
-      for (const auto id : schema::info(kind).fields)
+      for (const auto id : schema::info(kind).fields) {
         if (is_per_host(schema::info(id))) known.emplace_back(schema::info(id).name);
-      if (auto similar = did_you_mean(key, known); !similar.empty())
+      }
+      if (auto similar = did_you_mean(key, known); !similar.empty()) {
         return report_unknown_attribute(key, item, similar);
+      }
     }
     return item;
   }
@@ -231,9 +244,11 @@ std::vector<HostId> evaluate_host_list(Evaluator& ev, DeclId id, Dependencies& d
   ev.context().host = {};
   const auto value = evaluate_field(ev, id, *field);
   std::vector<HostId> hosts;
-  if (const auto* list = value ? value->get<model::List>() : nullptr)
-    for (const auto& item : *list)
+  if (const auto* list = value ? value->get<model::List>() : nullptr) {
+    for (const auto& item : *list) {
       if (const auto* host = item.get<HostId>()) hosts.push_back(*host);
+    }
+  }
   return hosts;
 }
 
@@ -268,13 +283,15 @@ EvalResult locked_address(Evaluator& ev, const std::string& name, bool needs_ipv
   if (is_locked && !is_dns_name(found->second) &&
       validate_string_type(needs_ipv4 ? schema::Scalar::address : schema::Scalar::public_address,
                            found->second)
-          .empty())
+          .empty()) {
     return Value{found->second, span};
-  if (ev.lock().usable && ev.sink().find(catalog::unresolved_host.code) == nullptr)
+  }
+  if (ev.lock().usable && ev.sink().find(catalog::unresolved_host.code) == nullptr) {
     ev.sink()
         .report(catalog::unresolved_host, span, needs_ipv4 ? "IPv4" : "IP", name)
         .with_hint(fmt::format("run `herdc lock{}`, which resolves the name",
                                is_locked ? " --refresh " + name : ""));
+  }
   return std::nullopt;
 }
 
@@ -297,8 +314,9 @@ model::Ordinals locked_ordinals(Evaluator& ev, DeclId service) {
   std::set<std::string> hosts;
   for (const auto host : hosts_of(ev, service)) hosts.insert(ev.hosts()[host].name);
   CurrentNames present{tree_names(ev), {}};
-  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
+  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index) {
     if (ev.instance(id).kind() == schema::BlockType::service) present.services.insert(emitted_name(ev, id));
+  }
   return earlier_ordinals(ev.lock(), tree, name, hosts, present);
 }
 
@@ -312,8 +330,9 @@ void record_ordinal_inputs(Evaluator& ev, DeclId service) {
   if (!spans) spans = ordinal_spans(ev.sources()[*lock].text, *lock);
   const auto cluster_name = emitted_name(ev, cluster), name = emitted_name(ev, service);
   const auto tree = tree_name(cluster_name, ev.symbols().environment_name());
-  for (const auto& [row, span] : *spans)
+  for (const auto& [row, span] : *spans) {
     if (row[1] == name && (row[0] == tree || row[0] == cluster_name)) ev.provenance().read(span);
+  }
 }
 
 }  // namespace
@@ -322,12 +341,14 @@ EvalResult define_hosts(Evaluator& ev, DeclId machines, const Value& value, Span
   HostDefiner definer(ev, machines, frame);
   if (!definer.read_retired() || !definer.add(value, {}, span)) return std::nullopt;
   auto hosts = definer.take_hosts();
-  if (value.get<model::Map>() != nullptr)
+  if (value.get<model::Map>() != nullptr) {
     std::ranges::sort(
         hosts, [&](HostId a, HostId b) { return natural_less(ev.hosts()[a].name, ev.hosts()[b].name); });
+  }
   model::List list;
-  for (const auto host : hosts)
+  for (const auto host : hosts) {
     list.push_back(Value{host, ev.provenance().derive(span, {ev.hosts()[host].span})});
+  }
   return model::make_shared_value(std::move(list), span);
 }
 
@@ -336,27 +357,31 @@ std::optional<std::vector<std::string>> expand_pattern(Evaluator& ev, const std:
   const auto limit = ev.budget().limits().hosts;
   auto names = expand_hosts(pattern, limit);
   if (names && names->size() <= limit) return std::move(*names);
-  if (names)
+  if (names) {
     report_host_limit(ev.budget(), span);
-  else
+  } else {
     ev.report(frame, catalog::bad_text, span, pattern, "a host pattern", names.failure().message)
         .with_hint(pattern.find("${") != std::string::npos ? foreign_interpolation(pattern) : "")
         .with_fix(reversed_range_fix(pattern, span));
+  }
   return std::nullopt;
 }
 
 std::optional<HostId> find_host(Evaluator& ev, const std::string& name, Span span, const Frame& frame,
                                 bool in_range) {
   if (const auto found = ev.hosts().find(name)) return found;
-  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
+  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index) {
     if (schema::defines_hosts(ev.instance(id).kind()) && hosts_of(ev, id).empty() &&
-        !is_retired_group(ev, id))
+        !is_retired_group(ev, id)) {
       return std::nullopt;  // reported
+    }
+  }
   if (const auto found = ev.hosts().find(name)) return found;
   // After a syntax error, the host may be in a block that was dropped.
-  if (!ev.symbols().program->broken && !ev.symbols().project->lacks_hosts)
+  if (!ev.symbols().program->broken && !ev.symbols().project->lacks_hosts) {
     ev.report(frame, catalog::unknown_host, span, name)
         .with_hint(unknown_host_hint(ev, name, frame, in_range));
+  }
   return std::nullopt;
 }
 
@@ -380,12 +405,15 @@ std::vector<HostId> read_hosts(Evaluator& ev, DeclId id) {
 
 EvalResult cluster_hosts(Evaluator& ev, DeclId cluster, Span span) {
   std::map<std::string, HostId, NaturalLess> by_name;
-  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
-    if (schema::defines_hosts(ev.instance(id).kind()) && ev.instances().cluster_of(id) == cluster)
+  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index) {
+    if (schema::defines_hosts(ev.instance(id).kind()) && ev.instances().cluster_of(id) == cluster) {
       for (const auto host : read_hosts(ev, id)) by_name.emplace(ev.hosts()[host].name, host);
+    }
+  }
   model::List list;
-  for (const auto& [name, host] : by_name)
+  for (const auto& [name, host] : by_name) {
     list.push_back(Value{host, ev.provenance().derive(span, {ev.hosts()[host].span})});
+  }
   return model::make_shared_value(std::move(list), span);
 }
 
@@ -398,8 +426,9 @@ EvalResult current_host(Evaluator& ev, Span span, const Frame& frame) {
             "app can read the environment variables HOST and PORT0 instead");
     return std::nullopt;
   }
-  if (const auto host = ev.context().host; host.valid())
+  if (const auto host = ev.context().host; host.valid()) {
     return Value{host, ev.provenance().derive(span, {ev.hosts()[host].span})};
+  }
   ev.record_varying();
   return std::nullopt;
 }
@@ -436,8 +465,9 @@ EvalResult host_attribute(Evaluator& ev, HostId id, const std::string& name, Spa
 
 EvalResult host_field(Evaluator& ev, HostId id, const std::string& name) {
   const auto& host = ev.hosts()[id];
-  if (const auto own = host.fields.find(name); own != host.fields.end() && !own->second.is_none())
+  if (const auto own = host.fields.find(name); own != host.fields.end() && !own->second.is_none()) {
     return with_span(own->second, host.span);
+  }
   return machine_field(ev, id, name);
 }
 
@@ -445,8 +475,9 @@ EvalResult host_address(Evaluator& ev, HostId id, const std::string& field) {
   const bool is_private = field == "address";
   const auto address = host_field(ev, id, field);
   if (!address) return address;
-  if (const auto* text = address->get<std::string>())
+  if (const auto* text = address->get<std::string>()) {
     return is_dns_name(*text) ? locked_address(ev, *text, is_private, address->span) : address;
+  }
   const bool required =
       is_private && ev.instance(ev.hosts()[id].machines).kind() == schema::BlockType::machines;
   return required ? EvalResult{} : address;  // Lowering reports the missing field.

@@ -47,8 +47,9 @@ class DataConverter {
 
   Value make(const data::Node::Number& number, Span span) {
     const bool whole = number.digits.find_first_not_of("-0123456789") == std::string::npos;
-    if (whole)
+    if (whole) {
       if (const auto integer = parse_integer(number.digits)) return {*integer, span};
+    }
     if (const auto decimal = Decimal::parse(number.digits); decimal && !whole) return {*decimal, span};
     failed_ = true;
     sink_.report(catalog::data_number, span, number.digits)
@@ -84,10 +85,12 @@ class DataConverter {
 std::size_t data_size(const data::Node& node) {
   std::size_t total = value_cost;
   if (const auto* text = std::get_if<std::string>(&node.data)) total += text->size();
-  if (const auto* list = std::get_if<data::Node::List>(&node.data))
+  if (const auto* list = std::get_if<data::Node::List>(&node.data)) {
     for (const auto& item : *list) total += data_size(item);
-  if (const auto* map = std::get_if<data::Node::Map>(&node.data))
+  }
+  if (const auto* map = std::get_if<data::Node::Map>(&node.data)) {
     for (const auto& entry : *map) total += data_size(entry.value) + entry.key.size();
+  }
   return total;
 }
 
@@ -137,8 +140,9 @@ InputFiles::Location InputFiles::locate(const std::string& path, Span span, cons
 Result<model::Files> InputFiles::read_path(const std::string& path, Span span, const Module* module) {
   const auto target = locate(path, span, module);
   if (auto problem = check_inside(target.files, target.path, package_root(module))) return *problem;
-  if (target.files.status(*target.path).kind == FileKind::directory)
+  if (target.files.status(*target.path).kind == FileKind::directory) {
     return read_all(target, list_directory(target.files, *target.path));
+  }
   DirectoryListing listing;
   if (auto problem = collect_files(target.files, *target.path, listing.files)) return Failure{*problem};
   return read_all(target, listing);
@@ -147,8 +151,9 @@ Result<model::Files> InputFiles::read_path(const std::string& path, Span span, c
 Result<model::Files> InputFiles::read_dockerfile(const std::string& path, Span span, const Module* module) {
   const auto target = locate(path, span, module);
   if (auto problem = check_inside(target.files, target.path, package_root(module))) return *problem;
-  if (target.files.status(*target.path).kind == FileKind::directory)
+  if (target.files.status(*target.path).kind == FileKind::directory) {
     return Failure{"expected a Dockerfile, found a directory"};
+  }
   if (target.standard) return read_all(target, list_directory(target.files, parent_of(*target.path)));
   const auto file = read_single(path, span, module);
   if (!file) return file.failure();
@@ -171,8 +176,9 @@ Result<model::InputFileId> InputFiles::read_single(const std::string& path, Span
   if (target.files.status(*target.path).kind == FileKind::directory) return Failure{"it is a directory"};
   std::vector<std::string> found;
   if (auto problem = collect_files(target.files, *target.path, found)) return Failure{*problem};
-  if (!committed_.contains(*target.path))  // a loop may read the same file many times
+  if (!committed_.contains(*target.path)) {  // a loop may read the same file many times
     if (auto problem = check_committed(target.files, *target.path, package_root(module))) return *problem;
+  }
   committed_.insert(*target.path);
   return read(target, *target.path);
 }
@@ -192,8 +198,9 @@ Result<model::Files> InputFiles::read_all(const Location& location, const Result
     result.files.push_back(*id);
   }
   // git cannot store an empty directory, so an empty file replaces the metadata that kept it.
-  for (const auto& directory : listing->placeholders)
+  for (const auto& directory : listing->placeholders) {
     result.files.push_back(add(prefix_of(location.standard) + directory + "/.gitkeep", "", false));
+  }
   if (result.files.empty()) return Failure{"the directory is empty, or all of its files are ignored"};
   return result;
 }

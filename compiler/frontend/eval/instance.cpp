@@ -35,8 +35,9 @@ DeclId InstanceTable::cluster_of(DeclId id) const {
 DeclId InstanceTable::host_domain_of(DeclId id) const {
   for (; id.valid(); id = (*this)[id].owner) {
     const auto kind = (*this)[id].kind();
-    if (kind == schema::BlockType::service || kind == schema::BlockType::job || schema::defines_hosts(kind))
+    if (kind == schema::BlockType::service || kind == schema::BlockType::job || schema::defines_hosts(kind)) {
       return id;
+    }
   }
   return {};
 }
@@ -52,8 +53,9 @@ Member* InstanceTable::visible_member(std::string_view name, const Frame& frame)
   for (const auto* decl = frame.decl; decl != nullptr && id.valid(); decl = decl->parent) {
     if (decl->names.contains(name)) return find_member(id, *decl->module, name);
     const auto& layers = (*this)[id].layers;
-    if (const auto layer = std::ranges::find(layers, decl, &Layer::decl); layer != layers.end())
+    if (const auto layer = std::ranges::find(layers, decl, &Layer::decl); layer != layers.end()) {
       id = layer->enclosing;
+    }
   }
   return frame.module != nullptr ? find_member({}, *frame.module, name) : nullptr;
 }
@@ -65,15 +67,19 @@ const Member* InstanceTable::find_collection_without(const model::Map& elements,
     return id != nullptr && *id == element.second;
   };
   const auto find_in = [&](const Members& members) -> const Member* {
-    for (const auto& [name, member] : members)
-      if (member.removed_elements.contains(key) && std::ranges::equal(member.elements, elements, is_same))
+    for (const auto& [name, member] : members) {
+      if (member.removed_elements.contains(key) && std::ranges::equal(member.elements, elements, is_same)) {
         return &member;
+      }
+    }
     return nullptr;
   };
-  for (const auto& [module, members] : top_level_)
+  for (const auto& [module, members] : top_level_) {
     if (const auto* found = find_in(members)) return found;
-  for (const auto& instance : instances_)
+  }
+  for (const auto& instance : instances_) {
     if (const auto* found = find_in(instance.members)) return found;
+  }
   return nullptr;
 }
 
@@ -83,9 +89,11 @@ void InstanceTable::note_instance(DeclId id, Span span, diagnostics::Diagnostic&
     const auto& instance = (*this)[id];
     model::InstanceInfo block{
         instance.title(), instance.path, instance.default_name, instance.decl->name.span, {}, {}};
-    for (const auto& layer : instance.layers)
-      if (layer.decl != instance.decl)
+    for (const auto& layer : instance.layers) {
+      if (layer.decl != instance.decl) {
         (layer.decl->is_component() ? block.components : block.changes).push_back(layer.decl->body->span);
+      }
+    }
     blocks.push_back(std::move(block));
   }
   model::note_instances(blocks, span, diagnostic);

@@ -81,9 +81,11 @@ struct Instance {
   /// id of this instance.
   template <class Node, class Visit>
   void for_each_item(DeclId id, const Visit& visit) const {
-    for (const auto& layer : layers)
-      for (const auto& item : layer.decl->body->items)
+    for (const auto& layer : layers) {
+      for (const auto& item : layer.decl->body->items) {
         if (const auto* node = std::get_if<Node>(&item.node)) visit(*node, body_frame(*layer.decl, id));
+      }
+    }
   }
 };
 

@@ -25,14 +25,16 @@ Member& declare_member(const BlockDecl& decl, DeclId owner, Members& members) {
 
 void declare_owned_members(Evaluator& ev, DeclId id) {
   auto& members = ev.instances()[id].members;
-  for (const auto& layer : ev.instance(id).layers)
+  for (const auto& layer : ev.instance(id).layers) {
     for (const auto* owned : layer.decl->owned) {
-      if (const auto known = members.find(owned->name.text); known != members.end())
+      if (const auto known = members.find(owned->name.text); known != members.end()) {
         ev.sink()
             .report(catalog::duplicate_name, owned->name.span, owned->name.text)
             .with_note(known->second.decl->name.span, "already declared here, in a lower layer");
+      }
       declare_member(*owned, id, members);
     }
+  }
 }
 
 /// Returns the prefix of the default name of an instance of `decl`.
@@ -131,12 +133,15 @@ void expand_member(Evaluator& ev, Member& member) {
 /// Returns the project's components that have no instance and are not the base of another such component.
 std::vector<const BlockDecl*> unused_components(const Evaluator& ev) {
   std::set<const BlockDecl*> used;
-  for (const auto& instance : ev.instances())
-    for (const auto& layer : instance.layers)
+  for (const auto& instance : ev.instances()) {
+    for (const auto& layer : instance.layers) {
       if (layer.decl->is_component()) used.insert(layer.decl);
+    }
+  }
   std::vector<const BlockDecl*> unused;
-  for (const auto& decl : ev.symbols().project->block_decls)
+  for (const auto& decl : ev.symbols().project->block_decls) {
     if (decl.is_component() && !used.contains(&decl)) unused.push_back(&decl);
+  }
   std::set<const BlockDecl*> bases;
   for (const auto* component : unused) bases.insert(component->component);
   std::erase_if(unused, [&](const auto* component) { return bases.contains(component); });
@@ -149,16 +154,18 @@ void check_unused_components(Evaluator& ev) {
   ev.instances().begin_trials();
   const DeclId first{static_cast<std::uint32_t>(ev.instances().size())};
   Members trials;
-  for (const auto* component : unused_components(ev))
+  for (const auto* component : unused_components(ev)) {
     expand_member(ev, declare_member(*component, {}, trials));
+  }
   for (auto id = first; id.index < ev.instances().size(); ++id.index) {
     const auto& instance = ev.instance(id);
     for (const auto field : schema::info(instance.kind()).fields) evaluate_field_on_all_hosts(ev, id, field);
     instance.for_each_item<ast::Binding>(
         id, [&](const ast::Binding& binding, const Frame& scope) { check_binding(ev, binding, scope); });
   }
-  for (auto id = first; id.index < ev.instances().size(); ++id.index)
+  for (auto id = first; id.index < ev.instances().size(); ++id.index) {
     for (const auto& layer : ev.instance(id).layers) check_targets(ev, *layer.decl, id);
+  }
 }
 
 }  // namespace
@@ -169,8 +176,9 @@ void instantiate_program(Evaluator& ev) {
   const auto& symbols = ev.symbols();
   std::vector<Member*> members;
   const auto declare_all = [&](const Module& module) {
-    for (const auto* decl : module.declarations)
+    for (const auto* decl : module.declarations) {
       members.push_back(&declare_member(*decl, {}, ev.instances().top_level(module)));
+    }
   };
   for (const auto& [name, library] : symbols.standard) declare_all(*library);
   for (const auto& [root, package] : symbols.packages) declare_all(*package);
@@ -178,11 +186,12 @@ void instantiate_program(Evaluator& ev) {
   for (auto* member : members) expand_member(ev, *member);
 
   if (symbols.environment != nullptr) check_targets(ev, *symbols.environment, {});
-  for (DeclId id{0}; id.index < ev.instances().size(); ++id.index)
+  for (DeclId id{0}; id.index < ev.instances().size(); ++id.index) {
     for (std::size_t layer = 0; layer < ev.instance(id).layers.size(); ++layer) {
       check_targets(ev, *ev.instance(id).layers[layer].decl, id);
       check_removed_fields(ev, id, layer);
     }
+  }
   check_unused_components(ev);
 }
 
@@ -193,11 +202,12 @@ bool evaluate_header(Evaluator& ev, Member& member, Span span) {
     const Frame frame{decl.module, decl.parent, member.owner};
     const auto* loop = loop_of(decl);
     member.collection = loop != nullptr;
-    if (const auto* removal = find_removal(ev, decl, "", member.owner))
+    if (const auto* removal = find_removal(ev, decl, "", member.owner)) {
       member.removed = removal->span;
-    else
+    } else {
       member.broken =
           !(loop != nullptr ? create_elements(ev, member, *loop, frame) : create_single(ev, member, frame));
+    }
     return Value{{}, decl.name.span};  // The span collects the provenance of the header.
   };
   const std::string_view owner = member.owner.valid() ? ev.instance(member.owner).path : std::string_view();

@@ -101,18 +101,21 @@ class KeyChecker {
     if (is_new || (first.is_static && use.is_static)) return;
     ok_ = false;
     auto& diagnostic = ev_.report(frame, catalog::field_written_twice, use.span, key);
-    if (first.element.known())
+    if (first.element.known()) {
       diagnostic.with_note(first.element, "first produced by this element");
-    else
+    } else {
       diagnostic.with_note(first.span, "first set here");
+    }
     if (use.element.known()) diagnostic.with_note(use.element, "produced again by this element");
     diagnostic.with_hint("set it once, and use `if … then … else …` to choose the value");
   }
 
   void add_items(const Items& items, bool unconditional, const Frame& frame) {
-    for (const auto* item : items)
-      if (const auto key = item_key(ev_, *item, frame))
+    for (const auto* item : items) {
+      if (const auto key = item_key(ev_, *item, frame)) {
         add(*key, {key_span(*item), unconditional && has_constant_key(*item)}, frame);
+      }
+    }
   }
 
   static bool has_constant_key(const ast::Item& item) {
@@ -188,8 +191,9 @@ EvalResult merge_entry_block(Evaluator& ev, const schema::Type& type, const Valu
   if (const auto* lower = current.get<model::Map>()) entries = *lower;
   auto position = model::next_position(entries);
   std::vector<std::string> keys;
-  if (!for_each_entry(ev, assignment, [&](const std::string& key, const Frame&) { keys.push_back(key); }))
+  if (!for_each_entry(ev, assignment, [&](const std::string& key, const Frame&) { keys.push_back(key); })) {
     return std::nullopt;
+  }
   for (const auto& key : keys) {
     auto next =
         apply_entry_block(ev, type, entries.contains(key) ? entries.at(key) : Value{}, assignment, key);
@@ -226,8 +230,9 @@ EvalResult apply_assignment(Evaluator& ev, const schema::Type& type, std::string
   if (assignment.kind == Assignment::Kind::merge) {
     const auto& body = assignment.block->body;
     if (type.form == Form::record) return merge_record(ev, type, name, current, body, frame);
-    if (type.form == Form::map || (type.form == Form::scalar && type.scalar == schema::Scalar::any))
+    if (type.form == Form::map || (type.form == Form::scalar && type.scalar == schema::Scalar::any)) {
       return merge_map(ev, type, current, body, frame);
+    }
     return std::nullopt;  // A sub-block for any other type is reported by name resolution.
   }
   HERDC_ASSERT(assignment.expr != nullptr, "a removal is applied by the caller");
@@ -235,8 +240,9 @@ EvalResult apply_assignment(Evaluator& ev, const schema::Type& type, std::string
   const auto value = evaluate(ev, *assignment.expr, frame);
   if (!value) return std::nullopt;
   if (value->is_none()) return current;
-  if (assignment.kind == Assignment::Kind::append)
+  if (assignment.kind == Assignment::Kind::append) {
     return append_to_list(ev, type, name, current, *value, assignment);
+  }
   return Conversion(ev, name, assignment.span(), frame).convert(*value, type);
 }
 
@@ -302,8 +308,9 @@ std::optional<model::Map> assigned_keys(Evaluator& ev, const Assignments& assign
     } else if (assignment.kind == Assignment::Kind::merge) {
       const auto items = checked_items(ev, assignment.block->body, frame);
       if (!items) return std::nullopt;
-      for (const auto* item : *items)
+      for (const auto* item : *items) {
         if (!add(item_key(ev, *item, frame))) return std::nullopt;
+      }
     } else if (const auto* literal = assignment.map_literal()) {
       keys.clear();
       for (const auto& entry : literal->entries) {
@@ -368,10 +375,11 @@ bool check_unique_keys(Evaluator& ev, const Assignments& assignments) {
 void set_field(model::Record& record, schema::FieldId field, Value value) {
   const auto position =
       std::ranges::find_if(record.fields, [&](const auto& entry) { return entry.first >= field; });
-  if (position != record.fields.end() && position->first == field)
+  if (position != record.fields.end() && position->first == field) {
     position->second = std::move(value);
-  else
+  } else {
     record.fields.emplace(position, field, std::move(value));
+  }
 }
 
 EvalResult add_record_defaults(Evaluator& ev, model::Record record, Span span) {
@@ -380,8 +388,9 @@ EvalResult add_record_defaults(Evaluator& ev, model::Record record, Span span) {
   const auto* listen = record.find(port::listen);
   const bool in_app = record.owner.valid() && ev.instance(record.owner).kind() == schema::BlockType::app;
   const bool is_private = model::Typed<bool>(record.find(port::publish)) == false;
-  if (listen != nullptr && !in_app && !is_private && record.find(port::host_port) == nullptr)
+  if (listen != nullptr && !in_app && !is_private && record.find(port::host_port) == nullptr) {
     set_field(record, port::host_port, *listen);
+  }
   for (const auto id : schema::info(record.shape).fields) {
     const auto& field = schema::info(id);
     if (field.fallback.empty() || record.find(id) != nullptr) continue;

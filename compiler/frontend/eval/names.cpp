@@ -29,11 +29,13 @@ EvalResult enclosing_cluster(Evaluator& ev, Span span, const Frame& frame) {
   const auto cluster = ev.instances().cluster_of(frame.instance);
   if (cluster.valid()) return Value{cluster, span};
   // The clusters share the standard library's images, so they must agree on the fields that those read.
-  if (frame.module != nullptr && frame.module->is_standard() && !ev.instances().clusters().empty())
+  if (frame.module != nullptr && frame.module->is_standard() && !ev.instances().clusters().empty()) {
     return Value{ev.instances().clusters().front(), span};
-  if (ev.instances().clusters().size() > 1)
+  }
+  if (ev.instances().clusters().size() > 1) {
     ev.report(frame, catalog::ambiguous_cluster, span)
         .with_hint("refer to a cluster by its name, or move this code into a `cluster` block");
+  }
   return std::nullopt;  // A project without a cluster is reported elsewhere.
 }
 
@@ -41,10 +43,11 @@ EvalResult builtin_name(Evaluator& ev, const std::string& name, Span span, const
   if (name == "self" && frame.instance.valid()) return Value{frame.instance, span};
   if (name == "cluster") return enclosing_cluster(ev, span, frame);
   if (name == "host") return current_host(ev, span, frame);
-  if (name == "std" || name == "environment")
+  if (name == "std" || name == "environment") {
     ev.report(frame, catalog::not_a_value, span, fmt::format("`{}` by itself", name))
         .with_hint(name == "std" ? "write `std.MODULE.NAME`, such as `std.zookeeper.image`"
                                  : "write `environment.name`");
+  }
   return std::nullopt;
 }
 
@@ -85,8 +88,9 @@ EvalResult compute_param(Evaluator& ev, const ast::Param& param, const Frame& sc
   if (!assignments || !check_unique_keys(ev, *assignments)) return std::nullopt;
   const bool extends_default = !assignments->empty() && assignments->front().kind != Assignment::Kind::set;
   auto value = extends_default && param.fallback ? default_value() : EvalResult(Value{});
-  for (const auto& assignment : *assignments)
+  for (const auto& assignment : *assignments) {
     if (value) value = apply_assignment(ev, *type, name, std::move(*value), assignment);
+  }
   if (!value || !value->is_none()) return value;
   if (param.fallback) return default_value();
   report_missing_param(ev, param, scope);
@@ -96,22 +100,28 @@ EvalResult compute_param(Evaluator& ev, const ast::Param& param, const Frame& sc
 }  // namespace
 
 EvalResult look_up(Evaluator& ev, const std::string& name, Span span, const Frame& frame) {
-  for (const auto* local = frame.locals; local != nullptr; local = local->outer)
+  for (const auto* local = frame.locals; local != nullptr; local = local->outer) {
     if (local->name == name) return *local->value;
+  }
   DeclId id = frame.instance;
   for (const auto* decl = frame.decl; decl != nullptr && id.valid(); decl = decl->parent) {
     const auto& instance = ev.instance(id);
-    if (instance.decl == decl)
-      for (const auto& [variable, value] : instance.loop_variables)
+    if (instance.decl == decl) {
+      for (const auto& [variable, value] : instance.loop_variables) {
         if (variable == name) return value;
-    if (const auto found = decl->names.find(name); found != decl->names.end())
+      }
+    }
+    if (const auto found = decl->names.find(name); found != decl->names.end()) {
       return evaluate_symbol(ev, found->second, name, body_frame(*decl, id), span, frame);
+    }
     const auto layer = std::ranges::find(instance.layers, decl, &Layer::decl);
     id = layer == instance.layers.end() ? DeclId{} : layer->enclosing;
   }
-  if (frame.module != nullptr)
-    if (const auto found = frame.module->names.find(name); found != frame.module->names.end())
+  if (frame.module != nullptr) {
+    if (const auto found = frame.module->names.find(name); found != frame.module->names.end()) {
       return evaluate_symbol(ev, found->second, name, {frame.module}, span, frame);
+    }
+  }
   return builtin_name(ev, name, span, frame);
 }
 
@@ -150,10 +160,11 @@ EvalResult evaluate_member(Evaluator& ev, Member& member, Span span, const Frame
   if (member.removed.known()) {
     auto& diagnostic =
         ev.report(frame, catalog::removed_block, span, name).with_note(member.removed, "removed here");
-    if (frame.instance.valid())
+    if (frame.instance.valid()) {
       diagnostic.with_hint(
           fmt::format("add `change {} {{ … }}` next to the `remove` to replace this reference",
                       ev.instance(frame.instance).path));
+    }
     return std::nullopt;
   }
   if (member.broken) return std::nullopt;
@@ -161,8 +172,9 @@ EvalResult evaluate_member(Evaluator& ev, Member& member, Span span, const Frame
   if (member.collection) {
     if (member.elements_value.is_none() || member.elements_value.span != span) {
       model::Map elements;
-      for (const auto& [key, id] : member.elements)
+      for (const auto& [key, id] : member.elements) {
         elements[key] = Value{id, ev.provenance().derive(span, {ev.instance(id).origin})};
+      }
       member.elements_value = model::make_shared_value(std::move(elements), span);
     }
     return member.elements_value;
@@ -192,24 +204,28 @@ EvalResult check_binding(Evaluator& ev, const ast::Binding& binding, const Frame
   const ScopedContext context(ev, root_context(ev, scope.instance, dependencies));
   auto value = evaluate_binding(ev, binding, scope, binding.name.span);
   if (!binding.output) return value;
-  if (dependencies.varies)
+  if (dependencies.varies) {
     ev.report(scope, catalog::must_not_vary, binding.value.span, binding.name.text)
         .with_hint("an output has a single value; use `at(x, \"HOST\")` to read the value on one host");
+  }
   // A template, such as the URL of a database, reveals nothing, and only its users receive the secret.
-  if (value && value->get<model::SecretString>() == nullptr && contains_secret(ev, *value))
+  if (value && value->get<model::SecretString>() == nullptr && contains_secret(ev, *value)) {
     ev.report(scope, catalog::secret_output, binding.value.span, binding.name.text)
         .with_hint(
             "refer to the secret directly in the block that needs it, or pass it as a param of type `secret`")
         .with_fix(diagnostics::removal_fix(binding.name.span));
+  }
   return value;
 }
 
 void check_params(Evaluator& ev, DeclId id) {
   Dependencies dependencies;
   const ScopedContext context(ev, root_context(ev, id, dependencies));
-  for (const auto& layer : ev.instance(id).layers)
-    for (const auto& [name, entry] : layer.decl->names)
+  for (const auto& layer : ev.instance(id).layers) {
+    for (const auto& [name, entry] : layer.decl->names) {
       if (entry.param != nullptr) evaluate_param(ev, *entry.param, body_frame(*layer.decl, id), entry.span);
+    }
+  }
 }
 
 void check_top_level_values(Evaluator& ev) {

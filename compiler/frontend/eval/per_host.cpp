@@ -51,8 +51,9 @@ struct HostCombiner {
   template <class Container, class Select>
   Value combine_element(const HostValues& values, const Select& select) const {
     HostValues elements;
-    for (const auto& [host, value] : values)
+    for (const auto& [host, value] : values) {
       elements.emplace_back(host, select(*value.template get<Container>()));
+    }
     return (*this)(elements);
   }
 
@@ -60,12 +61,14 @@ struct HostCombiner {
     const auto& first = values.front().second;
     // With provenance, equal containers are combined too, so that each element derives from all hosts.
     if (!(provenance.enabled() && is_container(first)) &&
-        std::ranges::all_of(values, [&](const auto& entry) { return model::same(entry.second, first); }))
+        std::ranges::all_of(values, [&](const auto& entry) { return model::same(entry.second, first); })) {
       return first;
+    }
     if (all_match<model::List>(values, have_same_size)) {
       model::List list;
-      for (std::size_t i = 0; i < first.get<model::List>()->size(); ++i)
+      for (std::size_t i = 0; i < first.get<model::List>()->size(); ++i) {
         list.push_back(combine_element<model::List>(values, [&](const model::List& one) { return one[i]; }));
+      }
       return model::make_shared_value(std::move(list), first.span);
     }
     if (all_match<model::Map>(values, have_same_keys)) {
@@ -80,9 +83,10 @@ struct HostCombiner {
     }
     if (all_match<model::Record>(values, have_same_fields)) {
       model::Record record = *first.get<model::Record>();
-      for (std::size_t i = 0; i < record.fields.size(); ++i)
+      for (std::size_t i = 0; i < record.fields.size(); ++i) {
         record.fields[i].second = combine_element<model::Record>(
             values, [&](const model::Record& one) { return one.fields[i].second; });
+      }
       return model::make_shared_value(std::move(record), first.span);
     }
     return model::make_shared_value(model::PerHost{values}, first.span);

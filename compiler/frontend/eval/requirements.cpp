@@ -19,19 +19,22 @@ std::string source_excerpt(const Evaluator& ev, Span span) {
   constexpr std::size_t max_characters = 60;
   std::string line;
   for (const char c : ev.sources().text(span)) {
-    if (c != ' ' && c != '\t' && c != '\r' && c != '\n')
+    if (c != ' ' && c != '\t' && c != '\r' && c != '\n') {
       line += c;
-    else if (!line.empty() && line.back() != ' ')
+    } else if (!line.empty() && line.back() != ' ') {
       line += ' ';
+    }
   }
   return utf8::shortened(line, max_characters);
 }
 
 bool is_literal(const ast::Expr& expr) {
-  if (const auto* list = std::get_if<ast::List>(&expr.node))
+  if (const auto* list = std::get_if<ast::List>(&expr.node)) {
     return std::ranges::all_of(list->items, is_literal);
-  if (const auto* map = std::get_if<ast::Map>(&expr.node))
+  }
+  if (const auto* map = std::get_if<ast::Map>(&expr.node)) {
     return std::ranges::all_of(map->entries, is_literal, &ast::MapEntry::value);
+  }
   if (const auto* string = std::get_if<ast::String>(&expr.node)) return string->constant() != nullptr;
   if (const auto* negate = std::get_if<ast::Negate>(&expr.node)) return is_literal(*negate->operand);
   return std::holds_alternative<ast::None>(expr.node) || std::holds_alternative<ast::Bool>(expr.node) ||
@@ -98,42 +101,48 @@ void check_requirement(Evaluator& ev, const ast::Require& require, const Frame& 
   const auto is_invalid = [&](const Read& read) {
     return read.target.valid() && !(*ev.features().model)[read.target].valid;
   };
-  if (std::ranges::any_of(result.dependencies.reads, is_invalid))
+  if (std::ranges::any_of(result.dependencies.reads, is_invalid)) {
     ev.sink().take_since(mark);  // The invalid declaration has its own error.
-  else if (!result.holds)
+  } else if (!result.holds) {
     ev.sink().mark_skipped(require.condition.span);
-  else if (!*result.holds)
+  } else if (!*result.holds) {
     report_failure(ev, require, frame, subject, std::move(result.trace));
+  }
 }
 
 /// Calls `visit` for each requirement in the body of `param`.
 template <class Visit>
 void for_each_constraint(const ast::Param& param, const Frame& frame, const Visit& visit) {
   if (!param.body) return;
-  for (const auto& item : param.body->items)
+  for (const auto& item : param.body->items) {
     if (const auto* require = std::get_if<ast::Require>(&item.node)) visit(*require, frame);
+  }
 }
 
 /// Calls `visit` for each requirement in the layers of `id`, including those of its params.
 template <class Visit>
 void for_each_requirement(const Evaluator& ev, DeclId id, const Visit& visit) {
-  for (const auto& layer : ev.instance(id).layers)
+  for (const auto& layer : ev.instance(id).layers) {
     for (const auto& item : layer.decl->body->items) {
       const auto frame = body_frame(*layer.decl, id);
       if (const auto* require = std::get_if<ast::Require>(&item.node)) visit(*require, frame);
       if (const auto* param = std::get_if<ast::Param>(&item.node)) for_each_constraint(*param, frame, visit);
     }
+  }
 }
 
 void check_project_requirements(Evaluator& ev) {
   const Frame scope{ev.symbols().project.get()};
-  for (const auto* require : scope.module->requirements)
+  for (const auto* require : scope.module->requirements) {
     check_requirement(ev, *require, scope, "the project");
-  for (const auto& [name, entry] : scope.module->names)
-    if (const auto* param = entry.param)
+  }
+  for (const auto& [name, entry] : scope.module->names) {
+    if (const auto* param = entry.param) {
       for_each_constraint(*param, scope, [&](const ast::Require& require, const Frame& frame) {
         check_requirement(ev, require, frame, fmt::format("the param `{}`", param->name.text));
       });
+    }
+  }
 }
 
 void check_policy(Evaluator& ev, DeclId id) {
@@ -150,14 +159,17 @@ void check_policy(Evaluator& ev, DeclId id) {
 void check_requirements(Evaluator& ev, const model::Model& model) {
   ev.features().model = &model;
   const bool had_errors = ev.sink().has_errors() || ev.symbols().program->broken;
-  for (DeclId id{0}; id.index < model.declarations.size(); ++id.index)
-    if (model[id].kind != schema::BlockType::policy && model[id].valid && model[id].in_use)
+  for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
+    if (model[id].kind != schema::BlockType::policy && model[id].valid && model[id].in_use) {
       for_each_requirement(ev, id, [&](const ast::Require& require, const Frame& frame) {
         check_requirement(ev, require, frame, ev.instance(id).title());
       });
+    }
+  }
   check_project_requirements(ev);
-  for (DeclId id{0}; id.index < model.declarations.size() && !had_errors; ++id.index)
+  for (DeclId id{0}; id.index < model.declarations.size() && !had_errors; ++id.index) {
     if (model[id].kind == schema::BlockType::policy) check_policy(ev, id);
+  }
   ev.features().model = nullptr;
 }
 
@@ -167,15 +179,18 @@ std::vector<diagnostics::Diagnostic> run_test(Evaluator& ev, const TestBlock& te
   ev.features().emitted = &emitted;
   auto& sink = ev.sink();
   const auto start = sink.mark();
-  if (const auto id = instantiate_test(ev, *test.block_decl); id.valid())
+  if (const auto id = instantiate_test(ev, *test.block_decl); id.valid()) {
     for_each_requirement(ev, id, [&](const ast::Require& require, const Frame& frame) {
       const auto mark = sink.mark();
       auto result = evaluate_requirement(ev, require, frame);
-      if (!result.holds && sink.mark() == mark)
+      if (!result.holds && sink.mark() == mark) {
         sink.report(catalog::undecided_test, require.condition.span, test.name);
-      if (result.holds == false)
+      }
+      if (result.holds == false) {
         report_failure(ev, require, frame, fmt::format("the test `{}`", test.name), std::move(result.trace));
+      }
     });
+  }
   ev.features().model = nullptr;
   ev.features().emitted = nullptr;
   return sink.take_since(start);

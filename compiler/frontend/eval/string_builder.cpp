@@ -37,11 +37,13 @@ bool StringBuilder::add(const Value& value, Span span, const Frame& frame) {
   if (!string) return report_no_string_form(ev_, value, span, frame), false;
   std::string_view text = *string;
   const bool ends_line = text.ends_with('\n') && ev_.provenance().enabled();
-  if (value.lines == nullptr)
+  if (value.lines == nullptr) {
     add(text, value.span);
-  else
-    for (const auto origin : *value.lines)
+  } else {
+    for (const auto origin : *value.lines) {
       add(take_line(text), ev_.provenance().derive(origin, {value.span.without_provenance()}));
+    }
+  }
   ended_line_ = ends_line ? lines_.back().front() : Span{};
   return true;
 }
@@ -60,13 +62,16 @@ void StringBuilder::add(const ast::StringPart& literal) {
     return span;
   };
   // The newline after the opening quotes is not part of the string.
-  if (file.substr(0, at).ends_with("\"\"\"") && (source.starts_with('\n') || source.starts_with("\r\n")))
+  if (file.substr(0, at).ends_with("\"\"\"") && (source.starts_with('\n') || source.starts_with("\r\n"))) {
     take_source_line();
-  if (std::ranges::count(source, '\n') != std::ranges::count(text, '\n'))  // it has `\n` escapes
+  }
+  if (std::ranges::count(source, '\n') != std::ranges::count(text, '\n')) {  // it has `\n` escapes
     return add(text, literal.span);
+  }
   // After a value that ends with a newline, the rest of the source line is a line of its own.
-  while (!text.empty())
+  while (!text.empty()) {
     add(take_line(text), ev_.provenance().derive(take_source_line(), {std::exchange(ended_line_, {})}));
+  }
 }
 
 EvalResult StringBuilder::finish(Span span) && {
@@ -89,8 +94,9 @@ std::optional<model::SecretString> template_of(Evaluator& ev, const Value& value
 
 EvalResult string_value(Evaluator& ev, model::SecretString text, Span span) {
   if (text.secrets.empty()) return Value{std::move(text.text), span};
-  if (split(text.text, model::placeholder_start).size() == text.secrets.size() + 1)
+  if (split(text.text, model::placeholder_start).size() == text.secrets.size() + 1) {
     return model::make_shared_value(std::move(text), span);
+  }
   ev.sink()
       .report(catalog::misplaced_secret, span, "a string with the literal `${secret:`")
       .with_hint("the generated files mark secrets that way; move that part to another variable or file");

@@ -51,10 +51,11 @@ class BreakSelector {
     if (piece.bracket == no_index && piece.element) return;
     const bool between = piece.element || is_closing_bracket(piece.kind);
     if (!piece.has_comments()) {
-      if (piece.element)
+      if (piece.element) {
         piece.breaks = piece.breaks && keeps_lines(list_[piece.bracket]);
-      else
+      } else {
         piece.breaks = piece.breaks && !between && may_break(list_[i - 1], piece);
+      }
       if (!piece.breaks) return;
     }
     if (between) broken_[piece.bracket] = true;
@@ -139,10 +140,11 @@ class Layout {
     const bool own_lines = piece.bracket == block.bracket;
     const bool in_braces = piece.bracket == no_index || list_[piece.bracket].kind == K::brace_open;
     placements_[i].comma = !piece.first && !(own_lines && in_braces);
-    if (own_lines && (in_braces || begins_row(i)))
+    if (own_lines && (in_braces || begins_row(i))) {
       begin_line(i, block.inside);
-    else
+    } else {
       continue_line(i);
+    }
   }
 
   /// In a multi-line list, elements that share a source line stay together. If they do not fit, the whole
@@ -172,15 +174,18 @@ class Layout {
            indent_ + indent_width + list_[opener.closer - 1].end - list_[bracket + 1].begin > line_width;
   }
   bool is_simple_element(std::uint32_t i) const {
-    for (auto at = i; at <= end_of_element(i); ++at)
+    for (auto at = i; at <= end_of_element(i); ++at) {
       if (is_opening_bracket(list_[at].kind)) return false;
+    }
     return true;
   }
   std::uint32_t end_of_element(std::uint32_t i) const {
     const auto bracket = list_[i].bracket;
     auto next = i + 1;
-    while (!(list_[next].bracket == bracket && (list_[next].element || is_closing_bracket(list_[next].kind))))
+    while (
+        !(list_[next].bracket == bracket && (list_[next].element || is_closing_bracket(list_[next].kind)))) {
       next = is_opening_bracket(list_[next].kind) ? list_[next].closer + 1 : next + 1;
+    }
     return next - 1;
   }
 
@@ -323,18 +328,21 @@ class Writer {
     if (place.comma) out_ += ',';
     const bool closes = is_closing_bracket(piece.kind);
     at_start_ = piece.first || out_.empty();
-    for (auto i = piece.first_comment; i < piece.end_comment; ++i)
+    for (auto i = piece.first_comment; i < piece.end_comment; ++i) {
       add_comment(pieces_.comments[i], place.indent + (closes ? 2 : 0));
+    }
     if (piece.kind == K::end) return end_line();
-    if (place.begins_line)
+    if (place.begins_line) {
       begin_line(place.indent, piece.blank_before && piece.element);
-    else
+    } else {
       out_.append(place.comma || piece.spaced, ' ');
+    }
     out_.append(place.padding, ' ');
-    if (piece.multiline)
+    if (piece.multiline) {
       add_multiline(piece);
-    else
+    } else {
       out_ += piece.text;
+    }
   }
 
   void add_comment(const Comment& comment, std::uint32_t indent) {

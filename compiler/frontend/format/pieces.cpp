@@ -12,8 +12,9 @@ using syntax::Token;
 
 std::size_t count_line_ends(std::string_view gap) {
   std::size_t count = 0;
-  for (std::size_t i = 0; i < gap.size(); ++i)
+  for (std::size_t i = 0; i < gap.size(); ++i) {
     count += gap[i] == '\n' || (gap[i] == '\r' && gap.substr(i + 1, 1) != "\n");
+  }
   return count;
 }
 
@@ -72,8 +73,9 @@ bool is_infix_after(K sign, const Piece& before) {
 bool space_between(const Piece& before, const Piece& piece, const Piece* around) {
   if (no_space_after(before) || no_space_before(piece) || is_call(before, piece)) return false;
   const bool in_comprehension = around != nullptr && around->comprehension;
-  if (before.kind == K::brace_open || piece.kind == K::brace_close)
+  if (before.kind == K::brace_open || piece.kind == K::brace_close) {
     return !in_comprehension && !(before.kind == K::brace_open && piece.kind == K::brace_close);
+  }
   return piece.kind != K::colon || !in_comprehension;
 }
 
@@ -88,12 +90,13 @@ class PieceReader {
     separated_ = true;
     for (std::size_t at = 0; declaration[at].kind != K::end; ++at) {
       const auto& token = declaration[at];
-      if (separates(token))
+      if (separates(token)) {
         separated_ = true;
-      else if (token.kind == K::string_head)
+      } else if (token.kind == K::string_head) {
         at = read_string_head(declaration, at);
-      else if (token.kind != K::newline)
+      } else if (token.kind != K::newline) {
         read_token(token);
+      }
     }
   }
 

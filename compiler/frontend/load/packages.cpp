@@ -19,14 +19,17 @@ constexpr std::uint64_t max_package_file_bytes = 64u << 10;
 /// Returns why `document` is not a valid package manifest, or "" if it is valid.
 std::string validate_manifest(const json::Value& document) {
   if (document.object() == nullptr) return "expected an object: {\"name\": \"…\", \"version\": \"…\"}";
-  for (const auto& [name, value] : *document.object())
-    if (name != "name" && name != "version")
+  for (const auto& [name, value] : *document.object()) {
+    if (name != "name" && name != "version") {
       return fmt::format("unknown key `{}`; expected `name` and `version`", name);
+    }
+  }
   const auto name = document.text_at("name");
   if (name.empty()) return "missing `name`";
   if (is_root(name)) return fmt::format("the name `{}` is reserved", name);
-  if (const auto problem = validate_declared_name(name); !problem.empty())
+  if (const auto problem = validate_declared_name(name); !problem.empty()) {
     return fmt::format("invalid name `{}`: {}", name, problem);
+  }
   return document.text_at("version").empty() ? "missing `version`" : "";
 }
 
@@ -73,8 +76,9 @@ std::optional<Package> open_package(const std::string& root, Span use, const Fil
 }
 
 std::string enclosing_package(const std::string& path, const std::string& around, const FileSystem& files) {
-  for (auto at = path; at != around && !at.empty(); at = parent_of(at))
+  for (auto at = path; at != around && !at.empty(); at = parent_of(at)) {
     if (files.status(fmt::format("{}/{}", at, package_file)).kind == FileKind::regular) return at;
+  }
   return "";
 }
 

@@ -39,10 +39,12 @@ std::optional<Failure> check_inside(const FileSystem& files, const std::optional
                                     const std::string& root) {
   if (!path) return Failure{"the path must be relative to the source file"};
   if (const auto levels = levels_up(*path);
-      levels > 0 && files.status(path->substr(0, 3 * levels - 1)).kind != FileKind::directory)
+      levels > 0 && files.status(path->substr(0, 3 * levels - 1)).kind != FileKind::directory) {
     return Failure{"the path is outside the project and its git repository"};
-  if (std::ranges::any_of(split(*path, "/"), is_git_directory))
+  }
+  if (std::ranges::any_of(split(*path, "/"), is_git_directory)) {
     return Failure{"the path is in `.git`, which is not part of the project and may hold credentials"};
+  }
   if (root.empty() || is_within(*path, root)) return std::nullopt;
   return Failure{"the path is outside the package, so the digest in herd.lock would not cover it"};
 }
@@ -58,8 +60,9 @@ std::optional<std::string> collect_files(const FileSystem& files, const std::str
   const auto status = files.status(path);
   if (found.size() > max_input_files) return fmt::format("it contains more than {} files", max_input_files);
   if (status.kind == FileKind::regular) return found.push_back(path), std::nullopt;
-  if (status.kind == FileKind::symlink)
+  if (status.kind == FileKind::symlink) {
     return fmt::format("`{}` is a symbolic link, and links are not followed", path);
+  }
   if (status.kind == FileKind::missing) return fmt::format("`{}` does not exist", path);
   if (status.kind == FileKind::other) return fmt::format("`{}` is neither a file nor a directory", path);
   const auto names = files.list(path);

@@ -54,12 +54,14 @@ class Loader {
 
   void load_file(const std::string& path, Span use) {
     if (already_failed(path, use)) return;
-    if (std::any_of(open_.begin(), open_.end(), [&](const Open& o) { return o.path == path; }))
+    if (std::any_of(open_.begin(), open_.end(), [&](const Open& o) { return o.path == path; })) {
       return report_cycle(path, use);
+    }
     if (sources_.find(path)) return;
     // The user has named the entry file, so it is read even if git ignores it.
-    if (const auto problem = open_.empty() ? std::nullopt : check_committed(files_, path, unit_.root))
+    if (const auto problem = open_.empty() ? std::nullopt : check_committed(files_, path, unit_.root)) {
       return report_unreadable(path, use, problem->message);
+    }
     auto text = files_.read(path, syntax::max_file_bytes);
     if (!text) return report_unreadable(path, use, text.failure().message);
     if (++count_ > limits_.files) return report_too_many(path, use);
@@ -76,10 +78,11 @@ class Loader {
     for (const auto& item : file.items) {
       const auto* use = std::get_if<ast::Use>(&item.node);
       if (use == nullptr) continue;
-      if (use->path.constant() == nullptr)
+      if (use->path.constant() == nullptr) {
         sink_.report(catalog::cannot_use, use->path_span, "\\( )", "the path cannot contain interpolations");
-      else
+      } else {
         uses.push_back({*use->path.constant(), use->path_span, use->alias});
+      }
     }
     return uses;
   }
@@ -94,8 +97,9 @@ class Loader {
       return;
     }
     if (use.alias) return load_package(*path, use);
-    if (const auto package = enclosing_package(*path, unit_.root, files_); !package.empty())
+    if (const auto package = enclosing_package(*path, unit_.root, files_); !package.empty()) {
       return report_package(*path, package, span);
+    }
     const auto status = files_.status(*path);
     if (status.kind != FileKind::directory) return load_file(*path, span);
     if (!already_failed(*path, span)) load_directory(*path, span);
@@ -114,9 +118,10 @@ class Loader {
       return;
     }
     const auto root = join_path(unit_.root, "vendor/" + use.alias->text);
-    if (unit_.root.empty())
+    if (unit_.root.empty()) {
       git_packages_.try_emplace(root,
                                 GitPackage{use.path.substr(0, mark), use.path.substr(mark + 5), use.span});
+    }
     if (files_.status(root).kind != FileKind::missing) return load_package(root, use);
     sink_
         .report(catalog::cannot_use, use.span, use.path,
@@ -185,20 +190,22 @@ class Loader {
   void report_unreadable(const std::string& path, Span use, const std::string& reason) {
     const auto again = fmt::format("cannot read `{}`: ", path);
     missing_files_ = true;
-    if (use.known())
+    if (use.known()) {
       failed_[path] = &sink_
                            .report(catalog::cannot_use, use, path,
                                    reason.starts_with(again) ? reason.substr(again.size()) : reason)
                            .with_hint(suggest_file(files_, path));
-    else
+    } else {
       sink_.report(catalog::cannot_read, use, reason);
+    }
   }
 
   void report_cycle(const std::string& path, Span use) {
     auto& diagnostic = sink_.report(catalog::use_cycle, use).with_fix(diagnostics::removal_fix(use));
     auto at = std::find_if(open_.begin(), open_.end(), [&](const Open& o) { return o.path == path; });
-    for (++at; at != open_.end(); ++at)
+    for (++at; at != open_.end(); ++at) {
       diagnostic.with_note(at->use, fmt::format("`{}` is used here", at->path));
+    }
     diagnostic.with_note(use, fmt::format("`{}` is used again here", path));
     diagnostic.with_hint("remove one of these `use` lines; all files of a project share one namespace");
   }
@@ -221,9 +228,11 @@ class Loader {
 
 std::string defaults_text(const schema::BlockTypeInfo& block_type) {
   std::string text = fmt::format("{} defaults {{\n", block_type.name);
-  for (const auto id : block_type.fields)
-    if (const auto& field = schema::info(id); !field.fallback.empty())
+  for (const auto id : block_type.fields) {
+    if (const auto& field = schema::info(id); !field.fallback.empty()) {
       text += fmt::format("  {} = {}\n", field.name, field.fallback);
+    }
+  }
   return text + "}\n";
 }
 
@@ -315,8 +324,9 @@ std::string dump(const Program& program, const SourceMap& sources) {
     text += fmt::format("package {} {} {}\n", root, package.name, package.digest);
     for (const auto& file : package.files) text += dump_file(file, sources);
   }
-  for (const auto& [module, files] : program.standard)
+  for (const auto& [module, files] : program.standard) {
     for (const auto& file : files) text += dump_file(file, sources);
+  }
   return text;
 }
 

@@ -29,15 +29,16 @@ void load_templates(const ast::File& file, const FileSystem& files, const std::s
   for (const auto& included : file.templates) {
     const auto& [written, span] = included->path;
     const auto path = resolve_relative_path(caller.substr(prefix.size()), written);
-    if (const auto problem = check_inside(files, path, root))
+    if (const auto problem = check_inside(files, path, root)) {
       sink.report(catalog::missing_input, span, written, problem->message);
-    else if (const auto id = read_template(files, prefix, *path, root, sources))
+    } else if (const auto id = read_template(files, prefix, *path, root, sources)) {
       included->text = syntax::parse_template(sources, *id, sink, limits);
-    else
+    } else {
       sink.report(catalog::missing_input, span, written, id.failure().message)
           .with_hint(files.status(*path).kind == FileKind::regular
                          ? "a template must be a committed text file; pass a secret in `secrets` or `env`"
                          : suggest_file(files, *path));
+    }
   }
 }
 

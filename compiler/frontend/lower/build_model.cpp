@@ -33,14 +33,16 @@ constexpr std::size_t max_name_length = 200;  // The name becomes a file name, w
 /// Appends the input files that have been read since the last call.
 void add_input_files(Evaluator& ev, Model& model) {
   const auto& files = ev.files().all();
-  for (auto i = static_cast<std::uint32_t>(model.files.size()); i < files.size(); ++i)
+  for (auto i = static_cast<std::uint32_t>(model.files.size()); i < files.size(); ++i) {
     model.files.push(files[model::InputFileId{i}]);
+  }
 }
 
 /// Marks library declarations as unused unless the project depends on them, and removes their edges.
 void mark_used_declarations(Model& model) {
-  for (auto& declaration : model.declarations)
+  for (auto& declaration : model.declarations) {
     declaration.in_use = !declaration.library || declaration.owner.valid();
+  }
   mark_reachable(model, [](DeclId) { return true; });
   std::erase_if(model.edges, [&](const model::Edge& edge) { return !model[edge.from].in_use; });
 }
@@ -57,17 +59,20 @@ model::AppView owning_app(const Model& model, const Declaration& declaration) {
 /// parts are valid.
 void check_emitted_name(Evaluator& ev, const Model& model, DeclId id) {
   const auto& declaration = model[id];
-  if (!validate_block_name(declaration.kind, ev.instance(id).decl->name.text).empty())
+  if (!validate_block_name(declaration.kind, ev.instance(id).decl->name.text).empty()) {
     return;  // reported by name resolution
+  }
   const auto app = model::as<model::AppView>(declaration);
   const auto name = app.group().is_set() ? emitted_name(ev, id) : declaration.name;  // without the group
   auto problem = app || owning_app(model, declaration) ? validate_string_type(schema::Scalar::app_name, name)
                                                        : validate_block_name(declaration.kind, name);
-  if (problem.empty() && declaration.name.size() > max_name_length)
+  if (problem.empty() && declaration.name.size() > max_name_length) {
     problem = fmt::format("together with its group, it is longer than {} characters", max_name_length);
-  if (!problem.empty())
+  }
+  if (!problem.empty()) {
     ev.sink().report(catalog::bad_name, declaration.span, name,
                      with_article(schema::info(declaration.kind).name), problem);
+  }
 }
 
 /// Returns the kind whose namespace `kind` shares: jobs and servers run as services, and agents are machines.
@@ -103,8 +108,9 @@ void check_emitted_names(Evaluator& ev, const Model& model) {
     check_emitted_name(ev, model, id);
     auto& names = scopes[{ev.instances().cluster_of(id), namespace_of(declaration.kind),
                           owning_app(model, declaration).group().value_or("")}];
-    if (const auto [earlier, is_new] = names.emplace(declaration.name, id); !is_new)
+    if (const auto [earlier, is_new] = names.emplace(declaration.name, id); !is_new) {
       report_name_collision(declaration, model[earlier->second], ev.sink());
+    }
   }
 }
 

@@ -66,18 +66,22 @@ bool check_host_table(const Value& value, BlockType owner, const schema::Field& 
 bool check_varying(const Value& value, BlockType owner, const schema::Field& field, DiagnosticSink& sink) {
   if (value.get<model::PerHost>() != nullptr) return check_host_table(value, owner, field, sink);
   bool ok = true;
-  if (const auto* list = value.get<model::List>())
+  if (const auto* list = value.get<model::List>()) {
     for (const auto& item : *list) ok &= check_varying(item, owner, field, sink);
-  if (const auto* map = value.get<model::Map>())
+  }
+  if (const auto* map = value.get<model::Map>()) {
     for (const auto& [key, item] : *map) ok &= check_varying(item, owner, field, sink);
-  if (const auto* record = value.get<model::Record>())
+  }
+  if (const auto* record = value.get<model::Record>()) {
     for (const auto& [id, item] : record->fields) {
       // A host port that was copied from `listen` would repeat its error.
       const auto* listen =
           id == schema::field::port::host_port ? record->find(schema::field::port::listen) : nullptr;
-      if (listen == nullptr || listen->span != item.span)
+      if (listen == nullptr || listen->span != item.span) {
         ok &= check_varying(item, record->shape, schema::info(id), sink);
+      }
     }
+  }
   return ok;
 }
 
@@ -89,8 +93,9 @@ void add_host_readings(const Instance& instance, schema::FieldId field, Declarat
        thunk != instance.thunks.end() && thunk->first.subject == first.subject; ++thunk) {
     const auto& key = thunk->first.entry;
     if (thunk->second.dependencies.varies) entries.emplace(key, Span{});
-    for (const auto& read : thunk->second.dependencies.reads)
+    for (const auto& read : thunk->second.dependencies.reads) {
       if (!read.target.valid() && !key.empty() && !entries[key].known()) entries[key] = read.span;
+    }
   }
   if (entries.size() > 1) entries.erase("");  // The whole field varies only because its entries do.
   for (const auto& [key, span] : entries) declaration.host_readings.push_back({field, key, span});
@@ -104,8 +109,9 @@ using MissingFields = std::map<DeclId, FieldIds>;
 /// Returns the project's own components that `instance` is made from, base first.
 std::vector<const BlockDecl*> project_components(const Instance& instance) {
   std::vector<const BlockDecl*> components;
-  for (const auto& layer : instance.layers)
+  for (const auto& layer : instance.layers) {
     if (layer.decl->is_component() && !layer.decl->module->is_library()) components.push_back(layer.decl);
+  }
   return components;
 }
 
@@ -114,11 +120,13 @@ std::vector<const BlockDecl*> project_components(const Instance& instance) {
 void report_missing_fields(Evaluator& ev, const MissingFields& missing) {
   if (missing.empty()) return;
   std::map<const BlockDecl*, std::size_t> instance_counts;
-  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
+  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index) {
     for (const auto* component : project_components(ev.instance(id))) ++instance_counts[component];
+  }
   std::map<std::pair<const BlockDecl*, FieldIds>, std::size_t> missing_counts;
-  for (const auto& [id, fields] : missing)
+  for (const auto& [id, fields] : missing) {
     for (const auto* component : project_components(ev.instance(id))) ++missing_counts[{component, fields}];
+  }
 
   std::set<std::pair<const BlockDecl*, FieldIds>> reported;
   for (const auto& entry : missing) {
@@ -135,12 +143,14 @@ void report_missing_fields(Evaluator& ev, const MissingFields& missing) {
         catalog::missing_field, (component != nullptr ? component : instance.decl)->name.span,
         component != nullptr ? fmt::format("component `{}`", component->name.text) : instance.title(),
         field_list(fields));
-    if (component != nullptr)
+    if (component != nullptr) {
       diagnostic.with_label(fmt::format("also missing in {} of its {} instances",
                                         missing_counts[{component, fields}], instance_counts[component]));
-    for (const auto field : fields)
+    }
+    for (const auto field : fields) {
       diagnostic.with_hint(
           fmt::format("add `{} = …`: {}", schema::info(field).name, schema::info(field).doc));
+    }
   }
 }
 
@@ -154,9 +164,11 @@ class DeclarationBuilder {
     set_identity();
     const auto mark = ev_.sink().mark();
     const auto assigned = assigned_fields(ev_, id_);
-    for (const auto field : schema::info(result_.kind).fields)
-      if (schema::info(field).is(schema::required) || std::ranges::binary_search(assigned, field))
+    for (const auto field : schema::info(result_.kind).fields) {
+      if (schema::info(field).is(schema::required) || std::ranges::binary_search(assigned, field)) {
         result_.valid &= add_field(schema::info(field));
+      }
+    }
     qualify_name_with_group();
     if (ev_.provenance().enabled()) derive_from_removals();
     if (!result_.valid) ev_.sink().mark_skipped(result_.span);
@@ -180,8 +192,9 @@ class DeclarationBuilder {
     result_.library = instance_.decl->module->is_library();
     result_.valid = !instance_.is_broken();
     for (const auto& layer : instance_.layers) {
-      if (layer.decl->is_component() && layer.decl != instance_.decl)
+      if (layer.decl->is_component() && layer.decl != instance_.decl) {
         result_.made_from.push_back(layer.decl->body->span);
+      }
       result_.valid &= layer.decl->broken_parts.empty();
     }
   }
@@ -193,14 +206,17 @@ class DeclarationBuilder {
     if (!value) return is_retired_group(ev_, id_);  // It has no host to evaluate the field for.
     if (value->is_none()) return !field.is(schema::required) || check_absent_field(field.id);
     if (!check_varying(*value, result_.kind, field, ev_.sink()) || !check_records_complete(*value) ||
-        !lower_secret_strings(*value, field.id, result_, ev_.sink()))
+        !lower_secret_strings(*value, field.id, result_, ev_.sink())) {
       return false;
+    }
     ev_.provenance().derive_from_keys(*value);
     // Capacity errors should point at the argument that the user can change, not into the component.
     if (value->get<model::Bytes>() != nullptr || value->get<Decimal>() != nullptr ||
-        value->get<std::int64_t>() != nullptr)
-      if (const auto argument = argument_span(ev_, id_, field.id, value->span); argument.known())
+        value->get<std::int64_t>() != nullptr) {
+      if (const auto argument = argument_span(ev_, id_, field.id, value->span); argument.known()) {
         value->span = argument;
+      }
+    }
     result_.fields.push_back({field.id, std::move(*value), has_default_value(ev_, id_, field.id)});
     return true;
   }
@@ -208,8 +224,9 @@ class DeclarationBuilder {
   /// Returns whether a required field may be absent, and records it as missing otherwise.
   bool check_absent_field(schema::FieldId field) {
     const auto has_address = [&](HostId host) { return !ev_.hosts()[host].address.empty(); };
-    if (field == schema::field::machines::address && std::ranges::all_of(hosts_of(ev_, id_), has_address))
+    if (field == schema::field::machines::address && std::ranges::all_of(hosts_of(ev_, id_), has_address)) {
       return true;
+    }
     // After another error, the field may be in the dropped code, or the tag in the invalid repository.
     const bool maybe_written = instance_.is_broken() || ev_.symbols().program->broken ||
                                (field == schema::field::base::tag && !model::BaseView(result_).repository());
@@ -220,20 +237,25 @@ class DeclarationBuilder {
   /// Checks that each record in `value` has its required fields, now that all layers are merged.
   bool check_records_complete(const Value& value) {
     bool ok = true;
-    if (const auto* list = value.get<model::List>())
+    if (const auto* list = value.get<model::List>()) {
       for (const auto& item : *list) ok &= check_records_complete(item);
-    if (const auto* map = value.get<model::Map>())
+    }
+    if (const auto* map = value.get<model::Map>()) {
       for (const auto& [key, item] : *map) ok &= check_records_complete(item);
+    }
     const auto* record = value.get<model::Record>();
     if (record == nullptr) return ok;
     for (const auto& [field, member] : record->fields) ok &= check_records_complete(member);
     FieldIds missing;
-    for (const auto field : schema::info(record->shape).fields)
-      if (schema::info(field).is(schema::required) && record->find(field) == nullptr)
+    for (const auto field : schema::info(record->shape).fields) {
+      if (schema::info(field).is(schema::required) && record->find(field) == nullptr) {
         missing.push_back(field);
-    if (!missing.empty() && !is_in_broken_sub_block(value.span))  // The field may be misspelled there.
+      }
+    }
+    if (!missing.empty() && !is_in_broken_sub_block(value.span)) {  // The field may be misspelled there.
       ev_.sink().report(catalog::missing_field, value.span,
                         fmt::format("this {}", schema::info(record->shape).name), field_list(missing));
+    }
     return ok && missing.empty();
   }
 
@@ -253,10 +275,13 @@ class DeclarationBuilder {
 
   /// Derives what remains of a field, even its default, from each `remove` that affected it.
   void derive_from_removals() {
-    for (const auto& removed : removed_fields(instance_))
-      for (auto& field : result_.fields)
-        if (field.field == removed.field)
+    for (const auto& removed : removed_fields(instance_)) {
+      for (auto& field : result_.fields) {
+        if (field.field == removed.field) {
           field.value.span = ev_.provenance().derive(field.value.span, {removed.span});
+        }
+      }
+    }
   }
 
   void add_outputs() {
@@ -280,18 +305,22 @@ IdVector<DeclId, Declaration> lower_declarations(Evaluator& ev) {
   IdVector<DeclId, Declaration> declarations;
   MissingFields missing;
   declarations.reserve(ev.instances().declared_count());
-  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index)
+  for (DeclId id{0}; id.index < ev.instances().declared_count(); ++id.index) {
     declarations.push(DeclarationBuilder(ev, id, missing).build());
+  }
   report_missing_fields(ev, missing);
   return declarations;
 }
 
 std::vector<model::RemovedField> removed_fields(const Instance& instance) {
   std::vector<model::RemovedField> removed;
-  for (const auto& layer : instance.layers)
-    for (const auto& removal : layer.decl->removals)
-      if (const auto field = schema::find_field(instance.kind(), removal.target.field))
+  for (const auto& layer : instance.layers) {
+    for (const auto& removal : layer.decl->removals) {
+      if (const auto field = schema::find_field(instance.kind(), removal.target.field)) {
         removed.push_back({instance.path, *field, removal.target.entry, removal.written->target.span});
+      }
+    }
+  }
   return removed;
 }
 

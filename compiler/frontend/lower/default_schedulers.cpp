@@ -52,20 +52,23 @@ bool validate_schedulers(Evaluator& ev, const model::Model& model, model::AppVie
     ev.sink().report(catalog::invalid_scheduler, span, app->path, problem).with_hint(hint);
     return false;
   };
-  if (app.on().empty())
+  if (app.on().empty()) {
     return report(app.on().span(), "the list is empty", "name a scheduler, or remove `on`");
+  }
   std::map<std::string_view, DeclId> by_engine;
   for (const auto entry : app.on()) {
     const auto engine = model::engine_of(model[*entry]);
     if (!model[*entry].valid && engine.empty()) return false;
-    if (engine.empty())
+    if (engine.empty()) {
       return report(entry.span(), fmt::format("`{}` is not a scheduler", model[*entry].path),
                     "name a `kubernetes` block, or a service whose `provides` is \"marathon\" or \"nomad\"");
-    if (const auto [other, is_new] = by_engine.emplace(engine, *entry); !is_new)
+    }
+    if (const auto [other, is_new] = by_engine.emplace(engine, *entry); !is_new) {
       return report(
           entry.span(),
           fmt::format("`{}` and `{}` are the same engine", model[other->second].path, model[*entry].path),
           "declare one app for each of them, such as from a shared component");
+    }
   }
   return true;
 }
@@ -74,8 +77,9 @@ bool validate_schedulers(Evaluator& ev, const model::Model& model, model::AppVie
 void add_engine_origins(Evaluator& ev, const model::Model& model, model::Declaration& declaration,
                         schema::FieldId field) {
   auto& span = std::ranges::find(declaration.fields, field, &model::FieldValue::field)->value.span;
-  for (const auto id : model::schedulers_of(declaration))
+  for (const auto id : model::schedulers_of(declaration)) {
     span = ev.provenance().derive(span, {model::as<model::Workload>(model[id]).provides().span()});
+  }
 }
 
 }  // namespace

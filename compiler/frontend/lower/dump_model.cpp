@@ -66,8 +66,9 @@ std::string dump_value(const Model& model, const Value& value) {
 
 /// Formats a field's value. The ports of an app are listed in their written order, which is significant.
 std::string dump_field(const Model& model, schema::BlockType kind, const model::FieldValue& field) {
-  if (kind != schema::BlockType::app || field.field != schema::field::app::ports)
+  if (kind != schema::BlockType::app || field.field != schema::field::app::ports) {
     return dump_value(model, field.value);
+  }
   return dump_elements('{', '}', model::in_written_order(*field.value.get<model::Map>()),
                        [&](const auto* port) {
                          return fmt::format("{} = {}", quote(port->first), dump_value(model, port->second));
@@ -77,11 +78,13 @@ std::string dump_field(const Model& model, schema::BlockType kind, const model::
 std::string dump_declaration(const Model& model, const model::Declaration& declaration) {
   std::string text = fmt::format("{} {}", schema::info(declaration.kind).name, declaration.name);
   text += declaration.path == declaration.name ? "\n" : fmt::format(" # {}\n", declaration.path);
-  for (const auto& entry : declaration.fields)
+  for (const auto& entry : declaration.fields) {
     text += fmt::format("  {} = {}{}\n", schema::info(entry.field).name,
                         dump_field(model, declaration.kind, entry), entry.is_default ? " # default" : "");
-  for (const auto& [name, value] : declaration.outputs)
+  }
+  for (const auto& [name, value] : declaration.outputs) {
     text += fmt::format("  output {} = {}\n", name, dump_value(model, value));
+  }
   return text;
 }
 
@@ -89,10 +92,11 @@ std::string dump_hosts(const Model& model) {
   std::map<std::string, const model::Host*, NaturalLess> sorted;
   for (const auto& host : model.hosts) sorted[host.name] = &host;
   std::string text;
-  for (const auto& [name, host] : sorted)
+  for (const auto& [name, host] : sorted) {
     text +=
         fmt::format("host {} {}{}{}\n", name, host->address, host->rack.empty() ? "" : " rack " + host->rack,
                     host->mac.empty() ? "" : " mac " + host->mac);
+  }
   return text;
 }
 
@@ -100,15 +104,19 @@ std::string dump_hosts(const Model& model) {
 
 std::string dump(const Model& model) {
   std::string text;
-  for (const auto& shape : schema::all_block_types())
+  for (const auto& shape : schema::all_block_types()) {
     for (const auto id : model.of_kind(shape.shape)) text += dump_declaration(model, model[id]);
+  }
   text += dump_hosts(model);
-  for (const auto& [service, numbers] : model.ordinals)
-    for (const auto& [host, number] : numbers)
+  for (const auto& [service, numbers] : model.ordinals) {
+    for (const auto& [host, number] : numbers) {
       text += fmt::format("ordinal {} {} {}\n", service, host, number);
-  for (const auto& edge : model.edges)
+    }
+  }
+  for (const auto& edge : model.edges) {
     text +=
         fmt::format("edge {} {} {}\n", model[edge.from].path, model::to_text(edge.kind), model[edge.to].path);
+  }
   return text;
 }
 

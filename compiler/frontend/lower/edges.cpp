@@ -22,10 +22,13 @@ using schema::BlockType;
 /// Calls `visit(field, read)` for each read of a declaration by a field of `instance`, in schema order.
 template <class Visit>
 void for_each_field_read(const Instance& instance, const Visit& visit) {
-  for (const auto& [key, thunk] : instance.thunks)
-    if (const auto* field = std::get_if<schema::FieldId>(&key.subject))
-      for (const auto& read : thunk.dependencies.reads)
+  for (const auto& [key, thunk] : instance.thunks) {
+    if (const auto* field = std::get_if<schema::FieldId>(&key.subject)) {
+      for (const auto& read : thunk.dependencies.reads) {
         if (read.target.valid()) visit(*field, read);
+      }
+    }
+  }
 }
 
 bool is_links(schema::FieldId field) {
@@ -55,10 +58,12 @@ class EdgeBuilder {
     for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_field_edges(id);
     add_dockerfile_edges();
     add_indirect_start_edges();
-    for (auto& edge : model_.edges)
+    for (auto& edge : model_.edges) {
       if (edge.kind == EdgeKind::starts &&
-          ev_.instances().cluster_of(edge.from) != ev_.instances().cluster_of(edge.to))
+          ev_.instances().cluster_of(edge.from) != ev_.instances().cluster_of(edge.to)) {
         edge.kind = EdgeKind::reads;
+      }
+    }
   }
 
  private:
@@ -78,8 +83,9 @@ class EdgeBuilder {
     };
     const auto job = model::as<model::JobView>(model_[id]);
     for (const auto entry : job.before()) add_wait(*entry, id, entry.span());
-    for (const auto entry : job ? job.after() : model::as<model::ServiceView>(model_[id]).after())
+    for (const auto entry : job ? job.after() : model::as<model::ServiceView>(model_[id]).after()) {
       if (model_[*entry].kind == BlockType::job) add_wait(id, *entry, entry.span());
+    }
   }
 
   void add_field_edges(DeclId from) {
@@ -95,8 +101,9 @@ class EdgeBuilder {
       if (!kind || (read.target == from && !in_after && kind != EdgeKind::builds)) return;
       const bool uses_name = (read.uses_name && configures_process(field)) || is_links(field);
       add({from, read.target, *kind, read.span, {}, in_after, uses_name ? read.span : Span{}});
-      if (!read.unordered && model_[read.target].kind == BlockType::service)
+      if (!read.unordered && model_[read.target].kind == BlockType::service) {
         service_reads_.emplace(from, Read{read.target, false, read.span, uses_name});
+      }
     });
   }
 
@@ -127,10 +134,13 @@ class EdgeBuilder {
       images[declaration.path] = id;  // A path takes precedence over an emitted name.
       if (!declaration.library) images.emplace(declaration.name, id);
     }
-    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index)
-      if (const auto context = model::as<model::ImageView>(model_[id]).dockerfile())
-        for (const auto file : context->files)
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
+      if (const auto context = model::as<model::ImageView>(model_[id]).dockerfile()) {
+        for (const auto file : context->files) {
           if (model_.files[file].path == context->path) add_image_references(id, model_.files[file], images);
+        }
+      }
+    }
   }
 
   void add_image_references(DeclId image, const model::InputFile& file,
@@ -144,8 +154,9 @@ class EdgeBuilder {
       const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
                       static_cast<std::uint32_t>(reference.range.end)};
       add({image, target->second, EdgeKind::builds, span});
-      if (!chain.empty() && span.begin >= chain.front().range.begin && span.end <= chain.front().range.end)
+      if (!chain.empty() && span.begin >= chain.front().range.begin && span.end <= chain.front().range.end) {
         model_.dockerfile_bases[image] = target->second;
+      }
     }
   }
 
@@ -153,11 +164,14 @@ class EdgeBuilder {
   void add_indirect_start_edges() {
     if (service_reads_.empty()) return;
     std::multimap<DeclId, DeclId> uses;
-    for (const auto& edge : model_.edges)
+    for (const auto& edge : model_.edges) {
       if (edge.kind == EdgeKind::builds || edge.kind == EdgeKind::mounts) uses.emplace(edge.from, edge.to);
-    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index)
-      if (runs_on_hosts(model_[id]))
+    }
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
+      if (runs_on_hosts(model_[id])) {
         for (const auto& [path, used] : transitive_uses(id, uses)) add_start_edges(id, used);
+      }
+    }
   }
 
   /// The result is keyed by path, so that the edges do not depend on the order of declarations.
@@ -168,8 +182,9 @@ class EdgeBuilder {
     while (!pending.empty()) {
       const auto id = pending.back();
       pending.pop_back();
-      for (auto [use, end] = uses.equal_range(id); use != end; ++use)
+      for (auto [use, end] = uses.equal_range(id); use != end; ++use) {
         if (used.emplace(model_[use->second].path, use->second).second) pending.push_back(use->second);
+      }
     }
     return used;
   }
@@ -177,12 +192,15 @@ class EdgeBuilder {
   void add_start_edges(DeclId service, DeclId used) {
     if (ev_.budget().is_exhausted()) return;
     const auto before = model_.edges.size();
-    for (auto [read, end] = service_reads_.equal_range(used); read != end; ++read)
-      if (read->second.target != service)
+    for (auto [read, end] = service_reads_.equal_range(used); read != end; ++read) {
+      if (read->second.target != service) {
         add({service, read->second.target, EdgeKind::starts, read->second.span, used, false,
              read->second.uses_name ? read->second.span : Span{}});
-    if (!model_[service].library)
+      }
+    }
+    if (!model_[service].library) {
       ev_.budget().spend_edges(model_.edges.size() - before, model_[service].span);
+    }
   }
 
   Evaluator& ev_;
@@ -202,8 +220,9 @@ void add_edges(Evaluator& ev, Model& model) {
 std::size_t count_dependencies(const Evaluator& ev, DeclId id) {
   std::set<DeclId> targets;
   for_each_field_read(ev.instance(id), [&](schema::FieldId, const Read& read) {
-    if (read.target != id && ev.instance(read.target).kind() != BlockType::cluster)
+    if (read.target != id && ev.instance(read.target).kind() != BlockType::cluster) {
       targets.insert(read.target);
+    }
   });
   return targets.size();
 }
@@ -212,18 +231,20 @@ void mark_reachable(Model& model, const std::function<bool(DeclId)>& follow) {
   std::multimap<DeclId, DeclId> unused_edges;
   std::vector<DeclId> pending;
   for (const auto& edge : model.edges) {
-    if (model[edge.from].in_use)
+    if (model[edge.from].in_use) {
       pending.push_back(edge.to);
-    else
+    } else {
       unused_edges.emplace(edge.from, edge.to);
+    }
   }
   while (!pending.empty()) {
     const auto id = pending.back();
     pending.pop_back();
     if (model[id].in_use || !follow(id)) continue;
     model.declarations[id].in_use = true;
-    for (auto [edge, end] = unused_edges.equal_range(id); edge != end; ++edge)
+    for (auto [edge, end] = unused_edges.equal_range(id); edge != end; ++edge) {
       pending.push_back(edge->second);
+    }
   }
 }
 

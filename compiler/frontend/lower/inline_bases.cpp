@@ -17,8 +17,9 @@ class InlineBases {
   explicit InlineBases(model::Model& model) : model_(model) {}
 
   void run() && {
-    for (DeclId user{0}; user.index < model_.declarations.size(); ++user.index)
+    for (DeclId user{0}; user.index < model_.declarations.size(); ++user.index) {
       for (auto& field : model_.declarations[user].fields) replace(field.value, field.field, user);
+    }
     if (bases_.empty()) return;
     for (auto& base : bases_) model_.declarations.push(std::move(base));
     model::sort_edges(model_);
@@ -57,8 +58,9 @@ class InlineBases {
       const auto is_same = [&](const model::Edge& e) {
         return e.from == user && e.to == base && e.kind == kind;
       };
-      if (model_.edges.empty() || !is_same(model_.edges.back()))
+      if (model_.edges.empty() || !is_same(model_.edges.back())) {
         model_.edges.push_back({user, base, kind, span});
+      }
     }
     return base;
   }

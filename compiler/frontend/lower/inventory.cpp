@@ -60,9 +60,11 @@ Value with_entries(Evaluator& ev, const Value* flag, const model::Map& added) {
   for (const auto& [name, value] : added) span = ev.provenance().derive(span, {value.span});
   if (const auto written = view.as_string()) {
     auto text = *written;
-    for (const auto& [name, value] : added)
-      if ((";" + *written).find(";" + name + ":") == std::string::npos)
+    for (const auto& [name, value] : added) {
+      if ((";" + *written).find(";" + name + ":") == std::string::npos) {
         text += ";" + name + ":" + model::AnyView(value).text().value_or("");
+      }
+    }
     return text == *written ? *flag : Value{text, span};
   }
   if (view && !view.as_map()) return *flag;  // The Mesos backend reports the type.
@@ -79,8 +81,9 @@ Value with_entries(Evaluator& ev, const Value* flag, const model::Map& added) {
 void add_attribute_flag(Evaluator& ev, Model& model, DeclId id, const std::vector<HostId>& hosts) {
   auto& pool = model.declarations[id];
   if (!model::SlavesView(pool).attributes() &&
-      std::ranges::all_of(hosts, [&](HostId host) { return model.hosts[host].rack.empty(); }))
+      std::ranges::all_of(hosts, [&](HostId host) { return model.hosts[host].rack.empty(); })) {
     return;
+  }
   const auto flags = model::SlavesView(pool).flags();
   const auto span = flags.span().known() ? flags.span() : model::host_list(pool).span();
   const auto attributes_of = [&](HostId host) {
@@ -88,16 +91,18 @@ void add_attribute_flag(Evaluator& ev, Model& model, DeclId id, const std::vecto
                         model::host_attributes(model, model::SlavesView(pool), host));
   };
   const auto with_attributes = [&](model::Map all, Value attributes) {
-    if (const auto written = all.find("attributes"); written != all.end())
+    if (const auto written = all.find("attributes"); written != all.end()) {
       attributes.key = written->second.key;
+    }
     if (!attributes.is_none()) all["attributes"] = std::move(attributes);
     return make_shared_value(std::move(all), span);
   };
   model::PerHost table;
-  for (const auto host : hosts)
+  for (const auto host : hosts) {
     table.values.emplace_back(host, flags.varies()
                                         ? with_attributes(flags.at(host).items(), attributes_of(host))
                                         : attributes_of(host));
+  }
   auto value = make_shared_value(std::move(table), span);
   if (!flags.varies()) value = with_attributes(flags.uniform().items(), std::move(value));
   set_field(pool, schema::field::slaves::flags, std::move(value));
@@ -114,26 +119,32 @@ void add_hosts(Evaluator& ev, Model& model) {
          {std::pair{"address", &model::Host::address}, {"public_address", &model::Host::public_address}}) {
       if (failed.contains(host.machines) && !host.fields.contains(field)) continue;
       (host.*member).clear();  // It may be a DNS name.
-      if (const auto address = host_address(ev, id, field))
+      if (const auto address = host_address(ev, id, field)) {
         fill(ev, host, member, &*address);
-      else if (ev.sink().find(catalog::unresolved_host.code) == nullptr)  // `herdc lock` needs all names
+      } else if (ev.sink().find(catalog::unresolved_host.code) == nullptr) {  // `herdc lock` needs all names
         failed.insert(host.machines);
+      }
     }
-    if (host.is_retired)
-      for (const auto* field : {"ssh", "connection"})
-        if (schema::find_field(model[host.machines].kind, field))
+    if (host.is_retired) {
+      for (const auto* field : {"ssh", "connection"}) {
+        if (schema::find_field(model[host.machines].kind, field)) {
           host.fields[field] = host_field(ev, id, field).value_or(Value{});
+        }
+      }
+    }
     const auto& group = model[host.machines];
-    if (const auto* mac = group.find(*schema::find_field(group.kind, "mac")))
+    if (const auto* mac = group.find(*schema::find_field(group.kind, "mac"))) {
       fill(ev, host, &model::Host::mac, model::AnyView(mac).at(id).raw());
+    }
     host.mac = to_lower(host.mac);
   }
   for (DeclId id{0}; id.index < model.declarations.size(); ++id.index) {
     if (!schema::defines_hosts(model[id].kind) || !model[id].valid) continue;
     const auto hosts = model.hosts_of(id);
     for (const auto field : schema::info(model[id].kind).fields) override_field(model, id, hosts, field);
-    if (!hosts.empty() && model::engine_with(model, model[id], &schema::EngineTraits::uses_mesos))
+    if (!hosts.empty() && model::engine_with(model, model[id], &schema::EngineTraits::uses_mesos)) {
       add_attribute_flag(ev, model, id, hosts);
+    }
   }
 }
 

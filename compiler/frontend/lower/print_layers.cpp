@@ -56,11 +56,15 @@ std::string parse_entry(std::string_view rest) {
 std::vector<std::string> value_names(const Instance& instance) {
   std::vector<std::string> names;
   for (const auto& layer : instance.layers) {
-    for (const auto& [name, entry] : layer.decl->names)
+    for (const auto& [name, entry] : layer.decl->names) {
       if (is_value_symbol(entry)) names.push_back(name);
-    for (const auto& item : layer.decl->body->items)
-      if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
+    }
+    for (const auto& item : layer.decl->body->items) {
+      if (const auto* binding = std::get_if<ast::Binding>(&item.node);
+          binding != nullptr && binding->output) {
         names.push_back(binding->name.text);
+      }
+    }
   }
   return names;
 }
@@ -80,12 +84,15 @@ Result<LayerQuery> parse_member(const Evaluator& ev, DeclId id, std::string_view
 
 Failure unknown_declaration(const Evaluator& ev, const Model& model, std::string_view query) {
   std::vector<std::string> names;
-  for (const auto& declaration : model.declarations)
+  for (const auto& declaration : model.declarations) {
     if (!declaration.library) names.push_back(declaration.path);
-  for (const auto& [name, entry] : ev.symbols().project->names)
+  }
+  for (const auto& [name, entry] : ev.symbols().project->names) {
     if (is_value_symbol(entry)) names.push_back(name);
-  if (std::ranges::count(names, query) > 0)
+  }
+  if (std::ranges::count(names, query) > 0) {
     return {fmt::format("`{0}` is a block; select a field with `{0}.FIELD`", query)};
+  }
   const auto block = query.substr(0, query.rfind('.'));
   return {
       fmt::format("unknown declaration `{}`; {}", block, suggest(block, names, "the declarations are").text)};
@@ -93,8 +100,9 @@ Failure unknown_declaration(const Evaluator& ev, const Model& model, std::string
 
 Result<std::vector<LayerQuery>> parse_query(const Evaluator& ev, const Model& model, std::string_view query) {
   const auto& top_level = ev.symbols().project->names;
-  if (const auto found = top_level.find(query); found != top_level.end() && is_value_symbol(found->second))
+  if (const auto found = top_level.find(query); found != top_level.end() && is_value_symbol(found->second)) {
     return std::vector<LayerQuery>{{{}, std::string(query)}};
+  }
   for (const auto key : {&model::Declaration::path, &model::Declaration::name}) {
     std::vector<LayerQuery> queries;
     for (const auto id : match_declarations(query, model, key)) {
@@ -112,8 +120,9 @@ Result<std::vector<LayerQuery>> parse_query(const Evaluator& ev, const Model& mo
 std::string shorten_source(std::string_view source) {
   constexpr std::size_t max_characters = 48;
   std::string line;
-  for (const auto& word : split(replace_all(replace_all(source, "\n", " "), "\r", " "), " "))
+  for (const auto& word : split(replace_all(replace_all(source, "\n", " "), "\r", " "), " ")) {
     if (!word.empty()) line += (line.empty() ? "" : " ") + word;
+  }
   return printable(utf8::shortened(line, max_characters));
 }
 
@@ -137,12 +146,13 @@ class LayerPrinter {
       : ev_(ev), model_(model), query_(query) {}
 
   std::string print() && {
-    if (query_.field)
+    if (query_.field) {
       add_assignments();
-    else if (query_.id.valid())
+    } else if (query_.id.valid()) {
       add_instance_value();
-    else
+    } else {
       add_top_level_value(ev_.symbols().project->names.at(query_.name));
+    }
 
     std::size_t source_width = 0, location_width = 0;
     for (const auto& row : rows_) {
@@ -150,10 +160,11 @@ class LayerPrinter {
       location_width = std::max(location_width, row.location.size());
     }
     auto output = fmt::format("{} = {}\n", title(), query_.field ? field_value() : symbol_value());
-    for (const auto& row : rows_)
+    for (const auto& row : rows_) {
       output += fmt::format("  {} {}{}  {:<{}}  {}\n", row.effective ? '*' : ' ', row.source,
                             std::string(source_width - utf8::length(row.source), ' '), row.location,
                             location_width, row.layer);
+    }
     return output + (rows_.empty() ? "  not set in any layer\n" : "");
   }
 
@@ -188,13 +199,14 @@ class LayerPrinter {
   void add_assignments() {
     for (const auto& assignment : assignments_to(ev_, query_.id, query_.name)) {
       const auto kind = assignment.kind;
-      if (!query_.entry.empty())
+      if (!query_.entry.empty()) {
         add_entry_assignment(assignment);
-      else if (kind == Kind::set)
+      } else if (kind == Kind::set) {
         add_replacement(*assignment.expr, assignment.frame);
-      else
+      } else {
         add_row(layer_name(assignment.frame), assignment.span(),
                 kind != Kind::remove && is_enabled(assignment), kind == Kind::append ? "+= " : "");
+      }
     }
   }
 
@@ -206,8 +218,9 @@ class LayerPrinter {
       add_row(layer, assignment.span(), false);
     } else if (const auto* literal = assignment.map_literal()) {
       override_rows();
-      for (const auto& entry : literal->entries)
+      for (const auto& entry : literal->entries) {
         if (has_key(entry.key, key)) add_row(layer, entry.value.span);
+      }
     } else if (assignment.kind == Kind::set) {
       add_replacement(*assignment.expr, assignment.frame);
     } else if (assignment.kind == Kind::entries) {
@@ -215,27 +228,31 @@ class LayerPrinter {
     } else if (assignment.kind == Kind::merge && is_enabled(assignment)) {
       for (const auto& item : assignment.block->body.items) {
         if (const auto* field = std::get_if<ast::Field>(&item.node);
-            field != nullptr && has_key(field->key, key))
+            field != nullptr && has_key(field->key, key)) {
           add_replacement(field->value, assignment.frame);
+        }
         if (const auto* block = std::get_if<ast::Block>(&item.node);
-            block != nullptr && block->kind.text == key)
+            block != nullptr && block->kind.text == key) {
           add_row(layer, block->body.span);
+        }
       }
     }
   }
 
   /// Adds the rows of a param, let or output of a block.
   void add_instance_value() {
-    for (const auto& layer : ev_.instance(query_.id).layers)
+    for (const auto& layer : ev_.instance(query_.id).layers) {
       for (const auto& item : layer.decl->body->items) {
         const auto* binding = std::get_if<ast::Binding>(&item.node);
-        if (binding != nullptr && binding->name.text == query_.name)
+        if (binding != nullptr && binding->name.text == query_.name) {
           add_replacement(layer_name(body_frame(*layer.decl, query_.id)), binding->value.span);
+        }
         const auto* param = std::get_if<ast::Param>(&item.node);
         if (param == nullptr || param->name.text != query_.name) continue;
         if (param->fallback) add_replacement("default of the param", param->fallback->span);
         add_assignments();
       }
+    }
   }
 
   void add_top_level_value(const NameEntry& entry) {
@@ -260,8 +277,9 @@ class LayerPrinter {
   bool is_none(const ast::Expr& expr, const Frame& frame) {
     if (std::holds_alternative<ast::None>(expr.node)) return true;
     if (!std::holds_alternative<ast::If>(expr.node) && !std::holds_alternative<ast::Call>(expr.node) &&
-        !std::holds_alternative<ast::NameRef>(expr.node))
+        !std::holds_alternative<ast::NameRef>(expr.node)) {
       return false;
+    }
     const auto value = evaluate(ev_, expr, frame);
     return value && value->is_none();
   }
@@ -289,8 +307,9 @@ class LayerPrinter {
     if (table == nullptr) return format_value(ev_, *value);
     constexpr std::size_t max_hosts = 5;
     std::string text = "(varies by host)";
-    for (const auto& [host, own] : table->values | std::views::take(max_hosts))
+    for (const auto& [host, own] : table->values | std::views::take(max_hosts)) {
       text += fmt::format("\n    {}: {}", ev_.hosts()[host].name, format_value(ev_, own));
+    }
     return table->values.size() > max_hosts ? text + "\n    …" : text;
   }
 
@@ -332,8 +351,9 @@ Result<std::string> print_layers(Evaluator& ev, const Model& model, std::string_
   if (!queries) return queries.failure();
   const auto mark = ev.sink().mark();
   std::string output;
-  for (const auto& one : *queries)
+  for (const auto& one : *queries) {
     output += (output.empty() ? "" : "\n") + LayerPrinter(ev, model, one).print();
+  }
   ev.sink().take_since(mark);  // Expressions that need a host fail here, although the program is valid.
   return output;
 }

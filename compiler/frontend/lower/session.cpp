@@ -23,13 +23,15 @@ namespace {
 /// Reports vendored packages whose contents differ from the digest in herd.lock.
 void check_package_digests(const Program& program, const Lock& lock, DiagnosticSink& sink) {
   if (!lock.usable) return;
-  for (const auto& [root, wanted] : program.git_packages)
+  for (const auto& [root, wanted] : program.git_packages) {
     if (const auto pin = lock.git_packages.find(root);
         program.packages.contains(root) &&
-        (pin == lock.git_packages.end() || pin->second.url != wanted.url || pin->second.tag != wanted.tag))
+        (pin == lock.git_packages.end() || pin->second.url != wanted.url || pin->second.tag != wanted.tag)) {
       sink.report(catalog::cannot_use, wanted.use, wanted.url,
                   fmt::format("`{}` was not fetched from its tag `{}`", root, wanted.tag))
           .with_hint("run `herdc lock`");
+    }
+  }
   for (const auto& [root, package] : program.packages) {
     const auto locked = lock.packages.find(root);
     if (package.inner || locked == lock.packages.end() || locked->second == package.digest) continue;
@@ -48,10 +50,12 @@ void check_package_digests(const Program& program, const Lock& lock, DiagnosticS
 /// package under development need not be locked after each edit.
 void check_packages_locked(const Program& program, const Lock& lock, DiagnosticSink& sink) {
   if (!lock.usable || sink.has_errors()) return;
-  for (const auto& [root, package] : program.packages)
-    if (!package.inner && !lock.packages.contains(root))
+  for (const auto& [root, package] : program.packages) {
+    if (!package.inner && !lock.packages.contains(root)) {
       sink.report(catalog::unlocked_package, package.use, root)
           .with_hint("review the package, run `herdc lock` to record its digest, and commit both");
+    }
+  }
 }
 
 /// Gives a renamed cluster the builds of its former name, so that the rename replaces no container. `trees`
@@ -63,13 +67,16 @@ void inherit_builds(const LoweredCluster& cluster, const std::set<std::string>& 
     return !trees.contains(entry.first) && entry.first.ends_with(suffix);
   };
   if (!model.cluster.valid() || lock.builds.contains(cluster.tree) ||
-      std::ranges::count_if(lock.builds, is_former) != 1)
+      std::ranges::count_if(lock.builds, is_former) != 1) {
     return;
+  }
   auto [former, builds] = *std::ranges::find_if(lock.builds, is_former);
   const auto name = former.substr(0, former.size() - suffix.size());
-  for (auto& [image, build] : builds)  // without a registry, the cluster's name starts the reference
-    if (build.reference.starts_with(name + "/"))
+  for (auto& [image, build] : builds) {  // without a registry, the cluster's name starts the reference
+    if (build.reference.starts_with(name + "/")) {
       build.reference.replace(0, name.size(), model[model.cluster].name);
+    }
+  }
   lock.builds[cluster.tree] = std::move(builds);
 }
 
@@ -79,10 +86,12 @@ void exchange_with_lock(LoweredCluster& cluster, Lock& lock) {
   model.pins = {lock.bases, lock.verdicts, lock.debs};
   model.project_id = lock.project_id;
   model.rebuilds = lock.rebuilds;
-  if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end())
+  if (const auto known = lock.ordinals.find(cluster.tree); known != lock.ordinals.end()) {
     model.earlier_ordinals = known->second;
-  if (const auto known = lock.builds.find(cluster.tree); known != lock.builds.end())
+  }
+  if (const auto known = lock.builds.find(cluster.tree); known != lock.builds.end()) {
     model.builds = known->second;
+  }
   for (const auto& [service, ordinals] : model.ordinals) lock.ordinals[cluster.tree][service] = ordinals;
 }
 
@@ -117,9 +126,11 @@ Lowered Session::lower() {
   report_misspelled_comparisons(ev_);
   check_packages_locked(program_, lock_, sink_);
 
-  if (ev_.provenance().enabled())
-    for (const auto& instance : ev_.instances())
+  if (ev_.provenance().enabled()) {
+    for (const auto& instance : ev_.instances()) {
       std::ranges::move(removed_fields(instance), std::back_inserter(result.removed));
+    }
+  }
   result.trees = tree_names(ev_);
   result.dns_names = ev_.features().dns_names;
   split_into_clusters(ev_, std::move(model), result);

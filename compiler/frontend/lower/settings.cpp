@@ -23,8 +23,9 @@ bool report_reserved_setting(model::SettingsEnvView naming, const std::string& v
   const auto lower = to_lower(variable);
   for (const auto& [setting, hint] : naming.reserved()) {
     if (lower != to_lower(variable_of_setting(naming, setting)) &&
-        !lower.starts_with(to_lower(variable_of_setting(naming, setting + "."))))
+        !lower.starts_with(to_lower(variable_of_setting(naming, setting + ".")))) {
       continue;
+    }
     sink.report(catalog::unusable_setting, span, name, "the image manages it").with_hint(*hint);
     return true;
   }
@@ -88,15 +89,17 @@ void add_settings_to_env(Evaluator& ev, model::Model& model) {
     if (!naming.prefix()) {
       // A field may be missing as the result of another error.
       const auto id = image.as<DeclId>();
-      if (declaration.valid && (!id || model[*id].valid) && !settings.empty())
+      if (declaration.valid && (!id || model[*id].valid) && !settings.empty()) {
         ev.sink()
             .report(catalog::no_settings, settings.span(), declaration.path)
             .with_hint(
                 "configure the program with `env`, `args` or `config`, or add `settings_env` to the image");
+      }
       continue;
     }
-    for (const auto& [variable, value] : env)
+    for (const auto& [variable, value] : env) {
       report_reserved_setting(naming, variable, variable, value.key_span(), ev.sink());
+    }
     if (settings.empty()) continue;
     auto merged = env_with_settings(ev, env.items(), settings, naming, image.span());
     set_env(declaration, model::make_shared_value(std::move(merged), env ? env.span() : settings.span()));

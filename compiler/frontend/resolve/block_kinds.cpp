@@ -19,10 +19,12 @@ namespace {
 
 /// Returns the first kind that has a sub-block called `name`, such as `cluster` for `targets`.
 std::optional<std::string_view> owner_of_block(std::string_view name) {
-  for (const auto& block_type : schema::all_block_types())
+  for (const auto& block_type : schema::all_block_types()) {
     if (const auto field = schema::find_field(block_type.shape, name);
-        block_type.is_kind && field && schema::info(*field).is_sub_block())
+        block_type.is_kind && field && schema::info(*field).is_sub_block()) {
       return block_type.name;
+    }
+  }
   return std::nullopt;
 }
 
@@ -46,8 +48,9 @@ std::string foreign_kind_hint(std::string_view word) {
       std::pair{std::string_view("agent"), std::string_view("did you mean `slaves`?")},
       std::pair{std::string_view("loadbalancer"), std::string_view("did you mean `proxy`?")},
   };
-  for (const auto& [foreign, hint] : words)
+  for (const auto& [foreign, hint] : words) {
     if (foreign == word || fmt::format("{}s", foreign) == word) return std::string(hint);
+  }
   return "";
 }
 
@@ -60,16 +63,19 @@ Suggestion with_kind_fix(const std::string& word, const std::string& hint) {
 /// Returns the sub-block names of `owner`; only the keyed ones if `keyed` is true.
 std::vector<std::string> sub_blocks_of(schema::BlockType owner, bool keyed) {
   std::vector<std::string> names;
-  for (const auto id : schema::info(owner).fields)
-    if (schema::info(id).is_sub_block() && (!keyed || schema::info(id).is(schema::keyed)))
+  for (const auto id : schema::info(owner).fields) {
+    if (schema::info(id).is_sub_block() && (!keyed || schema::info(id).is(schema::keyed))) {
       names.emplace_back(schema::info(id).name);
+    }
+  }
   return names;
 }
 
 Suggestion sub_block_hint(schema::BlockType owner, const std::string& word,
                           const std::vector<std::string>& names) {
-  if (const auto familiar = field_for_foreign_name(word))
+  if (const auto familiar = field_for_foreign_name(word)) {
     return replacing(fmt::format("did you mean `{}`?", *familiar), word, std::string(*familiar));
+  }
   if (const auto instead = schema::replacement_for(owner, word)) {
     return fmt::format("write `{}` instead", *instead);
   }
@@ -85,8 +91,9 @@ struct IntendedKind {
 };
 
 const ast::Name* field_name(const ast::Item& item) {
-  if (const auto* field = std::get_if<ast::Field>(&item.node))
+  if (const auto* field = std::get_if<ast::Field>(&item.node)) {
     return std::get_if<ast::Name>(&field->key.value);
+  }
   const auto* block = std::get_if<ast::Block>(&item.node);
   return block != nullptr && !block->label ? &block->kind : nullptr;
 }
@@ -111,18 +118,21 @@ std::optional<IntendedKind> infer_kind(const ast::Body& body, schema::BlockType 
   };
   if (std::all_of(body.items.begin(), body.items.end(), fits)) return std::nullopt;
   std::vector<ast::Name> names, misplaced;
-  for (const auto& item : body.items)
+  for (const auto& item : body.items) {
     if (const auto* name = field_name(item)) names.push_back(*name);
+  }
   const auto has = [](schema::BlockType kind) {
     return [kind](const ast::Name& name) { return schema::find_field(kind, name.text).has_value(); };
   };
   std::remove_copy_if(names.begin(), names.end(), std::back_inserter(misplaced), has(written));
   if (misplaced.empty() || (misplaced.size() == 1 && names.size() > 1)) return std::nullopt;
-  for (const auto& block_type : schema::all_block_types())
+  for (const auto& block_type : schema::all_block_types()) {
     if (block_type.is_kind && block_type.shape != written &&
         std::all_of(names.begin(), names.end(), has(block_type.shape)) &&
-        (names.size() > 1 || has_required_fields(block_type.shape, names)))
+        (names.size() > 1 || has_required_fields(block_type.shape, names))) {
       return IntendedKind{block_type.shape, std::move(misplaced)};
+    }
+  }
   return std::nullopt;
 }
 
@@ -176,10 +186,11 @@ void report_block_for_value(const ast::Block& block, const schema::Type& type, D
 
 bool report_invalid_sub_block(const ast::Block& block, schema::BlockType owner, DiagnosticSink& sink) {
   const auto& word = block.kind.text;
-  if (const auto field = schema::find_field(owner, word); field && schema::info(*field).is_sub_block())
+  if (const auto field = schema::find_field(owner, word); field && schema::info(*field).is_sub_block()) {
     return reject_entry_header(block, schema::info(*field).type, sink);
-  else if (field && !block.label && !schema::find_kind(word))
+  } else if (field && !block.label && !schema::find_kind(word)) {
     return report_block_for_value(block, schema::info(*field).type, sink), true;
+  }
   const bool quoted = block.label && std::holds_alternative<ast::String>(block.label->value);
   if ((block.label && !quoted) || is_kind_name(word)) return false;
   const auto names = sub_blocks_of(owner, quoted);

@@ -19,8 +19,9 @@ std::vector<std::string> environment_names(const Module& module) {
 }
 
 const BlockDecl* find_environment(const Module& module, const std::string& name) {
-  for (const auto* environment : module.environments)
+  for (const auto* environment : module.environments) {
     if (environment->name.text == name) return environment;
+  }
   return nullptr;
 }
 
@@ -32,11 +33,14 @@ void enter(Module& module, const BlockDecl& environment) {
 
 /// Checks all environments, not only the selected one.
 void check_name_conflicts(const Module& module, DiagnosticSink& sink) {
-  for (const auto* environment : module.environments)
-    for (const auto& [name, entry] : environment->names)
-      if (const auto known = module.names.find(name); known != module.names.end())
+  for (const auto* environment : module.environments) {
+    for (const auto& [name, entry] : environment->names) {
+      if (const auto known = module.names.find(name); known != module.names.end()) {
         sink.report(catalog::duplicate_name, entry.span, name)
             .with_note(known->second.span, "the project declares it here");
+      }
+    }
+  }
 }
 
 bool select_environment(SymbolTable& symbols, const std::string& name, DiagnosticSink& sink) {
@@ -65,8 +69,9 @@ bool select_environment(SymbolTable& symbols, const std::string& name, Diagnosti
 
 std::vector<std::string> param_names(const Module& module) {
   std::vector<std::string> names;
-  for (const auto& [name, entry] : module.names)
+  for (const auto& [name, entry] : module.names) {
     if (entry.kind == NameEntry::Kind::param) names.push_back(name);
+  }
   return names;
 }
 
@@ -106,8 +111,9 @@ ast::Expr literal(const ast::Type& type, Span span, const std::string& text) {
   const bool padded = digits.size() > 1 && digits[0] == '0' && digits[1] != '.';
   const bool plain =
       !digits.empty() && !padded && digits.find_first_not_of("0123456789.") == std::string::npos;
-  if ((is_type(type, "int") || is_type(type, "number")) && plain && parse_quantity(digits))
+  if ((is_type(type, "int") || is_type(type, "number")) && plain && parse_quantity(digits)) {
     return number(span, text);
+  }
   ast::String words;
   words.parts.push_back(ast::StringPart{span, text, std::nullopt});
   return {span, std::move(words)};
@@ -126,12 +132,15 @@ bool bind_param(SymbolTable& symbols, const std::string& name, const std::string
                                  : suggest(name, known, "the available params are"));
     return false;
   }
-  for (const auto& [param, value] : symbols.given)
-    if (param == found->second.param)
+  for (const auto& [param, value] : symbols.given) {
+    if (param == found->second.param) {
       return report_error(sink, name, "two values", "it is set twice with `--param`");
-  if (text.size() > max_parameter_bytes || !is_plain(text))
+    }
+  }
+  if (text.size() > max_parameter_bytes || !is_plain(text)) {
     return report_error(sink, name, "this value",
                         "it is longer than 64 KiB, contains control characters, or is not valid UTF-8");
+  }
   const auto file = sources.add(fmt::format("{}{}", parameter_prefix, name), text);
   const Span span{file, 0, static_cast<std::uint32_t>(text.size())};
   symbols.given_values.push_back(literal(found->second.param->type, span, text));

@@ -22,9 +22,11 @@ std::string dotted_path(const ast::Path& path) {
 
 std::vector<std::string> component_names(const Module& module, const std::string& prefix) {
   std::vector<std::string> names;
-  for (const auto& [name, entry] : module.names)
-    if (entry.kind == NameEntry::Kind::component && (prefix.empty() || !name.starts_with('_')))
+  for (const auto& [name, entry] : module.names) {
+    if (entry.kind == NameEntry::Kind::component && (prefix.empty() || !name.starts_with('_'))) {
       names.push_back(prefix + name);
+    }
+  }
   return names;
 }
 
@@ -33,8 +35,9 @@ std::vector<std::string> all_component_names(const SymbolTable& symbols, const M
   const auto add = [&](const Module& module, const std::string& prefix) {
     for (auto& name : component_names(module, prefix)) names.push_back(std::move(name));
   };
-  for (const auto& [alias, entry] : from.names)
+  for (const auto& [alias, entry] : from.names) {
     if (entry.package != nullptr) add(*entry.package, alias + ".");
+  }
   for (const auto& [module_name, module] : symbols.standard) add(*module, module->prefix());
   return names;
 }
@@ -69,9 +72,10 @@ Suggestion suggest_name(const std::string& path, const std::vector<std::string>&
   std::vector<std::string> in_module;
   std::copy_if(components.begin(), components.end(), std::back_inserter(in_module),
                [&](const std::string& name) { return !module.empty() && name.starts_with(module); });
-  if (in_module.size() == 1 && did_you_mean(path, components).empty())
+  if (in_module.size() == 1 && did_you_mean(path, components).empty()) {
     return diagnostics::replacing(fmt::format("the module's component is `{}`", in_module[0]), path,
                                   in_module[0]);
+  }
   return suggest(path, components, "the available components are");
 }
 
@@ -109,8 +113,9 @@ const BlockDecl* find_component(const SymbolTable& symbols, const Module& from, 
   if (first != from.names.end() && first->second.kind == NameEntry::Kind::broken) return nullptr;
   const auto [module, name] = target_of(symbols, from, path);
   const auto found = module == nullptr ? Names::const_iterator{} : module->names.find(name);
-  if ((module == nullptr || found == module->names.end()) && symbols.program->broken)
+  if ((module == nullptr || found == module->names.end()) && symbols.program->broken) {
     return nullptr;  // it may have been dropped after a syntax error
+  }
   if (module == nullptr || found == module->names.end() || found->second.kind != NameEntry::Kind::component) {
     sink.report(catalog::not_a_component, path.span, dotted_path(path))
         .with_hint(suggest_name(dotted_path(path), all_component_names(symbols, from)));

@@ -32,8 +32,9 @@ const NameEntry* owned_of(const BlockDecl& owner, std::string_view name) {
 }
 
 void add_declared(const Names& names, std::vector<std::string>& found) {
-  for (const auto& [name, entry] : names)
+  for (const auto& [name, entry] : names) {
     if (entry.kind == Kind::declaration) found.push_back(name);
+  }
 }
 
 /// Returns the candidates for a suggestion.
@@ -60,10 +61,11 @@ std::string text_of(const ast::Path& path, std::uint32_t begin, std::uint32_t en
     const auto* key = name != nullptr ? nullptr : &*std::get<ast::Box<ast::Expr>>(step.value);
     const auto* quoted = key != nullptr ? std::get_if<ast::String>(&key->node) : nullptr;
     const auto* constant = quoted != nullptr ? quoted->constant() : nullptr;
-    if (name != nullptr)
+    if (name != nullptr) {
       text += (text.empty() ? "" : ".") + name->text;
-    else
+    } else {
       text += constant != nullptr ? fmt::format("[\"{}\"]", *constant) : "[…]";
+    }
   }
   return text;
 }
@@ -78,8 +80,9 @@ class TargetFinder {
     const auto* entry = first_of(body_, path_.first.text);
     if (entry == nullptr) return missing(path_.first, names_in(body_));
     if (!enter(*entry, path_.first, target)) return false;
-    for (const auto& step : path_.steps)
+    for (const auto& step : path_.steps) {
       if (!follow(step, target)) return false;
+    }
     return true;
   }
 
@@ -118,8 +121,9 @@ class TargetFinder {
     if (body_.broken || incomplete) return false;  // it may have been dropped after an error
     const auto& declared = owner != nullptr ? owner->names : body_.module->names;
     if (const auto known = declared.find(name.text);
-        known != declared.end() && known->second.kind == Kind::broken)
+        known != declared.end() && known->second.kind == Kind::broken) {
       return false;  // already reported at its declaration
+    }
     if (is_field(name.text, owner)) return report_field_target(name);
     auto& diagnostic = sink_.report(catalog::no_such_target, name.span, name.text, verb_);
     if (names.empty()) return diagnostic.with_hint("there are no declarations to target here"), false;
@@ -152,9 +156,10 @@ class TargetFinder {
 bool changes_every(BlockDecl& change, DiagnosticSink& sink) {
   const auto& word = *change.change->every;
   const auto kind = schema::find_kind(word.text);
-  if (!kind)
+  if (!kind) {
     sink.report(catalog::unknown_kind, word.span, word.text)
         .with_hint(suggest(word.text, schema::kind_names(), "the available kinds are"));
+  }
   if (kind) change.kind = *kind;
   return kind.has_value();
 }
@@ -227,8 +232,9 @@ void attach_component(const SymbolTable& symbols, BlockDecl& block_decl, Diagnos
   if (block_decl.component != nullptr) return;
   block_decl.broken = true;
   const auto* intended = named_block(*block_decl.module, *block_decl.from, block_decl.kind);
-  if (intended != nullptr)
+  if (intended != nullptr) {
     const_cast<BlockDecl*>(intended)->broken = true;  // do not report missing fields in an intended component
+  }
 }
 
 /// A depth-first search for components that instantiate themselves, directly or through nested blocks.
@@ -246,10 +252,11 @@ class CycleFinder {
         continue;
       }
       BlockDecl& use = *uses[next++];
-      if (use.component != nullptr && is_open(*use.component))
+      if (use.component != nullptr && is_open(*use.component)) {
         report_error(use);
-      else if (use.component != nullptr)
+      } else if (use.component != nullptr) {
         enter(const_cast<BlockDecl&>(*use.component));
+      }
     }
   }
 
@@ -300,19 +307,22 @@ class CycleFinder {
 
 void check_cycles(Module& module, DiagnosticSink& sink) {
   CycleFinder cycles(sink);
-  for (auto& block_decl : module.block_decls)
+  for (auto& block_decl : module.block_decls) {
     if (block_decl.is_component()) cycles.search(block_decl);
+  }
 }
 
 /// Reports params and nested blocks that a base component already declares.
 void check_name_conflicts(const BlockDecl& component, DiagnosticSink& sink) {
   for (const auto& [name, entry] : component.names) {
     if (entry.kind == NameEntry::Kind::let) continue;
-    for (const auto kind : {NameEntry::Kind::param, NameEntry::Kind::declaration})
-      if (const auto* below = find_below(component, name, kind))
+    for (const auto kind : {NameEntry::Kind::param, NameEntry::Kind::declaration}) {
+      if (const auto* below = find_below(component, name, kind)) {
         sink.report(catalog::duplicate_name, entry.span, name)
             .with_note(below->span,
                        fmt::format("a base component of `{}` declares it here", component.name.text));
+      }
+    }
   }
 }
 
@@ -325,8 +335,9 @@ void link_changes(const SymbolTable& symbols, Module& module, DiagnosticSink& si
       if (!resolve_change_target(*change, block_decl, sink)) continue;
       const auto known = module.block_decls.size();
       collect_change_body(*change, sink);
-      for (auto added = known; added < module.block_decls.size(); ++added)
+      for (auto added = known; added < module.block_decls.size(); ++added) {
         attach_component(symbols, module.block_decls[added], sink);
+      }
     }
   }
 }
@@ -334,8 +345,9 @@ void link_changes(const SymbolTable& symbols, Module& module, DiagnosticSink& si
 void link_module(const SymbolTable& symbols, Module& module, DiagnosticSink& sink) {
   for (auto& block_decl : module.block_decls) attach_component(symbols, block_decl, sink);
   check_cycles(module, sink);
-  for (const auto& block_decl : module.block_decls)
+  for (const auto& block_decl : module.block_decls) {
     if (block_decl.is_component()) check_name_conflicts(block_decl, sink);
+  }
   link_changes(symbols, module, sink);
   check_cycles(module, sink);  // changes can add edges
 }
@@ -356,9 +368,11 @@ std::vector<const BlockDecl*> lower_layers(const BlockDecl& block_decl) {
 }
 
 const NameEntry* find_below(const BlockDecl& block_decl, std::string_view name, NameEntry::Kind kind) {
-  for (const auto* at = block_decl.below(); at != nullptr; at = at->component)
-    if (const auto found = at->names.find(name); found != at->names.end() && found->second.kind == kind)
+  for (const auto* at = block_decl.below(); at != nullptr; at = at->component) {
+    if (const auto found = at->names.find(name); found != at->names.end() && found->second.kind == kind) {
       return &found->second;
+    }
+  }
   return nullptr;
 }
 

@@ -32,8 +32,9 @@ bool is_written(std::string_view name, const ast::Body& body) {
 diagnostics::Fix capabilities_fix(const ast::Field& field, std::string_view name, const ast::Body& body) {
   const bool adds = name == "cap_add";
   if ((!adds && name != "cap_drop") || field.append || is_written("capabilities", body) ||
-      is_written(adds ? "cap_drop" : "cap_add", body))
+      is_written(adds ? "cap_drop" : "cap_add", body)) {
     return {};
+  }
   const auto key = field.key.span, value = field.value.span;
   const auto part = fmt::format("capabilities {{ {} = ", adds ? "add" : "drop");
   return {fmt::format("write `{}… }}`", part),
@@ -65,9 +66,11 @@ class Resolver {
     const Scope top{&module, nullptr, nullptr};
     for (const auto& [name, entry] : module.names) resolve_entry(entry, top);
     for (const auto* require : module.requirements) requirement(*require, top);
-    for (const auto& test : module.tests)
-      for (const auto& [name, text] : test.params)
+    for (const auto& test : module.tests) {
+      for (const auto& [name, text] : test.params) {
         if (!is_project_param(module, name.text)) unknown_param(module, name.text, name.span);
+      }
+    }
     for (auto& block_decl : module.block_decls) check(block_decl);
   }
 
@@ -108,11 +111,12 @@ class Resolver {
     const Scope inside{environment.module, &environment, nullptr};
     std::map<std::string, Span> written;
     for (const auto& [name, entry] : environment.names) resolve_entry(entry, inside);
-    for (const auto& item : environment.body->items)
+    for (const auto& item : environment.body->items) {
       if (const auto* field = std::get_if<ast::Field>(&item.node)) {
         expr(field->value, inside);
         project_param(*field, *environment.module, written);
       }
+    }
     check_targets(environment, inside);
   }
 
@@ -130,8 +134,9 @@ class Resolver {
   void unknown_param(const Module& module, const std::string& name, Span span) {
     if (symbols_.program->broken) return;  // it may have been dropped after a syntax error
     std::vector<std::string> names;
-    for (const auto& [param, entry] : module.names)
+    for (const auto& [param, entry] : module.names) {
       if (entry.kind == NameEntry::Kind::param) names.push_back(param);
+    }
     sink_.report(catalog::unknown_parameter, span, name)
         .with_hint(names.empty() ? "the project has no params; declare one with `param NAME : TYPE`"
                                  : suggest(name, names, "the available params are"));
@@ -140,8 +145,9 @@ class Resolver {
   /// Resolves the index expressions in the targets of changes and removals.
   void check_targets(const BlockDecl& block_decl, const Scope& scope) {
     const auto keys = [&](const Target& target) {
-      for (const auto& step : target.path)
+      for (const auto& step : target.path) {
         if (step.key != nullptr) expr(*step.key, scope);
+      }
     };
     for (const auto* change : block_decl.changes) keys(change->target);
     for (const auto& removal : block_decl.removals) keys(removal.target);
@@ -160,8 +166,9 @@ class Resolver {
     const Locals first{&loop->first, loop, nullptr};
     if (loop->second) loop_variable(*loop->second, outside.with(first));
     const Locals second{loop->second ? &*loop->second : nullptr, loop, &first};
-    if (block_decl.block->condition)
+    if (block_decl.block->condition) {
       expr(*block_decl.block->condition, outside.with(loop->second ? second : first));
+    }
   }
 
   void check_body(const ast::Body& body, BlockDecl& block_decl, const Scope& scope) {
@@ -169,12 +176,16 @@ class Resolver {
     std::map<std::string, std::map<std::string, Span>>
         entries;  // by sub-block name; sub-blocks can be repeated
     for (const auto& item : body.items) {
-      if (const auto* field = std::get_if<ast::Field>(&item.node))
+      if (const auto* field = std::get_if<ast::Field>(&item.node)) {
         own_field(*field, block_decl, scope, written);
-      if (const auto* block = std::get_if<ast::Block>(&item.node))
+      }
+      if (const auto* block = std::get_if<ast::Block>(&item.node)) {
         sub_blocks_.check(*block, block_decl, scope, entries[block->kind.text]);
-      if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
+      }
+      if (const auto* binding = std::get_if<ast::Binding>(&item.node);
+          binding != nullptr && binding->output) {
         own_output(*binding, scope, written);
+      }
       if (const auto* require = std::get_if<ast::Require>(&item.node)) requirement(*require, scope);
     }
     check_whole_and_parts(body, block_decl.kind, written);
@@ -186,9 +197,10 @@ class Resolver {
     for (const auto& item : body.items) {
       const auto* block = std::get_if<ast::Block>(&item.node);
       const auto whole = block != nullptr ? written.find(block->kind.text) : written.end();
-      if (whole != written.end() && writes_field(*block, kind))
+      if (whole != written.end() && writes_field(*block, kind)) {
         sink_.report(catalog::field_written_twice, block->kind.span, block->kind.text)
             .with_note(whole->second, "the whole field is set here");
+      }
     }
   }
 
@@ -217,10 +229,11 @@ class Resolver {
     if (name == nullptr) return quoted_field(field.key, block_decl);
     check_unique(*name, written, sink_);
     if (id) check_bare_none(field.value, schema::info(*id));
-    if (id)
+    if (id) {
       check_unordered(field.value, schema::info(*id).type, name->text, sink_);
-    else if (!is_param(block_decl, name->text))
+    } else if (!is_param(block_decl, name->text)) {
       unknown_field(*name, field, block_decl);
+    }
   }
 
   /// Rejects `network = none` where "none" is one of the choices, because the keyword would leave the field
@@ -228,8 +241,9 @@ class Resolver {
   void check_bare_none(const ast::Expr& value, const schema::Field& row) {
     const auto& words = row.type.words;
     if (!std::holds_alternative<ast::None>(value.node) ||
-        std::find(words.begin(), words.end(), "none") == words.end())
+        std::find(words.begin(), words.end(), "none") == words.end()) {
       return;
+    }
     sink_
         .report(catalog::wrong_type, value.span, row.name, describe_field_type(row.type),
                 "the keyword `none`")
@@ -275,13 +289,15 @@ class Resolver {
     if (has_broken_component(made)) return;  // already reported
     const auto names = settable_names(block_decl);
     const auto hint = suggest_name(name.text, names, block_decl);
-    if (!hint && looks_like_env_var(name.text) && schema::find_field(block_decl.kind, "env"))
+    if (!hint && looks_like_env_var(name.text) && schema::find_field(block_decl.kind, "env")) {
       return report_stray_env_var(name, block_decl);
+    }
     auto suggestion = hint ? *hint : suggest(name.text, names, "the available fields are");
     if (const auto replacement = schema::find_field(block_decl.kind, suggestion.right);
         replacement && (!fits_type(field.value, schema::info(*replacement).type) ||
-                        is_written(suggestion.right, *block_decl.body)))
+                        is_written(suggestion.right, *block_decl.body))) {
       suggestion = suggestion.text;  // renaming alone would cause another error
+    }
     sink_
         .report(catalog::unknown_field, name.span, with_article(schema::info(block_decl.kind).name),
                 name.text)
@@ -312,9 +328,11 @@ class Resolver {
   /// Returns the fields of the block's kind and the params of its components.
   static std::vector<std::string> settable_names(const BlockDecl& block_decl) {
     auto names = schema::field_names(block_decl.kind);
-    for (const auto* component : lower_layers(block_decl))
-      for (const auto& [param, entry] : component->names)
+    for (const auto* component : lower_layers(block_decl)) {
+      for (const auto& [param, entry] : component->names) {
         if (entry.kind == NameEntry::Kind::param) names.push_back(param);
+      }
+    }
     return names;
   }
 
@@ -322,15 +340,18 @@ class Resolver {
   static std::optional<Suggestion> suggest_name(const std::string& word,
                                                 const std::vector<std::string>& names,
                                                 const BlockDecl& block_decl) {
-    if (const auto sentence = schema::hint_for_foreign_field(block_decl.kind, word); !sentence.empty())
+    if (const auto sentence = schema::hint_for_foreign_field(block_decl.kind, word); !sentence.empty()) {
       return std::string(sentence);
+    }
     if (const auto familiar = field_for_foreign_name(word);
-        familiar && schema::find_field(block_decl.kind, *familiar))
+        familiar && schema::find_field(block_decl.kind, *familiar)) {
       return diagnostics::replacing(fmt::format("did you mean `{}`?", *familiar), word,
                                     std::string(*familiar));
-    if (const auto instead = schema::replacement_for(block_decl.kind, word))
+    }
+    if (const auto instead = schema::replacement_for(block_decl.kind, word)) {
       return diagnostics::replacing(fmt::format("write `{}` instead", *instead), word,
                                     instead->find(' ') == std::string::npos ? *instead : "");
+    }
     const auto suggestion = did_you_mean(word, names);
     if (suggestion.empty()) return std::nullopt;
     return diagnostics::safe_if(suggestion.sure && has_same_letters(word, suggestion.right) &&

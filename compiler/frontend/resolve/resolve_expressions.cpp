@@ -27,9 +27,10 @@ bool yields_host(const ast::String& pattern, std::string_view name) {
 
 bool yields_host(const ast::Expr& hosts, std::string_view name) {
   if (const auto* text = std::get_if<ast::String>(&hosts.node)) return yields_host(*text, name);
-  if (const auto* list = std::get_if<ast::List>(&hosts.node))
+  if (const auto* list = std::get_if<ast::List>(&hosts.node)) {
     return std::any_of(list->items.begin(), list->items.end(),
                        [&](const ast::Expr& item) { return yields_host(item, name); });
+  }
   const auto* map = std::get_if<ast::Map>(&hosts.node);
   return map != nullptr &&
          std::any_of(map->entries.begin(), map->entries.end(), [&](const ast::MapEntry& entry) {
@@ -45,12 +46,16 @@ bool is_hosts(const ast::Field& field) {
 
 /// Returns whether a constant `hosts` pattern of the module yields the host `name`.
 bool is_declared_host(std::string_view name, const Module& module) {
-  for (const auto& block_decl : module.block_decls)
-    if (schema::defines_hosts(block_decl.kind) && block_decl.body != nullptr)
-      for (const auto& item : block_decl.body->items)
+  for (const auto& block_decl : module.block_decls) {
+    if (schema::defines_hosts(block_decl.kind) && block_decl.body != nullptr) {
+      for (const auto& item : block_decl.body->items) {
         if (const auto* field = std::get_if<ast::Field>(&item.node);
-            field != nullptr && is_hosts(*field) && yields_host(field->value, name))
+            field != nullptr && is_hosts(*field) && yields_host(field->value, name)) {
           return true;
+        }
+      }
+    }
+  }
   return false;
 }
 
@@ -76,8 +81,9 @@ const ast::NameRef* protocol_of(const ast::Chain& chain) {
 /// Returns whether `word` would be a valid value of `type` if it were quoted, as in `protocol = udp`.
 bool accepts_string(const schema::Type* type, const std::string& word) {
   if (type == nullptr) return false;
-  if (type->form == schema::Type::Form::choice)
+  if (type->form == schema::Type::Form::choice) {
     return std::find(type->words.begin(), type->words.end(), word) != type->words.end();
+  }
   return type->scalar == schema::Scalar::restart && validate_string_type(type->scalar, word).empty();
 }
 
@@ -115,15 +121,17 @@ std::string_view foreign_function_hint(std::string_view word) {
       {"env", outside},
       {"getenv", outside},
   };
-  for (const auto& [foreign, hint] : words)
+  for (const auto& [foreign, hint] : words) {
     if (foreign == word) return hint;
+  }
   return "";
 }
 
 /// Returns whether an enclosing block has a syntax error.
 bool is_broken(const Scope& scope) {
-  for (const auto* at = scope.block_decl; at != nullptr; at = at->parent)
+  for (const auto* at = scope.block_decl; at != nullptr; at = at->parent) {
     if (at->body != nullptr && at->body->broken) return true;
+  }
   return false;
 }
 
@@ -154,11 +162,13 @@ void ExpressionResolver::check_shadowing(std::string_view name, Span span, const
 }
 
 void ExpressionResolver::visit(const ast::String& text, Span, const Scope& scope) {
-  for (const auto& part : text.parts)
-    if (part.expr)
+  for (const auto& part : text.parts) {
+    if (part.expr) {
       resolve(**part.expr, scope);
-    else if (!template_call_.known())  // In a template, `${…}` and `{{…}}` are meant for its consumer.
+    } else if (!template_call_.known()) {  // In a template, `${…}` and `{{…}}` are meant for its consumer.
       find_literals(part, scope);
+    }
+  }
 }
 
 /// Records `${name}` and `{{ name }}` where `name` is in scope. Others, such as `${PORT0}`, are meant for a
@@ -195,11 +205,13 @@ void ExpressionResolver::name(const std::string& name, const Quotable& whole, Sp
   if (const auto declared = find_visible(name, scope)) {
     references_.add(*declared);
     const auto file = template_call_.known() ? template_call_.file : span.file;
-    if (name.starts_with('_') && declared->known() && declared->file != file)
+    if (name.starts_with('_') && declared->known() && declared->file != file) {
       sink_.report(catalog::private_name, span, name, "its file").with_note(*declared, "declared here");
-    if (name == "self" && scope.block_decl == nullptr)
+    }
+    if (name == "self" && scope.block_decl == nullptr) {
       sink_.report(catalog::misplaced_item, span, "`self`")
           .with_hint("`self` refers to the enclosing block, and there is none");
+    }
     return;
   }
   if (symbols_.program->broken || is_broken(scope)) return;  // it may have been dropped after a syntax error
@@ -211,9 +223,10 @@ void ExpressionResolver::visit(const ast::Call& call, Span span, const Scope& sc
   const auto* function = find_function(call.function.text);
   if (function == nullptr) return unknown_function(call.function);
   if (function->name == "artifact" &&
-      (scope.block_decl == nullptr || scope.block_decl->kind != schema::BlockType::test))
+      (scope.block_decl == nullptr || scope.block_decl->kind != schema::BlockType::test)) {
     sink_.report(catalog::misplaced_item, span, "`artifact`")
         .with_hint("generated files can only be read in a test: `test \"description\" { require … }`");
+  }
   const auto count = call.arguments.size();
   if (function->name == "template" && count == 1) return resolve_template(call, span, scope);
   if (count >= function->min_arguments && count <= function->max_arguments) return;
@@ -234,8 +247,9 @@ void ExpressionResolver::resolve_template(const ast::Call& call, Span span, cons
   template_call_ = span;
   resolve(*call.included->text, scope.wanting(nullptr));
   template_call_ = {};
-  for (auto& diagnostic : sink_.take_since(mark))
+  for (auto& diagnostic : sink_.take_since(mark)) {
     sink_.add(std::move(diagnostic)).with_note(span, "the template has the names that are in scope here");
+  }
 }
 
 void ExpressionResolver::visit(const ast::EveryKind& every, Span span, const Scope& scope) {
@@ -318,16 +332,19 @@ void ExpressionResolver::visit(const ast::Negate& node, Span, const Scope& scope
 
 void ExpressionResolver::visit(const ast::Access& access, Span span, const Scope& scope) {
   const auto* member = std::get_if<ast::Name>(&access.steps.front().value);
-  if (const auto* ref = std::get_if<ast::NameRef>(&access.object->node))
+  if (const auto* ref = std::get_if<ast::NameRef>(&access.object->node)) {
     name(ref->name, {dotted(access, *ref), span, member == nullptr ? "" : std::string_view(member->text)},
          access.object->span, scope);
-  else
+  } else {
     resolve(*access.object, scope);
-  for (const auto& step : access.steps)
-    if (const auto* index = std::get_if<ast::Box<ast::Expr>>(&step.value))
+  }
+  for (const auto& step : access.steps) {
+    if (const auto* index = std::get_if<ast::Box<ast::Expr>>(&step.value)) {
       resolve(**index, scope);
-    else
+    } else {
       references_.add_member(std::get<ast::Name>(step.value).text);
+    }
+  }
 }
 
 void ExpressionResolver::map_key(const ast::Key& key, const Scope& scope, std::map<std::string, Span>& keys) {
@@ -337,10 +354,11 @@ void ExpressionResolver::map_key(const ast::Key& key, const Scope& scope, std::m
   const std::string* constant = name != nullptr ? &name->text : text->constant();
   if (constant == nullptr) return;
   const auto [known, inserted] = keys.emplace(*constant, key.span);
-  if (!inserted)
+  if (!inserted) {
     sink_.report(catalog::duplicate_key, key.span, *constant)
         .with_note(known->second, "first defined here")
         .with_fix(diagnostics::removal_fix(key.span));
+  }
 }
 
 namespace {
@@ -363,31 +381,39 @@ bool has_output(const BlockDecl& block_decl, const std::string& name) {
 /// Returns the hint for an unknown name. It is empty if the name is most likely an unquoted string.
 Suggestion ExpressionResolver::suggest_name(const std::string& name, const Quotable& whole,
                                             const Scope& scope) const {
-  if (whole.text == name && accepts_string(scope.wanted, name))
+  if (whole.text == name && accepts_string(scope.wanted, name)) {
     return diagnostics::safe_if(true, diagnostics::replacing(fmt::format("strings need quotes: \"{}\"", name),
                                                              name, fmt::format("\"{}\"", name)));
-  if (const auto word = literal_for_foreign_name(name))
+  }
+  if (const auto word = literal_for_foreign_name(name)) {
     return diagnostics::replacing(fmt::format("write `{}`", *word), name, std::string(*word));
-  if (scope.module != nullptr && is_declared_host(name, *scope.module))
+  }
+  if (scope.module != nullptr && is_declared_host(name, *scope.module)) {
     return diagnostics::replacing(fmt::format("`{0}` is a host name and needs quotes: \"{0}\"", name), name,
                                   whole.text == name ? fmt::format("\"{}\"", name) : "");
+  }
   const bool stands_alone = whole.text == name;  // the expected type does not apply to `web` in `web.image`
   const auto* kinds = stands_alone ? wanted_kinds(scope) : nullptr;
-  if (scope.block_decl != nullptr && has_output(*scope.block_decl, name))
+  if (scope.block_decl != nullptr && has_output(*scope.block_decl, name)) {
     return diagnostics::replacing(fmt::format("read the output as `self.{}`", name), name, "self." + name);
+  }
   std::vector<std::string> names;
-  if (stands_alone)
+  if (stands_alone) {
     collect_names(scope, names);
-  else
+  } else {
     collect_names(scope.wanting(nullptr), names, whole.member);
+  }
   if (const auto suggestion = did_you_mean(name, names); !suggestion.empty()) return suggestion;
-  if (name.find('-') != std::string::npos && subtraction(name, scope))
+  if (name.find('-') != std::string::npos && subtraction(name, scope)) {
     return "put spaces around `-` to subtract";
-  if (scope.block_decl != nullptr && schema::find_field(scope.block_decl->kind, name))
+  }
+  if (scope.block_decl != nullptr && schema::find_field(scope.block_decl->kind, name)) {
     return fmt::format("read the field as `self.{}`", name);
-  if (schema::find_field(schema::BlockType::cluster, name))
+  }
+  if (schema::find_field(schema::BlockType::cluster, name)) {
     return diagnostics::replacing(fmt::format("read the cluster's field as `cluster.{}`", name), name,
                                   "cluster." + name);
+  }
   if (!whole.text.empty() && kinds == nullptr) return "";
   const auto kind = schema::info(kinds == nullptr ? schema::BlockType::service : kinds->front()).name;
   return fmt::format("declare it: `{} {} {{ … }}`{}", kind, name, kinds == nullptr ? ", for example" : "");

@@ -23,10 +23,12 @@ bool has_entries(const schema::Type& type) {
 
 /// Returns the component in the block's chain that declares `param`, or null.
 const BlockDecl* component_with(const BlockDecl& block_decl, const std::string& param) {
-  for (const auto* component : lower_layers(block_decl))
+  for (const auto* component : lower_layers(block_decl)) {
     if (const auto entry = component->names.find(param);
-        entry != component->names.end() && entry->second.param != nullptr)
+        entry != component->names.end() && entry->second.param != nullptr) {
       return component;
+    }
+  }
   return nullptr;
 }
 
@@ -34,10 +36,11 @@ const BlockDecl* component_with(const BlockDecl& block_decl, const std::string& 
 
 void check_unique(const ast::Name& name, std::map<std::string, Span>& written, DiagnosticSink& sink) {
   const auto [known, inserted] = written.emplace(name.text, name.span);
-  if (!inserted)
+  if (!inserted) {
     sink.report(catalog::field_written_twice, name.span, name.text)
         .with_note(known->second, "first set here")
         .with_fix(diagnostics::removal_fix(name.span));
+  }
 }
 
 void SubBlockResolver::check(const ast::Block& block, BlockDecl& block_decl, const Scope& scope,
@@ -109,12 +112,14 @@ void SubBlockResolver::entry_body(const ast::Block& block, const schema::Type& t
   std::map<std::string, Span> fields;
   sub_block(block.body, type, block.kind.text, scope, fields);
   const auto host = fields.find("host");
-  if (block.label && host != fields.end())
+  if (block.label && host != fields.end()) {
     sink_.report(catalog::field_written_twice, host->second, "host")
         .with_note(block.label->span, "the block's label already sets it");
-  if (!block.label && host == fields.end() && !block.body.broken)
+  }
+  if (!block.label && host == fields.end() && !block.body.broken) {
     sink_.report(catalog::missing_field, block.kind.span, fmt::format("this {}", block.kind.text), "`host`")
         .with_hint("with `for`, set `host = …` in the body");
+  }
 }
 
 void SubBlockResolver::entry_label(const ast::Key& label, const Scope& scope,
@@ -142,8 +147,9 @@ void SubBlockResolver::sub_block(const ast::Body& body, const schema::Type& type
                                  const Scope& scope, std::map<std::string, Span>& written) {
   for (const auto& item : body.items) {
     if (const auto* field = std::get_if<ast::Field>(&item.node)) {
-      if (const auto* key = std::get_if<ast::String>(&field->key.value); key && !key->constant())
+      if (const auto* key = std::get_if<ast::String>(&field->key.value); key && !key->constant()) {
         expressions_.resolve(*key, scope);
+      }
       expressions_.resolve(field->value, scope);
       check_unordered(field->value, type, name, sink_);
       entry_key(field->key, type, written);
@@ -174,11 +180,12 @@ void SubBlockResolver::entry_key(const ast::Key& key, const schema::Type& type,
     return;
   }
   const auto& text = std::get<ast::String>(key.value);
-  if (type.form == schema::Type::Form::record)
+  if (type.form == schema::Type::Form::record) {
     sink_
         .report(catalog::unknown_field, key.span, with_article(type.to_text()),
                 fmt::format("\"{}\"", text.constant() != nullptr ? *text.constant() : "…"))
         .with_hint("field names are not quoted");
+  }
   if (const auto* constant = text.constant()) check_unique({*constant, key.span}, written, sink_);
 }
 

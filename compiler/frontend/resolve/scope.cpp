@@ -20,8 +20,9 @@ const ast::ForClause* loop_of(const BlockDecl& block_decl) {
 }
 
 std::optional<Span> find_visible(std::string_view name, const Scope& scope) {
-  for (const auto* local = scope.locals; local != nullptr; local = local->outer)
+  for (const auto* local = scope.locals; local != nullptr; local = local->outer) {
     if (local->name->text == name) return local->name->span;
+  }
   for (const auto* at = scope.block_decl; at != nullptr; at = at->parent) {
     if (const auto found = at->names.find(name); found != at->names.end()) return found->second.span;
     const auto* loop = loop_of(*at);
@@ -29,8 +30,9 @@ std::optional<Span> find_visible(std::string_view name, const Scope& scope) {
     if (loop->first.text == name) return loop->first.span;
     if (loop->second && loop->second->text == name) return loop->second->span;
   }
-  if (const auto found = scope.module->names.find(name); found != scope.module->names.end())
+  if (const auto found = scope.module->names.find(name); found != scope.module->names.end()) {
     return found->second.span;
+  }
   return is_root(name) ? std::optional(Span{}) : std::nullopt;
 }
 
@@ -59,11 +61,13 @@ void collect_names(const Scope& scope, std::vector<std::string>& names, std::str
            (kinds == nullptr || std::find(kinds->begin(), kinds->end(), kind) != kinds->end());
   };
   const auto add = [&](const Names& declared) {
-    for (const auto& [name, entry] : declared)
+    for (const auto& [name, entry] : declared) {
       if (entry.kind != NameEntry::Kind::declaration || fits(entry.block_decl->kind)) names.push_back(name);
+    }
   };
-  for (const auto* local = scope.locals; local != nullptr; local = local->outer)
+  for (const auto* local = scope.locals; local != nullptr; local = local->outer) {
     names.push_back(local->name->text);
+  }
   for (const auto* at = scope.block_decl; at != nullptr; at = at->parent) add(at->names);
   add(scope.module->names);
   for (const auto root : root_names()) names.emplace_back(root);

@@ -97,33 +97,38 @@ class SymbolCollector {
   SymbolCollector(Module& module, DiagnosticSink& sink) : module_(module), sink_(sink) {}
 
   void file(const ast::File& file) {
-    for (const auto& item : file.items)
+    for (const auto& item : file.items) {
       std::visit([&](const auto& node) { top(node, item.span); }, item.node);
+    }
   }
   void change(BlockDecl& change) { body(change); }
   void package(const ast::Name& alias, const Module* package) {
-    if (!validate_variable_name(alias.text).empty())
+    if (!validate_variable_name(alias.text).empty()) {
       check_name(alias, "a package", validate_declared_name(alias.text));
+    }
     const auto kind = package == nullptr ? NameEntry::Kind::broken : NameEntry::Kind::package;
     add_name(module_.names, alias, {kind, alias.span, nullptr, nullptr, nullptr, package});
   }
   /// Adds a file of a package, which may only contain reusable definitions.
   void library(const ast::File& file) {
-    for (const auto& item : file.items)
+    for (const auto& item : file.items) {
       if (is_allowed_in_package(item)) std::visit([&](const auto& node) { top(node, item.span); }, item.node);
+    }
   }
 
  private:
   bool is_allowed_in_package(const ast::Item& item) {
     constexpr std::array kinds = {schema::BlockType::image, schema::BlockType::base,
                                   schema::BlockType::secret};
-    if (std::holds_alternative<ast::Component>(item.node) || std::holds_alternative<ast::Use>(item.node))
+    if (std::holds_alternative<ast::Component>(item.node) || std::holds_alternative<ast::Use>(item.node)) {
       return true;
+    }
     const auto* let = std::get_if<ast::Binding>(&item.node);
     const auto* block = std::get_if<ast::Block>(&item.node);
     const auto kind = block == nullptr ? std::nullopt : schema::find_kind(block->kind.text);
-    if (let != nullptr ? !let->output : kind && std::find(kinds.begin(), kinds.end(), *kind) != kinds.end())
+    if (let != nullptr ? !let->output : kind && std::find(kinds.begin(), kinds.end(), *kind) != kinds.end()) {
       return true;
+    }
     misplaced(block != nullptr ? block->kind.span : item.span, "this item",
               "a package may only contain components, images, bases, secrets and lets");
     return false;
@@ -138,9 +143,10 @@ class SymbolCollector {
   void top(const ast::Component& component, Span) {
     const auto kind = kind_of(component.kind, sink_);
     if (!kind) return;
-    if (*kind == schema::BlockType::test)
+    if (*kind == schema::BlockType::test) {
       return misplaced(component.kind.span, "a component for tests",
                        "a test cannot be an instance of a component");
+    }
     check_name(component.name, "a component", validate_declared_name(component.name.text));
     auto& block_decl = add_block_decl(*kind, component.name, nullptr, component.body, nullptr);
     block_decl.role = BlockDecl::Role::component;
@@ -151,10 +157,11 @@ class SymbolCollector {
   }
   void top(const ast::Param& param, Span) { add_param(param, module_.names); }
   void top(const ast::Binding& binding, Span span) {
-    if (binding.output)
+    if (binding.output) {
       misplaced(span, "an `output`", "move it into the block that publishes the value");
-    else
+    } else {
       add_let(binding, module_.names);
+    }
   }
   void top(const ast::Use&, Span) {}
   void top(const ast::Require& require, Span) { module_.requirements.push_back(&require); }
@@ -177,8 +184,9 @@ class SymbolCollector {
       unnamed(block);
       return;
     }
-    if (block.for_clause || block.condition || block.from)
+    if (block.for_clause || block.condition || block.from) {
       return misplaced(block.kind.span, "`for`, `if` or `from`", "an environment has only a name and a body");
+    }
     check_name(*name, "an environment", validate_declared_name(name->text));
     auto& block_decl = add_block_decl(schema::BlockType::cluster, *name, &block, block.body, nullptr);
     block_decl.role = BlockDecl::Role::environment;
@@ -192,9 +200,10 @@ class SymbolCollector {
     if (!test) return;
     const auto same = [&](const TestBlock& other) { return other.name == test->name; };
     const auto known = std::find_if(module_.tests.begin(), module_.tests.end(), same);
-    if (known != module_.tests.end())
+    if (known != module_.tests.end()) {
       sink_.report(catalog::duplicate_name, test->span, test->name)
           .with_note(known->span, "first declared here");
+    }
     auto& block_decl =
         add_block_decl(schema::BlockType::test, {test->name, test->span}, &block, block.body, nullptr);
     body(block_decl);
@@ -205,8 +214,9 @@ class SymbolCollector {
   // Inside a block or component.
   void body(BlockDecl& block_decl) {
     block_decl.broken = is_broken(*block_decl.body);
-    for (const auto& item : block_decl.body->items)
+    for (const auto& item : block_decl.body->items) {
       std::visit([&](const auto& node) { inner(node, item.span, block_decl); }, item.node);
+    }
   }
   void inner(const ast::Field&, Span, BlockDecl&) {}
   void inner(const ast::Block& block, Span, BlockDecl& block_decl) {
@@ -215,9 +225,10 @@ class SymbolCollector {
       if (auto* added = declare(block, &block_decl, block_decl.names)) block_decl.owned.push_back(added);
       return;
     }
-    if (in_environment)
+    if (in_environment) {
       return misplaced(block.kind.span, fmt::format("`{}`", block.kind.text),
                        "an environment has no fields; use `change NAME { … }` to modify a block");
+    }
     if (writes_field(block, block_decl.kind) || may_be_param(block, block_decl)) return;
     if (report_invalid_sub_block(block, block_decl.kind, sink_)) {
       block_decl.broken = true;
@@ -237,9 +248,10 @@ class SymbolCollector {
   /// keyword.
   void report_misplaced_param(const ast::Param& param, BlockDecl& block_decl) {
     const auto* block = block_decl.role == BlockDecl::Role::declaration ? block_decl.block : nullptr;
-    if (block == nullptr || block_decl.parent != nullptr || only_requires(block_decl.kind))
+    if (block == nullptr || block_decl.parent != nullptr || only_requires(block_decl.kind)) {
       return misplaced(param.name.span, "a `param`",
                        "params belong to a component or the project; use `let` to name a value");
+    }
     block_decl.names.emplace(param.name.text, broken_name(param.name.span));
     if (std::exchange(block_decl.broken, true)) return;
     const auto begin = block->kind.span.begin;
@@ -249,8 +261,9 @@ class SymbolCollector {
         .with_fix({"write `component`", false, {{{block->kind.span.file, begin, begin}, "component "}}});
   }
   void inner(const ast::Binding& binding, Span, BlockDecl& block_decl) {
-    if (binding.output && block_decl.role == BlockDecl::Role::environment)
+    if (binding.output && block_decl.role == BlockDecl::Role::environment) {
       return misplaced(binding.name.span, "an `output`", "move it into the block that publishes the value");
+    }
     if (binding.output) return add_output(binding, block_decl);
     add_let(binding, block_decl.names);
   }
@@ -264,9 +277,10 @@ class SymbolCollector {
   }
   void inner(const ast::Change& change, Span span, BlockDecl& block_decl) {
     if (!may_change(block_decl)) return misplaced(span, "`change`", std::string(change_hint));
-    if (change.every && block_decl.role != BlockDecl::Role::environment)
+    if (change.every && block_decl.role != BlockDecl::Role::environment) {
       return misplaced(change.every->span, "`change every`",
                        "it is only allowed in an `environment`; use a component to share settings");
+    }
     const ast::Name name =
         change.every ? *change.every : ast::Name{change.target->first.text, change.target->span};
     auto& made = add_block_decl(block_decl.kind, name, nullptr, change.body, &block_decl);
@@ -308,8 +322,9 @@ class SymbolCollector {
     }
     if (name == nullptr) {
       const auto* quoted = block.label ? std::get_if<ast::String>(&block.label->value) : nullptr;
-      if (quoted != nullptr && quoted->constant() != nullptr)
+      if (quoted != nullptr && quoted->constant() != nullptr) {
         names.emplace(*quoted->constant(), broken_name(block.label->span));
+      }
       return unnamed(block);
     }
     if (*kind == schema::BlockType::cluster && parent != nullptr) {
@@ -329,8 +344,9 @@ class SymbolCollector {
     body(block_decl);
     if (fits) return &block_decl;
     block_decl.broken = true;  // other errors are reported after the name is fixed
-    if (const auto valid_name = suggest_declared_name(name->text); !valid_name.empty())
+    if (const auto valid_name = suggest_declared_name(name->text); !valid_name.empty()) {
       names.emplace(valid_name, broken_name(name->span));  // references may already use the corrected name
+    }
     return &block_decl;
   }
 
@@ -351,10 +367,11 @@ class SymbolCollector {
 
   BlockDecl* unnamed(const ast::Block& block) {
     auto& diagnostic = sink_.report(catalog::unnamed_block, block.kind.span, block.kind.text);
-    if (block.label)
+    if (block.label) {
       diagnostic.with_hint("write the name in lowercase, without quotes");
-    else
+    } else {
       diagnostic.with_hint(fmt::format("write `{} NAME {{ … }}`", block.kind.text));
+    }
     return nullptr;
   }
 
@@ -400,12 +417,13 @@ class SymbolCollector {
       if (std::holds_alternative<ast::Require>(item.node)) continue;
       const auto* field = std::get_if<ast::Field>(&item.node);
       const auto* name = field == nullptr ? nullptr : std::get_if<ast::Name>(&field->key.value);
-      if (name == nullptr)
+      if (name == nullptr) {
         misplaced(item.span, "this item",
                   "a param's body may only contain `doc = \"…\"` and `require … : \"…\"`");
-      else if (name->text != "doc")
+      } else if (name->text != "doc") {
         sink_.report(catalog::unknown_field, name->span, "a param", name->text)
             .with_hint("a param's body may only contain `doc = \"…\"` and `require … : \"…\"`");
+      }
     }
   }
   void add_let(const ast::Binding& let, Names& names) {
@@ -428,8 +446,9 @@ class SymbolCollector {
     const auto kind = [](const NameEntry& e) {
       return e.block_decl == nullptr ? std::nullopt : std::optional(e.block_decl->kind);
     };
-    if (kind(known->second) != kind(entry))
+    if (kind(known->second) != kind(entry)) {
       known->second.kind = NameEntry::Kind::broken;  // references to the name are ambiguous
+    }
   }
 
   bool check_name(const ast::Name& name, std::string_view what, const std::string& problem) {
@@ -481,10 +500,11 @@ void check_package_names(const Program& program, DiagnosticSink& sink) {
   std::map<std::string, const Package*> known;
   for (const auto& [root, package] : program.packages) {
     const auto [other, inserted] = known.emplace(package.name, &package);
-    if (!inserted)
+    if (!inserted) {
       sink.report(catalog::bad_package, package.use, root,
                   fmt::format("its name `{}` is also the name of `{}`", package.name, other->second->root))
           .with_note(other->second->use, "the other package is used here");
+    }
   }
 }
 
@@ -503,8 +523,9 @@ SymbolTable collect_symbols(const Program& program, DiagnosticSink& sink) {
   result.program = &program;
   check_package_names(program, sink);
   result.project = make_module("", "");
-  for (const auto& [root, package] : program.packages)
+  for (const auto& [root, package] : program.packages) {
     result.packages[root] = make_module(package.name, root);
+  }
   add_packages(*result.project, program.uses, result, sink);
   add_files(*result.project, program.files, sink);
   for (const auto& [root, package] : program.packages) {

@@ -22,11 +22,12 @@ void add_code(const ast::Expr& expr, TestBlock& test, DiagnosticSink& sink) {
   const auto* text = constant_text(expr);
   if (text == nullptr) return report_not_literal(expr, "diagnostics", "quoted diagnostic codes", sink);
   const auto code = diagnostics::find_code(*text);
-  if (code)
+  if (code) {
     test.diagnostics.push_back(*code);
-  else
+  } else {
     sink.report(catalog::unknown_code, expr.span, *text)
         .with_hint("use the code that precedes the message, such as HERD4110");
+  }
 }
 
 void read_codes(const ast::Expr& value, TestBlock& test, DiagnosticSink& sink) {
@@ -55,16 +56,18 @@ std::optional<std::string> as_argument(const ast::Expr& value) {
 void add_param(const ast::Key& key, const ast::Expr& value, TestBlock& test, DiagnosticSink& sink) {
   const auto* name = std::get_if<ast::Name>(&key.value);
   const auto argument = as_argument(value);
-  if (name == nullptr || !argument)
+  if (name == nullptr || !argument) {
     return report_not_literal(value, name == nullptr ? "params" : name->text,
                               "a string, a number or a boolean", sink);
+  }
   const auto same = [&](const TestBlock::Param& other) { return other.name.text == name->text; };
   if (const auto known = std::find_if(test.params.begin(), test.params.end(), same);
-      known != test.params.end())
+      known != test.params.end()) {
     sink.report(catalog::field_written_twice, name->span, name->text)
         .with_note(known->name.span, "first set here");
-  else
+  } else {
     test.params.push_back({*name, *argument});
+  }
 }
 
 void read_params(const ast::Expr& value, TestBlock& test, DiagnosticSink& sink) {
@@ -74,15 +77,18 @@ void read_params(const ast::Expr& value, TestBlock& test, DiagnosticSink& sink) 
 }
 
 void read_params(const ast::Block& block, TestBlock& test, DiagnosticSink& sink) {
-  if (block.condition)
+  if (block.condition) {
     sink.report(catalog::misplaced_item, block.condition->span, "`if`")
         .with_hint("a test's params cannot be conditional; write a second test instead");
-  for (const auto& item : block.body.items)
-    if (const auto* field = std::get_if<ast::Field>(&item.node))
+  }
+  for (const auto& item : block.body.items) {
+    if (const auto* field = std::get_if<ast::Field>(&item.node)) {
       add_param(field->key, field->value, test, sink);
-    else if (const auto* inner = std::get_if<ast::Block>(&item.node))
+    } else if (const auto* inner = std::get_if<ast::Block>(&item.node)) {
       sink.report(catalog::misplaced_item, inner->kind.span, fmt::format("`{} {{ … }}`", inner->kind.text))
           .with_hint("a test's params are strings, numbers or booleans: `NAME = VALUE`");
+    }
+  }
 }
 
 void read_field(const ast::Field& field, TestBlock& test, DiagnosticSink& sink) {

@@ -72,9 +72,10 @@ Suggestion suggested_type(const std::string& name, const Module& module) {
     const auto kind = schema::info(known->second.block_decl->kind).name;
     return fmt::format("`{}` is one specific {}; its type is `{}`", name, kind, kind);
   }
-  if (const auto replacement = type_for_foreign_name(name); !replacement.empty())
+  if (const auto replacement = type_for_foreign_name(name); !replacement.empty()) {
     return diagnostics::replacing(fmt::format("this type is named `{}`", replacement), name,
                                   std::string(replacement));
+  }
   const auto suggestion = did_you_mean(name, schema::type_names());
   return suggestion.empty() ? "the available types are bool, int, number, string, bytes, duration, path, "
                               "host, hosts, address, cidr, mac, domain, url, regex, date, shell, list(TYPE), "

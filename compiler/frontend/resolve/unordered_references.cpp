@@ -56,16 +56,18 @@ bool has_misplaced_unordered(const ast::Expr& value, const Type& type) {
 }
 
 void check_unordered(const ast::Expr& value, const Type& type, std::string_view field, DiagnosticSink& sink) {
-  for (const auto span : unordered_in(value, type))
-    if (field == "after")
+  for (const auto span : unordered_in(value, type)) {
+    if (field == "after") {
       sink.report(catalog::unordered_reference, span, field, "which defines the start order")
           .with_hint("remove `unordered` to start after it, or omit it from `after` to start independently")
           .with_hint(
               "reading a value also creates a dependency; write `unordered(x.value)` where it is read");
-    else
+    } else {
       sink.report(catalog::unordered_reference, span, field, "which expects a declaration")
           .with_hint("remove `unordered`; it only applies to a value that is read from a service")
           .with_fix({"remove `unordered`", false, {{span, "", "unordered"}}});
+    }
+  }
 }
 
 }  // namespace herdc::sema

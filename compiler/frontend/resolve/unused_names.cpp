@@ -68,23 +68,26 @@ void report_literal_names(const References& references, DiagnosticSink& sink) {
 
 void report_unused_names(const Module& project, const References& references, DiagnosticSink& sink) {
   const auto& all = project.block_decls;
-  if (std::none_of(all.begin(), all.end(), is_workload))
+  if (std::none_of(all.begin(), all.end(), is_workload)) {
     return;  // a project without workloads only provides definitions
+  }
   const bool images_matter = std::none_of(all.begin(), all.end(), has_own_dockerfile);
   const auto check_names = [&](const Names& names) {
     for (const auto& [name, entry] : names) {
       const auto word = unused_noun(entry, images_matter);
       if (word.empty() || references.has(name, entry.span) || is_reported_as_unmounted(entry, sink) ||
-          is_reported_as_absent(name, entry, sink))
+          is_reported_as_absent(name, entry, sink)) {
         continue;
+      }
       sink.report(catalog::unused_name, entry.span, word, name)
           .with_hint("remove it, or reference it where it is needed")
           .with_fix(diagnostics::removal_fix(entry.span));
     }
   };
   check_names(project.names);
-  for (const auto& block_decl : all)
+  for (const auto& block_decl : all) {
     if (block_decl.role != BlockDecl::Role::environment) check_names(block_decl.names);
+  }
 }
 
 }  // namespace herdc::sema

@@ -93,8 +93,9 @@ ast::Step build_step(const Node& node, BuildContext& context) {
 ast::Access build_access(const Node& node, BuildContext& context) {
   ast::Access access{build_boxed(node.children.front(), context), {}};
   access.steps.reserve(node.children.size() - 1);
-  for (std::size_t i = 1; i < node.children.size(); ++i)
+  for (std::size_t i = 1; i < node.children.size(); ++i) {
     access.steps.push_back(build_step(node.children[i], context));
+  }
   return access;
 }
 
@@ -110,8 +111,9 @@ std::vector<ast::Expr> build_elements(const Node& node, BuildContext& context) {
 ast::Map build_map(const Node& node, BuildContext& context) {
   check_commas(node, context);
   ast::Map map;
-  for (const auto& entry : node.children)
+  for (const auto& entry : node.children) {
     map.entries.push_back({build_key(entry.children[0], context), build_expr(entry.children[1], context)});
+  }
   return map;
 }
 
@@ -145,12 +147,13 @@ ast::Expr build_literal(const Node& node, BuildContext& context) {
 
 ast::Expr build_call(const Node& node, BuildContext& context) {
   ast::Call call{context.name(node.begin), build_elements(node, context)};
-  if (call.function.text == "template" && call.arguments.size() == 1)
+  if (call.function.text == "template" && call.arguments.size() == 1) {
     if (const auto* path = std::get_if<ast::String>(&call.arguments[0].node); path && path->constant()) {
       call.included = std::make_shared<ast::Template>();
       call.included->path = {*path->constant(), call.arguments[0].span};
       context.file.templates.push_back(call.included);
     }
+  }
   return {context.span(node), std::move(call)};
 }
 
@@ -207,11 +210,13 @@ ast::String build_string(const Node& node, BuildContext& context) {
   const auto quoting = quoting_of(context.token(node.begin), source);
   const auto first = segment_of(context.token(node.begin), quoting, source);
   const auto written = source.substr(first.begin, first.end - first.begin);
-  if (node.children.empty() && !quoting.block && written.find('\\') == std::string_view::npos)
+  if (node.children.empty() && !quoting.block && written.find('\\') == std::string_view::npos) {
     return literal_string(written, context.reporter.span(first.begin, first.end));
+  }
   std::vector<StringSegment> segments{first};
-  for (const auto& interpolation : node.children)
+  for (const auto& interpolation : node.children) {
     segments.push_back(segment_of(context.token(interpolation.end), quoting, source));
+  }
   auto literals = read_string(segments, quoting, context.reporter);
 
   ast::String text;
@@ -220,9 +225,10 @@ ast::String build_string(const Node& node, BuildContext& context) {
       const auto& interpolation = node.children[i - 1];
       text.parts.push_back({context.span(interpolation), {}, build_boxed(interpolation, context)});
     }
-    if (!literals[i].empty())
+    if (!literals[i].empty()) {
       text.parts.push_back(
           {context.reporter.span(segments[i].begin, segments[i].end), std::move(literals[i]), {}});
+    }
   }
   return text;
 }
@@ -300,15 +306,17 @@ ast::Body build_body(const Node& node, BuildContext& context) {
 }
 
 const Node* child_of(const Node& node, Rule rule) {
-  for (const auto& child : node.children)
+  for (const auto& child : node.children) {
     if (child.rule == rule) return &child;
+  }
   return nullptr;
 }
 
 /// Returns the child that is an expression, or null.
 const Node* value_of(const Node& node) {
-  for (const auto& child : node.children)
+  for (const auto& child : node.children) {
     if (child.rule >= Rule::string_literal && child.rule != Rule::entry) return &child;
+  }
   return nullptr;
 }
 
@@ -328,8 +336,9 @@ ast::Block build_block(const Node& node, BuildContext& context) {
   ast::Block block{context.name(node.begin), {}, {}, {}, build_from(node, context), {}};
   if (const auto* key = child_of(node, Rule::key)) block.label = build_key(*key, context);
   if (const auto* header = child_of(node, Rule::for_clause)) block.for_clause = build_for(*header, context);
-  if (const auto* header = child_of(node, Rule::if_clause))
+  if (const auto* header = child_of(node, Rule::if_clause)) {
     block.condition = build_expr(header->children.front(), context);
+  }
   block.body = build_body(node.children.back(), context);
   return block;
 }
@@ -343,10 +352,11 @@ ast::Type build_type(const Node& node, BuildContext& context) {
   ast::Type type;
   type.span = context.span(node);
   for (const auto& child : node.children) {
-    if (child.rule == Rule::path)
+    if (child.rule == Rule::path) {
       type.name = build_path(child, context);
-    else
+    } else {
       type.arguments.push_back(build_type(child, context));
+    }
   }
   if (type.name) return type;
   for (auto at = node.begin; at < node.end; at += 2) {
@@ -390,10 +400,11 @@ ast::Allow build_allow(const Node& node, BuildContext& context) {
 
 ast::Change build_change(const Node& node, BuildContext& context) {
   ast::Change change;
-  if (const auto* path = child_of(node, Rule::path))
+  if (const auto* path = child_of(node, Rule::path)) {
     change.target = build_path(*path, context);
-  else
+  } else {
     change.every = context.name(node.begin + 2);
+  }
   change.body = build_body(node.children.back(), context);
   return change;
 }

@@ -68,8 +68,9 @@ void NestingCounter::separate() {
 }
 
 void NestingCounter::pass(TokenKind kind, TokenKind previous) {
-  if (kind == K::identifier || kind == K::string || kind == K::number)
+  if (kind == K::identifier || kind == K::string || kind == K::number) {
     return end_operand();  // the common case
+  }
   if (kind == K::equals || kind == K::dot) return;
   if (closes(kind)) close();
   if (ends_operand(kind)) end_operand();
@@ -144,8 +145,9 @@ class BracketMatcher {
     const K before = previous();
     emit(token);
     if (token.kind == K::for_ && !open_.empty() && before == K::brace_open && open_.back().newlines &&
-        value_brace_)
+        value_brace_) {
       open_.back().newlines = false;
+    }
     if (opens(token.kind)) {
       value_brace_ = token.kind == K::brace_open && (before_value(before) || before == K::paren_open ||
                                                      before == K::bracket_open || before == K::comma);
@@ -171,8 +173,9 @@ class BracketMatcher {
   }
   Token current_token() const {
     Token token = here();
-    for (const auto& [at, kind] : retyped_)
+    for (const auto& [at, kind] : retyped_) {
       if (at == at_) token.kind = kind;
+    }
     return token;
   }
 
@@ -219,19 +222,22 @@ class BracketMatcher {
 
   /// Finds the `]` of a list that starts at `next` without its `[`, as in `args = "a", "b"]`.
   std::optional<std::size_t> find_unopened_list_end(std::size_t next) const {
-    if (mode_ == MatchMode::strict || (previous() != K::equals && previous() != K::append))
+    if (mode_ == MatchMode::strict || (previous() != K::equals && previous() != K::append)) {
       return std::nullopt;
+    }
     bool several = here().kind == K::newline;
     std::size_t depth = 0, braces = 0;
     for (auto at = next; raw_[at].kind != K::end && depth <= max_nesting_; ++at) {
       const K kind = raw_[at].kind;
-      if (depth == 0 && (kind == K::equals || (raw_[at].starts_line && looks_like_item(raw_, at))))
+      if (depth == 0 && (kind == K::equals || (raw_[at].starts_line && looks_like_item(raw_, at)))) {
         return std::nullopt;
+      }
       several = several || (depth == 0 && kind == K::comma);
       if (kind == K::brace_open) ++braces;
       if (kind == K::brace_close && braces-- == 0) return std::nullopt;  // a `{` is missing instead
-      if (closes(kind) && depth-- == 0)
+      if (closes(kind) && depth-- == 0) {
         return several && kind == K::bracket_close ? std::optional(at) : std::nullopt;
+      }
       if (opens(kind)) ++depth;
     }
     return std::nullopt;
@@ -257,8 +263,9 @@ class BracketMatcher {
 
   /// Finds the `}` of a map that starts at `next` without its `{`, as in `[{ a = 1 }, a = 2 }]`.
   std::optional<std::size_t> find_unopened_map_end(std::size_t next) const {
-    if (mode_ == MatchMode::strict || open_.empty() || open_.back().token.kind != K::bracket_open)
+    if (mode_ == MatchMode::strict || open_.empty() || open_.back().token.kind != K::bracket_open) {
       return std::nullopt;
+    }
     const auto size = result_.tokens.size();
     const bool behind_map =
         previous() == K::comma && size > 1 && result_.tokens[size - 2].kind == K::brace_close;
@@ -313,8 +320,9 @@ class BracketMatcher {
   bool continues(std::size_t next) {
     const K before = previous(), after = raw_[next].kind;
     if (after == K::then || after == K::else_ || starts_require_message(next)) return true;
-    if (is_infix(before) || before == K::then || before == K::else_)
+    if (is_infix(before) || before == K::then || before == K::else_) {
       return (before != K::minus || infix_minus()) && !(newlines_count() && looks_like_item(raw_, next));
+    }
     return after == K::brace_open && is_stray_brace(before, next);
   }
   /// Returns whether `next` starts the message of a top-level `require a == b :` on the previous line.
@@ -375,8 +383,9 @@ class BracketMatcher {
   void close_missing() {
     result_.balanced = false;
     const auto& opener = open_.back().token;
-    if (opener.begin < opener.end && text_.substr(opener.begin).starts_with("{{"))
+    if (opener.begin < opener.end && text_.substr(opener.begin).starts_with("{{")) {
       return close_innermost();  // the parser reports the second `{`
+    }
     result_.errors.push_back({BracketError::unclosed, open_.back().token, last_inside()});
     close_innermost();
   }
@@ -503,16 +512,18 @@ bool looks_like_declaration(std::span<const Token> raw, std::size_t at) {
   if (first != K::identifier) return false;
   const K second = raw[at + 1].kind;
   if (second != K::identifier && second != K::string && second != K::brace_open) return false;
-  for (std::size_t i = at + 1; !is_newline_or_end(raw[i].kind); ++i)
+  for (std::size_t i = at + 1; !is_newline_or_end(raw[i].kind); ++i) {
     if (raw[i].kind == K::brace_open) return true;
+  }
   return false;
 }
 
 bool looks_like_item(std::span<const Token> raw, std::size_t at) {
   const K first = raw[at].kind, second = raw[at].kind == K::end ? K::end : raw[at + 1].kind;
   if (first == K::param || first == K::let || first == K::output || first == K::require ||
-      first == K::allow || first == K::change || first == K::remove)
+      first == K::allow || first == K::change || first == K::remove) {
     return true;
+  }
   if (first == K::identifier && (second == K::brace_open || second == K::identifier)) return true;
   return (first == K::identifier || first == K::string) && (second == K::equals || second == K::append);
 }

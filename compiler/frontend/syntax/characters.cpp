@@ -33,11 +33,12 @@ void report_character(Reporter& reporter, std::size_t at, utf8::Decoded found) {
     return;
   }
   auto& diagnostic = reporter.report(catalog::misleading_character, begin, end, name);
-  if (found.code_point == 0xFEFF)
+  if (found.code_point == 0xFEFF) {
     diagnostic.with_hint("a byte order mark is only allowed at the start of the file");
-  else
+  } else {
     diagnostic.with_hint(
         "it can make the source look different from what is compiled; in a string, write it as `\\u{…}`");
+  }
   diagnostic.with_fix({"remove it", false, {{reporter.span(begin, end), ""}}});
 }
 
@@ -57,8 +58,9 @@ bool is_plain_ascii(std::string_view text) {
   const auto is_other = [](unsigned char c) { return (c >= 0x7F) | ((c < ' ') & (c != '\n')); };
   constexpr std::size_t chunk = 64;  // a fixed-size, branch-free loop can be vectorized
   unsigned char others = 0;
-  for (; text.size() >= chunk && others == 0; text.remove_prefix(chunk))
+  for (; text.size() >= chunk && others == 0; text.remove_prefix(chunk)) {
     for (std::size_t i = 0; i < chunk; ++i) others |= is_other(text[i]);
+  }
   return others == 0 && std::ranges::none_of(text, is_other);
 }
 

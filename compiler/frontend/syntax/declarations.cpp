@@ -15,8 +15,9 @@ constexpr std::size_t max_unbalanced = 16;
 
 bool DeclarationSplitter::skip_to_declaration() {
   while (raw_[at_].kind == K::newline || raw_[at_].kind == K::comma || closes(raw_[at_].kind)) {
-    if (closes(raw_[at_].kind))
+    if (closes(raw_[at_].kind)) {
       report_bracket_error(reporter_, BracketError{BracketError::stray, raw_[at_], {}});
+    }
     repaired_ = repaired_ || closes(raw_[at_].kind);
     ++at_;
   }

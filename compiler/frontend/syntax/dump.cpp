@@ -101,10 +101,11 @@ class Dumper {
          allow.until ? " until " + quoted(*allow.until->constant()) : "");
   }
   void show(const Change& change) {
-    if (change.every)
+    if (change.every) {
       line("change every {}", change.every->text);
-    else
+    } else {
       show_path("change", *change.target);
+    }
     body(change.body);
   }
   void show(const Remove& remove) { show_path("remove", remove.target); }
@@ -121,17 +122,19 @@ class Dumper {
   }
   void steps(const std::vector<Step>& steps) {
     for (const auto& step : steps) {
-      if (const auto* name = std::get_if<Name>(&step.value))
+      if (const auto* name = std::get_if<Name>(&step.value)) {
         line(".{}", name->text);
-      else
+      } else {
         named("[]", *std::get<Box<Expr>>(step.value));
+      }
     }
   }
   void show(const Type& type) {
-    if (type.name)
+    if (type.name) {
       show_path("type", *type.name);
-    else
+    } else {
       line("type enum");
+    }
     inside([&] {
       for (const auto& argument : type.arguments) show(argument);
       for (const auto& text : type.choices) line("{}", quoted(text.text));
@@ -151,10 +154,11 @@ class Dumper {
     line("string");
     inside([&] {
       for (const auto& part : text.parts) {
-        if (part.expr)
+        if (part.expr) {
           named("\\()", **part.expr);
-        else
+        } else {
           line("{}", quoted(part.literal));
+        }
       }
     });
   }
@@ -202,8 +206,9 @@ class Dumper {
     line("chain");
     inside([&] {
       expr(*chain.first);
-      for (const auto& link : chain.links)
+      for (const auto& link : chain.links) {
         named(operator_spellings[static_cast<std::size_t>(link.op)], link.operand);
+      }
     });
   }
   void show(const Not& negation) { named("not", *negation.operand); }

@@ -38,18 +38,19 @@ Parts split_number(std::string_view text) {
 void report_invalid_number(const Token& token, const Parts& parts, Reporter& reporter) {
   const auto text = reporter.text(token);
   auto& diagnostic = reporter.report(catalog::not_a_number, token, text);
-  if (text.starts_with("0x") || text.starts_with("0b") || text.starts_with("0o"))
+  if (text.starts_with("0x") || text.starts_with("0b") || text.starts_with("0o")) {
     diagnostic.with_hint("only decimal numbers are supported");
-  else if (parts.rest.starts_with("_"))
+  } else if (parts.rest.starts_with("_")) {
     diagnostic
         .with_hint(fmt::format("digit separators are not supported: write `{}`", replace_all(text, "_", "")))
         .with_fix("remove the separators", replace_all(text, "_", ""));
-  else if (parts.rest.starts_with("."))
+  } else if (parts.rest.starts_with(".")) {
     diagnostic.with_hint(fmt::format("addresses, versions and names are strings: write `\"{}\"`", text))
         .with_fix("add quotes", fmt::format("\"{}\"", text));
-  else
+  } else {
     diagnostic.with_hint(fmt::format("add quotes if this is a string: `\"{}\"`", text))
         .with_fix({"add quotes", false, {{diagnostic.span, fmt::format("\"{}\"", text)}}});
+  }
 }
 
 /// Converts Kubernetes millicores, as in `cpus = 512m`, to a decimal. Returns "" for any other number.
@@ -92,8 +93,9 @@ std::optional<ast::Number> replace_unit(const Token& token, const Parts& parts, 
     return std::nullopt;
   }
   std::string choice = fmt::format("write `{}{}`", parts.digits, intended[0]);
-  if (intended.size() > 1)
+  if (intended.size() > 1) {
     choice += fmt::format(" for a duration, or `{}{}` for a size", parts.digits, intended[1]);
+  }
   diagnostic.with_hint(choice);
   const auto unit = intended.size() > 1 && is_size_context(token, reporter) ? intended[1] : intended[0];
   diagnostic.with_fix({fmt::format("write `{}`", unit),
@@ -139,8 +141,9 @@ std::string hint_for_escape(char c) {
   if (c == 'x' || c == 'U') return "write a code point as `\\u{…}`";
   if (c == 'u') return "put the code point in braces, as in `\\u{e9}`";
   if (c == '0') return "write a code point as `\\u{…}`";
-  if (c == '$' || c == '{' || c == '}' || c == '%' || c == '\'' || c == '#')
+  if (c == '$' || c == '{' || c == '}' || c == '%' || c == '\'' || c == '#') {
     return fmt::format("`{}` needs no escape: remove the `\\`", c);
+  }
   if (c == '\0') return "";
   return "the valid escapes are `\\n`, `\\t`, `\\\"`, `\\\\`, `\\(` and `\\u{…}`; write `\\\\` for a literal "
          "backslash";
@@ -270,8 +273,9 @@ class SegmentDecoder {
     const bool closed = close < end_ && source_[close] == '}';
     const auto size = digits.size() + (closed ? 4 : 3);
     char32_t code_point = 0;
-    for (const char c : digits.substr(0, 7))
+    for (const char c : digits.substr(0, 7)) {
       code_point = code_point * 16 + static_cast<char32_t>(std::stoi(std::string(1, c), nullptr, 16));
+    }
     if (!closed || digits.empty() || digits.size() > 6 || !utf8::is_scalar(code_point)) {
       const auto begin = static_cast<std::uint32_t>(at_);
       reporter_
@@ -323,8 +327,9 @@ std::vector<std::string> read_block(std::vector<StringSegment> segments, Reporte
                                                    [&](auto p) { return has_line_end(p, source); });
   const auto margin = several ? margin_of(segments.back(), source) : std::string_view{};
   std::vector<std::string> literals;
-  for (std::size_t i = 0; i < segments.size(); ++i)
+  for (std::size_t i = 0; i < segments.size(); ++i) {
     literals.push_back(SegmentDecoder(segments[i], reporter).read_block(margin, i == 0 && on_own_lines));
+  }
   return literals;
 }
 
@@ -354,10 +359,11 @@ std::vector<std::string> read_string(const std::vector<StringSegment>& segments,
   if (quoting.block) return read_block(segments, reporter);
   std::vector<std::string> literals;
   for (const auto& segment : segments) {
-    if (quoting.foreign)
+    if (quoting.foreign) {
       literals.emplace_back(reporter.text().substr(segment.begin, segment.end - segment.begin));
-    else
+    } else {
       literals.push_back(SegmentDecoder(segment, reporter).read_plain());
+    }
   }
   return literals;
 }

@@ -101,9 +101,10 @@ std::optional<ast::Expr> parse_interpolation(std::uint32_t& at, ParseCache& cach
   tokens.push_back({TokenKind::end, false, false, at, at});
   ast::File file;
   parse_declarations(tokens, cache, reporter, file);
-  if (!file.templates.empty())
+  if (!file.templates.empty()) {
     sink.report(catalog::misplaced_item, file.templates.front()->path.span, "a template inside a template")
         .with_hint("name it in the source file with `let NAME = template(…)`, and write `\\(NAME)` here");
+  }
   if (sink.mark() != mark || file.items.empty()) return std::nullopt;
   auto expr = std::move(std::get<ast::Binding>(file.items.front().node).value);
   expr.span = inner;
@@ -116,10 +117,11 @@ std::optional<ast::Expr> parse_template_text(Reporter& reporter, DiagnosticSink&
   ParseCache cache;
   ast::String string;
   const auto add_literal = [&](std::uint32_t begin, std::size_t end) {
-    if (begin < end)
+    if (begin < end) {
       string.parts.push_back({reporter.span(begin, static_cast<std::uint32_t>(end)),
                               replace_all(text.substr(begin, end - begin), "\\\\(", "\\("),
                               {}});
+    }
   };
   std::uint32_t at = 0;
   for (auto found = text.find("\\("); found != std::string_view::npos; found = text.find("\\(", found)) {
@@ -192,9 +194,10 @@ std::optional<ast::Expr> parse_template(const SourceMap& sources, FileId file, D
   if (errors.empty()) return text;
   // The usual cause is a `\(` that is not meant as an interpolation, as in a regular expression.
   auto& first = sink.add(std::move(errors.front()));
-  if (is_syntax_error(first.code) && first.code.number != catalog::invalid_utf8.code.number)
+  if (is_syntax_error(first.code) && first.code.number != catalog::invalid_utf8.code.number) {
     first.with_hint(
         "in a template, `\\(` starts an expression that ends at `)`; write `\\\\(` for a literal `\\(`");
+  }
   return std::nullopt;
 }
 

@@ -39,8 +39,9 @@ class Reporter {
 
  private:
   diagnostics::Diagnostic& overflow(std::uint32_t begin, std::uint32_t end) {
-    if (count_ == limits_.errors + 1)
+    if (count_ == limits_.errors + 1) {
       sink_.report(catalog::too_many_errors, span(begin, end), limits_.errors);
+    }
     return discarded_ = {};
   }
 

@@ -30,10 +30,11 @@ struct PunctuationTable {
     single_character.fill(K::bad);
     for (auto kind = K::equals; kind <= K::greater_equal; kind = next(kind)) {
       const auto last = static_cast<unsigned char>(spelling(kind).back());
-      if (spelling(kind).size() == 1)
+      if (spelling(kind).size() == 1) {
         single_character[last] = kind;
-      else
+      } else {
         ends_pair[last] = true;
+      }
     }
   }
 };
@@ -70,24 +71,25 @@ std::optional<TokenList> Scanner::run_group(std::size_t begin) {
 
 void Scanner::scan_one() {
   const char c = peek();
-  if (c == ' ' || c == '\t')
+  if (c == ' ' || c == '\t') {
     at_ = std::min(text_.find_first_not_of(c, at_), text_.size());
-  else if (c == '\n' || c == '\r')
+  } else if (c == '\n' || c == '\r') {
     scan_newline();
-  else if (c == '#')
+  } else if (c == '#') {
     scan_comment();
-  else if (is_letter(c) || c == '_')
+  } else if (is_letter(c) || c == '_') {
     scan_word();
-  else if (is_digit(c))
+  } else if (is_digit(c)) {
     scan_number();
-  else if (c == '"')
+  } else if (c == '"') {
     scan_quote();
-  else if (static_cast<unsigned char>(c) >= 0x80)
+  } else if (static_cast<unsigned char>(c) >= 0x80) {
     scan_non_ascii();
-  else if (c == '/' && (peek(1) == '/' || peek(1) == '*'))
+  } else if (c == '/' && (peek(1) == '/' || peek(1) == '*')) {
     scan_foreign_comment();
-  else
+  } else {
     scan_punctuation();
+  }
 }
 
 void Scanner::scan_newline() {
@@ -138,10 +140,11 @@ bool Scanner::join_unit(std::string_view word) {
   const auto digits = reporter_.text(number);
   const auto gap = reporter_.span(number.end, offset(at_ - word.size()));
   number.end = offset(at_);
-  if (is_unit(word))  // `read_number` reports a misspelled unit
+  if (is_unit(word)) {  // `read_number` reports a misspelled unit
     reporter_.report(catalog::space_before_unit, offset(at_ - word.size()), offset(at_), word)
         .with_hint(fmt::format("write `{}{}`", digits, word))
         .with_safe_fix(fmt::format("write `{}{}`", digits, word), gap, "");
+  }
   return true;
 }
 
@@ -174,8 +177,9 @@ void Scanner::scan_punctuation() {
   if (line_start_ && scan_conflict()) return;
   if (starts_with("<<") && scan_heredoc()) return;
   if (peek() == '(' && !interpolations_.empty()) ++interpolations_.back().parens;
-  if (peek() == ')' && !interpolations_.empty() && interpolations_.back().parens-- == 0)
+  if (peek() == ')' && !interpolations_.empty() && interpolations_.back().parens-- == 0) {
     return close_interpolation();
+  }
   if (peek(1) == ' ' && peek() == '=') return push_next(K::equals, 1);  // the most common case
   constexpr std::string_view foreign_beginnings = "=!&|<-:?*";
   if (foreign_beginnings.find(peek()) != std::string_view::npos && scan_foreign_operator()) return;
@@ -193,8 +197,9 @@ K Scanner::punctuation_kind(std::string_view sign) {
   const auto last = static_cast<unsigned char>(sign.back());
   if (sign.size() == 1) return table.single_character[last];
   if (!table.ends_pair[last]) return K::bad;
-  for (auto kind = K::equals; kind <= K::greater_equal; kind = next(kind))
+  for (auto kind = K::equals; kind <= K::greater_equal; kind = next(kind)) {
     if (spelling(kind) == sign) return kind;
+  }
   return K::bad;
 }
 

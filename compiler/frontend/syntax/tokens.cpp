@@ -101,13 +101,15 @@ TokenKind closer_of(TokenKind opener) {
 TokenKind word_kind(std::string_view word) {
   static const auto by_initial = [] {
     std::array<std::vector<K>, 256> keywords;
-    for (auto kind = K::for_; is_keyword(kind); kind = static_cast<K>(static_cast<int>(kind) + 1))
+    for (auto kind = K::for_; is_keyword(kind); kind = static_cast<K>(static_cast<int>(kind) + 1)) {
       keywords[static_cast<unsigned char>(spelling(kind).front())].push_back(kind);
+    }
     return keywords;
   }();
   if (word.empty()) return K::identifier;
-  for (const auto kind : by_initial[static_cast<unsigned char>(word.front())])
+  for (const auto kind : by_initial[static_cast<unsigned char>(word.front())]) {
     if (spelling(kind) == word) return kind;
+  }
   return K::identifier;
 }
 

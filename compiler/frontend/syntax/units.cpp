@@ -55,8 +55,9 @@ bool is_unit(std::string_view text) {
 std::vector<std::string_view> intended_units(std::string_view text) {
   if (text == "M") return {"MiB"};  // an uppercase M never means minutes
   const auto lower = to_lower(text);
-  for (const auto& unit : units)
+  for (const auto& unit : units) {
     if (to_lower(unit) == lower) return {unit};
+  }
   for (const auto& [spelling, intended] : foreign) {
     if (spelling != lower) continue;
     return intended[1].empty() ? std::vector{intended[0]} : std::vector{intended[0], intended[1]};

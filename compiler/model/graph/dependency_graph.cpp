@@ -32,15 +32,17 @@ struct Subgraph {
   Subgraph(std::vector<DeclId> sorted, const std::vector<Edge>& edges, EdgeKind kind)
       : vertices(std::move(sorted)), graph(vertices.size()) {
     for (std::size_t i = 0; i < vertices.size(); ++i) index.emplace_hint(index.end(), vertices[i], i);
-    for (const auto& edge : edges)
+    for (const auto& edge : edges) {
       if (edge.kind == kind) add(edge);
+    }
   }
 
   void add(const Edge& edge) {
     const auto from = index.find(edge.from), to = index.find(edge.to);
     if (from == index.end() || to == index.end()) return;
-    if (arcs.emplace(std::pair{from->second, to->second}, &edge).second)
+    if (arcs.emplace(std::pair{from->second, to->second}, &edge).second) {
       add_edge(from->second, to->second, graph);
+    }
   }
 };
 
@@ -55,17 +57,19 @@ std::vector<const Edge*> shortest_cycle(const Subgraph& subgraph, std::size_t st
     for (const auto next : boost::make_iterator_range(adjacent_vertices(at, subgraph.graph))) {
       if (component[next] != component[start] || came_from.contains(next)) continue;
       came_from[next] = at;
-      if (next == start)
+      if (next == start) {
         queue.clear();
-      else
+      } else {
         queue.push_back(next);
+      }
       if (next == start) break;
     }
     if (came_from.contains(start)) break;
   }
   std::vector<const Edge*> cycle;
-  for (auto at = start; cycle.empty() || at != start; at = came_from[at])
+  for (auto at = start; cycle.empty() || at != start; at = came_from[at]) {
     cycle.push_back(subgraph.arcs.at({came_from[at], at}));
+  }
   std::reverse(cycle.begin(), cycle.end());
   // Start at an `after` edge if there is one, because it is easier to remove than the use of a value.
   const auto explicit_edge =
@@ -81,13 +85,15 @@ std::string_view cycle_hint(const Model& model, const std::vector<const model::E
   if (std::ranges::any_of(cycle, [&](const auto* e) {
         return e->named_in_after &&
                (model.jobs.contains(e->to) || model[e->to].kind == schema::BlockType::job);
-      }))
+      })) {
     return named == static_cast<std::ptrdiff_t>(cycle.size())
                ? "remove one of these entries from `before` or `after`"
                : "remove an entry from `before` or `after`, or read the other value with `unordered(x)`";
+  }
   if (named == static_cast<std::ptrdiff_t>(cycle.size())) return "remove one of these entries from `after`";
-  if (named > 0)
+  if (named > 0) {
     return "remove the entry from `after`, or read the other service's value with `unordered(x)`";
+  }
   return "use `unordered(x)` to read a value without waiting for the other service to start";
 }
 
@@ -96,11 +102,12 @@ void report_cycle(const Model& model, const std::vector<const Edge*>& cycle, Dia
   for (const auto* edge : cycle) names.push_back(fmt::format("`{}`", model[edge->from].path));
   if (names.size() == 1) names.emplace_back("itself");
   auto& diagnostic = sink.report(catalog::dependency_cycle, cycle.front()->span, enumerate(names));
-  for (const auto* edge : cycle)
+  for (const auto* edge : cycle) {
     diagnostic.with_note(
         edge->span,
         fmt::format("`{}` depends on `{}` here{}", model[edge->from].path, model[edge->to].path,
                     edge->through.valid() ? fmt::format(", through `{}`", model[edge->through].path) : ""));
+  }
   if (cycle.front()->kind == EdgeKind::starts) diagnostic.with_hint(std::string(cycle_hint(model, cycle)));
   if (cycle.front()->named_in_after) diagnostic.with_fix(diagnostics::removal_fix(cycle.front()->span));
 }
@@ -130,13 +137,15 @@ std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, Edge
   if (!subgraph.arcs.empty() && report_cycles(model, subgraph, sink)) return {};
   std::vector<std::size_t> sorted;
   boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
-  if (direct != nullptr)
+  if (direct != nullptr) {
     for (const auto& [arc, edge] : subgraph.arcs) (*direct)[edge->from].push_back(edge->to);
+  }
   std::map<DeclId, std::size_t> depths;
   for (const auto vertex : sorted) {
     auto& depth = depths[vertices[vertex]];
-    for (const auto dependency : boost::make_iterator_range(adjacent_vertices(vertex, subgraph.graph)))
+    for (const auto dependency : boost::make_iterator_range(adjacent_vertices(vertex, subgraph.graph))) {
       depth = std::max(depth, depths.at(vertices[dependency]) + 1);
+    }
   }
   std::ranges::stable_sort(vertices, {}, [&](DeclId id) { return depths.at(id); });
   return vertices;
@@ -157,12 +166,13 @@ std::vector<Span> dependency_spans(DeclId id, const Dependencies& dependencies) 
   constexpr std::size_t max_edges = 32;
   std::vector<Span> spans;
   std::vector found{id};
-  for (std::size_t i = 0; i < found.size() && spans.size() < max_edges; ++i)
+  for (std::size_t i = 0; i < found.size() && spans.size() < max_edges; ++i) {
     for (auto [entry, end] = dependencies.equal_range(found[i]); entry != end; ++entry) {
       const auto& edge = *entry->second;
       spans.push_back(edge.span);
       if (found.size() < max_edges && std::ranges::count(found, edge.to) == 0) found.push_back(edge.to);
     }
+  }
   return spans;
 }
 
@@ -173,16 +183,19 @@ std::map<DeclId, std::vector<Span>> order_origins_of(const Model& model) {
     if (edge.kind == EdgeKind::starts || images) dependencies.emplace(edge.from, &edge);
   }
   std::map<DeclId, std::vector<Span>> order_origins;
-  for (const auto& [id, edge] : dependencies)
+  for (const auto& [id, edge] : dependencies) {
     if (!order_origins.contains(id)) order_origins[id] = dependency_spans(id, dependencies);
+  }
   // An entry of a job's `before` could name any service, and an app or a job shares a list with its
   // dependents.
   for (const auto& [id, edge] : dependencies) {
-    if (model[id].kind == schema::BlockType::app || model[id].kind == schema::BlockType::job)
+    if (model[id].kind == schema::BlockType::app || model[id].kind == schema::BlockType::job) {
       order_origins[edge->to].push_back(edge->span);
-    else if (edge->named_in_after && model.jobs.contains(edge->to))
-      for (const auto service : model.of_kind(schema::BlockType::service))
+    } else if (edge->named_in_after && model.jobs.contains(edge->to)) {
+      for (const auto service : model.of_kind(schema::BlockType::service)) {
         order_origins[service].push_back(edge->span);
+      }
+    }
   }
   return order_origins;
 }
@@ -210,8 +223,9 @@ std::string dump(const Model& model, const DependencyGraph& graph) {
   for (const auto id : graph.build_order) text += fmt::format("build {}\n", model[id].path);
   for (const auto id : graph.start_order) text += fmt::format("start {}\n", model[id].path);
   for (const auto id : graph.launch_order) text += fmt::format("launch {}\n", model[id].path);
-  for (const auto& edge : graph.edges)
+  for (const auto& edge : graph.edges) {
     text += fmt::format("{} {} {}\n", model[edge.from].path, model::to_text(edge.kind), model[edge.to].path);
+  }
   return text;
 }
 

@@ -24,10 +24,12 @@ Result<model::Build> read_build(const json::Value& row) {
   model::Build build{text("reference"), text("id"), text("digest"), text("context")};
   if (build.reference.empty()) return Failure{"the reference is missing"};
   if (!is_digest(build.id)) return Failure{"the id is not \"sha256:\" and 64 hexadecimal digits"};
-  if (row.member("digest") != nullptr && !is_digest(build.digest))
+  if (row.member("digest") != nullptr && !is_digest(build.digest)) {
     return Failure{"the digest is not \"sha256:\" and 64 hexadecimal digits"};
-  if (row.member("context") != nullptr && !is_digest(build.context))
+  }
+  if (row.member("context") != nullptr && !is_digest(build.context)) {
     return Failure{"the context is not \"sha256:\" and 64 hexadecimal digits"};
+  }
   return build;
 }
 
@@ -40,33 +42,42 @@ class LockReader {
     Lock lock;
     const auto* found = document.member("version");
     if (found == nullptr || found->integer() == nullptr) return report_invalid("missing version"), lock;
-    if (*found->integer() != version)
+    if (*found->integer() != version) {
       return report_invalid(fmt::format("unsupported version {}; expected {}", *found->integer(), version)),
              lock;
+    }
     lock.project_id = document.text_at("project_id");
-    if (document.member("project_id") != nullptr && !is_hexadecimal(lock.project_id, 32))
+    if (document.member("project_id") != nullptr && !is_hexadecimal(lock.project_id, 32)) {
       report_invalid("`project_id` is not 32 hexadecimal digits");
+    }
     for (const auto& [name, value] : members(document.member("bases"))) add_digest(lock.bases, name, value);
-    for (const auto& [image, platforms] : members(document.member("verdicts")))
+    for (const auto& [image, platforms] : members(document.member("verdicts"))) {
       for (const auto& [platform, row] : members(&platforms)) add_verdict(lock, image, platform, row);
+    }
     for (const auto& [key, row] : members(document.member("debs"))) add_file_pin(lock.debs, key, row);
-    for (const auto& [root, value] : members(document.member("packages")))
+    for (const auto& [root, value] : members(document.member("packages"))) {
       add_digest(lock.packages, root, value);
+    }
     for (const auto& [root, row] : members(document.member("git_packages"))) {
       const auto& pin =
           lock.git_packages[root] = {row.text_at("url"), row.text_at("tag"), row.text_at("commit")};
-      if (!is_hexadecimal(pin.commit, 40) && !is_hexadecimal(pin.commit, 64))
+      if (!is_hexadecimal(pin.commit, 40) && !is_hexadecimal(pin.commit, 64)) {
         report_invalid(fmt::format("the `commit` of `{}` is not a commit ID", root));
+      }
     }
-    for (const auto& [cluster, services] : members(document.member("ordinals")))
-      for (const auto& [service, hosts] : members(&services))
+    for (const auto& [cluster, services] : members(document.member("ordinals"))) {
+      for (const auto& [service, hosts] : members(&services)) {
         lock.ordinals[cluster][service] = ordinals(cluster, service, hosts);
-    for (const auto& [tree, images] : members(document.member("images")))
+      }
+    }
+    for (const auto& [tree, images] : members(document.member("images"))) {
       for (const auto& [image, build] : members(&images)) add_build(lock.builds[tree], image, build);
+    }
     for (const auto& [image, count] : members(document.member("rebuilds"))) add_rebuilds(lock, image, count);
     add_node_ports(lock, document.member("node_ports"));
-    for (const auto& [name, value] : members(document.member("addresses")))
+    for (const auto& [name, value] : members(document.member("addresses"))) {
       lock.addresses[name] = value.text() == nullptr ? "" : *value.text();  // validated where it is used
+    }
     return lock;
   }
 
@@ -82,9 +93,10 @@ class LockReader {
 
   void add_digest(std::map<std::string, std::string>& digests, const std::string& name,
                   const json::Value& value) {
-    if (value.text() == nullptr || !is_digest(*value.text()))
+    if (value.text() == nullptr || !is_digest(*value.text())) {
       return report_invalid(
           fmt::format("the digest of `{}` is not \"sha256:\" and 64 hexadecimal digits", name));
+    }
     digests[name] = *value.text();
   }
 
@@ -98,23 +110,27 @@ class LockReader {
                             row.text_at("id"),
                             row.texts_at("layers"),
                             row.texts_at("on_build")};
-    if (const auto* settings = row.member("settings"))
+    if (const auto* settings = row.member("settings")) {
       found.settings = {settings->texts_at("volumes"), settings->text_at("user"),
                         settings->texts_at("health")};
+    }
     found.is_available = !row.is_true_at("unavailable");
-    if (!std::ranges::all_of(found.layers, is_digest) || (!found.id.empty() && !is_digest(found.id)))
+    if (!std::ranges::all_of(found.layers, is_digest) || (!found.id.empty() && !is_digest(found.id))) {
       return report_invalid(
           fmt::format("the ID or a layer of `{}` is not \"sha256:\" and 64 hexadecimal digits", image));
-    if (!oci::parse_verdict(found.verdict))
+    }
+    if (!oci::parse_verdict(found.verdict)) {
       return report_invalid(fmt::format("`{}` has the invalid verdict `{}`", image, found.verdict));
+    }
     lock.verdicts[image][platform] = found;
   }
 
   void add_file_pin(std::map<std::string, model::DebPin>& pins, const std::string& key,
                     const json::Value& row) {
     const model::DebPin pin{row.text_at("version"), row.text_at("url"), row.text_at("digest")};
-    if (!is_valid(pin))
+    if (!is_valid(pin)) {
       return report_invalid(fmt::format("`{}` needs a valid `version`, `url` and `digest`", key));
+    }
     pins[key] = pin;
   }
 
@@ -126,33 +142,38 @@ class LockReader {
   }
 
   void add_rebuilds(Lock& lock, const std::string& image, const json::Value& value) {
-    if (value.integer() == nullptr || *value.integer() < 1)
+    if (value.integer() == nullptr || *value.integer() < 1) {
       return report_invalid(fmt::format("`rebuilds` of `{}` is not a positive integer", image));
+    }
     lock.rebuilds[image] = *value.integer();
   }
 
   void add_node_ports(Lock& lock, const json::Value* trees) {
     std::map<std::int64_t, std::string> holders;
-    for (const auto& [tree, ports] : members(trees))
+    for (const auto& [tree, ports] : members(trees)) {
       for (const auto& [key, value] : members(&ports)) {
-        if (value.integer() == nullptr || *value.integer() < 1 || *value.integer() > 65535)
+        if (value.integer() == nullptr || *value.integer() < 1 || *value.integer() > 65535) {
           return report_invalid(fmt::format("the node port of `{}` is not an integer from 1 to 65535", key));
-        if (const auto [holder, is_new] = holders.emplace(*value.integer(), key); !is_new)
+        }
+        if (const auto [holder, is_new] = holders.emplace(*value.integer(), key); !is_new) {
           sink_
               .report(catalog::bad_lock, span_,
                       fmt::format("`{}` and `{}` have the same node port", holder->second, key))
               .with_hint(
                   "this happens when two branches each add a route: remove the entry that was not "
                   "deployed from `node_ports`, and run `herdc build`");
+        }
         lock.node_ports[tree][key] = *value.integer();
       }
+    }
   }
 
   /// Locates a host's row by searching the text, which need not be valid JSON during a merge.
   Span entry_span(const std::string& tree, const std::string& service, const std::string& host) const {
     std::size_t at = 0;
-    for (const auto& key : {std::string("ordinals"), tree, service, host})
+    for (const auto& key : {std::string("ordinals"), tree, service, host}) {
       at = text_.find(json::quoted(key), at + 1);
+    }
     if (at == std::string_view::npos) return span_;
     return {span_.file, static_cast<std::uint32_t>(at),
             static_cast<std::uint32_t>(at + json::quoted(host).size())};
@@ -197,9 +218,11 @@ void combine_sides(json::Value& ours, const json::Value& theirs, const std::stri
     if (json::write(ours) != json::write(theirs)) disputed.push_back(fmt::format("`{}`", path));
     return;
   }
-  for (const auto& [key, value] : *theirs.object())
-    if (const auto [known, added] = members->try_emplace(key, value); !added)
+  for (const auto& [key, value] : *theirs.object()) {
+    if (const auto [known, added] = members->try_emplace(key, value); !added) {
       combine_sides(known->second, value, path.empty() ? key : path + "." + key, disputed);
+    }
+  }
 }
 
 /// Parses both sides of a conflict into one document. Reports an error and returns std::nullopt if it cannot.
@@ -251,8 +274,9 @@ json::Value to_json(const model::Inspection& found) {
   if (!found.evidence.empty()) row["evidence"] = found.evidence;
   if (!found.id.empty()) row["id"] = found.id;
   if (!found.layers.empty()) row["layers"] = json::Value::Array(found.layers.begin(), found.layers.end());
-  if (!found.on_build.empty())
+  if (!found.on_build.empty()) {
     row["on_build"] = json::Value::Array(found.on_build.begin(), found.on_build.end());
+  }
   if (found.settings) row["settings"] = to_json(*found.settings);
   if (!found.is_available) row["unavailable"] = true;
   if (found.layer > 0) row["layer"] = found.layer;
@@ -272,8 +296,9 @@ json::Value to_json(const model::Verdicts& verdicts) {
 
 json::Value to_json(const std::map<std::string, model::DebPin>& pins) {
   json::Value::Object rows;
-  for (const auto& [key, pin] : pins)
+  for (const auto& [key, pin] : pins) {
     rows[key] = json::Value::Object{{"version", pin.version}, {"url", pin.url}, {"digest", pin.digest}};
+  }
   return rows;
 }
 
@@ -301,12 +326,13 @@ Lock parse_lock(std::string_view text, FileId file, DiagnosticSink& sink) {
   const Span span{file, 0, 0};
   const auto sides = split_conflict(text);
   std::optional<json::Value> document;
-  if (sides)
+  if (sides) {
     document = parse_sides(*sides, file, sink);
-  else if (auto parsed = json::parse(text))
+  } else if (auto parsed = json::parse(text)) {
     document = std::move(*parsed);
-  else
+  } else {
     sink.report(catalog::bad_lock, span, parsed.failure().message);
+  }
   if (!document) return {.usable = false};
   const auto errors = sink.errors();
   auto lock = LockReader(text, span, sink).read(*document);
@@ -322,12 +348,17 @@ OrdinalSpans ordinal_spans(std::string_view text, FileId file) {
     const auto* map = std::get_if<data::Node::Map>(&node.data);
     return map == nullptr ? data::Node::Map{} : *map;
   };
-  for (const auto& part : entries(document.root))
-    if (part.key == "ordinals")
-      for (const auto& tree : entries(part.value))
-        for (const auto& service : entries(tree.value))
-          for (const auto& host : entries(service.value))
+  for (const auto& part : entries(document.root)) {
+    if (part.key == "ordinals") {
+      for (const auto& tree : entries(part.value)) {
+        for (const auto& service : entries(tree.value)) {
+          for (const auto& host : entries(service.value)) {
             spans[{tree.key, service.key, host.key}] = {file, host.key_range.begin, host.value.range.end};
+          }
+        }
+      }
+    }
+  }
   return spans;
 }
 
@@ -335,8 +366,9 @@ Result<std::map<std::string, model::Build>> parse_builds(std::string_view text) 
   const auto document = json::parse(text);
   if (!document) return document.failure();
   const auto* found = document->member("version");
-  if (found == nullptr || found->integer() == nullptr || *found->integer() != version)
+  if (found == nullptr || found->integer() == nullptr || *found->integer() != version) {
     return Failure{fmt::format("unsupported version; expected {}", version)};
+  }
   const auto* images = document->member("images");
   if (images == nullptr || images->object() == nullptr) return Failure{"missing `images`"};
   std::map<std::string, model::Build> builds;
@@ -366,8 +398,9 @@ std::string write_lock(const Lock& lock) {
   for (const auto& [root, digest] : lock.packages) packages[root] = digest;
   if (!packages.empty()) document["packages"] = std::move(packages);
   json::Value::Object git_packages;
-  for (const auto& [root, pin] : lock.git_packages)
+  for (const auto& [root, pin] : lock.git_packages) {
     git_packages[root] = json::Value::Object{{"url", pin.url}, {"tag", pin.tag}, {"commit", pin.commit}};
+  }
   if (!git_packages.empty()) document["git_packages"] = std::move(git_packages);
   if (!lock.debs.empty()) document["debs"] = to_json(lock.debs);
   json::Value::Object images, rebuilds;
@@ -380,11 +413,13 @@ std::string write_lock(const Lock& lock) {
   if (!images.empty()) document["images"] = std::move(images);
   if (!rebuilds.empty()) document["rebuilds"] = std::move(rebuilds);
   json::Value::Object node_ports;
-  for (const auto& [tree, ports] : lock.node_ports)
+  for (const auto& [tree, ports] : lock.node_ports) {
     node_ports[tree] = json::Value::Object(ports.begin(), ports.end());
+  }
   if (!node_ports.empty()) document["node_ports"] = std::move(node_ports);
-  if (!lock.addresses.empty())
+  if (!lock.addresses.empty()) {
     document["addresses"] = json::Value::Object(lock.addresses.begin(), lock.addresses.end());
+  }
   if (!lock.verdicts.empty()) document["verdicts"] = to_json(lock.verdicts);
   return separate_digests(separate_digests(json::write(document), "bases"), "packages");
 }
@@ -418,12 +453,13 @@ bool includes(const model::Ordinals& all, const model::Ordinals& some) {
 model::Ordinals earlier_ordinals(const Lock& lock, const std::string& tree, const std::string& service,
                                  const std::set<std::string>& hosts, const CurrentNames& present) {
   std::vector<const model::Ordinals*> found;
-  for (const auto& [other_tree, services] : lock.ordinals)
+  for (const auto& [other_tree, services] : lock.ordinals) {
     for (const auto& [other, rows] : services) {
       const bool is_gone = other_tree == tree ? !present.services.contains(other)
                                               : other == service && !present.trees.contains(other_tree);
       if (is_gone && share_a_host(rows, hosts)) found.push_back(&rows);
     }
+  }
   const auto most = std::max_element(found.begin(), found.end(),
                                      [](const auto* a, const auto* b) { return a->size() < b->size(); });
   const bool agree =
@@ -435,8 +471,9 @@ model::Ordinals assign_ordinals(const model::Ordinals& known, const std::vector<
   std::int64_t last = 0;
   for (const auto& [host, number] : known) last = std::max(last, number);
   model::Ordinals result = known;
-  for (const auto& host : hosts)
+  for (const auto& host : hosts) {
     if (!result.contains(host)) result[host] = ++last;
+  }
   return result;
 }
 

@@ -176,8 +176,9 @@ std::optional<std::string_view> find(const Table& table, BlockType owner, std::s
 
 std::optional<std::string> replacement_for(BlockType owner, std::string_view word) {
   if (const auto replacement = find(foreign_constructs, owner, word)) return std::string(*replacement);
-  if (const auto flag = find(compose_flags, owner == BlockType::job ? BlockType::service : owner, word))
+  if (const auto flag = find(compose_flags, owner == BlockType::job ? BlockType::service : owner, word)) {
     return fmt::format("docker_flags = [\"{}\"]", *flag);
+  }
   const auto replacement = find(marathon_fields, owner, word);
   if (!replacement) return std::nullopt;
   return replacement->empty() ? fmt::format("marathon {{ {} = … }}", snake_case(word))
@@ -194,11 +195,13 @@ std::string_view hint_for_foreign_field(BlockType owner, std::string_view word) 
 
 std::string snake_case(std::string_view camel) {
   std::string result;
-  for (const char c : camel)
-    if (is_upper(c))
+  for (const char c : camel) {
+    if (is_upper(c)) {
       result += "_" + to_lower(std::string_view(&c, 1));
-    else
+    } else {
       result += c;
+    }
+  }
   return result;
 }
 

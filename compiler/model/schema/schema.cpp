@@ -172,16 +172,18 @@ Type parse_map(std::string_view inner) {
 Type parse_type(std::string_view text) {
   text = trim(text);
   if (text.starts_with("list(")) return parse_list(text.substr(5, text.size() - 6));
-  if (const auto parts = split(text, "|"); parts.size() > 1 || text.starts_with('"'))
+  if (const auto parts = split(text, "|"); parts.size() > 1 || text.starts_with('"')) {
     return parse_alternatives(parts);
+  }
   if (text.starts_with("map(")) return parse_map(text.substr(4, text.size() - 5));
   return named_type(text);
 }
 
 std::vector<BlockTypeInfo> build_block_types() {
   std::vector<BlockTypeInfo> shapes(block_type_rows.begin(), block_type_rows.end());
-  for (auto& shape : shapes)
+  for (auto& shape : shapes) {
     if (shape.short_form == "\"\"") shape.short_form = "";
+  }
   for (const auto& row : field_rows) shapes[static_cast<std::size_t>(row.owner)].fields.push_back(row.id);
   return shapes;
 }
@@ -250,14 +252,16 @@ std::span<const Field> all_fields() {
 
 std::optional<BlockType> find_kind(std::string_view name) {
   if (name == slaves_alias) return BlockType::slaves;
-  for (const auto& row : block_type_rows)
+  for (const auto& row : block_type_rows) {
     if (row.is_kind && row.name == name) return row.shape;
+  }
   return std::nullopt;
 }
 
 std::optional<FieldId> find_field(BlockType owner, std::string_view name) {
-  for (const auto id : info(owner).fields)
+  for (const auto id : info(owner).fields) {
     if (field_rows[static_cast<std::size_t>(id)].name == name) return id;
+  }
   return std::nullopt;
 }
 
@@ -299,8 +303,9 @@ std::optional<Type> find_type(std::string_view name) {
 
 std::vector<std::string> kind_names() {
   std::vector<std::string> names;
-  for (const auto& row : block_type_rows)
+  for (const auto& row : block_type_rows) {
     if (row.is_kind) names.emplace_back(row.name);
+  }
   return names;
 }
 

@@ -19,16 +19,19 @@ model::AnyView containerizer_of(model::AppView app) {
 /// Returns the Mesos masters that a Marathon service refers to.
 std::set<model::DeclId> masters_of(const model::Model& model, model::DeclId marathon) {
   std::set<model::DeclId> masters;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.from == marathon && is_mesos_master(model[edge.to])) masters.insert(edge.to);
+  }
   return masters;
 }
 
 template <class Predicate>
 model::MountView writable_mount(const model::Model& model, model::AppView app, Predicate is_wanted) {
-  for (const auto& [path, mount] : app.mounts())
-    if (!mount.read_only().is_true() && is_wanted(model::as<model::VolumeView>(model, mount.volume())))
+  for (const auto& [path, mount] : app.mounts()) {
+    if (!mount.read_only().is_true() && is_wanted(model::as<model::VolumeView>(model, mount.volume()))) {
       return mount;
+    }
+  }
   return {};
 }
 
@@ -98,10 +101,11 @@ Exclusivity exclusivity_of(const model::Model& model, model::AppView app) {
     result.origins.insert(result.origins.end(), {mount.span(), mount.read_only().span(),
                                                  app.instances().span(), volume.external().shared().span()});
   }
-  if (replication.mode == model::Replication::Mode::single)
+  if (replication.mode == model::Replication::Mode::single) {
     result.single_writer = replication.span;
-  else if (const auto mount = unshared_mount(model, app))
+  } else if (const auto mount = unshared_mount(model, app)) {
     result.single_writer = mount.span();
+  }
   result.stops_first = result.single_writer || (*app.instances() <= 1 && stateful_host_mount(model, app));
   return result;
 }
@@ -117,12 +121,14 @@ std::vector<Span> marathon_checks_of(model::AppView app) {
   const auto checks = health_checks_of(app);
   for (const auto check : checks) {
     const auto protocol = check.protocol().value_or(check.command() ? "COMMAND" : "");
-    if (protocol.empty() ? checks.size() > 1 : protocol != "COMMAND" && !protocol.starts_with("MESOS_"))
+    if (protocol.empty() ? checks.size() > 1 : protocol != "COMMAND" && !protocol.starts_with("MESOS_")) {
       spans.push_back(check.protocol() ? check.protocol().span() : check.span());
+    }
   }
   if (app.readiness()) spans.push_back(app.readiness().span());
-  for (const auto* name : {"health_checks", "readiness_checks"})
+  for (const auto* name : {"health_checks", "readiness_checks"}) {
     if (const auto raw = app.marathon()[name]) spans.push_back(raw.span());
+  }
   return spans;
 }
 
@@ -148,8 +154,9 @@ const std::vector<const Agent*>& AppAgents::of(model::AppView app) {
   for (const auto* agent : match.agents) {
     const auto own = model::SlavesView(model_[agent->pool]).masters();
     if (own && !masters.empty() && !masters.contains(*own)) continue;
-    if (!needs_gpus || flag_contains(model_, *agent, "isolation", "gpu/nvidia"))
+    if (!needs_gpus || flag_contains(model_, *agent, "isolation", "gpu/nvidia")) {
       found->second.push_back(agent);
+    }
   }
   return found->second;
 }

@@ -27,8 +27,9 @@ std::string architecture_of(const model::Declaration& group) {
 
 std::vector<std::string> host_architectures(const model::Model& model, DeclId service) {
   std::set<std::string> found;
-  for (const auto host : model.hosts_of(service))
+  for (const auto host : model.hosts_of(service)) {
     found.insert(architecture_of(model[model.hosts[host].machines]));
+  }
   return {found.begin(), found.end()};
 }
 
@@ -39,14 +40,16 @@ std::string platform_architecture(std::string_view platform) {
 
 Architectures::Architectures(const model::Model& model) {
   std::set<std::string> declared;
-  for (const auto kind : {BlockType::machines, BlockType::slaves, BlockType::kubernetes})
+  for (const auto kind : {BlockType::machines, BlockType::slaves, BlockType::kubernetes}) {
     for (const auto id : model.of_kind(kind)) declared.insert(architecture_of(model[id]));
+  }
   if (declared.size() == 1) fallback_ = {*declared.begin()};
   if (declared.size() <= 1) return;
 
   std::multimap<DeclId, DeclId> needs;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.kind == model::EdgeKind::builds) needs.emplace(edge.from, edge.to);
+  }
   // Adds an architecture to `user`, and to all images that it needs directly or indirectly.
   const auto add = [&](DeclId user, const std::string& architecture) {
     for (std::vector pending = {user}; !pending.empty();) {
@@ -58,16 +61,19 @@ Architectures::Architectures(const model::Model& model) {
     }
   };
   Candidates schedulers(model);
-  for (const auto kind : {BlockType::app, BlockType::job})
+  for (const auto kind : {BlockType::app, BlockType::job}) {
     for (const auto id : model.of_kind(kind)) {
       auto found = schedulers.architectures(model[id]);
       if (found.empty()) found = {default_architecture};
       for (const auto& architecture : found) add(id, architecture);
     }
-  for (const auto id : model.of_kind(BlockType::service))
+  }
+  for (const auto id : model.of_kind(BlockType::service)) {
     for (const auto& architecture : host_architectures(model, id)) add(id, architecture);
-  for (const auto id : model.of_kind(BlockType::image))  // an unused image needs its parents too
+  }
+  for (const auto id : model.of_kind(BlockType::image)) {  // an unused image needs its parents too
     if (!mixed_.contains(id)) add(id, default_architecture);
+  }
 }
 
 const std::vector<std::string>& Architectures::of(DeclId id) const {

@@ -51,10 +51,11 @@ class TaskPlacement {
     const auto instances = *app.instances();
     const auto limit = task_limit(app, constraints, matching);
     if (limit.tasks == 0) return;  // HERD6333 covers this
-    if (limit.tasks < instances)
+    if (limit.tasks < instances) {
       report_too_many(app, instances, limit);
-    else if (!leaves_room(app, instances, limit))
+    } else if (!leaves_room(app, instances, limit)) {
       report_stalled_upgrade(app, instances, limit);
+    }
   }
 
  private:
@@ -79,17 +80,21 @@ class TaskPlacement {
       machines += tasks > 0 ? agents : 0;
     }
     TaskLimit limit{all, "the agents do not have enough CPUs or memory for more", app.memory().span()};
-    if (has_fixed_port(app) && machines < limit.tasks)
+    if (has_fixed_port(app) && machines < limit.tasks) {
       limit = {machines, "a fixed host port allows only one task per agent", app.ports().span()};
-    if (capacity_.one_volume_per_agent && has_persistent_volume(model_, app) && machines < limit.tasks)
+    }
+    if (capacity_.one_volume_per_agent && has_persistent_volume(model_, app) && machines < limit.tasks) {
       limit = {machines, "a persistent volume allows only one task per agent", app.mounts().span()};
-    for (const auto& constraint : constraints)
+    }
+    for (const auto& constraint : constraints) {
       if (const auto maximum = constraint_limit(constraint, matching.agents);
-          maximum && *maximum < limit.tasks)
+          maximum && *maximum < limit.tasks) {
         limit = {*maximum,
                  fmt::format("limited by the constraint `{} {}`", constraint.field, constraint.operation),
                  constraint.span,
                  constraint.operation != "GROUP_BY" && !capacity_.constraints_ignore_old_tasks};
+      }
+    }
     return limit;
   }
 
@@ -113,9 +118,11 @@ class TaskPlacement {
 
   void report_no_agent(AppView app, const Constraint& constraint) {
     std::set<std::string, NaturalLess> values;
-    for (const auto& agent : placement_.agents())
-      if (const auto found = agent.attributes.find(constraint.field); found != agent.attributes.end())
+    for (const auto& agent : placement_.agents()) {
+      if (const auto found = agent.attributes.find(constraint.field); found != agent.attributes.end()) {
         values.insert(found->second);
+      }
+    }
     std::vector<std::string> listed(values.begin(), values.end());
     const bool more = listed.size() > 5;
     if (more) listed.resize(5);
@@ -168,8 +175,10 @@ struct AgentResource {
 
 ResourceTotal add_product(ResourceTotal sum, std::int64_t count, std::int64_t each) {
   std::int64_t product = 0, result = 0;
-  if (!sum || __builtin_mul_overflow(count, each, &product) || __builtin_add_overflow(*sum, product, &result))
+  if (!sum || __builtin_mul_overflow(count, each, &product) ||
+      __builtin_add_overflow(*sum, product, &result)) {
     return std::nullopt;
+  }
   return result;
 }
 
@@ -191,9 +200,10 @@ std::int64_t needed_by(AppView app, const AgentResource& resource) {
 std::string sum_text(const std::vector<AppView>& apps, const AgentResource& resource) {
   constexpr std::size_t maximum = 4;
   std::vector<std::string> parts;
-  for (std::size_t i = 0; i < std::min(maximum, apps.size()); ++i)
+  for (std::size_t i = 0; i < std::min(maximum, apps.size()); ++i) {
     parts.push_back(fmt::format("{} {} × {}", apps[i]->name, *apps[i].instances(),
                                 resource.format(resource.needed(apps[i]))));
+  }
   if (apps.size() > maximum) parts.push_back("others");
   return join(parts, " + ");
 }

@@ -11,8 +11,9 @@ namespace herdc::topology {
 std::optional<Ensemble> ensemble_of(const model::Model& model, const model::Declaration& service) {
   const auto view = model::as<model::ServiceView>(service);
   auto declared = view.ensemble();
-  for (const auto* image : model::image_ancestry(model, view.image().raw()))
+  for (const auto* image : model::image_ancestry(model, view.image().raw())) {
     if (!declared) declared = model::ImageView(*image).ensemble();
+  }
   // A job that uses the image of an ensemble runs one of its clients.
   if (!declared || model::job_of(model, service)) return std::nullopt;
 

@@ -14,8 +14,9 @@ const model::Value* env_value(const model::Declaration& workload, std::string_vi
 const model::Value* effective_env_value(const model::Model& model, const model::Declaration& workload,
                                         std::string_view name) {
   model::AnyView value(env_value(workload, name));
-  for (const auto id : model::image_lineage(model, workload))
+  for (const auto id : model::image_lineage(model, workload)) {
     if (!value) value = model::as<model::ImageView>(model[id]).env()[name];
+  }
   return value.raw();
 }
 

@@ -15,9 +15,11 @@ using schema::BlockType;
 
 std::vector<DeclId> all_schedulers(const model::Model& model) {
   std::vector<DeclId> schedulers;
-  for (const auto kind : {BlockType::service, BlockType::app, BlockType::kubernetes})
-    for (const auto id : model.of_kind(kind))
+  for (const auto kind : {BlockType::service, BlockType::app, BlockType::kubernetes}) {
+    for (const auto id : model.of_kind(kind)) {
       if (!model::engine_of(model[id]).empty()) schedulers.push_back(id);
+    }
+  }
   return schedulers;
 }
 
@@ -70,20 +72,22 @@ bool keeps_launcher(const model::Model& model, std::string_view engine) {
 std::vector<Launcher> launchers_of(const model::Model& model) {
   std::map<DeclId, std::vector<DeclId>> workloads;  // by scheduler
   const auto marathons = marathons_of(model);
-  for (const auto kind : {BlockType::app, BlockType::job})
+  for (const auto kind : {BlockType::app, BlockType::job}) {
     for (const auto id : model.of_kind(kind)) {
       auto schedulers = model::schedulers_of(model[id]);
       if (schedulers.empty()) schedulers.push_back(marathon_of(model, marathons, id));
       for (const auto scheduler : schedulers) workloads[scheduler].push_back(id);
     }
+  }
 
   std::vector<Launcher> launchers;
-  if (workloads.contains({}))
+  if (workloads.contains({})) {
     launchers.push_back({.name = std::string(schema::default_engine),
                          .engine = schema::default_engine,
                          .scheduler = {},
                          .workloads = workloads[{}],
                          .origins = provides_origins(model)});
+  }
   const auto schedulers = all_schedulers(model);
   const auto engine_of = [&](DeclId id) { return model::engine_of(model[id]); };
   for (const auto id : schedulers) {
@@ -92,8 +96,9 @@ std::vector<Launcher> launchers_of(const model::Model& model) {
       return engine_of(one) == launcher.engine && !workloads[one].empty();
     };
     if (!std::ranges::any_of(schedulers, is_busy) && !keeps_launcher(model, launcher.engine)) continue;
-    if (std::ranges::count(schedulers, launcher.engine, engine_of) > 1)
+    if (std::ranges::count(schedulers, launcher.engine, engine_of) > 1) {
       launcher.arguments = {"--scheduler=" + launcher.name};
+    }
     launcher.workloads = workloads[id];
     if (launcher.workloads.size() == 1) launcher.origins.push_back(model[launcher.workloads.front()].span);
     launchers.push_back(std::move(launcher));
@@ -110,9 +115,11 @@ bool is_deployable(const model::Model& model) {
 std::vector<DeclId> ordered_jobs(const model::Model& model, std::string_view engine) {
   const auto jobs = model::of_kind_on(model, schema::BlockType::job, engine);
   std::multimap<DeclId, DeclId> earlier;
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::starts && model[edge.to].kind == schema::BlockType::job)
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::starts && model[edge.to].kind == schema::BlockType::job) {
       earlier.emplace(edge.from, edge.to);
+    }
+  }
   std::vector<DeclId> order;
   std::set<DeclId> pending(jobs.begin(), jobs.end());
   const auto visit = [&](const auto& self, DeclId id) -> void {

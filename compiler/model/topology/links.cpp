@@ -16,10 +16,13 @@ using model::ServiceView;
 
 /// Returns the span of the first setting that uses the name of `target` as a host, or an unknown span.
 Span find_mention(const std::vector<Setting>& settings, ServiceView target) {
-  for (const auto& setting : settings)
-    if (setting.text.find(target->name) != std::string::npos)
-      for (const auto word : words_in(setting.text))
+  for (const auto& setting : settings) {
+    if (setting.text.find(target->name) != std::string::npos) {
+      for (const auto word : words_in(setting.text)) {
         if (word == target->name && is_used_as_host(setting, word, target)) return setting.span;
+      }
+    }
+  }
   return {};
 }
 
@@ -44,8 +47,9 @@ std::optional<Link> link_of(const Model& model, const model::Edge& edge,
     if (is_named_like_host(model, target) && !has_private_port(target)) return std::nullopt;
     return Link{target, use, true};
   }
-  for (const auto entry : client.after())
+  for (const auto entry : client.after()) {
     if (*entry == edge.to && shares_network(model, client, target)) return Link{target, entry.span(), false};
+  }
   return std::nullopt;
 }
 
@@ -60,10 +64,11 @@ std::vector<Link> links_of(const Model& model, ServiceView client) {
     const auto link = link_of(model, edge, settings);
     if (!link) continue;
     // An ordered and an unordered read of one service are two adjacent edges.
-    if (links.empty() || &*links.back().target != &*link->target)
+    if (links.empty() || &*links.back().target != &*link->target) {
       links.push_back(*link);
-    else if (link->required)
+    } else if (link->required) {
       links.back() = *link;
+    }
   }
   return links;
 }

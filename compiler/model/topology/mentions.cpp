@@ -13,12 +13,15 @@ using model::AnyView;
 
 void collect(const model::Model& model, const std::string& name, AnyView value, std::vector<Setting>& all) {
   if (auto text = value.text()) all.push_back({name, std::move(*text), value.span()});
-  if (value.varies())
+  if (value.varies()) {
     for (const auto own : value.variants()) collect(model, name, own, all);
-  if (const auto record = value.as<model::Record>())
+  }
+  if (const auto record = value.as<model::Record>()) {
     for (const auto& [field, item] : record->fields) collect(model, "", AnyView(item), all);
-  if (const auto input = value.as<model::Files>())
+  }
+  if (const auto input = value.as<model::Files>()) {
     for (const auto id : input->files) all.push_back({"", model.files[id].bytes, value.span()});
+  }
   for (const auto& [key, item] : value.as_map()) collect(model, key, item, all);
   std::string option;
   for (const auto item : value.as_list()) {
@@ -49,8 +52,9 @@ bool ends_with_host_key(std::string_view before) {
 
 bool may_be_port_of(model::Workload target, std::int64_t number) {
   constexpr std::int64_t lowest_likely_port = 80;  // `redis:7` is an image
-  for (const auto& [name, port] : target.ports())
+  for (const auto& [name, port] : target.ports()) {
     if (port.listen() == number || port.host_port() == number || port.service() == number) return true;
+  }
   return !target.is_app() && target.ports().empty() && number >= lowest_likely_port;
 }
 
@@ -59,8 +63,9 @@ bool may_be_port_of(model::Workload target, std::int64_t number) {
 std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service) {
   std::vector<Setting> all;
   for (const auto* value : {service.env().raw(), service.entrypoint().raw(), service.args().raw(),
-                            service.health().command().raw(), service.config().raw()})
+                            service.health().command().raw(), service.config().raw()}) {
     collect(model, "", AnyView(value), all);
+  }
   return all;
 }
 
@@ -84,8 +89,9 @@ bool is_used_as_host(const Setting& setting, std::string_view word, model::Workl
   const auto before = text.substr(0, at), after = text.substr(at + word.size());
   const auto authority = after.substr(0, after.find_first_of("/?# \n"));
   if (before.ends_with("://")) return authority.find('@') == std::string_view::npos;  // otherwise a user name
-  if (before.ends_with('@') && before.substr(before.rfind('\n') + 1).find("://") != std::string_view::npos)
+  if (before.ends_with('@') && before.substr(before.rfind('\n') + 1).find("://") != std::string_view::npos) {
     return true;
+  }
   if (ends_with_host_key(before)) return true;
   if (!after.starts_with(':') || before.ends_with('/')) return false;
   const auto port = parse_integer(after.substr(1, after.find_first_not_of("0123456789", 1) - 1));

@@ -55,8 +55,9 @@ using Dependents = std::set<std::pair<schema::BlockType, std::string>>;
 
 Dependents dependents_of(const model::Model& model, model::ServiceView service) {
   Dependents dependents;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.to == model.id_of(service)) dependents.emplace(model[edge.from].kind, model[edge.from].name);
+  }
   return dependents;
 }
 
@@ -102,8 +103,9 @@ const model::Declaration* find_by_name(const model::Model& model, schema::BlockT
 
 std::map<std::string, std::string> hosts_by_address(const model::Model& model) {
   std::map<std::string, std::string> names;
-  for (const auto& host : model.hosts)
+  for (const auto& host : model.hosts) {
     if (!host.address.empty()) names.emplace(host.address, host.name);
+  }
   return names;
 }
 
@@ -111,10 +113,12 @@ HostRenames renamed_hosts(const model::Model& before, const model::Model& after)
   const auto old_names = all_host_names(before), new_names = all_host_names(after);
   const auto new_hosts = hosts_by_address(after);
   HostRenames renames;
-  for (const auto& [address, name] : hosts_by_address(before))
+  for (const auto& [address, name] : hosts_by_address(before)) {
     if (const auto found = new_hosts.find(address);
-        found != new_hosts.end() && !new_names.contains(name) && !old_names.contains(found->second))
+        found != new_hosts.end() && !new_names.contains(name) && !old_names.contains(found->second)) {
       renames.emplace(name, found->second);
+    }
+  }
   return renames;
 }
 
@@ -122,11 +126,14 @@ ServiceRenames::ServiceRenames(const model::Model& before, const model::Model& a
   const auto added = services_only_in(after, before);
   if (added.empty()) return;
   std::map<std::string, std::vector<std::string>> replaced;
-  for (const auto removed : services_only_in(before, after))
-    if (const auto candidates = rename_candidates(before, removed, after, added); candidates.size() == 1)
+  for (const auto removed : services_only_in(before, after)) {
+    if (const auto candidates = rename_candidates(before, removed, after, added); candidates.size() == 1) {
       replaced[candidates.front()->name].push_back(removed->name);
-  for (const auto& [name, names] : replaced)
+    }
+  }
+  for (const auto& [name, names] : replaced) {
     if (names.size() == 1) old_names_.emplace(name, names.front());
+  }
 }
 
 const std::string& ServiceRenames::old_name(const std::string& service) const {
@@ -135,9 +142,10 @@ const std::string& ServiceRenames::old_name(const std::string& service) const {
 }
 
 void ServiceRenames::add_hint(const std::string& service, diagnostics::Diagnostic& diagnostic) const {
-  if (old_names_.contains(service))
+  if (old_names_.contains(service)) {
     diagnostic.with_hint(fmt::format("`{}` replaces `{}`: keep the old name while you change its hosts",
                                      service, old_name(service)));
+  }
 }
 
 bool MembershipChange::loses_quorum() const {
@@ -160,8 +168,9 @@ MembershipChange membership_change(const model::Model& before, const model::Mode
                                    const std::string& service, const HostRenames& renames,
                                    const std::string& old_name) {
   auto old_hosts = service_host_names(before, old_name.empty() ? service : old_name);
-  for (auto& host : old_hosts)
+  for (auto& host : old_hosts) {
     if (renames.contains(host)) host = renames.at(host);
+  }
   const auto new_hosts = service_host_names(after, service);
   return {filter_hosts(new_hosts, old_hosts, false), filter_hosts(old_hosts, new_hosts, false),
           filter_hosts(new_hosts, old_hosts, true)};
@@ -170,12 +179,15 @@ MembershipChange membership_change(const model::Model& before, const model::Mode
 std::vector<KeptHost> kept_hosts(const model::Model& before, const model::Model& after,
                                  const std::string& service) {
   std::map<std::string_view, model::HostId> old_hosts;
-  for (const auto host : find_service(before, service).on())
+  for (const auto host : find_service(before, service).on()) {
     old_hosts.emplace(before.hosts[*host].name, *host);
+  }
   std::vector<KeptHost> kept;
-  for (const auto host : find_service(after, service).on())
-    if (const auto found = old_hosts.find(after.hosts[*host].name); found != old_hosts.end())
+  for (const auto host : find_service(after, service).on()) {
+    if (const auto found = old_hosts.find(after.hosts[*host].name); found != old_hosts.end()) {
       kept.push_back({found->second, *host});
+    }
+  }
   return kept;
 }
 
@@ -192,7 +204,7 @@ std::vector<FixedPortChange> changed_fixed_ports(const model::Model& before, con
   const auto ensemble = ensemble_of(after, new_service);
   const auto hosts = kept_hosts(before, after, service);
   std::vector<FixedPortChange> changes;
-  for (const auto& name : ensemble->fixed_ports)
+  for (const auto& name : ensemble->fixed_ports) {
     for (const auto host : hosts) {
       const auto old_port = port_in_environment(old_service, name, host.before);
       const auto new_port = port_in_environment(new_service, name, host.after);
@@ -201,6 +213,7 @@ std::vector<FixedPortChange> changed_fixed_ports(const model::Model& before, con
       changes.push_back({name, old_port, new_port, port ? port.span() : new_service->span});
       break;
     }
+  }
   return changes;
 }
 

@@ -11,8 +11,9 @@ namespace herdc::topology {
 
 std::uint32_t address_number(std::string_view address) {
   std::uint32_t number = 0;
-  for (const auto& octet : split(address, "."))
+  for (const auto& octet : split(address, ".")) {
     number = number << 8 | static_cast<std::uint32_t>(parse_integer(octet).value_or(0));
+  }
   return number;
 }
 

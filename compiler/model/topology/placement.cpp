@@ -26,8 +26,9 @@ std::optional<Regex> compile_java_pattern(const std::string& pattern) {
 class Condition {
  public:
   explicit Condition(const Constraint& constraint) : constraint_(constraint) {
-    if (constraint.operation == "LIKE" || constraint.operation == "UNLIKE")
+    if (constraint.operation == "LIKE" || constraint.operation == "UNLIKE") {
       expression_ = compile_java_pattern(constraint.value);
+    }
   }
 
   bool matches(const Agent& agent) const {
@@ -35,8 +36,9 @@ class Condition {
     // Source: Marathon 1.11, `Constraints.checkConstraint`.
     if (found == agent.attributes.end()) return constraint_.operation == "UNLIKE";
     if (constraint_.value.empty()) return true;
-    if (constraint_.operation == "IS" || constraint_.operation == "CLUSTER")
+    if (constraint_.operation == "IS" || constraint_.operation == "CLUSTER") {
       return found->second == constraint_.value;
+    }
     return !expression_ || expression_->matches(found->second) == (constraint_.operation == "LIKE");
   }
 
@@ -48,19 +50,22 @@ class Condition {
 }  // namespace
 
 Placement::Placement(const model::Model& model, std::vector<Agent> agents) : agents_(std::move(agents)) {
-  for (auto& agent : agents_)
+  for (auto& agent : agents_) {
     agent.attributes["hostname"] =
         agent_flag_text(model[agent.pool], "hostname", agent.host).value_or(model.hosts[agent.host].name);
+  }
 }
 
 std::vector<Constraint> placement_constraints(const model::Declaration& workload) {
   const auto app = model::as<model::AppView>(workload);
   const auto placement = app ? app.placement() : model::as<model::JobView>(workload).placement();
   std::vector<Constraint> constraints;
-  if (placement.one_per_host().is_true())
+  if (placement.one_per_host().is_true()) {
     constraints.push_back({"hostname", "UNIQUE", "", placement.one_per_host().span()});
-  for (const auto& [name, value] : placement.attributes())
+  }
+  for (const auto& [name, value] : placement.attributes()) {
     constraints.push_back({name, "CLUSTER", value.text().value_or(""), value.span()});
+  }
   for (const auto name : placement.spread()) constraints.push_back({*name, "GROUP_BY", "", name.span()});
   return constraints;
 }
@@ -85,8 +90,9 @@ const Placement::Match& Placement::match(const std::vector<Constraint>& constrai
   for (const auto& constraint : constraints) {
     if (result.agents.empty()) break;
     const auto has_field = [&](const Agent& agent) { return agent.attributes.contains(constraint.field); };
-    if (std::ranges::none_of(agents_, has_field))
+    if (std::ranges::none_of(agents_, has_field)) {
       continue;  // the Marathon backend reports unknown attributes
+    }
     const Condition condition(constraint);
     std::erase_if(result.agents, [&](const Agent* agent) { return !condition.matches(*agent); });
     result.last = constraint;

@@ -44,15 +44,17 @@ std::vector<PortReference> port_references(const model::Model& model, model::App
   if (app.cmd()) add_references(*app.cmd(), app.cmd().span(), references);
   for (const auto argument : app.args()) add(*argument);
   for (const auto& [name, value] : app.env()) add(*value);
-  for (const auto& [name, value] : model::raw_variables(app))
+  for (const auto& [name, value] : model::raw_variables(app)) {
     if (model::AnyView(value).as_string()) add(value);
+  }
   return references;
 }
 
 std::vector<PortReference> all_port_references(const model::Model& model, model::AppView app) {
   auto references = port_references(model, app);
-  for (const auto check : health_checks_of(app))
+  for (const auto check : health_checks_of(app)) {
     if (const auto command = shell_command(check)) add_references(*command, command.span(), references);
+  }
   return references;
 }
 

@@ -29,8 +29,9 @@ bool is_private(model::PortView port) {
 }
 
 bool has_private_port(model::ServiceView service) {
-  for (const auto& [name, port] : service.ports())
+  for (const auto& [name, port] : service.ports()) {
     if (is_private(port)) return true;
+  }
   return false;
 }
 

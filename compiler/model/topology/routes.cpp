@@ -28,9 +28,11 @@ std::vector<RoutePattern> patterns_of(const std::string& label, model::RouteView
 
 std::map<std::string, Span> host_names(model::ProxyView proxy) {
   std::map<std::string, Span> names;
-  for (const auto& [label, route] : proxy.route())
-    for (const auto& pattern : patterns_of(label, route))
+  for (const auto& [label, route] : proxy.route()) {
+    for (const auto& pattern : patterns_of(label, route)) {
       if (!pattern.host.empty() && pattern.host != any_host) names.emplace(pattern.host, pattern.span);
+    }
+  }
   return names;
 }
 
@@ -44,22 +46,25 @@ std::string backend_name(const std::string& label) {
 std::vector<RouteTarget> targets_of(model::RouteView route) {
   std::vector<RouteTarget> targets;
   if (route.to() || route.servers()) targets.push_back({route.to(), route.servers(), {}, route.span()});
-  for (const auto target : route.targets())
+  for (const auto target : route.targets()) {
     targets.push_back({target.to(), target.servers(), target.weight(), target.span(), target.on()});
+  }
   return targets;
 }
 
 std::vector<model::PortView> ports_of(model::RouteView route) {
   std::vector<model::PortView> ports;
-  for (const auto& target : targets_of(route))
+  for (const auto& target : targets_of(route)) {
     if (target.port) ports.push_back(target.port);
+  }
   return ports;
 }
 
 std::vector<model::Typed<std::string>> servers_of(model::RouteView route) {
   std::vector<model::Typed<std::string>> servers;
-  for (const auto& target : targets_of(route))
+  for (const auto& target : targets_of(route)) {
     for (const auto server : target.servers) servers.push_back(server);
+  }
   return servers;
 }
 
@@ -69,14 +74,16 @@ std::string server_prefix(const model::Model& model, model::PortView port) {
 
 std::vector<model::PortView> replica_ports(const model::Model& model, model::PortView port) {
   std::vector ports = {port};
-  for (const auto& [replica, original] : model.replicas)
+  for (const auto& [replica, original] : model.replicas) {
     if (original == port->owner) ports.push_back(model::ServiceView(model[replica]).ports()[port->key]);
+  }
   return ports;
 }
 
 bool is_http(const std::string& label, model::RouteView route) {
-  if (std::ranges::any_of(patterns_of(label, route), [](const auto& pattern) { return pattern.port == 0; }))
+  if (std::ranges::any_of(patterns_of(label, route), [](const auto& pattern) { return pattern.port == 0; })) {
     return true;
+  }
   if (route.mode()) return route.mode() == "http";
   return std::ranges::all_of(targets_of(route),
                              [](const RouteTarget& target) { return target.port.speaks() == "http"; });

@@ -29,10 +29,13 @@ void run_rules(std::span<const Rule> rules, const model::Model& model, const std
   parallel_for(rules.size(), [&](std::size_t i) { rules[i].run(model, sinks[i]); });
   const auto mark = sink.mark();
   std::vector<Entry> entries;
-  for (std::size_t i = 0; i < rules.size(); ++i)
-    for (auto& finding : sinks[i].take_since(0))
-      if (!diagnostics::is_optional(finding.code) || selected.contains(finding.code.number))
+  for (std::size_t i = 0; i < rules.size(); ++i) {
+    for (auto& finding : sinks[i].take_since(0)) {
+      if (!diagnostics::is_optional(finding.code) || selected.contains(finding.code.number)) {
         entries.push_back({&rules[i], &sink.add(std::move(finding))});
+      }
+    }
+  }
   // Decide while all findings are still in the sink, which knows the suppressed and the ignored ones.
   for (auto& entry : entries) entry.superseded = is_superseded(*entry.rule, *entry.finding, sink);
   auto findings = sink.take_since(mark);

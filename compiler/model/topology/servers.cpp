@@ -61,9 +61,11 @@ Value server_environment(const Model& model, const Declaration& block, model::Ma
   env["HOST_ADDRESS"] = make_shared_value(std::move(addresses), on.span());
   if (const auto* source = shared_field(block, "source")) {
     const model::ServiceView mirror(model[*source->value.get<DeclId>()]);
-    for (const std::string name : {"SIGNERS", "DIRECTORY"})  // the interface of stdlib/nginx/git.sh
-      if (const auto value = mirror.env()[name].as_string())
+    for (const std::string name : {"SIGNERS", "DIRECTORY"}) {  // the interface of stdlib/nginx/git.sh
+      if (const auto value = mirror.env()[name].as_string()) {
         env["PULL_" + name] = Value{*value, derived_span(provenance, value.span(), {source->value.span})};
+      }
+    }
     std::vector<std::string> urls;
     std::vector<Span> spans;
     for (const auto& url : source_urls(model, mirror, provenance)) {
@@ -166,12 +168,15 @@ void add_server_service(Model& model, DeclId id, ServerSpec spec, ProvenanceGrap
       {field::mounts, make_shared_value(std::move(spec.mounts), span), true},
       {field::env, server_environment(model, block, std::move(spec.env), provenance), true},
   };
-  if (!spec.capabilities.empty())
+  if (!spec.capabilities.empty()) {
     service.fields.push_back({field::capabilities, added_capabilities(spec.capabilities, span), true});
-  for (const auto* name : {"image", "on", "memory", "cpus", "log", "docker_flags"})
-    if (const auto* entry = shared_field(block, name))
+  }
+  for (const auto* name : {"image", "on", "memory", "cpus", "log", "docker_flags"}) {
+    if (const auto* entry = shared_field(block, name)) {
       service.fields.push_back(
           {*schema::find_field(BlockType::service, name), entry->value, entry->is_default});
+    }
+  }
   std::ranges::sort(service.fields, {}, &model::FieldValue::field);
   model.declarations.push(std::move(service));
 
@@ -184,8 +189,9 @@ void add_server_service(Model& model, DeclId id, ServerSpec spec, ProvenanceGrap
                                   "SIGHUP",
                                   span,
                                   std::move(spec.file_origins)};
-  for (auto& edge : model.edges)
+  for (auto& edge : model.edges) {
     if (edge.from == id) edge.from = runner;
+  }
   model::sort_edges(model);
 }
 

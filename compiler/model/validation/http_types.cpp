@@ -24,21 +24,26 @@ std::string validate_host(std::string_view text) {
   if (text == "*") return "";
   if (text.empty()) return "it has no host name; use `*` to match any host";
   if (text.starts_with("*.")) text.remove_prefix(2);
-  if (text.find('*') != std::string_view::npos)
+  if (text.find('*') != std::string_view::npos) {
     return "`*` must be the whole first label, as in *.example.com";
+  }
   if (text.find(':') != std::string_view::npos) return "write either a host name or a port, such as :5432";
   return validate_domain(text);
 }
 
 std::string validate_prefix(std::string_view text) {
   if (text.size() > 255) return "the path is longer than 255 characters";
-  if (text.ends_with('/') || text.ends_with('*'))
+  if (text.ends_with('/') || text.ends_with('*')) {
     return "remove the trailing `/` or `*`; a route includes all paths below its own";
-  if (!consists_of(text, "/-._~@"))
+  }
+  if (!consists_of(text, "/-._~@")) {
     return "a path consists of letters, digits, `/`, `-`, `.`, `_`, `~` and `@`";
-  for (const auto& segment : split(text.substr(1), "/"))
-    if (segment.empty() || segment == "." || segment == "..")
+  }
+  for (const auto& segment : split(text.substr(1), "/")) {
+    if (segment.empty() || segment == "." || segment == "..") {
       return "the path must not contain `//`, `.` or `..`";
+    }
+  }
   return "";
 }
 

@@ -7,8 +7,9 @@ using model::Unit;
 
 template <class Units>
 const Unit* find_unit(const Units& units, std::string_view name) {
-  for (const auto& unit : units)
+  for (const auto& unit : units) {
     if (unit.name == name) return &unit;
+  }
   return nullptr;
 }
 

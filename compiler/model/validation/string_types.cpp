@@ -37,8 +37,9 @@ bool matches(std::string_view text, const Regex& grammar) {
 
 /// Returns whether `text` is a decimal number up to `most`, without leading zeros.
 bool is_number_up_to(std::string_view text, unsigned most) {
-  if (text.empty() || text.size() > 5 || !all_of(text, is_digit) || (text.size() > 1 && text[0] == '0'))
+  if (text.empty() || text.size() > 5 || !all_of(text, is_digit) || (text.size() > 1 && text[0] == '0')) {
     return false;
+  }
   unsigned value = 0;
   for (const char c : text) value = value * 10 + static_cast<unsigned>(c - '0');
   return value <= most;
@@ -51,8 +52,9 @@ bool contains_variable(std::string_view text) {
     if (end == std::string_view::npos) return false;
     const auto name = text.substr(at + 2, end - at - 2);
     if (!name.empty() &&
-        all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '.'; }))
+        all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '.'; })) {
       return true;
+    }
   }
   return false;
 }
@@ -61,12 +63,14 @@ std::string validate_path(std::string_view text) {
   if (!text.starts_with('/')) return "it must start with `/`";
   if (text.size() > 4095) return "it is longer than 4095 bytes";
   if (std::any_of(text.begin(), text.end(),
-                  [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }))
+                  [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
     return "it contains a control character";
+  }
   if (text.find("//") != std::string_view::npos) return "it contains an empty component";
   if (contains_variable(text)) return "`${…}` is not interpolated";
-  for (const auto& part : split(text, "/"))
+  for (const auto& part : split(text, "/")) {
     if (part == "." || part == "..") return fmt::format("it must not contain `{}`", part);
+  }
   if (text.size() > 1 && text.ends_with('/')) return "it must not end with `/`";
   return "";
 }
@@ -132,8 +136,9 @@ std::string validate_registry(std::string_view text) {
   if (text.find("://") != std::string_view::npos) return "remove the scheme: a registry is host[:port]";
   const auto colon = text.find(':');
   if (colon != std::string_view::npos &&
-      (!is_number_up_to(text.substr(colon + 1), 65535) || text.substr(colon + 1) == "0"))
+      (!is_number_up_to(text.substr(colon + 1), 65535) || text.substr(colon + 1) == "0")) {
     return "the port must be a number from 1 to 65535";
+  }
   return validate_domain(text.substr(0, colon));
 }
 
@@ -145,12 +150,14 @@ bool is_repository_component(std::string_view part) {
 /// Validates a repository by the grammar of the OCI distribution specification. The registry is required,
 /// because Docker would otherwise assume one.
 std::string validate_repository(std::string_view text) {
-  if (text.find('@') != std::string_view::npos)
+  if (text.find('@') != std::string_view::npos) {
     return "remove the digest; `herdc lock` records it in herd.lock";
+  }
   const auto parts = split(text, "/");
   if (parts.size() < 2 || (parts[0].find('.') == std::string::npos &&
-                           parts[0].find(':') == std::string::npos && parts[0] != "localhost"))
+                           parts[0].find(':') == std::string::npos && parts[0] != "localhost")) {
     return "include the registry, as in docker.io/library/debian";
+  }
   if (auto problem = validate_registry(parts[0]); !problem.empty()) return problem;
   if (text.find(':', parts[0].size()) != std::string_view::npos) return "put the tag in the `tag` field";
   const bool valid =
@@ -169,11 +176,13 @@ std::string validate_registry_or_namespace(std::string_view text) {
 /// Validates a registry, or a prefix of a repository that ends at a `/`.
 std::string validate_publisher(std::string_view text) {
   if (text.find("://") != std::string_view::npos) return validate_registry(text);
-  if (text.ends_with('/') || text.ends_with('*'))
+  if (text.ends_with('/') || text.ends_with('*')) {
     return "remove the trailing `/` or `*`; a publisher includes all repositories below it";
+  }
   const auto registry = text.substr(0, text.find('/'));
-  if (registry != "localhost" && registry.find_first_of(".:") == std::string_view::npos)
+  if (registry != "localhost" && registry.find_first_of(".:") == std::string_view::npos) {
     return fmt::format("include the registry, as in docker.io/{}", text);
+  }
   if (text.find_first_of(":@", registry.size()) != std::string_view::npos) return "remove the tag or digest";
   return registry == text ? validate_registry(text) : validate_repository(text);
 }
@@ -346,10 +355,12 @@ std::string validate_capability(std::string_view text) {
 
 std::string validate_sysctl_name(std::string_view text) {
   if (!is_parameter_path(text)) return "use sysctl's dotted notation, such as \"net.core.somaxconn\"";
-  if (text.starts_with("net.") || text.starts_with("fs.mqueue.") || is_listed(namespaced_parameters, text))
+  if (text.starts_with("net.") || text.starts_with("fs.mqueue.") || is_listed(namespaced_parameters, text)) {
     return "";
-  if (text.find('.') == std::string_view::npos)
+  }
+  if (text.find('.') == std::string_view::npos) {
     return "use sysctl's dotted notation, such as \"net.core.somaxconn\"";
+  }
   return "it applies to the whole host; set it in /etc/sysctl.d";
 }
 
@@ -390,11 +401,13 @@ std::string validate_url_path(std::string_view text) {
 std::string validate_server_address(std::string_view text) {
   const auto colon = text.find(':');
   if (colon == std::string_view::npos) return "write address:port, such as 10.0.0.9:8080";
-  if (text.find(':', colon + 1) != std::string_view::npos)
+  if (text.find(':', colon + 1) != std::string_view::npos) {
     return "only IPv4 is supported, such as 10.0.0.9:8080";
+  }
   const auto port = text.substr(colon + 1);
-  if (!is_digits(port) || port == "0" || (port.size() == 5 && port > "65535"))
+  if (!is_digits(port) || port == "0" || (port.size() == 5 && port > "65535")) {
     return "the port must be a number from 1 to 65535";
+  }
   return validate_address(text.substr(0, colon));
 }
 

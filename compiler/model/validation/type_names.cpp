@@ -18,8 +18,9 @@ namespace {
 
 std::string kinds_of(const Type& type) {
   std::vector<std::string> names;
-  for (const auto block_type : type.shapes)
+  for (const auto block_type : type.shapes) {
     names.push_back(fmt::format("`{}`", schema::info(block_type).name));
+  }
   return enumerate(names, "or");
 }
 
@@ -59,19 +60,22 @@ std::optional<std::string_view> field_for_foreign_name(std::string_view word) {
       std::pair{std::string_view("stop_grace_period"), std::string_view("stop_timeout")},
       std::pair{std::string_view("working_dir"), std::string_view("workdir")},
   };
-  for (const auto& [foreign, replacement] : words)
+  for (const auto& [foreign, replacement] : words) {
     if (foreign == word) return replacement;
+  }
   return std::nullopt;
 }
 
 Suggestion record_field_hint(schema::BlockType owner, const std::string& word) {
-  if (const auto sentence = schema::hint_for_foreign_field(owner, word); !sentence.empty())
+  if (const auto sentence = schema::hint_for_foreign_field(owner, word); !sentence.empty()) {
     return std::string(sentence);
-  if (const auto replacement = schema::synonym_of(owner, word))
+  }
+  if (const auto replacement = schema::synonym_of(owner, word)) {
     // `container_port` and `max_file` have one meaning, but `port`, `host` and `test` have several.
     return diagnostics::safe_if(schema::snake_case(word).find('_') != std::string::npos,
                                 diagnostics::replacing(fmt::format("this field is named `{}`", *replacement),
                                                        word, std::string(*replacement)));
+  }
   return suggest(word, schema::field_names(owner), "the available fields are");
 }
 
@@ -156,8 +160,9 @@ std::optional<std::string_view> literal_for_foreign_name(std::string_view name) 
       std::pair{std::string_view("TRUE"), std::string_view("true")},
       std::pair{std::string_view("FALSE"), std::string_view("false")},
   };
-  for (const auto& [foreign, replacement] : words)
+  for (const auto& [foreign, replacement] : words) {
     if (foreign == name) return replacement;
+  }
   return std::nullopt;
 }
 

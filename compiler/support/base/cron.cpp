@@ -37,8 +37,9 @@ int small_number(const std::string& text) {
 
 Result<int> parse_cron_value(const std::string& text, const CronField& field) {
   const auto names = split(field.names, " ");
-  if (const auto name = std::ranges::find(names, to_lower(text)); name != names.end() && !text.empty())
+  if (const auto name = std::ranges::find(names, to_lower(text)); name != names.end() && !text.empty()) {
     return field.first + static_cast<int>(name - names.begin());
+  }
   if (const int value = small_number(text); value >= field.first && value <= field.last) return value;
   return Failure{fmt::format("the {} must be from {} to {}{}, found `{}`", field.title, field.first,
                              field.last, field.names.empty() ? "" : " or a three-letter name", text)};
@@ -58,10 +59,12 @@ Status add_cron_range(const std::string& item, const CronField& field, std::set<
                                  : parse_cron_value(range.substr(dash + 1), field);
   if (!last) return last.failure();
   const int step = has_step ? small_number(item.substr(slash + 1)) : 1;
-  if (step < 1 || step > field.last + 1)
+  if (step < 1 || step > field.last + 1) {
     return Failure{fmt::format("the step in `{}` must be from 1 to {}", item, field.last + 1)};
-  if (has_step && is_single)
+  }
+  if (has_step && is_single) {
     return Failure{fmt::format("a step needs `*` or a range; write `{}-{}/{}`", range, field.last, step)};
+  }
   if (*first > *last) return Failure{fmt::format("the range `{}` ends before it starts", range)};
   for (int value = *first; value <= *last; value += step) values.insert(value);
   return success();
@@ -70,18 +73,23 @@ Status add_cron_range(const std::string& item, const CronField& field, std::set<
 }  // namespace
 
 Result<CronSchedule> parse_cron(std::string_view text) {
-  for (const auto& [nickname, expression] : cron_nicknames)
+  for (const auto& [nickname, expression] : cron_nicknames) {
     if (text == nickname) return parse_cron(expression);
+  }
   auto words = split(replace_all(text, "\t", " "), " ");
   std::erase(words, "");
-  if (words.size() != cron_fields.size())
+  if (words.size() != cron_fields.size()) {
     return Failure{
         "write the minute, hour, day of the month, month and day of the week, as in \"0 3 * * *\""};
+  }
   CronSchedule schedule;
-  for (std::size_t i = 0; i < words.size(); ++i)
-    for (const auto& item : split(words[i], ","))
-      if (const auto added = add_cron_range(item, cron_fields[i], schedule.*cron_fields[i].values); !added)
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    for (const auto& item : split(words[i], ",")) {
+      if (const auto added = add_cron_range(item, cron_fields[i], schedule.*cron_fields[i].values); !added) {
         return added.failure();
+      }
+    }
+  }
   if (schedule.weekdays.erase(0) > 0) schedule.weekdays.insert(7);
   // cron looks only at the first character, so `*/2` counts as unrestricted here.
   schedule.either_day = !words[2].starts_with('*') && !words[4].starts_with('*');

@@ -33,11 +33,13 @@ class CsvParser {
     const auto header = read_row();
     check_header(header);
     Node::List rows;
-    while (errors_.empty())
-      if (const auto cells = read_row(); cells.empty())
+    while (errors_.empty()) {
+      if (const auto cells = read_row(); cells.empty()) {
         break;
-      else if (errors_.empty())
+      } else if (errors_.empty()) {
         rows.push_back(make_row(header, cells));
+      }
+    }
     return {{std::move(rows), {0, at_}}, std::move(errors_)};
   }
 
@@ -53,8 +55,9 @@ class CsvParser {
   bool accept_line_end() { return accept("\r\n") || accept("\n") || accept("\r"); }
 
   void fail(Range range, std::string reason, std::string hint) {
-    if (errors_.empty())
+    if (errors_.empty()) {
       errors_.push_back({ParseError::Kind::malformed, range, std::move(reason), std::move(hint)});
+    }
   }
 
   /// Reads the next line that is not empty. Returns no cells at the end of the file.
@@ -64,8 +67,9 @@ class CsvParser {
     if (at_end()) return cells;
     do cells.push_back(read_cell());
     while (accept(","));
-    if (!at_end() && !accept_line_end())
+    if (!at_end() && !accept_line_end()) {
       fail({at_, at_ + 1}, "text follows a closing quote", "write a quote inside a quoted cell as `\"\"`");
+    }
     return cells;
   }
 
@@ -95,26 +99,30 @@ class CsvParser {
 
   void check_header(const std::vector<Cell>& header) {
     std::map<std::string_view, Range> seen;
-    for (const auto& cell : header)
-      if (cell.text.empty())
+    for (const auto& cell : header) {
+      if (cell.text.empty()) {
         fail(cell.range, "a column has no name", "name every column in the first line");
-      else if (const auto [first, is_new] = seen.emplace(cell.text, cell.range); !is_new)
+      } else if (const auto [first, is_new] = seen.emplace(cell.text, cell.range); !is_new) {
         errors_.push_back({ParseError::Kind::duplicate_key, cell.range, cell.text, "", first->second});
+      }
+    }
   }
 
   Node make_row(const std::vector<Cell>& header, const std::vector<Cell>& cells) {
     const Range range{cells.front().range.begin, cells.back().range.end};
-    if (cells.size() != header.size())
+    if (cells.size() != header.size()) {
       fail(range, fmt::format("the header has {} columns, but this row has {}", header.size(), cells.size()),
            "separate cells with commas, and quote those that contain one");
+    }
     Node::Map row;
     for (std::size_t i = 0; i < std::min(header.size(), cells.size()); ++i) {
       const auto& [text, cell_range, quoted] = cells[i];
       Node value{{}, cell_range};
-      if (!quoted && is_plain_integer(text))
+      if (!quoted && is_plain_integer(text)) {
         value.data = Node::Number{text};
-      else if (!text.empty())
+      } else if (!text.empty()) {
         value.data = text;
+      }
       row.push_back({header[i].text, header[i].range, std::move(value)});
     }
     return {std::move(row), range};

@@ -33,9 +33,10 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
     top.key_range = quoted();
     const auto [first, fresh] = top.keys.emplace(top.key, top.key_range);
     top.repeated = !fresh;
-    if (!fresh)
+    if (!fresh) {
       document_.errors.push_back(
           {ParseError::Kind::duplicate_key, top.key_range, top.key, "", first->second});
+    }
     return true;
   }
 
@@ -102,8 +103,9 @@ class JsonBuilder : public nlohmann::json_sax<nlohmann::json> {
   }
 
   bool open(Node node) {
-    if (open_.size() == max_depth)
+    if (open_.size() == max_depth) {
       return stop(node.range, fmt::format("nesting exceeds {} levels", max_depth));
+    }
     open_.push_back({std::move(node)});
     return true;
   }

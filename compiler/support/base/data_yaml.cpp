@@ -78,10 +78,12 @@ std::uint32_t quoted_end(std::string_view text, std::size_t begin) {
 
 std::size_t count(const Node& node) {
   std::size_t total = 1;
-  if (const auto* list = std::get_if<Node::List>(&node.data))
+  if (const auto* list = std::get_if<Node::List>(&node.data)) {
     for (const auto& item : *list) total += count(item);
-  if (const auto* map = std::get_if<Node::Map>(&node.data))
+  }
+  if (const auto* map = std::get_if<Node::Map>(&node.data)) {
     for (const auto& entry : *map) total += count(entry.value);
+  }
   return total;
 }
 
@@ -90,9 +92,10 @@ class YamlBuilder : public YAML::EventHandler {
   explicit YamlBuilder(std::string_view text, Document& document) : text_(text), document_(document) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
-    if (documents_++ > 0)
+    if (documents_++ > 0) {
       stop(at(mark), "the file contains more than one document",
            "move each document to its own file and remove the `---` separators");
+    }
   }
   void OnDocumentEnd() override {}
 
@@ -106,8 +109,9 @@ class YamlBuilder : public YAML::EventHandler {
 
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto known = anchored_.find(anchor);
-    if (known == anchored_.end())
+    if (known == anchored_.end()) {
       stop(at(mark), "an alias refers to the node that contains it", "replace the alias with its value");
+    }
     copy(known->second, mark);
     auto node = known->second;
     add(std::move(node));
@@ -164,24 +168,27 @@ class YamlBuilder : public YAML::EventHandler {
     const auto from = static_cast<std::uint32_t>(begin);
     if (begin >= text_.size()) return {from, from};
     if (text_[begin] == '"' || text_[begin] == '\'') return {from, quoted_end(text_, begin)};
-    if (text_.substr(begin, value.size()) == value)
+    if (text_.substr(begin, value.size()) == value) {
       return {from, static_cast<std::uint32_t>(begin + value.size())};
+    }
     return {from, static_cast<std::uint32_t>(std::min(text_.find_first_of("\r\n", begin), text_.size()))};
   }
 
   void check_tag(const std::string& tag, const YAML::Mark& mark) {
-    if (tag != "?" && tag != "!" && !tag.empty())
+    if (tag != "?" && tag != "!" && !tag.empty()) {
       stop(at(mark), "tags such as `!!int` are not supported",
            "remove the tag, and quote the value if it is a string");
+    }
   }
 
   std::variant<std::monostate, bool, Node::Number, std::string, Node::List, Node::Map> plain(
       const std::string& value, Range range) {
     if (value == "true" || value == "false") return value == "true";
     if (is_integer(value) || is_decimal(value)) return Node::Number{value};
-    if (is_ambiguous_word(value) || is_ambiguous_number(value))
+    if (is_ambiguous_word(value) || is_ambiguous_number(value)) {
       document_.errors.push_back(
           {ParseError::Kind::ambiguous, range, value, hint_for(value), {}, likely_meaning(value)});
+    }
     return value;
   }
 
@@ -221,9 +228,10 @@ class YamlBuilder : public YAML::EventHandler {
 
   void copy(const Node& node, const YAML::Mark& mark) {
     copies_ += count(node);
-    if (copies_ > max_copies)
+    if (copies_ > max_copies) {
       stop(at(mark), fmt::format("aliases expand to more than {} values", max_copies),
            "generate the values with a comprehension in the .herd file instead");
+    }
   }
 
   void add(Node node) {
@@ -232,22 +240,24 @@ class YamlBuilder : public YAML::EventHandler {
       return;
     }
     auto& top = open_.back();
-    if (auto* list = std::get_if<Node::List>(&top.node.data))
+    if (auto* list = std::get_if<Node::List>(&top.node.data)) {
       list->push_back(std::move(node));
-    else if (!top.key)
+    } else if (!top.key) {
       top.key = std::move(node);
-    else
+    } else {
       add_entry(top, std::move(node));
+    }
   }
 
   void add_entry(Open& top, Node value) {
     const auto key_node = *std::exchange(top.key, std::nullopt);
     auto key = key_text(key_node);
     const auto [first, fresh] = top.keys.emplace(key, key_node.range);
-    if (!fresh)
+    if (!fresh) {
       document_.errors.push_back({ParseError::Kind::duplicate_key, key_node.range, key, "", first->second});
-    else
+    } else {
       std::get<Node::Map>(top.node.data).push_back({std::move(key), key_node.range, std::move(value)});
+    }
   }
 
   std::string key_text(const Node& key) {
@@ -264,9 +274,10 @@ class YamlBuilder : public YAML::EventHandler {
     }
     const auto* text = std::get_if<std::string>(&key.data);
     if (text == nullptr) stop(key.range, "a key must be a string", "quote the key");
-    if (*text == "<<" && text_.substr(key.range.begin, 2) == "<<")
+    if (*text == "<<" && text_.substr(key.range.begin, 2) == "<<") {
       stop(key.range, "merge keys (`<<`) are not supported",
            "merge the maps in the .herd file: `merge(defaults, app)`");
+    }
     return *text;
   }
 

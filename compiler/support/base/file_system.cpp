@@ -8,18 +8,21 @@ namespace herdc {
 
 std::string normalize_path(std::string_view path) {
   std::vector<std::string> parts;
-  for (auto& part : split(path, "/"))
-    if (part == ".." && !parts.empty() && parts.back() != "..")
+  for (auto& part : split(path, "/")) {
+    if (part == ".." && !parts.empty() && parts.back() != "..") {
       parts.pop_back();
-    else if (!part.empty() && part != ".")
+    } else if (!part.empty() && part != ".") {
       parts.push_back(std::move(part));
+    }
+  }
   return join(parts, "/");
 }
 
 std::size_t levels_up(std::string_view path) {
   std::size_t levels = 0;
-  for (; path == ".." || path.starts_with("../"); ++levels)
+  for (; path == ".." || path.starts_with("../"); ++levels) {
     path.remove_prefix(std::min<std::size_t>(3, path.size()));
+  }
   return levels;
 }
 

@@ -235,11 +235,12 @@ std::string quoted(const std::string& text) {
   std::string result;
   for (std::size_t at = 0; at < whole.size();) {
     const auto [code_point, size] = utf8::decode(whole, at);
-    if (utf8::is_safe_to_show(code_point))
+    if (utf8::is_safe_to_show(code_point)) {
       result += whole.substr(at, size);
-    else
+    } else {
       result += trim(nlohmann::json(whole.substr(at, size)).dump(-1, ' ', true),
                      "\"");  // as \uXXXX, or as a surrogate pair
+    }
     at += size;
   }
   return result;

@@ -37,14 +37,16 @@ std::vector<Match> longest_increasing(const std::vector<Match>& matches) {
     const auto place = std::lower_bound(tops.begin(), tops.end(), matches[i].after,
                                         [&](auto top, auto after) { return matches[top].after < after; });
     previous[i] = place == tops.begin() ? i : *std::prev(place);
-    if (place == tops.end())
+    if (place == tops.end()) {
       tops.push_back(i);
-    else
+    } else {
       *place = i;
+    }
   }
   std::vector<Match> run(tops.size());
-  for (std::size_t i = tops.size(), at = tops.empty() ? 0 : tops.back(); i > 0; at = previous[at])
+  for (std::size_t i = tops.size(), at = tops.empty() ? 0 : tops.back(); i > 0; at = previous[at]) {
     run[--i] = matches[at];
+  }
   return run;
 }
 
@@ -64,12 +66,14 @@ class Matcher {
 
   void match(Match begin, Match end) {
     for (; begin.before < end.before && begin.after < end.after && equal(begin.before, begin.after);
-         ++begin.before, ++begin.after)
+         ++begin.before, ++begin.after) {
       matches_.push_back(begin);
+    }
     std::size_t tail = 0;
     for (; begin.before < end.before && begin.after < end.after && equal(end.before - 1, end.after - 1);
-         ++tail)
+         ++tail) {
       --end.before, --end.after;
+    }
     match_between(begin, end);
     for (std::size_t i = 0; i < tail; ++i) matches_.push_back({end.before + i, end.after + i});
   }
@@ -94,9 +98,11 @@ class Matcher {
     }
     for (auto i = begin.before; i < end.before; ++i) ++counts[before_[i]].before;
     std::vector<Match> unique;
-    for (auto i = begin.before; i < end.before; ++i)
-      if (const auto count = counts[before_[i]]; count.before == 1 && count.after == 1)
+    for (auto i = begin.before; i < end.before; ++i) {
+      if (const auto count = counts[before_[i]]; count.before == 1 && count.after == 1) {
         unique.push_back({i, places[before_[i]].after});
+      }
+    }
     return unique;
   }
 
@@ -179,8 +185,9 @@ class HunkWriter {
 
 std::vector<LineChange> line_changes(std::string_view before, std::string_view after) {
   std::vector<LineChange> changes;
-  for (const auto& [begin, end] : find_changes(split_lines(before), split_lines(after)))
+  for (const auto& [begin, end] : find_changes(split_lines(before), split_lines(after))) {
     changes.push_back({begin.before, end.before, begin.after, end.after});
+  }
   return changes;
 }
 

@@ -49,9 +49,11 @@ class OverlayFileSystem : public FileSystem {
   std::set<std::string> new_names(const std::string& directory) const {
     const auto prefix = directory.empty() ? "" : directory + "/";
     std::set<std::string> names;
-    for (const auto& [path, bytes] : contents)
-      if (path != directory && is_within(path, directory))
+    for (const auto& [path, bytes] : contents) {
+      if (path != directory && is_within(path, directory)) {
         names.insert(path.substr(prefix.size(), path.find('/', prefix.size()) - prefix.size()));
+      }
+    }
     return names;
   }
 

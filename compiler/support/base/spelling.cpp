@@ -51,8 +51,9 @@ std::string digits_of(std::string_view word) {
 bool is_misspelt(const std::string& part, const std::string& right) {
   constexpr std::size_t shortest = 4;
   if (part == right) return true;
-  if (part.size() == right.size() && part.substr(0, part.size() - 1) == right.substr(0, right.size() - 1))
+  if (part.size() == right.size() && part.substr(0, part.size() - 1) == right.substr(0, right.size() - 1)) {
     return false;
+  }
   const bool swapped = std::is_permutation(part.begin(), part.end(), right.begin(), right.end());
   return (swapped || right.size() >= shortest) && edit_distance(part, right, 1) <= 1;
 }
@@ -111,8 +112,9 @@ bool has_same_letters(std::string_view word, std::string_view right) {
 Suggestion did_you_mean(std::string_view word, const std::vector<std::string>& candidates) {
   auto found = nearest(word, candidates);
   if (!found) found = nearest(to_lower(word), candidates);
-  for (const auto& candidate : candidates)
+  for (const auto& candidate : candidates) {
     if (candidate.size() == word.size() && to_lower(candidate) == to_lower(word)) found = candidate;
+  }
   if (!found) return shortened(word, candidates);
   Suggestion suggestion(fmt::format("did you mean `{}`?", *found));
   suggestion.wrong = word;
@@ -129,8 +131,9 @@ Suggestion suggest(std::string_view word, const std::vector<std::string>& candid
   constexpr std::size_t max_listed = 60;
   std::vector listed(candidates.begin(),
                      candidates.begin() + std::min<std::ptrdiff_t>(std::ssize(candidates), max_listed));
-  if (candidates.size() > max_listed)
+  if (candidates.size() > max_listed) {
     listed.push_back(fmt::format("{} more", candidates.size() - max_listed));
+  }
   return fmt::format("{} {}", all, enumerate(listed));
 }
 

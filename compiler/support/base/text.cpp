@@ -73,10 +73,11 @@ std::string printable(std::string_view text) {
       result += fmt::format("\\x{:02x}", static_cast<unsigned char>(text[at++]));
       continue;
     }
-    if (utf8::is_safe_to_show(code_point))
+    if (utf8::is_safe_to_show(code_point)) {
       result += text.substr(at, size);
-    else
+    } else {
       result += fmt::format("\\u{{{:x}}}", static_cast<std::uint32_t>(code_point));
+    }
     at += size;
   }
   return result;

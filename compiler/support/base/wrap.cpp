@@ -15,10 +15,11 @@ std::vector<std::string> phrases_of(std::string_view text) {
   bool quoted = false;
   for (const char c : text) {
     quoted ^= c == '`';
-    if (c == ' ' && !quoted)
+    if (c == ' ' && !quoted) {
       phrases.emplace_back();
-    else
+    } else {
       phrases.back() += c;
+    }
   }
   return phrases;
 }
@@ -70,8 +71,9 @@ std::string wrapped(std::string_view text, Wrapping wrapping) {
       lines.add(phrase);
       continue;
     }
-    for (const auto& word : split(phrase, " "))
+    for (const auto& word : split(phrase, " ")) {
       for (const auto& piece : cut(word, room)) lines.add(piece);
+    }
   }
   return lines.take();
 }

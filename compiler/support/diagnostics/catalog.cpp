@@ -15,8 +15,9 @@ constexpr std::array codes = {
 };
 
 constexpr bool ascending() {
-  for (std::size_t i = 1; i < codes.size(); ++i)
+  for (std::size_t i = 1; i < codes.size(); ++i) {
     if (codes[i - 1].number >= codes[i].number) return false;
+  }
   return true;
 }
 static_assert(ascending(), "the catalog must be sorted by code, without duplicates");

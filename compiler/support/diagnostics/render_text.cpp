@@ -111,8 +111,9 @@ class Renderer {
     if (d.span.known()) text += excerpt(d.span, "^", printable(d.label), color);
     text += parts(d.parts);
     for (const auto& note : d.notes) text += render({note.span, printable(note.text)});
-    for (const auto& hint : d.hints)
+    for (const auto& hint : d.hints) {
       text += fmt::format("  {} {}\n", paint_("1;32", "help:"), prose(printable(hint), 8, 8));
+    }
     return text;
   }
 
@@ -209,10 +210,12 @@ std::string render_summary(const std::vector<Diagnostic>& list, std::size_t supp
   const auto& explained = worst == list.end() ? list.front() : *worst;
   auto text = fmt::format("{}; run `herdc explain {}` for details\n", numbers(list, suppressed),
                           code_text(explained.code));
-  for (const auto& d : list)
-    if (d.code.severity == Severity::warning && d.span.known())
+  for (const auto& d : list) {
+    if (d.code.severity == Severity::warning && d.span.known()) {
       return text + fmt::format("to suppress a warning, add `allow {} because \"…\"` to its block\n",
                                 code_text(d.code));
+    }
+  }
   return text;
 }
 
@@ -220,8 +223,9 @@ std::string render_text(const std::vector<Diagnostic>& list, const SourceMap& so
                         std::size_t suppressed) {
   std::string text;
   Quota quota(style.per_code);
-  for (const auto& diagnostic : list)
+  for (const auto& diagnostic : list) {
     if (quota.admit(diagnostic)) text += render_text(diagnostic, sources, style) + "\n";
+  }
   return text + quota.summary() + render_summary(list, suppressed);
 }
 
@@ -233,10 +237,12 @@ std::size_t Quota::omitted() const {
 
 std::string Quota::summary() const {
   std::string text;
-  for (const auto& [code, count] : counts_)
-    if (count > per_code_)
+  for (const auto& [code, count] : counts_) {
+    if (count > per_code_) {
       text += fmt::format("{} more of {} not shown; use `--max errors=N` to show more\n", count - per_code_,
                           code);
+    }
+  }
   return text;
 }
 

@@ -22,9 +22,11 @@ bool starts_in(Span place, Span region) {
 /// its instances. Failed conditions stay separate, because their values differ.
 std::string message_key(const Diagnostic& diagnostic) {
   auto text = diagnostic.message;
-  if (diagnostic.parts.empty())
-    for (const auto& name : diagnostic.instance_names)
+  if (diagnostic.parts.empty()) {
+    for (const auto& name : diagnostic.instance_names) {
       if (!name.empty()) text = replace_all(text, name, "");
+    }
+  }
   return text;
 }
 
@@ -82,9 +84,10 @@ std::vector<Diagnostic> merge_repeated_uses(std::vector<Diagnostic> list) {
 
 /// Adds the hint about `allow` to a suppressible error.
 Diagnostic with_suppression_hint(Diagnostic diagnostic) {
-  if (diagnostic.code.severity == Severity::deny)
+  if (diagnostic.code.severity == Severity::deny) {
     diagnostic.with_hint(fmt::format("if this is intended, add `allow {} because \"…\"` to the block",
                                      code_text(diagnostic.code)));
+  }
   return diagnostic;
 }
 
@@ -203,17 +206,20 @@ std::vector<Suppression> DiagnosticSink::expired_suppressions() const {
 
 std::vector<Suppression> DiagnosticSink::unused_suppressions() const {
   std::vector<Suppression> result;
-  for (const auto& suppression : suppressions_)
+  for (const auto& suppression : suppressions_) {
     if (!is_expired(suppression) &&
-        std::none_of(list_.begin(), list_.end(), [&](const auto& d) { return covers(suppression, d); }))
+        std::none_of(list_.begin(), list_.end(), [&](const auto& d) { return covers(suppression, d); })) {
       result.push_back(suppression);
+    }
+  }
   return result;
 }
 
 std::vector<Diagnostic> DiagnosticSink::sorted() const {
   std::vector<Diagnostic> result;
-  for (const auto& diagnostic : list_)
+  for (const auto& diagnostic : list_) {
     if (!is_suppressed(diagnostic)) result.push_back(with_suppression_hint(diagnostic));
+  }
   sort_unique(result);
   result = merge_repeated_uses(std::move(result));
   for (auto& diagnostic : result) diagnostic = abridged(std::move(diagnostic));
@@ -222,17 +228,20 @@ std::vector<Diagnostic> DiagnosticSink::sorted() const {
 
 std::size_t DiagnosticSink::suppressed_count() const {
   std::vector<Diagnostic> result;
-  for (const auto& diagnostic : list_)
+  for (const auto& diagnostic : list_) {
     if (is_suppressed(diagnostic)) result.push_back(diagnostic);
+  }
   sort_unique(result);
   return result.size();
 }
 
 std::vector<std::pair<Diagnostic, Suppression>> DiagnosticSink::suppressed() const {
   std::vector<std::pair<Diagnostic, Suppression>> result;
-  for (const auto& diagnostic : list_)
-    for (const auto& suppression : suppressions_)
+  for (const auto& diagnostic : list_) {
+    for (const auto& suppression : suppressions_) {
       if (covers(suppression, diagnostic)) result.emplace_back(diagnostic, suppression);
+    }
+  }
   return result;
 }
 

@@ -107,8 +107,9 @@ Entry Directory::self() const {
 
 Result<Entry> Directory::entry(const std::string& name) const {
   Entry entry;
-  if (!stat_entry(descriptor_.get(), name.c_str(), entry) && errno != ENOENT)
+  if (!stat_entry(descriptor_.get(), name.c_str(), entry) && errno != ENOENT) {
     return system_failure("stat", display_path(name));
+  }
   return entry;
 }
 
@@ -146,8 +147,9 @@ Result<Descriptor> Directory::open_regular(const std::string& path, Entry* opene
   if (!file) return file;
   Entry entry;
   if (!stat_entry(file->get(), "", entry)) return system_failure("read", display_path(path));
-  if (entry.kind != FileKind::regular)
+  if (entry.kind != FileKind::regular) {
     return Failure{fmt::format("cannot read `{}`: it is not a regular file", display_path(path)), EINVAL};
+  }
   if (opened != nullptr) *opened = entry;
   return file;
 }
@@ -185,8 +187,9 @@ Status Directory::create_file(const std::string& name, std::string_view bytes, u
 }
 
 Status Directory::create_directory(const std::string& name, unsigned mode) const {
-  if (uninterrupted([&] { return ::mkdirat(fd(), name.c_str(), mode); }) != 0)
+  if (uninterrupted([&] { return ::mkdirat(fd(), name.c_str(), mode); }) != 0) {
     return system_failure("create the directory", display_path(name));
+  }
   const auto created = open_below(name);
   if (!created) return created.failure();
   if (::fchmod(created->fd(), mode) != 0) return system_failure("set the mode of", display_path(name));
@@ -194,20 +197,23 @@ Status Directory::create_directory(const std::string& name, unsigned mode) const
 }
 
 Status Directory::rename_to(const std::string& name, const Directory& to, const std::string& new_name) const {
-  if (uninterrupted([&] { return ::renameat(fd(), name.c_str(), to.fd(), new_name.c_str()); }) != 0)
+  if (uninterrupted([&] { return ::renameat(fd(), name.c_str(), to.fd(), new_name.c_str()); }) != 0) {
     return system_failure("replace", to.display_path(new_name));
+  }
   return success();
 }
 
 Status Directory::remove_file(const std::string& name) const {
-  if (uninterrupted([&] { return ::unlinkat(fd(), name.c_str(), 0); }) != 0)
+  if (uninterrupted([&] { return ::unlinkat(fd(), name.c_str(), 0); }) != 0) {
     return system_failure("remove", display_path(name));
+  }
   return success();
 }
 
 Status Directory::remove_directory(const std::string& name) const {
-  if (uninterrupted([&] { return ::unlinkat(fd(), name.c_str(), AT_REMOVEDIR); }) != 0)
+  if (uninterrupted([&] { return ::unlinkat(fd(), name.c_str(), AT_REMOVEDIR); }) != 0) {
     return system_failure("remove the directory", display_path(name));
+  }
   return success();
 }
 
@@ -220,8 +226,9 @@ Status Directory::remove_all(const std::string& name) const {
   if (!directory) return directory.failure();
   const auto names = directory->names();
   if (!names) return names.failure();
-  for (const auto& below : *names)
+  for (const auto& below : *names) {
     if (const auto status = directory->remove_all(below); !status) return status;
+  }
   return remove_directory(name);
 }
 
@@ -342,8 +349,9 @@ Status replace_file(const std::string& path, std::string_view bytes) {
 }
 Status rewrite_file(const std::string& path, std::string_view bytes) {
   struct stat old{};
-  if (::access(path.c_str(), W_OK) != 0 || ::stat(path.c_str(), &old) != 0)
+  if (::access(path.c_str(), W_OK) != 0 || ::stat(path.c_str(), &old) != 0) {
     return system_failure("write", path);
+  }
   return publish(path, bytes, ::rename, flush_file, &old);
 }
 Status replace_cache_file(const std::string& path, std::string_view bytes) {

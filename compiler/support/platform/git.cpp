@@ -41,11 +41,13 @@ ProgramResult run_git(const std::string& directory, std::vector<std::string> wor
   for (auto path = fs::weakly_canonical(fs::absolute(directory, ignored), ignored);
        path.has_relative_path() && !fs::exists(path / ".git" / "HEAD", ignored) &&
        !fs::is_regular_file(path / ".git", ignored);
-       path = path.parent_path())
+       path = path.parent_path()) {
     if (fs::exists(fs::symlink_status(path / "HEAD", ignored)) &&
-        (fs::exists(path / "refs", ignored) || fs::exists(path / "commondir", ignored)))
+        (fs::exists(path / "refs", ignored) || fs::exists(path / "commondir", ignored))) {
       return {embedded_repository, "",
               path.string() + " looks like a bare git repository, which herdc does not trust"};
+    }
+  }
   words.insert(words.begin(), {"git", "-c", "safe.bareRepository=explicit", "-C", directory});
   return environment.run(words);
 }
@@ -54,8 +56,9 @@ ProgramResult run_git(const std::string& directory, std::vector<std::string> wor
 GitEntry parse_row(std::string_view row) {
   const auto tab = row.find('\t');
   std::vector<std::string> words;
-  for (const auto& word : split(row.substr(0, tab), " "))
+  for (const auto& word : split(row.substr(0, tab), " ")) {
     if (!word.empty()) words.push_back(word);
+  }
   GitEntry entry;
   const auto& mode = words[0];
   entry.status.kind = mode.starts_with("100") ? FileKind::regular
@@ -113,8 +116,9 @@ class RevisionFileSystem : public FileSystem {
 
   Result<std::string> read(const std::string& path, std::uint64_t max_bytes) const override {
     const auto found = files_.find(path);
-    if (found == files_.end() || found->second.status.kind != FileKind::regular)
+    if (found == files_.end() || found->second.status.kind != FileKind::regular) {
       return Failure{fmt::format("{} is not a file in that revision", path)};
+    }
     if (is_checked_out(path)) return checkout_->read(path, max_bytes);
     auto text = as_checked_out(path, found->second);
     if (text && text->size() > max_bytes) return Failure{fmt::format("{} is too large", path)};
@@ -124,8 +128,9 @@ class RevisionFileSystem : public FileSystem {
   Result<std::vector<std::string>> list(const std::string& path) const override {
     note_absent(path);
     const auto found = directories_.find(path);
-    if (found == directories_.end())
+    if (found == directories_.end()) {
       return Failure{fmt::format("{} is not a directory in that revision", path)};
+    }
     return std::vector<std::string>(found->second.begin(), found->second.end());
   }
 
@@ -137,8 +142,9 @@ class RevisionFileSystem : public FileSystem {
 
   Result<std::string> read_link(const std::string& path) const override {
     const auto found = files_.find(path);
-    if (found == files_.end() || found->second.status.kind != FileKind::symlink)
+    if (found == files_.end() || found->second.status.kind != FileKind::symlink) {
       return FileSystem::read_link(path);
+    }
     return as_checked_out(path, found->second);
   }
 
@@ -180,15 +186,17 @@ class RevisionFileSystem : public FileSystem {
       const auto& [name, entry] = *file;
       if (entry.directory != first->second.directory || checked_out_.contains(name)) break;
       if (file != first &&
-          (!visited_.contains(name) || entry.status.size > max_size || !is_in_checkout(name)))
+          (!visited_.contains(name) || entry.status.size > max_size || !is_in_checkout(name))) {
         continue;
+      }
       words.push_back(entry.path);
       paths.push_back(name);
     }
     // The output ends early if a filter fails.
     const auto objects = split(run_git(first->second.directory, words, environment_).output, "\n");
-    for (std::size_t i = 0; i < std::min(paths.size(), objects.size()); ++i)
+    for (std::size_t i = 0; i < std::min(paths.size(), objects.size()); ++i) {
       checked_out_[paths[i]] = objects[i] == files_.at(paths[i]).object;
+    }
   }
 
   /// Reads a file through git's checkout filters, or the raw blob if a filter fails.
@@ -202,9 +210,10 @@ class RevisionFileSystem : public FileSystem {
       note(
           fmt::format("the git filter for {} failed in {}; comparing the raw blob instead", path, revision_));
     }
-    if (answer.exit_code != 0 || answer.output.size() >= max_git_output)
+    if (answer.exit_code != 0 || answer.output.size() >= max_git_output) {
       return Failure{fmt::format("cannot read {} from git: {}", path,
                                  answer.exit_code != 0 ? answer.errors : "it is too large")};
+    }
     return std::move(answer.output);
   }
 
@@ -214,10 +223,12 @@ class RevisionFileSystem : public FileSystem {
 
   /// Adds a note if `path` is in a submodule that has not been fetched.
   void note_absent(const std::string& path) const {
-    for (const auto& module : absent_)
-      if (path == module || path.starts_with(module + "/"))
+    for (const auto& module : absent_) {
+      if (path == module || path.starts_with(module + "/")) {
         note(fmt::format("submodule {0} was not compared: its commit in {1} has not been fetched", module,
                          revision_));
+      }
+    }
   }
 
   const std::string revision_;
@@ -271,9 +282,10 @@ Result<std::string> fetch_tag(const std::string& url, const std::string& tag, co
     return environment.run(words);
   };
   auto result = git({"init", "--quiet", "--template="});
-  if (result.exit_code == 0)
+  if (result.exit_code == 0) {
     result =
         git({"-c", "fetch.fsckObjects=true", "fetch", "--quiet", "--depth=1", "--", url, "refs/tags/" + tag});
+  }
   if (result.exit_code == 0) result = git({"rev-parse", "--verify", "FETCH_HEAD^{commit}"});
   if (result.exit_code != 0) return Failure{split(result.errors, "\n").front()};
   return std::string(trim(result.output, "\n"));
@@ -284,9 +296,11 @@ Result<std::map<std::string, std::string>> list_tags(const std::string& url, Env
   if (result.exit_code != 0) return Failure{split(result.errors, "\n").front()};
   std::map<std::string, std::string> commits;
   // The commit of an annotated tag follows the tag object, as NAME^{}.
-  for (const auto& line : split(result.output, "\n"))
-    if (const auto columns = split(line, "\trefs/tags/"); columns.size() == 2)
+  for (const auto& line : split(result.output, "\n")) {
+    if (const auto columns = split(line, "\trefs/tags/"); columns.size() == 2) {
       commits[replace_all(columns[1], "^{}", "")] = columns[0];
+    }
+  }
   return commits;
 }
 
@@ -297,8 +311,9 @@ bool has_no_history(const std::string& directory, Environment& environment) {
   // Git is not installed, has found no repository, or has found one that it cannot read.
   std::error_code ignored;
   const auto start = fs::weakly_canonical(fs::absolute(directory, ignored), ignored);
-  for (auto path = start; path.has_relative_path(); path = path.parent_path())
+  for (auto path = start; path.has_relative_path(); path = path.parent_path()) {
     if (fs::exists(fs::symlink_status(path / ".git", ignored))) return false;
+  }
   return true;
 }
 
@@ -310,10 +325,11 @@ bool is_modified(const std::string& directory, Environment& environment) {
 Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,
                                                   std::vector<std::string>& notes, Environment& environment) {
   const auto commit = find_commit(directory, revision, environment);
-  if (commit.exit_code == 127)
+  if (commit.exit_code == 127) {
     return Failure{
         "cannot compare with a revision: git is not installed; `herdc deploy --dry-run` compares with the "
         "hosts"};
+  }
   if (commit.exit_code == embedded_repository) return Failure{commit.errors};
   if (commit.exit_code != 0) {
     const bool inside = run_git(directory, {"rev-parse", "--git-dir"}, environment).exit_code == 0;
@@ -325,8 +341,9 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
   const auto id = commit.output.substr(0, commit.output.find('\n'));
   auto files =
       std::make_unique<RevisionFileSystem>(revision, checkout(directory, environment), notes, environment);
-  if (const auto error = files->add({directory, id, id + ":./", false}))
+  if (const auto error = files->add({directory, id, id + ":./", false})) {
     return Failure{fmt::format("cannot list the files of {}: {}", revision, *error)};
+  }
   return within_commit(std::move(files), find_location(directory), directory, id, notes, environment);
 }
 

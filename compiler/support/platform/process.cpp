@@ -27,8 +27,9 @@ void forward_signal(int signal, siginfo_t* info, void*) {
   const int saved = errno;
   received = signal;
   // The terminal sends Ctrl-C to the whole process group, and a second signal would abort the cleanup.
-  if (const pid_t pid = attached; pid != 0 && (signal != SIGINT || is_sent_by_process(*info)))
+  if (const pid_t pid = attached; pid != 0 && (signal != SIGINT || is_sent_by_process(*info))) {
     ::kill(pid, signal);
+  }
   errno = saved;
 }
 

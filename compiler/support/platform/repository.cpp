@@ -62,9 +62,11 @@ class NestedFileSystem : public FileSystem {
 std::string find_location(const std::string& directory) {
   std::error_code ignored;
   const auto start = fs::canonical(directory.empty() ? "." : directory, ignored);
-  for (auto top = start; top.has_relative_path(); top = top.parent_path())
-    if (fs::exists(top / ".git" / "HEAD", ignored) || fs::is_regular_file(top / ".git", ignored))
+  for (auto top = start; top.has_relative_path(); top = top.parent_path()) {
+    if (fs::exists(top / ".git" / "HEAD", ignored) || fs::is_regular_file(top / ".git", ignored)) {
       return normalize_path(start.lexically_relative(top).string());
+    }
+  }
   return "";
 }
 

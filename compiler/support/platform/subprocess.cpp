@@ -56,10 +56,12 @@ class PipedChild {
     }
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
-    for (int stream = 0; stream < 3; ++stream)
+    for (int stream = 0; stream < 3; ++stream) {
       posix_spawn_file_actions_adddup2(&actions, child_ends[stream].get(), stream);
-    if (!program_.directory.empty())
+    }
+    if (!program_.directory.empty()) {
       posix_spawn_file_actions_addchdir_np(&actions, program_.directory.c_str());
+    }
     sigset_t blocked;
     sigemptyset(&blocked);
     if (program_.blocks_sigint) sigaddset(&blocked, SIGINT);
@@ -88,12 +90,15 @@ class PipedChild {
       const int timeout_ms = has_exited ? 0 : has_output ? tick.count() : 1;
       const int ready = ::poll(ends, 3, timeout_ms);
       if (ready == 0 && has_exited) break;
-      if (ends[0].revents != 0)
+      if (ends[0].revents != 0) {
         if (auto sent = send(); !sent) return sent;
-      for (const int stream : {STDOUT_FILENO, STDERR_FILENO})
+      }
+      for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
         if (ends[stream].revents != 0) receive(stream);
-      if (result_.output.size() + result_.errors.size() > max_collected_bytes)
+      }
+      if (result_.output.size() + result_.errors.size() > max_collected_bytes) {
         return Failure{"the output is too large"};
+      }
     }
     return success();
   }
@@ -123,8 +128,9 @@ class PipedChild {
   void pass_lines(int stream, bool also_incomplete) {
     if (!program_.on_line) return;
     std::string_view rest = buffer_of(stream);
-    for (auto end = rest.find('\n'); end != rest.npos; rest.remove_prefix(end + 1), end = rest.find('\n'))
+    for (auto end = rest.find('\n'); end != rest.npos; rest.remove_prefix(end + 1), end = rest.find('\n')) {
       program_.on_line(stream == STDERR_FILENO, rest.substr(0, end));
+    }
     if (also_incomplete && !rest.empty()) program_.on_line(stream == STDERR_FILENO, std::exchange(rest, {}));
     buffer_of(stream) = std::string(rest);
   }
@@ -142,8 +148,9 @@ class PipedChild {
   /// A program that takes longer than a second to stop is finishing its work, and is left running.
   void terminate() {
     ::kill(pid_, SIGTERM);
-    for (auto waited = tick; !reap() && waited < std::chrono::seconds(1); waited += tick)
+    for (auto waited = tick; !reap() && waited < std::chrono::seconds(1); waited += tick) {
       std::this_thread::sleep_for(tick);
+    }
   }
 
   Subprocess program_;
@@ -223,8 +230,9 @@ std::string memory_directory() {
 
 TemporaryDirectory::TemporaryDirectory(const std::string& parent)
     : path_((parent.empty() ? std::filesystem::temp_directory_path().string() : parent) + "/herdc-XXXXXX") {
-  if (::mkdtemp(path_.data()) == nullptr)
+  if (::mkdtemp(path_.data()) == nullptr) {
     throw std::system_error(errno, std::generic_category(), "cannot create " + path_);
+  }
 }
 
 TemporaryDirectory::~TemporaryDirectory() {

@@ -47,12 +47,15 @@ Descriptor open_by_components(int directory, const std::string& path, int flags,
   const bool is_last = slash == std::string::npos;
   const int own_flags = (is_last ? flags : O_RDONLY | O_DIRECTORY) | O_NOFOLLOW | O_CLOEXEC;
   Descriptor fd(uninterrupted([&] { return ::openat(directory, name.c_str(), own_flags, mode); }));
-  if (fd.get() >= 0)
+  if (fd.get() >= 0) {
     return is_last ? std::move(fd) : open_by_components(fd.get(), path.substr(slash + 1), flags, mode);
+  }
   // With O_DIRECTORY, a link is reported like any other file.
-  if (struct stat status{}; errno == ENOTDIR)
-    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(status.st_mode))
+  if (struct stat status{}; errno == ENOTDIR) {
+    if (::fstatat(directory, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(status.st_mode)) {
       errno = ELOOP;
+    }
+  }
   return fd;
 }
 
@@ -154,8 +157,9 @@ bool stat_entry(int fd, const char* name, Entry& entry) {
   struct stat parent{};
   if (uninterrupted([&] {
         return *name == '\0' ? ::fstat(fd, &st) : ::fstatat(fd, name, &st, AT_SYMLINK_NOFOLLOW);
-      }) != 0)
+      }) != 0) {
     return false;
+  }
 #ifdef __APPLE__
   const auto changed = st.st_ctimespec;
 #else
@@ -210,19 +214,22 @@ Descriptor open_anonymous_file() {
 
 Result<pid_t> spawn(const std::vector<std::string>& words, const posix_spawn_file_actions_t* actions,
                     const posix_spawnattr_t* attributes) {
-  if (words.front() == "bash" && !uses_linux_calls())
-    if (static const bool is_too_old = is_bash_too_old(); is_too_old)
+  if (words.front() == "bash" && !uses_linux_calls()) {
+    if (static const bool is_too_old = is_bash_too_old(); is_too_old) {
       return Failure{
           "this command needs Bash 5 or later as `bash` in PATH; on macOS, run `brew install bash`, or use "
           "herdc's container image",
           ENOEXEC};
+    }
+  }
   return start(words, actions, attributes);
 }
 
 bool is_sent_by_process(const siginfo_t& signal) {
 #ifdef __linux__
-  if (uses_linux_calls())
+  if (uses_linux_calls()) {
     return signal.si_code != SI_KERNEL;  // a process outside the PID namespace has no ID
+  }
 #endif
   return signal.si_pid != 0;
 }

@@ -39,8 +39,9 @@ Span ProvenanceGraph::derive(Span span, std::span<const Span> inputs) {
 
 ProvenanceId ProvenanceGraph::intern(Node node) {
   const auto hash = node.hash();
-  for (auto [candidate, end] = ids_by_hash_.equal_range(hash); candidate != end; ++candidate)
+  for (auto [candidate, end] = ids_by_hash_.equal_range(hash); candidate != end; ++candidate) {
     if (nodes_[candidate->second] == node) return candidate->second;
+  }
   return ids_by_hash_.emplace(hash, nodes_.push(std::move(node)))->second;
 }
 
@@ -71,8 +72,9 @@ std::vector<bool> ProvenanceGraph::reached_by(const Predicate& predicate) const 
   std::vector<bool> reached;
   reached.reserve(nodes_.size());
   const auto is_input_reached = [&](Span input) { return is_reached(input, reached, predicate); };
-  for (const auto& node : nodes_)
+  for (const auto& node : nodes_) {
     reached.push_back(predicate(node.location) || std::ranges::any_of(node.inputs, is_input_reached));
+  }
   return reached;
 }
 

@@ -13,8 +13,9 @@ std::vector<std::uint32_t> find_line_starts(std::string_view text) {
   std::vector<std::uint32_t> starts{0};
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool cr_of_crlf = text[at] == '\r' && at + 1 < text.size() && text[at + 1] == '\n';
-    if (text[at] == '\n' || (text[at] == '\r' && !cr_of_crlf))
+    if (text[at] == '\n' || (text[at] == '\r' && !cr_of_crlf)) {
       starts.push_back(static_cast<std::uint32_t>(at + 1));
+    }
   }
   return starts;
 }

@@ -20,8 +20,9 @@ bool is_recorded_build(const oci::Image& image, const ExpectedBuild& build) {
 /// Returns the normalized names of `image`, without those that are not references.
 std::vector<dockerfile::ImageName> references_of(const oci::Image& image) {
   std::vector<dockerfile::ImageName> names;
-  for (const auto& text : image.names)
+  for (const auto& text : image.names) {
     if (auto name = dockerfile::parse_image_name(text)) names.push_back(std::move(*name));
+  }
   return names;
 }
 
@@ -32,8 +33,9 @@ std::string list_files(const std::vector<std::string>& files, std::size_t count)
 }
 
 void add_layer_notes(diagnostics::Diagnostic& diagnostic, const Assessment& assessment) {
-  if (assessment.evidence)
+  if (assessment.evidence) {
     for (auto& line : describe_layer(*assessment.evidence)) diagnostic.with_note({}, std::move(line));
+  }
 }
 
 class Assessor {
@@ -60,18 +62,22 @@ class Assessor {
 
  private:
   void identify() {
-    for (const auto& pin : expectations_.pins)
+    for (const auto& pin : expectations_.pins) {
       if (image_.id == pin.id || has_digest(image_, pin.digest)) return accept_pin(pin);
-    for (const auto& build : expectations_.builds)
+    }
+    for (const auto& build : expectations_.builds) {
       if (is_recorded_build(image_, build)) return compare_with_lock(build, true);
+    }
     auto candidates =
         expectations_.builds | std::views::filter([&](const auto& build) {
           return build.context->architectures.size() == 1 || build.architecture == image_.config.architecture;
         });
-    for (const auto& build : candidates)
+    for (const auto& build : candidates) {
       if (is_named(build.context->reference, true) ||
-          is_named(build.context->release(build.architecture), true))
+          is_named(build.context->release(build.architecture), true)) {
         return compare_with_lock(build, true);
+      }
+    }
     const ExpectedBuild* closest = nullptr;
     std::size_t most_matched = 0;
     for (const auto& build : candidates) {
@@ -104,8 +110,9 @@ class Assessor {
 
   std::vector<const ExpectedBuild*> chain_of(const ExpectedBuild& build) const {
     std::vector chain{&build};
-    while (const auto parent = chain.front()->parent)
+    while (const auto parent = chain.front()->parent) {
       chain.insert(chain.begin(), &expectations_.builds[*parent]);
+    }
     return chain;
   }
 
@@ -144,11 +151,12 @@ class Assessor {
       result_.reason = fmt::format("herd.lock records no build of `{}`", build.name);
     } else {
       result_.reason = fmt::format("herd.lock records {} for `{}`", short_digest(recorded->id), build.name);
-      if (is_claimed)
+      if (is_claimed) {
         sink_.report(catalog::other_build_recorded, build.span, result_.title(), build.name)
             .with_note({}, fmt::format("its ID is {}, but {}", short_digest(image_.id), result_.reason))
             .with_hint("run images/build.sh, which restores the tag")
             .with_hint("if this is a new build from images/build.sh, record it with `herdc lock --built`");
+      }
     }
   }
 
@@ -180,8 +188,9 @@ class Assessor {
     if (index >= image_.layers.size()) return;
     const auto& layer = image_.layers[index];
     auto files = layer.session_files;
-    for (const auto& path : layer.written)
+    for (const auto& path : layer.written) {
       if (std::ranges::find(files, path) == files.end()) files.push_back(path);
+    }
     for (const auto& path : layer.removed) files.push_back(path + " (deleted)");
     result_.evidence =
         LayerEvidence{index + 1,  image_.layers.size(), image_.config.diff_ids[index],
@@ -189,12 +198,14 @@ class Assessor {
   }
 
   void warn_about_sessions() {
-    for (std::size_t i = 0; i < image_.layers.size(); ++i)
-      if (const auto& files = image_.layers[i].session_files; !files.empty())
+    for (std::size_t i = 0; i < image_.layers.size(); ++i) {
+      if (const auto& files = image_.layers[i].session_files; !files.empty()) {
         sink_.report(catalog::session_files_in_image, {}, static_cast<std::int64_t>(i + 1), result_.title())
             .with_note({}, "it contains " + list_files(files, files.size()))
             .with_hint(
                 "find out whether the layer was committed from a container, or copied from a home directory");
+      }
+    }
   }
 
   const oci::Image& image_;

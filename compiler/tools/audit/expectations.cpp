@@ -27,7 +27,7 @@ void set_third_party_base(ExpectedBuild& build, const dockerfile::Reference& fro
 void add_expected_builds(const pipeline::Cluster& cluster, std::vector<ExpectedBuild>& builds) {
   const auto first = builds.size();
   std::map<std::pair<std::string, std::string>, std::size_t> by_reference;  // and by architecture
-  for (const auto& [id, context] : cluster.images.contexts)
+  for (const auto& [id, context] : cluster.images.contexts) {
     for (const auto& architecture : context.architectures) {
       const auto& image = cluster.model[id];
       by_reference[{context.reference, architecture}] = builds.size();
@@ -42,19 +42,23 @@ void add_expected_builds(const pipeline::Cluster& cluster, std::vector<ExpectedB
                         "",
                         architecture});
     }
+  }
   const auto added = std::span(builds).subspan(first);
   for (auto& build : added) {
     const auto from = dockerfile::first_from(build.dockerfile, build.options);
-    if (const auto parent = by_reference.find({from.text, build.architecture}); parent != by_reference.end())
+    if (const auto parent = by_reference.find({from.text, build.architecture});
+        parent != by_reference.end()) {
       build.parent = parent->second;
-    else
+    } else {
       set_third_party_base(build, from, cluster.model.pins.verdicts);
+    }
   }
-  for (auto& build : added)
+  for (auto& build : added) {
     for (auto below = build.parent; below; below = builds[*below].parent) {
       build.base = builds[*below].base;
       build.base_repository = builds[*below].base_repository;
     }
+  }
 }
 
 }  // namespace
@@ -63,9 +67,11 @@ Expectations expectations_of(const pipeline::Compilation& compilation) {
   Expectations result{true, {}, {}};
   for (const auto& cluster : compilation.clusters) {
     add_expected_builds(cluster, result.builds);
-    for (const auto& image : cluster.third_party)
-      if (!image.digest.empty())
+    for (const auto& image : cluster.third_party) {
+      if (!image.digest.empty()) {
         result.pins.push_back({image.name, image.digest, image.inspection ? image.inspection->id : ""});
+      }
+    }
   }
   return result;
 }

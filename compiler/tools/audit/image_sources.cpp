@@ -27,8 +27,9 @@ class ReadProgress {
     return ByteStream([this, input = std::move(*stream)] {
       auto chunk = input();
       if (chunk) bytes_ += chunk->size();
-      if (bytes_ >= shown_ + step)
+      if (bytes_ >= shown_ + step) {
         *out_ << fmt::format("\rverifying: {} MiB", (shown_ = bytes_) >> 20) << std::flush;
+      }
       return chunk;
     });
   }
@@ -55,8 +56,9 @@ Result<std::vector<std::string>> docker_lines(std::vector<std::string> words,
   words.insert(words.end(), operands.begin(), operands.end());
   const auto result = environment.run(words);
   if (result.exit_code == 127) return Failure{"`docker` is required to read from a Docker engine", ENOENT};
-  if (result.exit_code != 0)
+  if (result.exit_code != 0) {
     return Failure{fmt::format("`docker` failed: {}", split(trim(result.errors, " \n"), "\n").back()), EIO};
+  }
   auto lines = split(result.output, "\n");
   std::erase(lines, "");
   return lines;
@@ -67,8 +69,9 @@ Result<std::vector<std::string>> docker_lines(std::vector<std::string> words,
 Images read_images_at(const std::string& path, const ReadSettings& settings,
                       platform::Environment& environment) {
   auto stream = platform::open_stream(path);
-  if (stream || stream.failure().error_number != EISDIR)
+  if (stream || stream.failure().error_number != EISDIR) {
     return read_tracked(std::move(stream), settings, environment);
+  }
   const auto directory = platform::Directory::open(path + "/.");  // `path` itself may be a symbolic link
   if (!directory) return directory.failure();
   ReadProgress progress(settings, environment);
@@ -94,8 +97,9 @@ Result<std::vector<AuditedContainer>> running_containers(platform::Environment& 
   if (!lines) return lines.failure();
   for (const auto& line : *lines) {
     const auto words = split(line, " ");
-    if (words.size() != 4)
+    if (words.size() != 4) {
       return Failure{fmt::format("unexpected output of `docker container inspect`: {}", line)};
+    }
     containers.push_back({words[0], std::string(trim(words[1], "/")), words[2], words[3]});
   }
   std::ranges::sort(containers, {}, &AuditedContainer::name);
@@ -118,11 +122,13 @@ Result<std::vector<EngineImage>> inspect_images(const std::vector<std::string>& 
   for (const auto& line : std::set(lines->begin(), lines->end())) {
     const auto words = split(line, " ");
     auto& image = images.emplace_back(EngineImage{words.front(), {}, {}});
-    for (const auto& name : std::span(words).subspan(1))
-      if (const auto at = name.find('@'); at == std::string::npos)
+    for (const auto& name : std::span(words).subspan(1)) {
+      if (const auto at = name.find('@'); at == std::string::npos) {
         image.tags.push_back(name);
-      else
+      } else {
         image.digests.push_back(name.substr(at + 1));
+      }
+    }
   }
   std::ranges::stable_sort(images, {}, &EngineImage::tags);
   return images;

@@ -45,22 +45,26 @@ std::string render_assessment(const Assessment& image) {
   if (!image.names.empty()) add("id:", short_digest(image.id));
   add("level:", level_title(image.level));
   add("reason:", image.reason);
-  if (image.evidence && image.diagnostics.empty())  // otherwise a diagnostic shows it
+  if (image.evidence && image.diagnostics.empty()) {  // otherwise a diagnostic shows it
     for (const auto& line : describe_layer(*image.evidence)) add("", line);
+  }
   if (image.level != Level::none) add("history:", oci::verdict_name(image.verdict));
   add("declared:", image.declaration);
-  if (!image.is_base_verified)
+  if (!image.is_base_verified) {
     add("base:", "not compared, because herd.lock does not list its layers; run `herdc lock`");
+  }
   return text;
 }
 
 std::string render_level_totals(const std::vector<Assessment>& images) {
   std::vector<std::string> parts;
-  for (const auto level : {Level::recorded, Level::matches, Level::consistent, Level::none})
-    if (const auto count = std::ranges::count(images, level, &Assessment::level); count > 0)
+  for (const auto level : {Level::recorded, Level::matches, Level::consistent, Level::none}) {
+    if (const auto count = std::ranges::count(images, level, &Assessment::level); count > 0) {
       parts.push_back(
           fmt::format("{} {}", count,
                       level == Level::matches && count > 1 ? "match their Dockerfile" : level_title(level)));
+    }
+  }
   return fmt::format("{}{}{}\n", count_noun(images.size(), "image"), parts.empty() ? "" : ": ",
                      join(parts, ", "));
 }
@@ -69,12 +73,13 @@ json::Value::Object audit_properties(const std::vector<Assessment>& images,
                                      const std::vector<AuditedContainer>& containers) {
   json::Value::Array image_rows, container_rows;
   for (const auto& image : images) image_rows.push_back(assessment_row(image));
-  for (const auto& container : containers)
+  for (const auto& container : containers) {
     container_rows.emplace_back(json::Value::Object{{"id", container.id},
                                                     {"name", container.name},
                                                     {"image", container.image},
                                                     {"image_id", container.image_id},
                                                     {"recorded", container.is_recorded}});
+  }
   return {{"images", std::move(image_rows)}, {"containers", std::move(container_rows)}};
 }
 

@@ -35,8 +35,9 @@ bool has_host(const model::Model& model, const std::string& name) {
 
 /// Returns true if `text` contains `words` not followed by a digit, so that "ops1" does not match "ops10".
 bool names(std::string_view text, std::string_view words) {
-  for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1))
+  for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1)) {
     if (const auto end = at + words.size(); end == text.size() || !is_digit(text[end])) return true;
+  }
   return false;
 }
 
@@ -56,10 +57,12 @@ constexpr std::array targets{
 std::vector<Span> places_of_targets(const model::Declaration& cluster_block, schema::BlockType kind) {
   const auto versions = model::ClusterView(cluster_block).targets();
   std::vector<Span> places;
-  for (const auto& target : targets)
+  for (const auto& target : targets) {
     if (const auto* version = versions ? versions->find(target.program) : nullptr;
-        target.kind == kind && version != nullptr)
+        target.kind == kind && version != nullptr) {
       places.push_back(version->span);
+    }
+  }
   return places;
 }
 
@@ -94,9 +97,11 @@ void BlameIndex::add_owners() {
     owner.places = {declaration.span};
     owner.versions = places_of_targets(cluster_block, kind);
   }
-  for (const auto& edge : model.edges)
-    if (edge.kind == model::EdgeKind::builds && model[edge.to].library)
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::builds && model[edge.to].library) {
       owners_["image " + model[edge.to].path].places.push_back(edge.span);
+    }
+  }
   for (const auto& [id, context] : cluster_.images.contexts) {
     auto& owner = owners_["image " + model[id].path];
     append(owner.places, image::origins_of_only_user(model, id));
@@ -126,10 +131,12 @@ void BlameIndex::add_lock(const pipeline::Compilation& compilation) {
 /// Attributes each base image digest to the repository and tag that select it.
 void BlameIndex::add_bases() {
   const auto& model = cluster_.model;
-  for (const auto id : model.of_kind(schema::BlockType::base))
-    if (const auto digest = image::base_digest(model, id); !digest.empty())
+  for (const auto id : model.of_kind(schema::BlockType::base)) {
+    if (const auto digest = image::base_digest(model, id); !digest.empty()) {
       append(recorded_[digest], std::array{model[id].span, model::BaseView(model[id]).repository().span(),
                                            model::BaseView(model[id]).tag().span()});
+    }
+  }
 }
 
 void BlameIndex::add_images() {
@@ -138,8 +145,9 @@ void BlameIndex::add_images() {
     Aggregate aggregate{fmt::format("image `{}`", model[id].name),
                         {model[id].span, model::ClusterView(model[model.cluster]).registry().span()}};
     for (const auto& file : context.files) append(aggregate.origins, file.origins.all());
-    for (const auto& field : model[id].fields)  // a disabled field produces no line but still matters
+    for (const auto& field : model[id].fields) {  // a disabled field produces no line but still matters
       if (!schema::info(field.field).is(schema::compiled)) aggregate.origins.push_back(field.value.span);
+    }
     aggregates_[tag_of(context.reference)] = std::move(aggregate);
   }
   std::set<model::DeclId> done;
@@ -153,8 +161,9 @@ void BlameIndex::add_images_below(model::DeclId id, std::set<model::DeclId>& don
   const auto& context = contexts.at(id);
   const auto& dockerfile = context.files.front().bytes;
   auto& aggregate = aggregates_[tag_of(context.reference)];
-  for (const auto& [digest, places] : recorded_)
+  for (const auto& [digest, places] : recorded_) {
     if (names(dockerfile, digest)) append(aggregate.origins, places);
+  }
   for (const auto& [other, below] : contexts) {
     if (other == id || dockerfile.find(tag_of(below.reference)) == std::string::npos) continue;
     add_images_below(other, done);
@@ -165,8 +174,9 @@ void BlameIndex::add_images_below(model::DeclId id, std::set<model::DeclId>& don
 std::vector<Span> BlameIndex::origins_of(const Line& line) const {
   std::vector<Span> origins;
   append(origins, line.file.origins[line.number]);
-  for (const auto& [digest, places] : recorded_)
+  for (const auto& [digest, places] : recorded_) {
     if (names(line.text, digest)) append(origins, places);
+  }
   const auto owner = owners_.find(line.file.owner);
   if (owner == owners_.end()) return origins;
   append(origins, owner->second.places);
@@ -177,15 +187,17 @@ std::vector<Span> BlameIndex::origins_of(const Line& line) const {
 
 std::vector<Span> BlameIndex::users_of(const artifact::Artifact& file) const {
   std::vector<Span> users;
-  if (const auto owner = owners_.find(file.owner); owner != owners_.end())
+  if (const auto owner = owners_.find(file.owner); owner != owners_.end()) {
     for (const auto place : owner->second.users) users.push_back(place.without_provenance());
+  }
   return users;
 }
 
 std::vector<const Aggregate*> BlameIndex::aggregates_in(const Line& line) const {
   std::vector<const Aggregate*> found;
-  for (const auto& [text, aggregate] : aggregates_)
+  for (const auto& [text, aggregate] : aggregates_) {
     if (line.text.find(text) != std::string_view::npos) found.push_back(&aggregate);
+  }
   return found;
 }
 
@@ -198,8 +210,9 @@ std::vector<Span> BlameIndex::places_of(const Line& line) const {
 ImpactIndex::ImpactIndex(const BlameIndex& index, const ProvenanceGraph& origins,
                          ProvenanceGraph::Predicate wanted)
     : index_(index), origins_(origins), wanted_(std::move(wanted)), reached_(origins.reached_by(wanted_)) {
-  for (const auto& [text, aggregate] : index.aggregates())
+  for (const auto& [text, aggregate] : index.aggregates()) {
     if (any(aggregate.origins)) aggregates_.insert(&aggregate);
+  }
 }
 
 bool ImpactIndex::any(const std::vector<Span>& spans) const {
@@ -248,8 +261,9 @@ std::vector<artifact::Artifact> writer_files(const pipeline::Cluster& cluster,
       constexpr std::size_t entry_indent = 6;  // Below `files` and the owner.
       const auto indent = line.find_first_not_of(' ');
       if (indent < entry_indent) origins.clear();
-      if (indent == entry_indent && !key_of(line).empty())
+      if (indent == entry_indent && !key_of(line).empty()) {
         origins = entry_origins(cluster.tree, key_of(line));
+      }
       lines.add(line, origins);
     }
     files.push_back(lines.finish(name, "cluster " + cluster_block.name, false));

@@ -20,8 +20,9 @@ std::string name_of(const ast::Key& key) {
 
 std::string path_of(const ast::Path& path) {
   auto text = path.first.text;
-  for (const auto& step : path.steps)
+  for (const auto& step : path.steps) {
     if (const auto* name = std::get_if<ast::Name>(&step.value)) text += "." + name->text;
+  }
   return text;
 }
 
@@ -30,9 +31,11 @@ class ConstructFinder {
   explicit ConstructFinder(Span place) : place_(place) {}
 
   std::string in(const std::vector<ast::Item>& items, const std::string& around) {
-    for (const auto& item : items)
-      if (is_inside(place_, item.span))
+    for (const auto& item : items) {
+      if (is_inside(place_, item.span)) {
         return std::visit([&](const auto& node) { return visit(node, around); }, item.node);
+      }
+    }
     return around;
   }
 
@@ -74,11 +77,14 @@ std::string describe_location(const sema::Program& program, const SourceMap& sou
   const auto& path = sources[place.file].path;
   if (path.starts_with("std:defaults/")) return "default";
   const auto look = [&](const ast::File& file) { return ConstructFinder(place).in(file.items, ""); };
-  for (const auto& file : program.files)
+  for (const auto& file : program.files) {
     if (file.id == place.file) return look(file);
-  for (const auto& [module, files] : program.standard)
-    for (const auto& file : files)
+  }
+  for (const auto& [module, files] : program.standard) {
+    for (const auto& file : files) {
       if (file.id == place.file) return look(file);
+    }
+  }
   return path.starts_with(standard_prefix) ? "standard library file" : "project file";
 }
 
@@ -160,9 +166,10 @@ std::string format_source_lines(const std::vector<SourceLine>& source_lines) {
     const std::string gap(what - utf8::width(reason.what), ' ');
     out += fmt::format("  {:<{}}  {}{}  {}\n", place_of(reason), place, reason.what, gap, reason.text);
   }
-  if (source_lines.size() > shown.size())
+  if (source_lines.size() > shown.size()) {
     out += fmt::format("  and {} more lines; use `--format json` to list all\n",
                        source_lines.size() - shown.size());
+  }
   return out;
 }
 

@@ -39,8 +39,9 @@ std::string to_text(Decimal cpus) {
 
 std::int64_t percent(std::int64_t requested, std::int64_t capacity) {
   if (capacity <= 0) return 0;
-  if (requested > std::numeric_limits<std::int64_t>::max() / 100 - capacity)
+  if (requested > std::numeric_limits<std::int64_t>::max() / 100 - capacity) {
     return percent(requested / 1024, capacity / 1024);
+  }
   const auto nearest = (requested * 100 + capacity / 2) / capacity;
   return requested == capacity  ? 100
          : requested < capacity ? std::min<std::int64_t>(nearest, 99)
@@ -120,8 +121,9 @@ bool in_one_collection(const std::vector<std::string>& names) {
 std::string instance_suffix(const Node& node) {
   if (node.instances == 0) return "";
   if (node.kind == BlockType::app) return ", " + counted(node.instances, "task");
-  if (node.names.size() > 1 && node.kind != BlockType::slaves)
+  if (node.names.size() > 1 && node.kind != BlockType::slaves) {
     return ", " + counted(node.instances, "container");
+  }
   return fmt::format("{}{}", node.kind == BlockType::slaves ? ", " : " on ", counted(node.instances, "host"));
 }
 
@@ -134,8 +136,9 @@ std::string counted(std::int64_t count, std::string_view thing) {
 
 std::string title(const Node& node) {
   if (node.names.size() == 1) return node.names.front();
-  if (in_one_collection(node.names))
+  if (in_one_collection(node.names)) {
     return node.names.front().substr(0, node.names.front().find('[')) + "[…]";
+  }
   return abbreviated(node.names);
 }
 
@@ -164,9 +167,11 @@ std::vector<std::string> lines_below_title(const Node& node) {
   constexpr std::size_t columns = 40;
   if (node.details.empty()) return {subtitle(node)};
   std::vector<std::string> lines;
-  for (const auto& detail : node.details)
-    for (auto& line : split(wrapped(printable(detail), {.width = columns}), "\n"))
+  for (const auto& detail : node.details) {
+    for (auto& line : split(wrapped(printable(detail), {.width = columns}), "\n")) {
       lines.push_back(std::move(line));
+    }
+  }
   return lines;
 }
 
@@ -254,8 +259,9 @@ Box box(const Group& group, const Machine& machine) {
   const auto count = static_cast<std::int64_t>(names.size());
   Box result{abbreviated(ranges(names)), machine.address, {}, {}, names};
   if (count > 1) result.detail = counted(count, "host");
-  for (const auto& container : machine.containers)
+  for (const auto& container : machine.containers) {
     result.rows.push_back({container.service, amount(container.requested)});
+  }
   if (machine.hidden > 0) result.rows.push_back({fmt::format("and {} more", machine.hidden), ""});
   result.usages = {cpus(machine.requested.cpus, group.cpus), memory(machine.requested.memory, group.memory)};
   return result;
@@ -286,11 +292,12 @@ Box slaves(const Picture& picture, const std::vector<const Group*>& pools) {
   for (const auto* pool : pools) result.machines.push_back(pool->name);
   result.title = join(result.machines, ", ");
   std::int64_t tasks = 0;
-  for (const auto& node : picture.nodes)
+  for (const auto& node : picture.nodes) {
     if (node.kind == BlockType::app && !node.external && !node.outside_pools) {
       result.rows.push_back({title(node), amount(node.requested)});
       tasks += node.instances;
     }
+  }
   result.detail = counted(tasks, "task");
   const auto capacity = total_capacity(pools);
   result.usages = {cpus(picture.apps.cpus, capacity ? std::optional(capacity->cpus) : std::nullopt),
@@ -309,11 +316,12 @@ std::vector<Section> sections(const Picture& picture) {
     all.push_back({group.name, subtitle(group), {}});
     for (const auto& machine : group.machines) all.back().boxes.push_back(box(group, machine));
   }
-  if (!pools.empty())
+  if (!pools.empty()) {
     all.push_back({"slaves",
                    pools.size() == 1 ? subtitle(*pools.front())
                                      : counted(static_cast<std::int64_t>(pools.size()), "pool"),
                    {slaves(picture, pools)}});
+  }
   return all;
 }
 

@@ -110,11 +110,12 @@ Group group(const Model& model, DeclId id, const std::map<HostId, std::vector<Co
   slaves ? set_capacity(model::SlavesView(declaration)) : set_capacity(model::MachinesView(declaration));
   for (const auto host : hosts) {
     const auto found = containers.find(host);
-    if (slaves && found == containers.end())
+    if (slaves && found == containers.end()) {
       result.agents.push_back(model.hosts[host].name);
-    else
+    } else {
       result.machines.push_back(
           machine(model.hosts[host], found == containers.end() ? std::vector<Container>{} : found->second));
+    }
   }
   return result;
 }
@@ -123,7 +124,7 @@ Group group(const Model& model, DeclId id, const std::map<HostId, std::vector<Co
 void add_servers(PictureBuilder& builder) {
   auto& nodes = builder.picture.nodes;
   std::map<std::string, std::size_t> indices;
-  for (const auto proxy : builder.model.of_kind(BlockType::proxy))
+  for (const auto proxy : builder.model.of_kind(BlockType::proxy)) {
     for (const auto& [label, route] : model::ProxyView(builder.model[proxy]).route()) {
       for (const auto server : topology::servers_of(route)) {
         const auto& address = *server;
@@ -132,6 +133,7 @@ void add_servers(PictureBuilder& builder) {
         builder.picture.edges.push_back({builder.nodes.at(proxy), known->second, Dependency::routes});
       }
     }
+  }
 }
 
 /// Returns the edges of a proxy's virtual IP and mounts. The model lacks them, because the services that run
@@ -139,11 +141,14 @@ void add_servers(PictureBuilder& builder) {
 std::vector<model::Edge> edges_of_proxies(const Model& model) {
   std::vector<model::Edge> edges;
   for (const auto& [service, proxy] : model.runners) {
-    for (const auto id : model.of_kind(BlockType::service))
-      if (model[id].path == model[proxy].path + "-address")
+    for (const auto id : model.of_kind(BlockType::service)) {
+      if (model[id].path == model[proxy].path + "-address") {
         edges.push_back({id, proxy, model::EdgeKind::routes, model[id].span});
-    for (const auto& [path, mount] : model::ServiceView(model[service]).mounts())
+      }
+    }
+    for (const auto& [path, mount] : model::ServiceView(model[service]).mounts()) {
       edges.push_back({proxy, *mount.volume(), model::EdgeKind::mounts, mount.span()});
+    }
   }
   return edges;
 }
@@ -153,12 +158,14 @@ std::vector<model::Edge> edges_of_proxies(const Model& model) {
 std::vector<model::Edge> edges_to_schedulers(const Model& model) {
   const auto all = topology::marathons_of(model);
   std::vector<model::Edge> edges;
-  for (const auto kind : {BlockType::app, BlockType::job})
+  for (const auto kind : {BlockType::app, BlockType::job}) {
     for (const auto id : model.of_kind(kind)) {
       const auto named = model::schedulers_of(model[id]);
-      for (const auto scheduler : named.empty() ? all : named)
+      for (const auto scheduler : named.empty() ? all : named) {
         edges.push_back({id, scheduler, model::EdgeKind::starts, model[id].span});
+      }
     }
+  }
   return edges;
 }
 
@@ -210,19 +217,23 @@ Resources operator*(std::int64_t times, const Resources& each) {
 Picture make(const Model& model, bool everything) {
   PictureBuilder builder{model, everything, {}, {}};
   if (model.cluster.valid()) builder.picture.cluster = model[model.cluster].path;
-  for (const auto kind : {BlockType::proxy, BlockType::slaves})
+  for (const auto kind : {BlockType::proxy, BlockType::slaves}) {
     for (const auto id : model.of_kind(kind)) builder.node(id);
+  }
   std::map<HostId, std::vector<Container>> containers;
   add_services(builder, containers);
   add_apps(builder);
-  for (const auto kind : {BlockType::machines, BlockType::slaves})
+  for (const auto kind : {BlockType::machines, BlockType::slaves}) {
     for (const auto id : model.of_kind(kind)) {
       builder.picture.groups.push_back(group(model, id, containers));
       if (kind == BlockType::slaves) builder.node(id).instances = builder.picture.groups.back().size;
     }
-  if (everything)
-    for (const auto kind : static_kinds)
+  }
+  if (everything) {
+    for (const auto kind : static_kinds) {
       for (const auto id : model.of_kind(kind)) builder.node(id);
+    }
+  }
   add_servers(builder);
   add_edges(builder, model.edges);
   add_edges(builder, edges_of_proxies(model));

@@ -15,11 +15,13 @@ namespace {
 using Kept = std::set<std::size_t>;
 
 std::optional<std::size_t> find_node(const Picture& picture, const std::string& name) {
-  for (std::size_t i = 0; i < picture.nodes.size(); ++i)
+  for (std::size_t i = 0; i < picture.nodes.size(); ++i) {
     if (picture.nodes[i].names.front() == name) return i;
+  }
   const auto element = fmt::format("[\"{}\"]", name);  // `shop` also selects `site["shop"]`.
-  for (std::size_t i = 0; i < picture.nodes.size(); ++i)
+  for (std::size_t i = 0; i < picture.nodes.size(); ++i) {
     if (picture.nodes[i].names.front().ends_with(element)) return i;
+  }
   return std::nullopt;
 }
 
@@ -29,10 +31,12 @@ std::vector<std::size_t> find_nodes(const Picture& picture, const std::string& n
   if (const auto node = find_node(picture, name)) return {*node};
   const auto prefix = name.substr(0, name.find("[…]"));
   std::vector<std::size_t> found;
-  for (std::size_t i = 0; i < picture.nodes.size(); ++i)
+  for (std::size_t i = 0; i < picture.nodes.size(); ++i) {
     if (const auto& own = picture.nodes[i].names.front();
-        own.starts_with(prefix + "[") || own.starts_with(prefix + "."))
+        own.starts_with(prefix + "[") || own.starts_with(prefix + ".")) {
       found.push_back(i);
+    }
+  }
   return found;
 }
 
@@ -46,8 +50,9 @@ void follow(const Picture& picture, std::size_t start, std::size_t Edge::* from,
   while (!stack.empty()) {
     const auto at = stack.back();
     stack.pop_back();
-    for (auto [edge, last] = next.equal_range(at); edge != last; ++edge)
+    for (auto [edge, last] = next.equal_range(at); edge != last; ++edge) {
       if (seen.insert(edge->second).second) stack.push_back(edge->second);
+    }
   }
   kept.merge(seen);
 }
@@ -61,8 +66,9 @@ void keep_nodes(Picture& picture, const Kept& kept) {
   }
   picture.nodes = std::move(nodes);
   std::erase_if(picture.edges, [&](const Edge& e) { return !kept.contains(e.from) || !kept.contains(e.to); });
-  for (auto& edge : picture.edges)
+  for (auto& edge : picture.edges) {
     edge = {new_index.at(edge.from), new_index.at(edge.to), edge.kind, edge.partial};
+  }
 }
 
 bool has(const Picture& picture, schema::BlockType kind, const std::string& name) {
@@ -76,10 +82,11 @@ void keep_containers(Picture& picture) {
   const bool apps = std::any_of(picture.nodes.begin(), picture.nodes.end(),
                                 [](const Node& node) { return node.kind == schema::BlockType::app; });
   for (auto& group : picture.groups) {
-    for (auto& machine : group.machines)
+    for (auto& machine : group.machines) {
       machine.hidden += std::erase_if(machine.containers, [&](const Container& container) {
         return !has(picture, schema::BlockType::service, container.service);
       });
+    }
     std::erase_if(group.machines, [](const Machine& machine) { return machine.containers.empty(); });
   }
   std::erase_if(picture.groups, [&](const Group& group) {
@@ -100,15 +107,17 @@ std::vector<Group> find_machines(const Picture& picture, const std::string& name
 
 /// Maps an agent to its pool, because tasks are not tied to one agent. Returns other names unchanged.
 std::string pool_of(const Picture& picture, const std::string& name) {
-  for (const auto& group : picture.groups)
+  for (const auto& group : picture.groups) {
     if (std::find(group.agents.begin(), group.agents.end(), name) != group.agents.end()) return group.name;
+  }
   return name;
 }
 
 /// Adds all apps, because any app may run in any pool.
 void keep_apps(const Picture& picture, Kept& kept) {
-  for (std::size_t i = 0; i < picture.nodes.size(); ++i)
+  for (std::size_t i = 0; i < picture.nodes.size(); ++i) {
     if (picture.nodes[i].kind == schema::BlockType::app) kept.insert(i);
+  }
 }
 
 }  // namespace
@@ -131,10 +140,12 @@ bool keep_around(Picture& picture, const std::string& path) {
   }
   auto groups = find_machines(picture, name);
   if (groups.empty()) return false;
-  for (const auto& machine : groups.front().machines)
-    for (const auto& container : machine.containers)
+  for (const auto& machine : groups.front().machines) {
+    for (const auto& container : machine.containers) {
       // A block that runs several containers, such as `pxe`, has one node, which is named like the first.
       if (const auto node = find_node(picture, container.service)) kept.insert(*node);
+    }
+  }
   picture.groups = std::move(groups);
   keep_nodes(picture, kept);
   return true;
@@ -192,16 +203,18 @@ std::vector<Signature> signatures(const Picture& picture, BlockType kind, Criter
   std::vector<Signature> all(picture.nodes.size());
   const auto connect = [&](std::size_t node, std::size_t other, bool outgoing, Dependency edge) {
     const auto& neighbor = picture.nodes[other];
-    if (neighbor.kind != kind)
+    if (neighbor.kind != kind) {
       all[node].second.insert(
           {outgoing, edge, criterion.same_neighbors ? other : static_cast<std::size_t>(neighbor.kind)});
+    }
   };
   for (const auto& edge : picture.edges) {
     connect(edge.from, edge.to, true, edge.kind);
     connect(edge.to, edge.from, false, edge.kind);
   }
-  if (criterion.same_collection)
+  if (criterion.same_collection) {
     for (std::size_t i = 0; i < all.size(); ++i) all[i].first = collection(picture.nodes[i].names.front());
+  }
   return all;
 }
 
@@ -243,9 +256,10 @@ std::vector<Edge> merged(const std::vector<Edge>& edges, const std::vector<std::
     if (edge.partial) partial.insert(now);
   }
   std::vector<Edge> result;
-  for (const auto& [edge, nodes] : sources)
+  for (const auto& [edge, nodes] : sources) {
     result.push_back(
         {edge.from, edge.to, edge.kind, partial.contains(edge) || nodes.size() < members[edge.from]});
+  }
   return result;
 }
 
@@ -254,10 +268,11 @@ Picture merged(Picture picture, const std::vector<std::size_t>& first) {
   std::vector<Node> nodes;
   for (std::size_t i = 0; i < first.size(); ++i) {
     new_index[i] = first[i] == i ? nodes.size() : new_index[first[i]];
-    if (first[i] == i)
+    if (first[i] == i) {
       nodes.push_back(std::move(picture.nodes[i]));
-    else
+    } else {
       merge_node(nodes[new_index[i]], picture.nodes[i]);
+    }
   }
   picture.nodes = std::move(nodes);
   picture.edges = merged(picture.edges, new_index);
@@ -281,10 +296,11 @@ void fold_machines(Group& group) {
   for (auto& machine : group.machines) {
     const auto [same, is_new] =
         new_index.emplace(std::pair{machine.containers, machine.requested}, folded.size());
-    if (is_new)
+    if (is_new) {
       folded.push_back(std::move(machine));
-    else
+    } else {
       folded[same->second].names.push_back(std::move(machine.names.front()));
+    }
   }
   group.machines = std::move(folded);
 }
@@ -295,8 +311,9 @@ void fold(Picture& picture) {
   // Fold leaf kinds first, so that a dependency of only one app or service does not prevent merging those.
   for (const auto kind :
        {BlockType::route, BlockType::secret, BlockType::volume, BlockType::base, BlockType::image,
-        BlockType::slaves, BlockType::app, BlockType::job, BlockType::service, BlockType::proxy})
+        BlockType::slaves, BlockType::app, BlockType::job, BlockType::service, BlockType::proxy}) {
     fold_kind(picture, kind);
+  }
   for (auto& group : picture.groups) fold_machines(group);
 }
 

@@ -25,14 +25,16 @@ std::string line(std::size_t indent, const std::string& first, const std::string
 std::string dependencies(const Picture& picture, std::size_t node) {
   auto text = line(2, title(picture.nodes[node]), subtitle(picture.nodes[node]));
   std::map<std::pair<Dependency, bool>, std::pair<std::string, std::vector<std::string>>> others;
-  for (const auto& edge : picture.edges)
+  for (const auto& edge : picture.edges) {
     if (edge.from == node) {
       auto& [words, titles] = others[{edge.kind, edge.partial}];
       words = verb(picture, edge);
       titles.push_back(title(picture.nodes[edge.to]));
     }
-  for (const auto& [kind, need] : others)
+  }
+  for (const auto& [kind, need] : others) {
     text += line(4, fmt::format("{} {}", need.first, enumerate(need.second)), "");
+  }
   return text;
 }
 
@@ -105,9 +107,10 @@ std::string dot_dependencies(const Picture& picture, std::size_t cluster) {
     for (const auto& line : lines_below_title(picture.nodes[i])) label += "\\n" + dot_escaped(line);
     text += fmt::format("    n{}_{} [label=\"{}\"{}]\n", cluster, i, label, node_style(picture.nodes[i]));
   }
-  for (const auto& edge : picture.edges)
+  for (const auto& edge : picture.edges) {
     text += fmt::format("    n{0}_{1} -> n{0}_{2} [tooltip=\"{3}\", {4}{5}]\n", cluster, edge.from, edge.to,
                         verb(picture, edge), edge_style(edge.kind), edge.partial ? ", label=partly" : "");
+  }
   return text;
 }
 
@@ -126,17 +129,20 @@ constexpr std::size_t boxes_per_row = 12;
 std::string dot_placement(const Section& section, std::size_t cluster, std::size_t number) {
   auto text = fmt::format("    subgraph cluster_{}_{} {{\n      label=\"{}: {}\"\n", cluster, number,
                           dot_escaped(section.title), section.subtitle);
-  for (std::size_t i = 0; i < section.boxes.size(); ++i)
+  for (std::size_t i = 0; i < section.boxes.size(); ++i) {
     text += fmt::format(
         "      m{}_{}_{} [style=filled, fillcolor=\"#f3f4f6\", label=\"{}\", tooltip=\"{}\"{}]\n", cluster,
         number, i, dot_label(section.boxes[i]), dot_escaped(join(ranges(section.boxes[i].machines), ", ")),
         is_overloaded(section.boxes[i]) ? ", color=\"#dc2626\", fontcolor=\"#dc2626\"" : "");
-  for (std::size_t i = boxes_per_row; i < section.boxes.size(); ++i)
+  }
+  for (std::size_t i = boxes_per_row; i < section.boxes.size(); ++i) {
     text += fmt::format("      m{0}_{1}_{2} -> m{0}_{1}_{3} [style=invis]\n", cluster, number,
                         i - boxes_per_row, i);
+  }
   text += "    }\n";
-  for (std::size_t i = 0; i < std::min(boxes_per_row, section.boxes.size()); ++i)
+  for (std::size_t i = 0; i < std::min(boxes_per_row, section.boxes.size()); ++i) {
     text += fmt::format("    divider{0} -> m{0}_{1}_{2} [style=invis]\n", cluster, number, i);
+  }
   return text;
 }
 
@@ -145,9 +151,11 @@ std::string dot_divider(const Picture& picture, std::size_t cluster) {
   auto text = fmt::format("    divider{} [shape=point, style=invis]\n", cluster);
   std::vector<bool> has_dependency(picture.nodes.size());
   for (const auto& edge : picture.edges) has_dependency[edge.from] = true;
-  for (std::size_t i = 0; i < picture.nodes.size(); ++i)
-    if (!has_dependency[i])
+  for (std::size_t i = 0; i < picture.nodes.size(); ++i) {
+    if (!has_dependency[i]) {
       text += fmt::format("    n{0}_{1} -> divider{0} [style=invis, weight=0]\n", cluster, i);
+    }
+  }
   return text;
 }
 
@@ -208,12 +216,14 @@ std::string mermaid_dependencies(const Picture& picture, std::size_t cluster) {
     auto label = mermaid_escaped(title(picture.nodes[i]));
     for (const auto& line : lines_below_title(picture.nodes[i])) label += "<br>" + mermaid_escaped(line);
     text += fmt::format("    n{}_{}[\"{}\"]\n", cluster, i, label);
-    if (picture.nodes[i].flagged)
+    if (picture.nodes[i].flagged) {
       text += fmt::format("    style n{}_{} stroke:#bf8700,stroke-width:2px\n", cluster, i);
+    }
   }
-  for (const auto& edge : picture.edges)
+  for (const auto& edge : picture.edges) {
     text += fmt::format("    n{0}_{1} {3}|{5}{4}| n{0}_{2}\n", cluster, edge.from, edge.to, arrow(edge.kind),
                         to_text(edge.kind), edge.partial ? "partly " : "");
+  }
   return text;
 }
 
@@ -227,11 +237,14 @@ std::string mermaid_label(const Box& box) {
 std::string mermaid_placement(const Section& section, std::size_t cluster, std::size_t number) {
   auto text = fmt::format("    subgraph s{}_{}[\"{}: {}\"]\n", cluster, number,
                           mermaid_escaped(section.title), mermaid_escaped(section.subtitle));
-  for (std::size_t i = 0; i < section.boxes.size(); ++i)
+  for (std::size_t i = 0; i < section.boxes.size(); ++i) {
     text += fmt::format("      m{}_{}_{}[\"{}\"]\n", cluster, number, i, mermaid_label(section.boxes[i]));
-  for (std::size_t i = 0; i < section.boxes.size(); ++i)
-    if (is_overloaded(section.boxes[i]))
+  }
+  for (std::size_t i = 0; i < section.boxes.size(); ++i) {
+    if (is_overloaded(section.boxes[i])) {
       text += fmt::format("      style m{}_{}_{} stroke:#dc2626,color:#dc2626\n", cluster, number, i);
+    }
+  }
   return text + "    end\n";
 }
 

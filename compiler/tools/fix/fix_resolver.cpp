@@ -20,17 +20,20 @@ bool is_part_of_word(std::string_view text, std::size_t at) {
 /// Finds `word` as a whole word, starting at `begin`. Punctuation at either end of `word` needs no boundary.
 std::size_t find_word(std::string_view text, std::string_view word, std::size_t begin) {
   const bool opens = is_part_of_word(word, 0), closes = is_part_of_word(word, word.size() - 1);
-  for (auto at = text.find(word, begin); at != std::string_view::npos; at = text.find(word, at + 1))
+  for (auto at = text.find(word, begin); at != std::string_view::npos; at = text.find(word, at + 1)) {
     if (!(opens && at > 0 && is_part_of_word(text, at - 1)) &&
-        !(closes && is_part_of_word(text, at + word.size())))
+        !(closes && is_part_of_word(text, at + word.size()))) {
       return at;
+    }
+  }
   return std::string_view::npos;
 }
 
 std::optional<Edit> word_in(const Edit& edit, std::string_view text) {
   const auto at = find_word(text, edit.word, 0);
-  if (at == std::string_view::npos || find_word(text, edit.word, at + 1) != std::string_view::npos)
+  if (at == std::string_view::npos || find_word(text, edit.word, at + 1) != std::string_view::npos) {
     return std::nullopt;
+  }
   const auto end = at + edit.word.size();
   // Remove the space with the word.
   const bool blank = edit.text.empty() && end < text.size() && text[end] == ' ';
@@ -92,12 +95,13 @@ Edit remove_item(const Edit& edit, const std::vector<Token>& tokens, std::string
   const auto behind = end_of_item(tokens, at);
   auto begin = tokens[first].begin;
   auto end = tokens[behind - 1].end;
-  if (tokens[behind].kind == TokenKind::comma)
+  if (tokens[behind].kind == TokenKind::comma) {
     end = tokens[behind + 1].kind == TokenKind::newline ? tokens[behind].end : tokens[behind + 1].begin;
-  else if (first > 0 && tokens[first - 1].kind == TokenKind::comma)
+  } else if (first > 0 && tokens[first - 1].kind == TokenKind::comma) {
     begin = tokens[first - 1].begin;
-  else if (tokens[first].starts_line && separates(tokens[behind]))
+  } else if (tokens[first].starts_line && separates(tokens[behind])) {
     begin = line_begin(text, begin), end = line_end(text, end);
+  }
   return {{edit.span.file, begin, end}, ""};
 }
 
@@ -107,8 +111,9 @@ std::optional<Edit> replace_item(const Edit& edit, const std::vector<Token>& tok
   const auto name = std::string_view(edit.text).substr(0, edit.text.find(' '));
   for (auto at = brace + 1; !closes(tokens[at].kind) && tokens[at].kind != TokenKind::end;) {
     const auto end = end_of_item(tokens, at);
-    if (end > at && text.substr(tokens[at].begin, tokens[at].end - tokens[at].begin) == name)
+    if (end > at && text.substr(tokens[at].begin, tokens[at].end - tokens[at].begin) == name) {
       return Edit{{edit.span.file, tokens[at].begin, tokens[end - 1].end}, edit.text};
+    }
     at = tokens[end].kind != TokenKind::end && separates(tokens[end]) ? end + 1 : end;
   }
   return std::nullopt;
@@ -118,8 +123,9 @@ std::optional<Edit> replace_item(const Edit& edit, const std::vector<Token>& tok
 std::optional<Edit> insert_item(const Edit& edit, const std::vector<Token>& tokens, std::string_view text) {
   auto at = token_at(tokens, edit.span.begin);
   while (tokens[at].kind != TokenKind::brace_open && tokens[at].kind != TokenKind::newline &&
-         tokens[at].kind != TokenKind::end)
+         tokens[at].kind != TokenKind::end) {
     ++at;
+  }
   if (tokens[at].kind != TokenKind::brace_open) return std::nullopt;
   if (const auto there = replace_item(edit, tokens, at, text)) return there;
   const auto& next = tokens[at + 1];
@@ -150,8 +156,9 @@ const std::vector<Token>& FixResolver::tokens(FileId file) const {
 
 std::optional<Edit> FixResolver::exact(const Edit& edit) const {
   if (!edit.span.known() || sources_[edit.span.file].path.starts_with(standard_prefix)) return std::nullopt;
-  if (edit.form == Edit::Form::replace)
+  if (edit.form == Edit::Form::replace) {
     return edit.word.empty() ? edit : word_in(edit, sources_.text(edit.span));
+  }
   const auto& tokens = this->tokens(edit.span.file);
   const auto& text = sources_[edit.span.file].text;
   if (edit.form == Edit::Form::insert_item) return insert_item(edit, tokens, text);
@@ -168,9 +175,11 @@ std::optional<std::vector<Edit>> FixResolver::operator()(const diagnostics::Fix&
     edits.push_back(std::move(*place));
   }
   std::sort(edits.begin(), edits.end(), [](const Edit& a, const Edit& b) { return a.span < b.span; });
-  for (std::size_t i = 1; i < edits.size(); ++i)
-    if (edits[i - 1].span.file == edits[i].span.file && edits[i - 1].span.end > edits[i].span.begin)
+  for (std::size_t i = 1; i < edits.size(); ++i) {
+    if (edits[i - 1].span.file == edits[i].span.file && edits[i - 1].span.end > edits[i].span.begin) {
       return std::nullopt;
+    }
+  }
   return edits;
 }
 

@@ -145,16 +145,20 @@ std::vector<std::string> changed_files(const Container& container) {
   static const Regex temporary(
       R"(/(tmp|run|var/(tmp|run|lock|cache|log)|(usr/)?sbin/docker-init)(/.*)?|.*/(__pycache__|\.cache)(/.*)?|.*\.pid)");
   std::set<std::string> paths(container.changes.begin(), container.changes.end()), others;
-  for (const auto& mount : container.inspection.items_at("Mounts"))
+  for (const auto& mount : container.inspection.items_at("Mounts")) {
     others.insert(mount.text_at("Destination"));
-  for (const auto& [path, options] : members_of(at(at(container.inspection, "HostConfig"), "Tmpfs")))
+  }
+  for (const auto& [path, options] : members_of(at(at(container.inspection, "HostConfig"), "Tmpfs"))) {
     others.insert(path);
+  }
   others.insert(at(container.inspection, "Config").text_at("WorkingDir"));
   // `docker diff` also lists the parents of changed files and of mount points.
   const std::array all{paths, others};
-  for (const auto& path : all | std::views::join)
-    for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1))
+  for (const auto& path : all | std::views::join) {
+    for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
       others.insert(path.substr(0, slash));
+    }
+  }
   std::erase_if(paths, [&](const auto& path) { return others.contains(path) || temporary.matches(path); });
   return {paths.begin(), paths.end()};
 }
@@ -166,8 +170,9 @@ oci::Classification classify(const Container& container) {
         {step.text_at("CreatedBy"), step.text_at("Comment"), "", step.text_at("Size") == "0"});
     if (!config.history.back().empty_layer) config.diff_ids.emplace_back();
   }
-  for (const auto& [key, value] : members_of(at(at(container.image, "Config"), "Labels")))
+  for (const auto& [key, value] : members_of(at(at(container.image, "Config"), "Labels"))) {
     if (value.text() != nullptr) config.labels[key] = *value.text();
+  }
   const auto name = dockerfile::parse_image_name(at(container.inspection, "Config").text_at("Image"));
   return oci::classify(config, name ? name->repository : "");
 }
@@ -175,10 +180,12 @@ oci::Classification classify(const Container& container) {
 /// Returns the digest of the image in the repository that the container names, or "".
 std::string digest_of(const Container& container) {
   const auto wanted = dockerfile::parse_image_name(at(container.inspection, "Config").text_at("Image"));
-  for (const auto& text : container.image.texts_at("RepoDigests"))
+  for (const auto& text : container.image.texts_at("RepoDigests")) {
     if (const auto name = dockerfile::parse_image_name(text);
-        name && wanted && name->repository == wanted->repository)
+        name && wanted && name->repository == wanted->repository) {
       return name->digest;
+    }
+  }
   return "";
 }
 
@@ -188,13 +195,15 @@ void report_pet(Draft& draft, const std::string& host, const Container& containe
     draft.remarks[{Remark::Kind::census, std::move(text)}].insert(host + "/" + container.name());
   };
   const auto image = at(container.inspection, "Config").text_at("Image");
-  if (const auto found = classify(container); found.verdict == oci::Verdict::handcrafted)
+  if (const auto found = classify(container); found.verdict == oci::Verdict::handcrafted) {
     report(fmt::format("the image {} is handcrafted: {}", image, found.evidence));
-  else if (digest_of(container).empty())
+  } else if (digest_of(container).empty()) {
     report(fmt::format("the image {} is in no registry", image));
-  if (const auto files = changed_files(container); !files.empty())
+  }
+  if (const auto files = changed_files(container); !files.empty()) {
     report(fmt::format("{} outside its mounts, such as {}", count_noun(files.size(), "changed file"),
                        files.front()));
+  }
 }
 
 /// Converts one container to a service of a Compose project, and adds its networks and volumes to that.
@@ -210,14 +219,17 @@ class ContainerConverter {
 
   Object run(const std::string& name) && {
     service_ = {{"image", config_.text_at("Image")}, {"x-herd-digest", digest_of(container_)}};
-    for (const auto* section : {&config_, &host_})
+    for (const auto* section : {&config_, &host_}) {
       for (const auto& [key, value] : members_of(*section)) add_member(key, value);
+    }
     // Setting the entrypoint discards the command of the image, so that is needed even if it is the same.
     if (service_.contains("entrypoint")) service_["command"] = at(config_, "Cmd");
     // By default, the hostname is the start of the container's ID, or that of the host on its network.
     if (const auto hostname = config_.text_at("Hostname");
-        !container_.inspection.text_at("Id").starts_with(hostname) && host_.text_at("NetworkMode") != "host")
+        !container_.inspection.text_at("Id").starts_with(hostname) &&
+        host_.text_at("NetworkMode") != "host") {
       service_["hostname"] = hostname;
+    }
     add_runtime_options();
     add_environment_labels_and_links();
     add_health_check();
@@ -239,8 +251,9 @@ class ContainerConverter {
     static const Regex usual(
         R"re(.*=(0|null|false|""|\[\]|\{\})|ShmSize=67108864|Runtime="runc"|IpcMode="(private|shareable)")re");
     if (converted.matches(key) || usual.matches(key + "=" + compact(value)) ||
-        compact(value) == compact(at(inherited_, key)))
+        compact(value) == compact(at(inherited_, key))) {
       return;
+    }
     const auto known =
         std::ranges::find_if(same_values, [&](const auto& entry) { return entry.first == key; });
     service_[known == same_values.end() ? key : std::string(known->second)] = value;
@@ -249,24 +262,31 @@ class ContainerConverter {
   void add_runtime_options() {
     const auto& policy = at(host_, "RestartPolicy");
     const auto retries = number_at(policy, "MaximumRetryCount");
-    if (!policy.text_at("Name").empty())
+    if (!policy.text_at("Name").empty()) {
       service_["restart"] = policy.text_at("Name") + (retries > 0 ? fmt::format(":{}", retries) : "");
-    if (const auto nano = number_at(host_, "NanoCpus"); nano > 0)
+    }
+    if (const auto nano = number_at(host_, "NanoCpus"); nano > 0) {
       service_["cpus"] = fmt::format("{}", static_cast<double>(nano) / 1e9);
+    }
     // Twice the memory is Docker's default, and -1 also means that the kernel has no swap accounting.
-    if (const auto swap = number_at(host_, "MemorySwap"); swap > 0 && swap != 2 * number_at(host_, "Memory"))
+    if (const auto swap = number_at(host_, "MemorySwap");
+        swap > 0 && swap != 2 * number_at(host_, "Memory")) {
       service_["memswap_limit"] = swap;
-    if (at(config_, "StopTimeout").integer() != nullptr)
+    }
+    if (at(config_, "StopTimeout").integer() != nullptr) {
       service_["stop_grace_period"] = fmt::format("{}s", number_at(config_, "StopTimeout"));
+    }
     Object ulimits;
-    for (const auto& limit : host_.items_at("Ulimits"))
+    for (const auto& limit : host_.items_at("Ulimits")) {
       ulimits[limit.text_at("Name")] = Object{{"soft", at(limit, "Soft")}, {"hard", at(limit, "Hard")}};
+    }
     service_["ulimits"] = ulimits;
     Array devices;
-    for (const auto& device : host_.items_at("Devices"))
+    for (const auto& device : host_.items_at("Devices")) {
       devices.push_back(Object{{"source", at(device, "PathOnHost")},
                                {"target", at(device, "PathInContainer")},
                                {"permissions", at(device, "CgroupPermissions")}});
+    }
     service_["devices"] = devices;
     service_["logging"] = Object{{"driver", at(at(host_, "LogConfig"), "Type")},
                                  {"options", at(at(host_, "LogConfig"), "Config")}};
@@ -274,19 +294,25 @@ class ContainerConverter {
 
   void add_environment_labels_and_links() {
     Object variables, labels, dependencies;
-    for (const auto& entry : config_.texts_at("Env"))
+    for (const auto& entry : config_.texts_at("Env")) {
       if (const auto equals = entry.find('=');
-          equals != std::string::npos && std::ranges::count(inherited_.texts_at("Env"), entry) == 0)
+          equals != std::string::npos && std::ranges::count(inherited_.texts_at("Env"), entry) == 0) {
         variables[entry.substr(0, equals)] = entry.substr(equals + 1);
-    for (const auto& [key, value] : members_of(at(config_, "Labels")))
+      }
+    }
+    for (const auto& [key, value] : members_of(at(config_, "Labels"))) {
       if (!key.starts_with("com.docker.compose.") &&
-          compact(value) != compact(at(at(inherited_, "Labels"), key)))
+          compact(value) != compact(at(at(inherited_, "Labels"), key))) {
         labels[key] = value;
-    for (const auto& entry : split(container_.label("com.docker.compose.depends_on"), ","))
+      }
+    }
+    for (const auto& entry : split(container_.label("com.docker.compose.depends_on"), ",")) {
       if (!entry.empty()) dependencies[split(entry, ":").front()] = Object{};
+    }
     Array links;  // "/db:/web/alias"
-    for (const auto& link : host_.texts_at("Links"))
+    for (const auto& link : host_.texts_at("Links")) {
       links.push_back(std::string(trim(split(link, ":").front(), "/")) + ":" + split(link, "/").back());
+    }
     service_.merge(Object{
         {"environment", variables}, {"labels", labels}, {"depends_on", dependencies}, {"links", links}});
   }
@@ -297,8 +323,9 @@ class ContainerConverter {
     Object result{{"test", at(check, "Test")}};
     for (const auto& [from, to] :
          {std::pair("Interval", "interval"), std::pair("Timeout", "timeout"),
-          std::pair("StartPeriod", "start_period"), std::pair("StartInterval", "start_interval")})
+          std::pair("StartPeriod", "start_period"), std::pair("StartInterval", "start_interval")}) {
       if (number_at(check, from) > 0) result[to] = fmt::format("{}ms", number_at(check, from) / 1'000'000);
+    }
     if (number_at(check, "Retries") > 0) result["retries"] = at(check, "Retries");
     service_["healthcheck"] = result;
   }
@@ -325,10 +352,12 @@ class ContainerConverter {
                           {"driver", at(network, "Driver")}}
                  : Object{{"name", docker_name}, {"external", true}};
       Array aliases;
-      for (const auto& alias : endpoint.texts_at("Aliases"))
+      for (const auto& alias : endpoint.texts_at("Aliases")) {
         if (alias != name && alias != container_.name() &&
-            !container_.inspection.text_at("Id").starts_with(alias))
+            !container_.inspection.text_at("Id").starts_with(alias)) {
           aliases.push_back(alias);
+        }
+      }
       joined[is_own ? key : docker_name] =
           Object{{"aliases", aliases}, {"ipv4_address", at(at(endpoint, "IPAMConfig"), "IPv4Address")}};
     }
@@ -337,13 +366,15 @@ class ContainerConverter {
 
   void add_ports() {
     Array ports, exposed;
-    for (const auto& [key, bindings] : members_of(at(host_, "PortBindings")))
-      for (const auto& binding : at(host_, "PortBindings").items_at(key))
+    for (const auto& [key, bindings] : members_of(at(host_, "PortBindings"))) {
+      for (const auto& binding : at(host_, "PortBindings").items_at(key)) {
         ports.push_back(
             Object{{"target", split(key, "/").front()},
                    {"protocol", split(key, "/").back()},
                    {"published", at(binding, "HostPort")},
                    {"host_ip", binding.text_at("HostIp").empty() ? Value() : at(binding, "HostIp")}});
+      }
+    }
     for (const auto& [key, value] : members_of(at(config_, "ExposedPorts"))) exposed.push_back(key);
     service_.merge(Object{{"ports", ports}, {"expose", exposed}});
   }
@@ -360,20 +391,23 @@ class ContainerConverter {
                    {"target", target},
                    {"read_only", !mount.is_true_at("RW")}};
       entry["x-herd-type"] = container_.types.contains(source) ? container_.types.at(source) : "directory";
-      if (!mount.text_at("Propagation").empty())
+      if (!mount.text_at("Propagation").empty()) {
         entry["bind"] = Object{{"propagation", at(mount, "Propagation")}};
-      for (const auto& declared : host_.items_at("Mounts"))
+      }
+      for (const auto& declared : host_.items_at("Mounts")) {
         if (declared.text_at("Target") == target) {
           entry["tmpfs"] = Object{{"size", at(at(declared, "TmpfsOptions"), "SizeBytes")}};
           entry["volume"] = Object{{"subpath", at(at(declared, "VolumeOptions"), "Subpath")}};
         }
+      }
       if (!name.empty()) project_["volumes"][name] = Object{{"driver", at(mount, "Driver")}};
       mounts[target] = entry;
     }
     Array volumes, tmpfs;
     for (const auto& [target, entry] : mounts) volumes.push_back(entry);
-    for (const auto& [path, options] : members_of(at(host_, "Tmpfs")))
+    for (const auto& [path, options] : members_of(at(host_, "Tmpfs"))) {
       tmpfs.push_back(at(host_, "Tmpfs").text_at(path).empty() ? path : path + ":" + *options.text());
+    }
     service_.merge(Object{{"volumes", volumes}, {"tmpfs", tmpfs}});
   }
 
@@ -400,10 +434,12 @@ std::map<std::string, Sections> projects_of(Draft& draft, const std::string& hos
     auto service = ContainerConverter(container, census, projects[project]).run(name);
     if (!is_service) service["x-herd-adopts"] = name;
     if (is_service && !container.name().starts_with(project + "-" + name + "-") &&
-        !container.name().starts_with(project + "_" + name + "_"))
+        !container.name().starts_with(project + "_" + name + "_")) {
       service["container_name"] = container.name();
-    if (!projects[project]["services"].emplace(name, std::move(service)).second)
+    }
+    if (!projects[project]["services"].emplace(name, std::move(service)).second) {
       draft.lose(host + "/" + container.name(), "its service has several containers; set `replicas`");
+    }
   }
   return projects;
 }
@@ -422,12 +458,14 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
   std::map<std::string, Sections> merged;
   for (const auto& [host, output] : outputs) {
     const auto census = parse_census(output);
-    if (!census)
+    if (!census) {
       return Failure{
           fmt::format("cannot read the answer of Docker on {}: {}", host, census.failure().message)};
+    }
     for (auto& [project, model] : projects_of(draft, host, *census)) {
-      for (const auto& [name, service] : model["services"])
+      for (const auto& [name, service] : model["services"]) {
         services[{project, name, compact(service)}].push_back(host);
+      }
       for (const auto* key : {"networks", "volumes"}) merged[project][key].merge(model[key]);
     }
   }

@@ -38,9 +38,10 @@ std::map<std::string, Block*> declare_services(ComposeContext& context, const In
 void ServiceConverter::run() {
   add_image();
   block_.set("on", service_["x-herd-hosts"].text(project_.hosts + (is_job() ? ".hosts[0]" : "")));
-  if (!is_job())
+  if (!is_job()) {
     block_.set("adopts",
                quote(service_["x-herd-adopts"].text(project_.model["name"].text() + "/" + service_.key())));
+  }
   add_restart_policy();
   add_process();
   add_limits();
@@ -74,8 +75,9 @@ void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& proje
   std::multiset<std::string> names;
   for (const auto& project : projects) {
     for (const auto& service : project.model["services"].items()) names.insert(service.key());
-    for (const auto& network : project.model["networks"].items())
+    for (const auto& network : project.model["networks"].items()) {
       if (network["external"].is_true()) context.external_networks.insert(network["name"].text());
+    }
   }
   std::vector<std::map<std::string, Block*>> blocks;
   for (const auto& project : projects) blocks.push_back(declare_services(context, project.model, names));
@@ -84,18 +86,24 @@ void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& proje
     context.proxy->set("on", projects.front().hosts);
   }
   // Whole secrets come first, so that they are recognized in the strings of every service.
-  for (const auto& project : projects)
-    for (const auto& service : project.model["services"].items())
-      for (const auto& variable : service["environment"].items())
-        if (dockerfile::looks_like_secret(variable.key(), variable.text()))
+  for (const auto& project : projects) {
+    for (const auto& service : project.model["services"].items()) {
+      for (const auto& variable : service["environment"].items()) {
+        if (dockerfile::looks_like_secret(variable.key(), variable.text())) {
           draft.add_secret(variable.key(), variable.text());
+        }
+      }
+    }
+  }
   for (std::size_t i = 0; i < projects.size(); ++i) {
     const auto& model = projects[i].model;
-    for (const auto& service : model["services"].items())
+    for (const auto& service : model["services"].items()) {
       if (blocks[i].contains(service.key())) ServiceConverter(context, projects[i], blocks[i], service).run();
+    }
     model["name"].accept();
-    for (const auto* kind : {"networks", "volumes", "secrets", "configs"})
+    for (const auto* kind : {"networks", "volumes", "secrets", "configs"}) {
       for (const auto& item : model[kind].items()) item["name"].accept();
+    }
     draft.lose_unread(model);
   }
   drop_ambiguous_aliases(context);

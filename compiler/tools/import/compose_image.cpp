@@ -14,11 +14,13 @@ void ServiceConverter::add_image() {
   const auto built = service_["build"] ? add_build(service_["build"]) : "";
   const auto policy = service_["pull_policy"];
   if (policy) draft_.approximate(policy.path(), "herd.lock pins the image");
-  if (service_["platform"].text().starts_with("linux/"))
+  if (service_["platform"].text().starts_with("linux/")) {
     draft_.approximate(service_["platform"].path(), "the `architecture` of the hosts selects the image");
+  }
   auto reference = service_["image"].text();
-  if (!built.empty() && (policy.text() == "build" || reference.empty()))
+  if (!built.empty() && (policy.text() == "build" || reference.empty())) {
     return block_.set("image", {built, {built}}, service_["build"].path());
+  }
   const auto set_skeleton = [&](const std::string& why) {
     const auto skeleton = draft_.add_skeleton(block_.name, service_["image"].path(), why);
     block_.set("image", {skeleton, {skeleton}});
@@ -51,15 +53,18 @@ std::string ServiceConverter::add_build(const Input& build) {
   image.set("dockerfile", quote(image.dockerfile));
   if (relative(dockerfile.parent_path()) != image.context) image.set("context", quote(image.context));
   if (build["target"]) image.set("target", quote(build["target"].text()));
-  for (const auto& argument : build["args"].items())
+  for (const auto& argument : build["args"].items()) {
     if (argument) image.put("build_args", argument.key(), quote(argument.text()), argument.path());
-  for (const auto& label : build["labels"].items())
+  }
+  for (const auto& label : build["labels"].items()) {
     image.put("labels", label.key(), quote(label.text()), label.path());
-  for (const auto* key : {"cache_from", "cache_to", "no_cache", "pull", "network", "tags"})
+  }
+  for (const auto* key : {"cache_from", "cache_to", "no_cache", "pull", "network", "tags"}) {
     if (build[key]) {
       build[key].accept();
       draft_.approximate(build[key].path(), "herdc decides how to build and name an image");
     }
+  }
   return image.name;
 }
 

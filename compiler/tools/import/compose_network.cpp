@@ -35,25 +35,30 @@ std::string ServiceConverter::declare_network(const std::string& key) {
   // Other projects may join a network that has a name of its own, so it keeps that.
   const bool is_external = context_.external_networks.contains(docker_name) ||
                            (docker_name != key && docker_name != project_.model["name"].text() + "_" + key);
-  if (is_external && !network["external"].is_true())
+  if (is_external && !network["external"].is_true()) {
     draft_.approximate(network.path(), "the network is external, so create it on a host that lacks it");
+  }
   const bool is_internal = network["internal"].is_true();
-  if (const auto driver = network["driver"]; driver && driver.text() != "bridge")
+  if (const auto driver = network["driver"]; driver && driver.text() != "bridge") {
     draft_.lose(driver.path(), "the network is a bridge; create it yourself, and declare it as `external`");
+  }
   network["attachable"].accept();
-  if (network["ipam"]["driver"].is_string() && network["ipam"]["driver"].text() != "default")
+  if (network["ipam"]["driver"].is_string() && network["ipam"]["driver"].text() != "default") {
     draft_.lose(network["ipam"]["driver"].path(), "herd has no equivalent");
+  }
   const auto name = is_external || context_.has_several_projects ? docker_name
                     : key == "default" && is_internal            ? "internal"
                                                                  : key;
-  if (!is_external && name != "default")
+  if (!is_external && name != "default") {
     draft_.approximate(network.path(), "the network has another name in Docker");
-  if (name != "default" && context_.declared_networks.insert(name).second)
+  }
+  if (name != "default" && context_.declared_networks.insert(name).second) {
     draft_.blocks.front().put("networks", name,
                               is_external   ? "{ external = true }"
                               : is_internal ? "{ internal = true }"
                                             : "{}",
                               network.path());
+  }
   if (!is_internal) has_outside_network_ = true;
   return name;
 }
@@ -67,15 +72,17 @@ void ServiceConverter::add_networks() {
     network_mode_ = "none";
     return block_.set("network", quote(network_mode_));
   }
-  if (mode)
+  if (mode) {
     draft_.approximate(mode.path(), "it is on the cluster's network instead of Docker's default bridge");
+  }
   std::vector<std::string> names;
   for (const auto& network : service_["networks"].items()) {
     names.push_back(declare_network(network.key()));
     for (const auto& alias : network["aliases"].items()) {
       add_alias(alias.text(), alias.path());
-      if (service_["networks"].items().size() > 1)
+      if (service_["networks"].items().size() > 1) {
         context_.widened_aliases.push_back({&block_, {"aliases", "", quote(alias.text()), alias.path()}});
+      }
     }
   }
   if (names.empty()) has_outside_network_ = true;
@@ -85,8 +92,9 @@ void ServiceConverter::add_networks() {
     has_outside_network_ = true;
   }
   context_.networks[&block_] = names.empty() ? std::vector<std::string>{"default"} : names;
-  if (!names.empty() && names != std::vector<std::string>{"default"})
+  if (!names.empty() && names != std::vector<std::string>{"default"}) {
     block_.set("networks", quote_all(names), service_["networks"].path());
+  }
   add_alias(service_["x-herd-name"].text(service_.key()), service_.path());
   add_alias(service_["container_name"].text(), service_["container_name"].path());
 }
@@ -96,13 +104,15 @@ void ServiceConverter::add_alias(const std::string& name, const std::string& sou
 }
 
 void ServiceConverter::add_dependencies() {
-  if (const auto name = service_["container_name"]; name && name.text() != block_.name)
+  if (const auto name = service_["container_name"]; name && name.text() != block_.name) {
     draft_.approximate(name.path(),
                        "the container is named after its service, and has this name as an alias");
+  }
   for (const auto& dependency : service_["depends_on"].items()) {
     dependency.accept();  // `after` waits for the health check or the job, which is the strictest condition
-    if (const auto other = blocks_.find(dependency.key()); other != blocks_.end())
+    if (const auto other = blocks_.find(dependency.key()); other != blocks_.end()) {
       block_.append("after", other->second->name, dependency.path());
+    }
   }
   for (const auto& link : service_["links"].items()) {
     const auto names = split(link.text(), ":");
@@ -123,8 +133,9 @@ const Block* ServiceConverter::add_links(const std::string& variable, const std:
     const bool is_whole = value == key && host_variable.matches(variable);
     if (service_["depends_on"][key] && is_whole) return other;
     if (!service_["depends_on"][key] &&
-        (is_whole || Regex(fmt::format("(.*[/@ ,=])?{0}:[0-9].*|.*(//|@){0}(/.*)?", key)).matches(value)))
+        (is_whole || Regex(fmt::format("(.*[/@ ,=])?{0}:[0-9].*|.*(//|@){0}(/.*)?", key)).matches(value))) {
       block_.append("links", other->name);
+    }
   }
   return nullptr;
 }
@@ -140,20 +151,23 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
               entry["host_ip"].text("0.0.0.0"),
               entry.path()};
     for (const auto* key : {"mode", "name", "app_protocol"}) entry[key].accept();
-    if (port.published == 0)
+    if (port.published == 0) {
       draft_.approximate(entry.path(), "it is published under its own number instead of a random one");
-    if (entry["published"].text().find('-') != std::string::npos)
+    }
+    if (entry["published"].text().find('-') != std::string::npos) {
       draft_.approximate(entry.path(), "it is published on the first port of the range");
+    }
     port.published = !has_outside_network_ ? 0 : port.published == 0 ? listen : port.published;
     auto* previous = ports.empty() ? nullptr : &ports.back();
     // Compose has expanded the ranges. In a short list, adjacent ports are probably separate ones.
     if (previous != nullptr && previous->last + 1 == listen &&
         previous->published - previous->listen == port.published - listen &&
         previous->protocol == port.protocol && previous->address == port.address &&
-        service_["ports"].items().size() > 8)
+        service_["ports"].items().size() > 8) {
       previous->last = listen;
-    else
+    } else {
       ports.push_back(port);
+    }
   }
   const auto add_private = [&](const std::string& text, const std::string& source) {
     const auto parts = split(text, "/"), range = split(parts.front(), "-");
@@ -165,13 +179,16 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
                     source};
     if (std::ranges::none_of(ports, [&](const Port& other) {
           return other.listen <= port.listen && port.listen <= other.last && other.protocol == port.protocol;
-        }))
+        })) {
       ports.push_back(port);
+    }
   };
   for (const auto& entry : service_["expose"].items()) add_private(entry.text(), entry.path());
-  if (context_.proxy != nullptr && has_routes(service_["labels"]))
-    for (const auto& route : traefik_routes(service_["labels"]))
+  if (context_.proxy != nullptr && has_routes(service_["labels"])) {
+    for (const auto& route : traefik_routes(service_["labels"])) {
       if (!route.port.empty()) add_private(route.port, route.source);
+    }
+  }
   return ports;
 }
 
@@ -190,11 +207,13 @@ void ServiceConverter::add_ports() {
     std::vector entries{fmt::format("listen = {}", port.listen)};
     if (port.last != port.listen) entries.push_back(fmt::format("last = {}", port.last));
     if (port.protocol != "tcp") entries.push_back("protocol = " + quote(port.protocol));
-    if (port.published != 0 && port.published != port.listen)
+    if (port.published != 0 && port.published != port.listen) {
       entries.push_back(fmt::format("host_port = {}", port.published));
+    }
     entries.push_back(port.published == 0 ? "publish = false" : "address = " + quote(port.address));
-    if (port.published != 0 && port.address == "0.0.0.0")
+    if (port.published != 0 && port.address == "0.0.0.0") {
       draft_.approximate(port.source, "it is published on all IPv4 addresses, but not on IPv6");
+    }
     block_.put("ports", name, record(entries), port.source);
     if (port.protocol == "tcp") port_names_.emplace(std::to_string(port.listen), name);
   }
@@ -202,16 +221,18 @@ void ServiceConverter::add_ports() {
 
 void drop_ambiguous_aliases(ComposeContext& context) {
   std::vector<std::pair<Block*, Field>> ambiguous;
-  for (const auto& [block, alias] : context.widened_aliases)
+  for (const auto& [block, alias] : context.widened_aliases) {
     for (const auto& [other, networks] : context.networks) {
       const auto is_same = [&](const Field& f) {
         return f.group == "aliases" && f.value.text == alias.value.text;
       };
       if (other != block && context.networks.contains(block) &&
           std::ranges::find_first_of(networks, context.networks.at(block)) != networks.end() &&
-          (quote(other->name) == alias.value.text || std::ranges::any_of(other->fields, is_same)))
+          (quote(other->name) == alias.value.text || std::ranges::any_of(other->fields, is_same))) {
         ambiguous.emplace_back(block, alias);
+      }
     }
+  }
   for (const auto& [block, alias] : ambiguous) {
     std::erase_if(block->fields,
                   [&](const Field& f) { return f.group == "aliases" && f.value.text == alias.value.text; });

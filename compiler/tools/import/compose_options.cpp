@@ -52,24 +52,28 @@ void ServiceConverter::add_flag(std::string_view name, const Input& value) {
 void ServiceConverter::add_limits() {
   const auto resources = service_["deploy"]["resources"], limits = resources["limits"];
   std::int64_t memory = 0;
-  for (const auto& value : {service_["mem_limit"], limits["memory"]})
+  for (const auto& value : {service_["mem_limit"], limits["memory"]}) {
     if (const auto bytes = integer_of(value.text()); bytes > 0) {
       memory = bytes;
       copy("memory", value, size_literal(bytes));
     }
+  }
   // Docker's limit includes the memory, whereas `swap` does not.
-  if (const auto total = service_["memswap_limit"]; integer_of(total.text()) < 0)
+  if (const auto total = service_["memswap_limit"]; integer_of(total.text()) < 0) {
     draft_.lose(total.path(), "`swap` cannot be unlimited");
-  else if (total && integer_of(total.text()) != memory)
+  } else if (total && integer_of(total.text()) != memory) {
     copy("swap", total, size_literal(integer_of(total.text()) - memory));
-  for (const auto& value : {service_["cpus"], limits["cpus"]})
+  }
+  for (const auto& value : {service_["cpus"], limits["cpus"]}) {
     if (value.text() != "0") copy("cpus", value, value.text());
+  }
   for (const auto& value : {service_["pids_limit"], limits["pids"]}) copy("pids", value, value.text());
   copy("shm_size", service_["shm_size"], size_literal(integer_of(service_["shm_size"].text())));
   add_flag("memory-reservation", resources["reservations"]["memory"]);
   resources["reservations"]["cpus"].accept();  // only Swarm reads it
-  for (const auto& request : {resources["reservations"]["devices"], service_["gpus"]})
+  for (const auto& request : {resources["reservations"]["devices"], service_["gpus"]}) {
     for (const auto& device : request.items()) add_gpus(device);
+  }
 }
 
 void ServiceConverter::add_ulimits() {
@@ -89,8 +93,9 @@ void ServiceConverter::add_ulimits() {
 }
 
 void ServiceConverter::add_gpus(const Input& device) {
-  if (device["driver"] && device["driver"].text() != "nvidia")
+  if (device["driver"] && device["driver"].text() != "nvidia") {
     return draft_.lose(device.path(), "only NVIDIA's GPUs are supported");
+  }
   auto capabilities = strings_of(device["capabilities"]);
   std::erase(capabilities, "gpu");
   const auto count = integer_of(device["count"].text());
@@ -104,8 +109,9 @@ void ServiceConverter::add_host_options() {
   for (const auto& [key, field] : {StringPair{"cap_add", "add"}, StringPair{"cap_drop", "drop"}}) {
     auto names = strings_of(service_[key]);
     for (auto& name : names) name = replace_all(to_upper(name), "CAP_", "");
-    if (!names.empty())
+    if (!names.empty()) {
       block_.put("capabilities", std::string(field), quote_all(names), service_[key].path());
+    }
   }
   for (const auto& device : service_["devices"].items()) {
     const auto source = device["source"].text(), target = device["target"].text(source),
@@ -115,16 +121,18 @@ void ServiceConverter::add_host_options() {
     if (permissions != "rwm") entries.push_back("permissions = " + quote(permissions));
     block_.append("devices", entries.size() == 1 ? quote(source) : record(entries), device.path());
   }
-  for (const auto& server : service_["dns"].items())
+  for (const auto& server : service_["dns"].items()) {
     block_.append("dns", quote(server.text()), server.path());
+  }
   for (const auto& entry : service_["extra_hosts"].items()) {
     const auto text = entry.text();
     const auto separator = std::min(text.find_first_of("=:"), text.size());
     block_.put("extra_hosts", text.substr(0, separator),
                quote(text.substr(std::min(separator + 1, text.size()))), entry.path());
   }
-  for (const auto& sysctl : service_["sysctls"].items())
+  for (const auto& sysctl : service_["sysctls"].items()) {
     block_.put("sysctls", sysctl.key(), quote(sysctl.text()), sysctl.path());
+  }
 }
 
 void ServiceConverter::add_logging() {
@@ -134,24 +142,28 @@ void ServiceConverter::add_logging() {
   for (const auto& option : logging["options"].items()) {
     const auto text = to_lower(option.text());
     const auto unit = text.find_first_of("kmg");
-    if (option.key() == "max-file")
+    if (option.key() == "max-file") {
       block_.put("log", "files", std::to_string(integer_of(text)), option.path());
-    else if (option.key() == "max-size" && unit != std::string::npos)
+    } else if (option.key() == "max-size" && unit != std::string::npos) {
       block_.put("log", "max_size",
                  fmt::format("{}{}iB", text.substr(0, unit), to_upper(text.substr(unit, 1))), option.path());
-    else
+    } else {
       block_.put("log.options", option.key(), quote(option.text()), option.path());
+    }
   }
 }
 
 /// Skips `no-new-privileges`, which herdc sets for every container.
 void ServiceConverter::add_flags() {
-  for (const auto& [key, name] : flag_keys)
-    for (const auto& value : service_[key].items())
-      if (const auto text = value.text(); text.starts_with("service:") || text.starts_with("container:"))
+  for (const auto& [key, name] : flag_keys) {
+    for (const auto& value : service_[key].items()) {
+      if (const auto text = value.text(); text.starts_with("service:") || text.starts_with("container:")) {
         draft_.lose(value.path(), "containers cannot share a namespace");
-      else if (!text.starts_with("no-new-privileges") || text.ends_with("false"))
+      } else if (!text.starts_with("no-new-privileges") || text.ends_with("false")) {
         add_flag(name, value);
+      }
+    }
+  }
 }
 
 }  // namespace herdc::importer

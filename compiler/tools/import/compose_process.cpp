@@ -46,41 +46,50 @@ void ServiceConverter::add_words(const char* field, const Input& words) {
     list.uses.insert(list.uses.end(), item.uses.begin(), item.uses.end());
   }
   // An empty `entrypoint` removes that of the image, whereas an empty `command` has no effect.
-  if (!list.text.empty() || (words && words.key() == "entrypoint"))
+  if (!list.text.empty() || (words && words.key() == "entrypoint")) {
     block_.set(field, {"[" + list.text + "]", list.uses}, words.path());
+  }
 }
 
 void ServiceConverter::add_restart_policy() {
   const auto policy = service_["deploy"]["restart_policy"];
   auto restart = service_["restart"].text("no");
-  if (const auto condition = policy["condition"].text(policy ? "any" : ""); !condition.empty())
+  if (const auto condition = policy["condition"].text(policy ? "any" : ""); !condition.empty()) {
     restart = condition == "any" ? "always" : condition == "none" ? "no" : condition;
+  }
   if (restart == "on-failure" && policy["max_attempts"]) restart += ":" + policy["max_attempts"].text();
-  for (const auto* ignored_by_compose : {"delay", "window", "max_attempts"})
+  for (const auto* ignored_by_compose : {"delay", "window", "max_attempts"}) {
     policy[ignored_by_compose].accept();
-  if (is_job())
+  }
+  if (is_job()) {
     draft_.approximate(
         service_.path(),
         "it is a job, which runs again only after a change, with 512MiB and 1 CPU unless it has limits");
-  else if (restart != "always")
+  } else if (restart != "always") {
     block_.set("restart", quote(restart), service_["restart"].path());
+  }
 }
 
 void ServiceConverter::add_process() {
   add_words("entrypoint", service_["entrypoint"]);
   add_words("args", service_["command"]);
-  for (const auto& [key, field] : string_fields)
-    if (const auto text = service_[key].text(); !text.empty())
+  for (const auto& [key, field] : string_fields) {
+    if (const auto text = service_[key].text(); !text.empty()) {
       copy(std::string(field), service_[key], quote(text));
-  for (const auto* key : switch_fields)
+    }
+  }
+  for (const auto* key : switch_fields) {
     if (service_[key].is_true()) copy(key, service_[key], "true");
+  }
   copy("stop_timeout", service_["stop_grace_period"],
        duration_literal(milliseconds_of(service_["stop_grace_period"].text())));
-  for (const auto& count : {service_["scale"], service_["deploy"]["replicas"]})
+  for (const auto& count : {service_["scale"], service_["deploy"]["replicas"]}) {
     if (count.text() != "1") copy("replicas", count, count.text());
+  }
   for (const auto* only_for_swarm :
-       {"endpoint_mode", "labels", "mode", "placement", "rollback_config", "update_config"})
+       {"endpoint_mode", "labels", "mode", "placement", "rollback_config", "update_config"}) {
     service_["deploy"][only_for_swarm].accept();
+  }
   service_["profiles"].accept();  // Compose has applied them
 }
 
@@ -100,19 +109,23 @@ void ServiceConverter::add_labels() {
   if (context_.proxy != nullptr) add_routes(draft_, *context_.proxy, block_.name, labels, port_names_);
   for (const auto& label : labels.items()) {
     if (context_.proxy != nullptr && label.key().starts_with("traefik.")) continue;
-    if (draft_.has_secret(label.key(), label.text()))
+    if (draft_.has_secret(label.key(), label.text())) {
       draft_.lose(label.path(), "a label cannot contain a secret");
-    else
+    } else {
       block_.put("labels", label.key(), quote(label.text()), label.path());
+    }
   }
 }
 
 /// Replaces each secret in a shell command with a variable of the container that has it as its value.
 std::string ServiceConverter::with_variables(std::string command) const {
   if (command.find('\'') != std::string::npos) return command;  // single quotes would prevent the expansion
-  for (const auto& variable : service_["environment"].items())
-    if (const auto value = variable.text(); draft_.secrets.contains(value) && draft_.has_secret("", command))
+  for (const auto& variable : service_["environment"].items()) {
+    if (const auto value = variable.text();
+        draft_.secrets.contains(value) && draft_.has_secret("", command)) {
       command = replace_all(command, value, "${" + variable.key() + "}");
+    }
+  }
   return command;
 }
 
@@ -125,10 +138,11 @@ void ServiceConverter::add_health_check() {
     return block_.append("docker_flags", quote("--no-healthcheck"), check.path());
   }
   if (words.size() < 2) return;
-  if (words.front() == "CMD-SHELL")
+  if (words.front() == "CMD-SHELL") {
     words = {"/bin/sh", "-c", with_variables(join({words.begin() + 1, words.end()}, " "))};
-  else
+  } else {
     words.erase(words.begin());
+  }
   if (draft_.has_secret("", join(words, " "))) {
     check.accept();
     return draft_.lose(check.path(),
@@ -137,11 +151,14 @@ void ServiceConverter::add_health_check() {
   block_.put("health", "command", quote_all(words), check.path());
   // Each key with Docker's default, and then herd's.
   for (const auto& [key, theirs, ours] : std::to_array<std::array<const char*, 3>>(
-           {{"interval", "30s", "10s"}, {"timeout", "30s", "5s"}, {"start_period", "0s", "30s"}}))
-    if (const auto value = duration_literal(milliseconds_of(check[key].text(theirs))); value != ours)
+           {{"interval", "30s", "10s"}, {"timeout", "30s", "5s"}, {"start_period", "0s", "30s"}})) {
+    if (const auto value = duration_literal(milliseconds_of(check[key].text(theirs))); value != ours) {
       block_.put("health", key, value, check[key].path());
-  if (const auto retries = check["retries"].text("3"); retries != "3")
+    }
+  }
+  if (const auto retries = check["retries"].text("3"); retries != "3") {
     block_.put("health", "retries", retries, check["retries"].path());
+  }
   add_flag("health-start-interval", check["start_interval"]);
 }
 

@@ -31,8 +31,9 @@ std::string ServiceConverter::declare_named_volume(const std::string& key) {
   const auto docker_name = volume["name"].text(key), driver = volume["driver"].text("local");
   volume["external"].accept();
   std::vector<std::string> entries{"driver = " + quote(driver), "name = " + quote(docker_name)}, options;
-  for (const auto& option : volume["driver_opts"].items())
+  for (const auto& option : volume["driver_opts"].items()) {
     options.push_back(key_literal(option.key()) + " = " + quote(option.text()));
+  }
   if (!options.empty()) entries.push_back("options = " + record(options));
   auto& name = context_.volumes[docker_name];
   if (name.empty()) {
@@ -52,8 +53,9 @@ std::string ServiceConverter::declare_host_path(const std::string& path, const s
       draft_.add("volume", is_obvious || last.starts_with(block_.name) ? last : block_.name + "-" + last);
   block.set("host_path", quote(path));
   if (type != "directory" && !is_obvious) block.set("type", quote(type));
-  if (is_absolute_below(path, context_.settings.directory))
+  if (is_absolute_below(path, context_.settings.directory)) {
     draft_.approximate(path, "the relative path has become this absolute one, on each host");
+  }
   name = block.name;
   return name;
 }
@@ -62,13 +64,15 @@ void ServiceConverter::add_mount(const Input& mount) {
   const auto type = mount["type"].text(), source = mount["source"].text();
   auto target = std::filesystem::path(mount["target"].text()).lexically_normal().string();
   if (target.size() > 1 && target.ends_with('/')) target.pop_back();
-  if (type == "tmpfs")
+  if (type == "tmpfs") {
     return add_tmpfs(target, integer_of(mount["tmpfs"]["size"].text()), false, mount.path());
+  }
   if (type != "bind" && type != "volume") return draft_.lose(mount.path(), "herd has no equivalent");
   const bool is_read_only = mount["read_only"].is_true();
   for (const auto& no_effect : {mount["consistency"], mount["bind"]["create_host_path"]}) no_effect.accept();
-  if (!mount["bind"]["selinux"].text().empty())
+  if (!mount["bind"]["selinux"].text().empty()) {
     draft_.approximate(mount.path(), "the files are not relabeled, which matters only with SELinux");
+  }
   std::string volume;
   if (type == "bind") {
     const auto path =
@@ -80,8 +84,9 @@ void ServiceConverter::add_mount(const Input& mount) {
     const bool is_local =
         is_read_only && !mount["x-herd-type"] && is_absolute_below(path, context_.settings.directory);
     if (const auto text = is_local ? context_.settings.read_public(path) : std::nullopt;
-        text && !draft_.has_secret("", *text))
+        text && !draft_.has_secret("", *text)) {
       return block_.put("config.mounts", target, quote(relative(path)), mount.path());
+    }
     volume = declare_host_path(path, kind);
   } else if (source.empty()) {
     volume = draft_.add("volume", block_.name + "-" + target.substr(target.rfind('/') + 1)).name;
@@ -92,8 +97,9 @@ void ServiceConverter::add_mount(const Input& mount) {
   }
   std::vector entries{"volume = " + volume};
   if (is_read_only) entries.emplace_back("read_only = true");
-  if (const auto propagation = mount["bind"]["propagation"].text("rprivate"); propagation != "rprivate")
+  if (const auto propagation = mount["bind"]["propagation"].text("rprivate"); propagation != "rprivate") {
     entries.push_back("propagation = " + quote(propagation));
+  }
   block_.put("mounts", target, {entries.size() == 1 ? volume : record(entries), {volume}}, mount.path());
 }
 
@@ -111,10 +117,11 @@ void ServiceConverter::add_tmpfs_entry(const Input& entry) {
   std::int64_t size = 0;
   for (const auto& option : options) {
     static const Regex usual("rw|exec|noexec|nosuid|nodev|mode=1777");
-    if (option.starts_with("size=") && !option.ends_with('%'))
+    if (option.starts_with("size=") && !option.ends_with('%')) {
       size = tmpfs_bytes(option.substr(5));
-    else if (!usual.matches(option))
+    } else if (!usual.matches(option)) {
       draft_.lose(entry.path(), fmt::format("a tmpfs has no option `{}`", option));
+    }
   }
   add_tmpfs(parts.front(), size, std::ranges::count(options, "exec") > 0, entry.path());
 }
@@ -123,11 +130,12 @@ void ServiceConverter::add_config_file(const Input& use) {
   const auto config = project_.model["configs"][use["source"].text()];
   const auto target = use["target"].text("/" + config.key());
   config["name"].accept();
-  if (config["file"])
+  if (config["file"]) {
     block_.put("config.mounts", target, quote(relative(config["file"].text())), use.path());
-  else if (config["content"])
+  } else if (config["content"]) {
     block_.put("config.content", target,
                draft_.hide_secrets(block_.name, config.key(), config["content"].text()), use.path());
+  }
 }
 
 /// The name of a secret is that of its file in the container.
@@ -144,8 +152,9 @@ void ServiceConverter::add_secret_file(const Input& use) {
     block = &draft_.add("secret", file);
     block->fields = {field};
   }
-  if (block->name != file)
+  if (block->name != file) {
     draft_.lose(use.path(), fmt::format("its file is now /run/secrets/{}", block->name));
+  }
   draft_.approximate(use.path(), "the file has no final newline, and only the container's user can read it");
   block_.append("secrets", {block->name, {block->name}}, use.path());
 }

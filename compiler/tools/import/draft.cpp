@@ -57,8 +57,9 @@ class Renderer {
   explicit Renderer(const Draft& draft) : draft_(draft) {}
 
   Rendering run() && {
-    for (const auto& block : draft_.blocks)
+    for (const auto& block : draft_.blocks) {
       if (!block.is_auxiliary()) add_with_uses(block);
+    }
     return std::move(result_);
   }
 
@@ -69,9 +70,11 @@ class Renderer {
   void add_with_uses(const Block& block) {
     if (std::ranges::count(result_.blocks, &block) > 0) return;
     result_.blocks.push_back(&block);
-    for (const auto& field : block.fields)
-      for (const auto& name : field.value.uses)
+    for (const auto& field : block.fields) {
+      for (const auto& name : field.value.uses) {
         add_with_uses(*std::ranges::find(draft_.blocks, name, &Block::name));
+      }
+    }
     add_block(block);
   }
 
@@ -97,8 +100,9 @@ class Renderer {
       text_ += separator;
       add_group(block, members, 0);
     }
-    for (const auto code : block.allowed)
+    for (const auto code : block.allowed) {
       text_ += fmt::format("\nallow HERD{} because \"the imported definition did the same\"", code);
+    }
     text_ += fmt::format("{}}}\n", separator);
     result_.regions.push_back({begin, text_.size(), index_, {}});
   }
@@ -137,8 +141,9 @@ class Renderer {
       text_ += first.value.text;
     } else {
       std::size_t width = 0;
-      for (const auto i : members)
+      for (const auto i : members) {
         width += block.fields[i].key.size() + block.fields[i].value.text.size() + 5;
+      }
       const bool is_list = first.key.empty(),
                  is_inline = members.size() == 1 || width <= longest_inline_group;
       text_ += name + (is_list ? " = [" : name == "hosts" ? " = {" : " {");
@@ -218,8 +223,9 @@ void Block::put(std::string group, const std::string& key, Expression value, std
 
 void Block::append(std::string list, Expression value, std::string from) {
   if (std::ranges::none_of(fields,
-                           [&](const Field& f) { return f.group == list && f.value.text == value.text; }))
+                           [&](const Field& f) { return f.group == list && f.value.text == value.text; })) {
     fields.push_back({std::move(list), "", std::move(value), std::move(from)});
+  }
 }
 
 Block& Draft::add(std::string kind, std::string_view wanted) {
@@ -227,10 +233,11 @@ Block& Draft::add(std::string kind, std::string_view wanted) {
   std::string base;
   for (const char c : to_lower(wanted.substr(0, longest_name))) {
     const char separator = is_variable || (c == '_' && kind == "secret") ? '_' : '-';
-    if (is_lower(c) || is_digit(c))
+    if (is_lower(c) || is_digit(c)) {
       base += c;
-    else if (!base.empty() && base.back() != '-' && base.back() != '_')
+    } else if (!base.empty() && base.back() != '-' && base.back() != '_') {
       base += separator;
+    }
   }
   base = trim(base, "-_");
   const auto* separator = is_variable ? "_" : "-";
@@ -299,12 +306,13 @@ void Draft::drop_exposed_secrets() {
                     field.value.text.find(escaped_text(entry.first)) != std::string::npos;
            });
   };
-  for (auto& block : blocks)
+  for (auto& block : blocks) {
     std::erase_if(block.fields, [&](const Field& field) {
       if (field.key == "image" || !is_exposed(field)) return false;
       lose(field.source, "this field cannot contain a secret");
       return true;
     });
+  }
 }
 
 Expression Draft::hide_secrets(const std::string& owner, const std::string& name, const std::string& text) {

@@ -29,8 +29,9 @@ Result<std::string> output_of(const std::vector<std::string>& words, Environment
   auto result = environment.run(words);
   if (result.exit_code == 0) return std::move(result.output);
   const auto message = split(trim(result.errors, " \n"), "\n").back();
-  if (result.exit_code == 127 && words.front() != "ssh")
+  if (result.exit_code == 127 && words.front() != "ssh") {
     return Failure{fmt::format("`{}` is required", words.front())};
+  }
   return Failure{message};
 }
 
@@ -73,12 +74,15 @@ class ProjectImporter {
     auto files = platform::open_working_tree(project_.root, environment_);
     if (!files) return files.failure();
     project_.files = std::move(*files);
-    for (const auto& path : {project_.entry, std::string(pipeline::lock_file)})
-      if (exists(path))
+    for (const auto& path : {project_.entry, std::string(pipeline::lock_file)}) {
+      if (exists(path)) {
         return Failure{fmt::format("`{}` already exists; use `-o` to import into another directory",
                                    path_in(project_, path))};
-    if (has_images() && !platform::is_installed("skopeo", environment_.variable("PATH").value_or("")))
+      }
+    }
+    if (has_images() && !platform::is_installed("skopeo", environment_.variable("PATH").value_or(""))) {
       return Failure{"`skopeo` is required to pin images; install it with `apt-get install skopeo`"};
+    }
     if (exists(draft_.secrets_directory)) draft_.secrets_directory = "imported-secrets";
     draft_.add("cluster", "-");  // it must be the first block, and gets its name below
     const auto& kind = request_.kind;
@@ -128,8 +132,9 @@ class ProjectImporter {
     const auto read_public = [this, directory](const std::string& path) -> std::optional<std::string> {
       std::error_code ignored;
       const auto text = project_.files->read(fs::path(path).lexically_relative(directory), 1 << 20);
-      if (!text || (fs::status(path, ignored).permissions() & fs::perms::others_read) == fs::perms::none)
+      if (!text || (fs::status(path, ignored).permissions() & fs::perms::others_read) == fs::perms::none) {
         return {};
+      }
       return *text;
     };
     return {directory, type_of, read_public, request_.converts_routes};
@@ -142,8 +147,9 @@ class ProjectImporter {
     if (!output_of({"docker", "compose", "version"}, environment_)) compose = {"docker-compose"};
     auto version = compose;
     version.insert(version.end(), {"version", "--short"});
-    if (const auto text = output_of(version, environment_); !text || text->starts_with("1."))
+    if (const auto text = output_of(version, environment_); !text || text->starts_with("1.")) {
       return Failure{"Docker Compose 2 or later is required; see https://docs.docker.com/compose/install/"};
+    }
     auto hosts = tools::parse_new_hosts(request_.hosts, environment_);
     if (!hosts) return hosts.failure();
     const auto machines = add_machines(*hosts, request_.hosts.empty());
@@ -153,8 +159,9 @@ class ProjectImporter {
       static const Regex main_file("(docker-)?compose\\.ya?ml");
       const auto path = std::filesystem::absolute(file).lexically_normal();
       if (current.empty() || main_file.matches(path.filename().string()) ||
-          !path.string().starts_with(current + "/"))
+          !path.string().starts_with(current + "/")) {
         current = path.parent_path();
+      }
       commands.try_emplace(current, compose).first->second.push_back("--file=" + file);
     }
     std::vector<ComposeProject> projects;
@@ -165,8 +172,9 @@ class ProjectImporter {
       if (text) text = replace_all(*text, "$$", "$");  // `config` escapes each `$` again
       const auto model = parse_input(file, text, commands.size() > 1 ? tools::directory_name(directory) : "");
       if (!model) return model.failure();
-      if ((*model)["services"].items().empty())
+      if ((*model)["services"].items().empty()) {
         return Failure{fmt::format("`{}` has no active service", file)};
+      }
       projects.push_back({*model, machines});
     }
     add_compose_projects(draft_, projects, compose_settings());
@@ -188,9 +196,10 @@ class ProjectImporter {
           is_local ? output_of({"sh", "-c", script}, environment_)
                    : output_of({"ssh", "--", target, "sh -c " + artifact::ShellWord::literal(script).text()},
                                environment_);
-      if (!output)
+      if (!output) {
         return Failure{
             fmt::format("cannot list the containers of {}: {}", host.name, output.failure().message)};
+      }
       outputs[host.name] = *output;
     }
     const auto projects = read_census(draft_, outputs, add_machines(*hosts, is_local));
@@ -216,16 +225,18 @@ class ProjectImporter {
           parse_input(name, text, is_inventory || name.find("://") != std::string::npos ? "" : name);
       if (!document) return document.failure();
       documents.push_back(*document);
-      if (const auto added = is_inventory ? add_inventory(draft_, *document) : success(); !added)
+      if (const auto added = is_inventory ? add_inventory(draft_, *document) : success(); !added) {
         return Failure{fmt::format("cannot read `{}`: {}", name, added.failure().message)};
+      }
     }
     return is_inventory ? success() : add_marathon_apps(draft_, documents);
   }
 
   void set_files(const Rendering& source, const std::string& text) {
     overlay_ = std::make_unique<OverlayFileSystem>(*project_.files);
-    for (const auto* block : source.blocks)
+    for (const auto* block : source.blocks) {
       overlay_->contents.insert(block->files.begin(), block->files.end());
+    }
     overlay_->contents[project_.entry] = text;
     overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock_);
   }
@@ -252,18 +263,22 @@ class ProjectImporter {
     set_files(source, tools::format_source(source.text));
     DiagnosticSink sink;
     const auto compilation = compile_files(sink);
-    for (const auto& cluster : compilation.clusters)
-      for (const auto& [service, ordinals] : cluster.model.ordinals)
+    for (const auto& cluster : compilation.clusters) {
+      for (const auto& [service, ordinals] : cluster.model.ordinals) {
         lock_.ordinals[cluster.tree.name][service] = ordinals;
+      }
+    }
     overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock_);
     if (const auto written =
             tools::write_new_files(overlay_->contents, project_.root, draft_.secrets_directory, environment_);
-        !written)
+        !written) {
       return written.failure();
+    }
     Outcome outcome{std::move(draft_)};
-    for (const auto& diagnostic : sink.sorted())
+    for (const auto& diagnostic : sink.sorted()) {
       (is_resolved_by_lock(diagnostic) ? outcome.needs_lock : outcome.has_errors) |=
           is_error(diagnostic.code.severity);
+    }
     return outcome;
   }
 

@@ -45,21 +45,25 @@ Input Input::member(const Node* node, std::string key) const {
 }
 
 Input Input::operator[](std::string_view key) const {
-  if (const auto* map = get<Node::Map>())
-    for (const auto& entry : *map)
+  if (const auto* map = get<Node::Map>()) {
+    for (const auto& entry : *map) {
       if (entry.key == key) return member(&entry.value, entry.key);
+    }
+  }
   return member(nullptr, std::string(key));
 }
 
 std::vector<Input> Input::items() const {
   std::vector<Input> items;
-  if (const auto* map = get<Node::Map>())
+  if (const auto* map = get<Node::Map>()) {
     for (const auto& entry : *map) items.push_back(member(&entry.value, entry.key));
-  else if (const auto* list = get<Node::List>())
-    for (const auto& item : *list)
+  } else if (const auto* list = get<Node::List>()) {
+    for (const auto& item : *list) {
       items.push_back({document_, &item, "", fmt::format("{}[{}]", path_, items.size())});
-  else if (*this)
+    }
+  } else if (*this) {
     items.push_back(*this);
+  }
   return items;
 }
 

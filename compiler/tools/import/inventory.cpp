@@ -14,10 +14,12 @@ using Groups = std::map<std::string, std::vector<std::string>>;
 void add_members(const Input& inventory, const std::string& group, std::set<std::string>& visited,
                  std::vector<std::string>& hosts) {
   if (!visited.insert(group).second) return;
-  for (const auto& host : strings_of(inventory[group]["hosts"]))
+  for (const auto& host : strings_of(inventory[group]["hosts"])) {
     if (std::ranges::count(hosts, host) == 0) hosts.push_back(host);
-  for (const auto& child : strings_of(inventory[group]["children"]))
+  }
+  for (const auto& child : strings_of(inventory[group]["children"])) {
     add_members(inventory, child, visited, hosts);
+  }
 }
 
 /// Returns the hosts of each group, including those of its children.
@@ -34,9 +36,11 @@ Groups groups_of(const Input& inventory) {
 /// Returns the name of the `machines` block of a host, which is that of its smallest group.
 std::string home_of(const Groups& groups, const std::string& host) {
   std::string home = "all";
-  for (const auto& [name, hosts] : groups)
-    if (std::ranges::count(hosts, host) > 0 && (home == "all" || hosts.size() < groups.at(home).size()))
+  for (const auto& [name, hosts] : groups) {
+    if (std::ranges::count(hosts, host) > 0 && (home == "all" || hosts.size() < groups.at(home).size())) {
       home = name;
+    }
+  }
   return home == "all" || home == "ungrouped" ? "servers" : home;
 }
 
@@ -49,21 +53,25 @@ std::string host_name(const std::string& name) {
 std::string facts_of(Draft& draft, const std::string& host, const Input& variables) {
   std::vector facts{"address = " +
                     quote(variables["ansible_host"].text(variables["ansible_ssh_host"].text(host)))};
-  if (variables["ansible_connection"].text() == "local")
+  if (variables["ansible_connection"].text() == "local") {
     facts.emplace_back(R"(connection = "local")");
-  else if (variables["ansible_connection"].text("ssh") != "ssh")
+  } else if (variables["ansible_connection"].text("ssh") != "ssh") {
     draft.lose(variables["ansible_connection"].path(), "herdc connects with SSH");
-  for (const auto& variable : variables.items()) {
-    if (variable.key().starts_with("ansible_") || variable.is_map() || variable.is_list() || !variable)
-      continue;
-    const auto text = variable.text();
-    if (text.find("{{") != std::string::npos || draft.has_secret(variable.key(), text))
-      draft.lose(variable.path(), "a column cannot be a template or a secret");
-    else
-      facts.push_back(key_literal(variable.key()) + " = " + (variable.is_string() ? quote(text) : text));
   }
-  for (const auto* key : {"ansible_python_interpreter", "ansible_become"})
+  for (const auto& variable : variables.items()) {
+    if (variable.key().starts_with("ansible_") || variable.is_map() || variable.is_list() || !variable) {
+      continue;
+    }
+    const auto text = variable.text();
+    if (text.find("{{") != std::string::npos || draft.has_secret(variable.key(), text)) {
+      draft.lose(variable.path(), "a column cannot be a template or a secret");
+    } else {
+      facts.push_back(key_literal(variable.key()) + " = " + (variable.is_string() ? quote(text) : text));
+    }
+  }
+  for (const auto* key : {"ansible_python_interpreter", "ansible_become"}) {
     variables[key].accept();  // herdc needs neither
+  }
   return record(facts);
 }
 
@@ -83,8 +91,9 @@ Status add_inventory(Draft& draft, const Input& inventory) {
     if (block == nullptr) {
       block = &draft.add("machines", home);
       if (!user.empty()) block->put("ssh", "user", quote(user), variables["ansible_user"].path());
-      if (port != "22")
+      if (port != "22") {
         block->put("ssh", "port", std::to_string(integer_of(port)), variables["ansible_port"].path());
+      }
     }
     if (host_name(host) != host) draft.approximate(host, "the host is named " + host_name(host));
     const auto facts = facts_of(draft, host, variables);
@@ -95,8 +104,9 @@ Status add_inventory(Draft& draft, const Input& inventory) {
   }
   for (const auto& [name, hosts] : groups) {
     const std::set<std::string> set(hosts.begin(), hosts.end());
-    if (name == "all" || name == "ungrouped" || members[replace_all(to_lower(name), "_", "-")] == set)
+    if (name == "all" || name == "ungrouped" || members[replace_all(to_lower(name), "_", "-")] == set) {
       continue;
+    }
     std::vector<std::string> names;
     for (const auto& host : hosts) names.push_back(host_name(host));
     draft.add("let", name).set("value", quote_all(names));

@@ -25,11 +25,13 @@ struct App {
 /// Returns the absolute form of `id`, which may be relative to the group `base`.
 std::string absolute_id(const std::string& base, const std::string& id) {
   std::vector<std::string> parts;
-  for (const auto& part : split(id.starts_with('/') ? id : base + "/" + id, "/"))
-    if (part == ".." && !parts.empty())
+  for (const auto& part : split(id.starts_with('/') ? id : base + "/" + id, "/")) {
+    if (part == ".." && !parts.empty()) {
       parts.pop_back();
-    else if (!part.empty() && part != "." && part != "..")
+    } else if (!part.empty() && part != "." && part != "..") {
       parts.push_back(part);
+    }
+  }
   return "/" + join(parts, "/");
 }
 
@@ -40,8 +42,9 @@ void find_apps(const Input& input, const std::string& base, std::vector<App>& ap
     find_apps(input["app"], base, apps);
   } else if (input["apps"] || input["groups"]) {
     input["version"].accept();
-    for (const auto* key : {"apps", "groups"})
+    for (const auto* key : {"apps", "groups"}) {
       find_apps(input[key], absolute_id(base, input["id"].text()), apps);
+    }
   } else if (input["id"].is_string() && (input["cmd"] || input["args"] || input["container"])) {
     apps.push_back({absolute_id(base, input["id"].text()), input});
   }
@@ -79,8 +82,9 @@ class AppConverter {
 
   void run() {
     const auto slash = id_.rfind('/');
-    if (id_.substr(slash + 1) != block_.name)
+    if (id_.substr(slash + 1) != block_.name) {
       block_.set("name", quote(id_.substr(slash + 1)), app_["id"].path());
+    }
     if (slash > 0) block_.set("group", quote(id_.substr(0, slash)), app_["id"].path());
     add_container();
     add_network();
@@ -92,21 +96,24 @@ class AppConverter {
     add_readiness_check();
     add_downloads();
     add_scheduling();
-    for (const auto& member : app_.items())
-      if (status_keys.matches(member.key()))
+    for (const auto& member : app_.items()) {
+      if (status_keys.matches(member.key())) {
         member.accept();
-      else
+      } else {
         pass_on(member, "marathon");
+      }
+    }
   }
 
  private:
   /// Passes the unread parts of `value` to Marathon unchanged.
   void pass_on(const Input& value, const std::string& group) {
     const auto key = schema::snake_case(value.key());
-    if (!value.is_touched() && !value.unread().empty())
+    if (!value.is_touched() && !value.unread().empty()) {
       block_.put(group, key, raw_value(value), value.path());
-    else if (value.is_map())
+    } else if (value.is_map()) {
       for (const auto& member : value.items()) pass_on(member, group + "." + key);
+    }
   }
 
   /// Sets a field to `text`, unless `value` is missing or `text` is the default of both Marathon and herd.
@@ -115,25 +122,29 @@ class AppConverter {
   }
 
   void add_container() {
-    if (docker_["image"])
+    if (docker_["image"]) {
       block_.set("image", image_literal(docker_["image"].text()), docker_["image"].path());
-    if (to_upper(container_["type"].text()) == "MESOS" && docker_["image"])
+    }
+    if (to_upper(container_["type"].text()) == "MESOS" && docker_["image"]) {
       copy("containerizer", container_["type"], quote("mesos"));
+    }
     copy("force_pull", docker_["forcePullImage"], docker_["forcePullImage"].text(), "false");
   }
 
   /// Reads `networks`, or else `docker.network`, which Marathon used before 1.5.
   void add_network() {
     auto mode = to_lower(docker_["network"].text("host"));
-    if (const auto networks = app_["networks"].items(); !networks.empty())
+    if (const auto networks = app_["networks"].items(); !networks.empty()) {
       mode = networks.size() > 1 || networks.front()["name"] || networks.front()["labels"]
                  ? "user"
                  : networks.front()["mode"].text("user");
+    }
     is_on_host_ = mode == "host" && !app_["ipAddress"];
     is_bridged_ = mode.ends_with("bridge");
     if (is_on_host_ && docker_["image"]) block_.set("network", quote("host"));
-    if (mode == "container")
+    if (mode == "container") {
       block_.put("marathon", "networks", R"([{ mode = "container" }])", app_["networks"].path());
+    }
   }
 
   void add_docker_parameters() {
@@ -148,9 +159,10 @@ class AppConverter {
       add_variable(value.substr(0, equals), value.substr(equals + 1), parameter.path());
       draft_.approximate(parameter.path(), "it is a variable in `env`");
     }
-    if (!parameters.empty())
+    if (!parameters.empty()) {
       block_.put("marathon.container.docker", "parameters", "[" + join(parameters, ", ") + "]",
                  docker_["parameters"].path());
+    }
   }
 
   void add_variable(const std::string& name, const std::string& value, const std::string& source) {
@@ -160,10 +172,11 @@ class AppConverter {
   void add_process() {
     copy("cmd", app_["cmd"], quote(app_["cmd"].text()), quote(""));
     copy("args", app_["args"], quote_all(strings_of(app_["args"])), "[]");
-    if (app_["user"] && docker_["image"] && to_upper(container_["type"].text()) != "MESOS")
+    if (app_["user"] && docker_["image"] && to_upper(container_["type"].text()) != "MESOS") {
       block_.put("marathon", "user", quote(app_["user"].text()), app_["user"].path());
-    else
+    } else {
       copy("user", app_["user"], quote(app_["user"].text()));
+    }
     copy("instances", app_["instances"], app_["instances"].text(), "1");
     block_.set("cpus", app_["cpus"].text("1"), app_["cpus"].path());
     block_.set("memory", mebibytes(app_["mem"].text("128")), app_["mem"].path());
@@ -179,8 +192,9 @@ class AppConverter {
       secret.set("marathon", quote(app_["secrets"][variable["secret"].text()]["source"].text()));
       block_.put("env", variable.key(), {secret.name, {secret.name}}, variable.path());
     }
-    for (const auto& label : app_["labels"].items())
+    for (const auto& label : app_["labels"].items()) {
       block_.put("labels", label.key(), quote(label.text()), label.path());
+    }
   }
 
   /// The order is significant, because `$PORT0` and `portIndex` refer to it.
@@ -204,12 +218,14 @@ class AppConverter {
       if (is_on_host_) add(is_fixed ? "host_port" : "service", port.is_map() ? port["port"] : port);
       add("listen", port["containerPort"]);
       add("host_port", port["hostPort"]);
-      if (!is_on_host_ && !is_bridged_ && port["hostPort"].text() == "0")
+      if (!is_on_host_ && !is_bridged_ && port["hostPort"].text() == "0") {
         draft_.lose(port["hostPort"].path(),
                     "on a container network, a port on the host needs a fixed number");
+      }
       add("service", port["servicePort"]);
-      if (const auto protocol = port["protocol"].text("tcp"); protocol != "tcp")
+      if (const auto protocol = port["protocol"].text("tcp"); protocol != "tcp") {
         entries.push_back("protocol = " + quote(protocol));
+      }
       if (!port["labels"].items().empty()) entries.push_back("labels = " + raw_value(port["labels"]));
       port_names_.push_back(port["name"].text(fmt::format("port{}", port_names_.size())));
       block_.put("ports", port_names_.back(), record(entries), port.path());
@@ -223,9 +239,10 @@ class AppConverter {
       const auto is_mounted = [&](const Input& other) {
         return other["hostPath"].text() == volume["containerPath"].text();
       };
-      if (volume["persistent"])
+      if (volume["persistent"]) {
         return volume["persistent"]["constraints"].items().empty() &&
                std::ranges::any_of(volumes, is_mounted);
+      }
       const auto is_source = [&](const Input& other) {
         return other["containerPath"].text() == volume["hostPath"].text();
       };
@@ -272,8 +289,9 @@ class AppConverter {
   /// Adds `field = VALUE` unless the value is `usual`.
   static void add_entry(std::vector<std::string>& entries, const char* field, const Input& value,
                         std::string_view usual, const char* unit = "") {
-    if (value.text(usual) != usual)
+    if (value.text(usual) != usual) {
       entries.push_back(fmt::format("{} = {}{}", field, raw_value(value), unit));
+    }
   }
 
   /// Passes the checks to Marathon unchanged if one has a setting that `health` lacks.
@@ -282,14 +300,16 @@ class AppConverter {
     if (std::ranges::any_of(checks.items(), [](const Input& check) {
           return check["port"] || check["delaySeconds"].text("15") != "15" ||
                  check["ipProtocol"].text("IPv4") != "IPv4" || check["ignoreHttp1xx"].is_true();
-        }))
+        })) {
       return block_.put("marathon", "health_checks", raw_value(checks), checks.path());
+    }
     for (const auto& check : checks.items()) {
       const auto protocol = check["protocol"].text("HTTP");
       std::vector entries{"protocol = " + quote(protocol)};
       const auto index = static_cast<std::size_t>(integer_of(check["portIndex"].text()));
-      if (index > 0 && protocol != "COMMAND")
+      if (index > 0 && protocol != "COMMAND") {
         entries.push_back("port = " + quote(index < port_names_.size() ? port_names_[index] : ""));
+      }
       if (protocol.find("HTTP") != std::string::npos) add_entry(entries, "path", check["path"], "/");
       check["path"].accept();
       add_entry(entries, "command", check["command"]["value"], "");
@@ -297,10 +317,11 @@ class AppConverter {
       add_entry(entries, "timeout", check["timeoutSeconds"], "20", "s");
       add_entry(entries, "retries", check["maxConsecutiveFailures"], "3");
       add_entry(entries, "start_period", check["gracePeriodSeconds"], "300", "s");
-      if (std::ranges::count(block_.fields, "health", &Field::key) == 0)
+      if (std::ranges::count(block_.fields, "health", &Field::key) == 0) {
         block_.set("health", record(entries), check.path());
-      else
+      } else {
         block_.append("health_checks", record(entries), check.path());
+      }
     }
   }
 
@@ -312,8 +333,9 @@ class AppConverter {
       add_entry(entries, "path", check["path"], "/");
       add_entry(entries, "interval", check["intervalSeconds"], "30", "s");
       add_entry(entries, "timeout", check["timeoutSeconds"], "10", "s");
-      if (check["httpStatusCodesForReady"])
+      if (check["httpStatusCodesForReady"]) {
         entries.push_back("statuses = " + raw_value(check["httpStatusCodesForReady"]));
+      }
       check["name"].accept();
       block_.set("readiness", record(entries), check.path());
     }
@@ -332,18 +354,21 @@ class AppConverter {
   }
 
   void add_scheduling() {
-    for (const auto& constraint : app_["constraints"].items())
+    for (const auto& constraint : app_["constraints"].items()) {
       block_.append("constraints", quote_all(strings_of(constraint)), constraint.path());
+    }
     copy("accepted_roles", app_["acceptedResourceRoles"],
          quote_all(strings_of(app_["acceptedResourceRoles"])), "[]");
-    for (const auto& share : app_["upgradeStrategy"].items())
+    for (const auto& share : app_["upgradeStrategy"].items()) {
       block_.put("upgrade", schema::snake_case(share.key()), share.text(), share.path());
+    }
     for (const auto& dependency : app_["dependencies"].items()) {
       const auto other = blocks_.find(absolute_id(id_.substr(0, id_.rfind('/')), dependency.text()));
-      if (other == blocks_.end())
+      if (other == blocks_.end()) {
         draft_.lose(dependency.path(), "it is not an imported app");
-      else
+      } else {
         block_.append("after", other->second->name, dependency.path());
+      }
     }
   }
 
@@ -395,15 +420,18 @@ Status add_marathon_apps(Draft& draft, const std::vector<Input>& inputs) {
   for (const auto& input : inputs) {
     const auto before = apps.size();
     find_apps(input, "", apps);
-    if (apps.size() == before)
+    if (apps.size() == before) {
       return Failure{fmt::format("`{}` has no app, which needs an `id`, and `cmd`, `args` or `container`",
                                  input.path())};
+    }
   }
   add_placeholder_cluster(draft);
   std::map<std::string, Block*> blocks;
-  for (const auto& app : apps)
-    if (!blocks.emplace(app.id, &draft.add("app", app.id.substr(app.id.rfind('/') + 1))).second)
+  for (const auto& app : apps) {
+    if (!blocks.emplace(app.id, &draft.add("app", app.id.substr(app.id.rfind('/') + 1))).second) {
       return Failure{fmt::format("the app `{}` is defined twice", app.id)};
+    }
+  }
   for (const auto& app : apps) AppConverter(draft, app, blocks).run();
   for (const auto& input : inputs) draft.lose_unread(input);
   draft.drop_exposed_secrets();

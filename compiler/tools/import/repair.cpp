@@ -29,13 +29,15 @@ constexpr auto accepted_risks = std::to_array<std::string_view>(
 bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) {
   auto& cluster = draft.blocks.front();
   const auto before = cluster.fields.size();
-  for (const auto& one : compilation.clusters)
+  for (const auto& one : compilation.clusters) {
     for (const auto& use : image::third_party_images(one.model)) {
       const auto parts = split(use.name.repository, "/");
       const auto publisher = parts[0] + "/" + parts[1];
-      if (publisher != "docker.io/library" && use.name.repository != "docker.io/docker/dockerfile")
+      if (publisher != "docker.io/library" && use.name.repository != "docker.io/docker/dockerfile") {
         cluster.append("trusted_publishers", quote(publisher));
+      }
     }
+  }
   return cluster.fields.size() != before;
 }
 
@@ -62,9 +64,11 @@ class Round {
       return;
     }
     // Drop the whole block through its users, because a volume without its path would be another volume.
-    for (auto& user : draft_.blocks)
-      for (auto& field : user.fields)
+    for (auto& user : draft_.blocks) {
+      for (auto& field : user.fields) {
         if (std::ranges::count(field.value.uses, block.name) > 0) rejected_.emplace(&field, why);
+      }
+    }
   }
 
   /// Drops or replaces the rejected fields. Returns whether the draft has changed.
@@ -77,10 +81,11 @@ class Round {
         const auto rejection = rejected_.find(&field);
         const bool is_image = field.group.empty() && field.key == "image";
         if (rejection != rejected_.end() && is_image) replace_image(block, field, rejection->second);
-        if (rejection == rejected_.end() || is_image)
+        if (rejection == rejected_.end() || is_image) {
           kept.push_back(field);
-        else if (!field.source.empty())
+        } else if (!field.source.empty()) {
           draft_.lose(field.source, rejection->second);
+        }
       }
       block.fields = std::move(kept);
     }
@@ -90,8 +95,9 @@ class Round {
  private:
   std::optional<Rendering::Region> region_at(Span span) const {
     if (!span.known() || sources_[span.file].text != source_.text) return std::nullopt;
-    for (const auto& region : source_.regions)
+    for (const auto& region : source_.regions) {
       if (region.begin <= span.begin && span.begin < region.end) return region;
+    }
     return std::nullopt;
   }
 
@@ -99,13 +105,17 @@ class Round {
   /// note, or else the block that it is about.
   std::optional<Rendering::Region> locate(const Diagnostic& diagnostic) const {
     if (auto region = region_at(diagnostic.span)) return region;
-    for (const auto& region : source_.regions)
-      for (const auto& field : draft_.blocks[region.block].fields)
+    for (const auto& region : source_.regions) {
+      for (const auto& field : draft_.blocks[region.block].fields) {
         if (diagnostic.span.known() && field.value.text == quote(sources_[diagnostic.span.file].path) &&
-            field.key == "dockerfile")
+            field.key == "dockerfile") {
           return region;
-    for (const auto& note : diagnostic.notes)
+        }
+      }
+    }
+    for (const auto& note : diagnostic.notes) {
       if (auto region = region_at(note.span)) return region;
+    }
     return region_at(diagnostic.block);
   }
 

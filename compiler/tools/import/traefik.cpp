@@ -40,16 +40,18 @@ bool has_routes(const Input& labels) {
 std::vector<TraefikRoute> traefik_routes(const Input& labels) {
   static const Regex port_label(R"((?i)traefik\.http\.services\.[^.]+\.loadbalancer\.server\.port)");
   std::map<std::string, std::string> ports;  // by Traefik's name of the service
-  for (const auto& label : labels.items())
+  for (const auto& label : labels.items()) {
     if (port_label.matches(label.key())) ports[split(label.key(), ".")[3]] = label.text();
+  }
   std::vector<TraefikRoute> routes;
   for (const auto& label : labels.items()) {
     if (!rule_label.matches(label.key())) continue;
     const auto router = label.key().substr(0, label.key().rfind('.') + 1);
     auto& route = routes.emplace_back(TraefikRoute{patterns_of(label.text()), "", label.path()});
     const auto setting = [&](const std::string& name) {  // Traefik ignores the case of labels
-      for (const auto& other : labels.items())
+      for (const auto& other : labels.items()) {
         if (to_lower(other.key()) == to_lower(router + name)) return other;
+      }
       return labels[router + name];
     };
     if (setting("middlewares")) route.patterns.clear();
@@ -77,8 +79,9 @@ void add_routes(Draft& draft, Block& proxy, const std::string& service, const In
       const auto key = "route " + quote(pattern);
       const auto target = fmt::format("{{ to = {}.ports.{} }}", service, port->second);
       if (std::ranges::none_of(proxy.fields,
-                               [&](const Field& f) { return f.key == key && f.value.text == target; }))
+                               [&](const Field& f) { return f.key == key && f.value.text == target; })) {
         proxy.fields.push_back({"", key, target, route.source});
+      }
     }
   }
 }

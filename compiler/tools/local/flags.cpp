@@ -82,8 +82,9 @@ void add_task_variables(const model::Model& model, const Unit& unit, std::size_t
     flags.push_back({"env", name + "=" + value});
   };
   set("HOST", unit.containers[index]);
-  if (model::engine_with(model, *unit.view, &schema::EngineTraits::uses_mesos))
+  if (model::engine_with(model, *unit.view, &schema::EngineTraits::uses_mesos)) {
     set("MARATHON_APP_ID", model::app_id(unit.view));
+  }
   std::vector<std::string> numbers;
   for (const auto& [name, port] : unit.view.ports().in_written_order()) {
     const auto text = std::to_string(unit.ports.at(name));
@@ -118,8 +119,9 @@ void add_job_flags(const model::Model& model, model::JobView job, std::vector<Fl
   if (const auto hostname = job.hostname().uniform()) flags.push_back({"hostname", *hostname});
   if (job.network()) flags.push_back({"network", *job.network()});
   const char* name = "entrypoint";
-  for (const auto word : job.entrypoint())
+  for (const auto word : job.entrypoint()) {
     flags.push_back({std::exchange(name, ""), model::word(model, *word)});
+  }
 }
 
 }  // namespace
@@ -136,10 +138,11 @@ std::vector<Flag> service_flags(const docker::Container& container, std::size_t 
   std::vector<Flag> flags;
   for (const auto& [name, value, origins] : container.flags) {
     const auto flag = evaluate(name, value, container.rows[index]);
-    if (name != "health-cmd")
+    if (name != "health-cmd") {
       flags.push_back(flag);
-    else if (const auto check = json::parse(R"({"test": )" + flag.value + "}"))
+    } else if (const auto check = json::parse(R"({"test": )" + flag.value + "}")) {
       for (const auto& item : check->texts_at("test")) flags.push_back({name, item});
+    }
   }
   for (const auto& word : container.args) flags.push_back(evaluate("", word.text, container.rows[index]));
   return flags;
@@ -152,22 +155,26 @@ std::vector<Flag> task_flags(const model::Model& model, const Unit& unit, std::s
   if (task.pids()) flags.push_back({"pids-limit", std::to_string(*task.pids())});
   if (task.user()) flags.push_back({"user", *task.user()});
   if (task.stop_signal()) flags.push_back({"stop-signal", *task.stop_signal()});
-  if (task.stop_timeout())
+  if (task.stop_timeout()) {
     flags.push_back({"stop-timeout", std::to_string(task.stop_timeout()->milliseconds / 1000)});
+  }
   DiagnosticSink reported_earlier;
   for (const auto& options :
-       {image::run_options(model, task, reported_earlier), image::log_options(model, task.log())})
+       {image::run_options(model, task, reported_earlier), image::log_options(model, task.log())}) {
     for (const auto& option : options) flags.push_back({option.name, option.value});
+  }
   if (unit.job) {
     add_job_flags(model, unit.job, flags);
   } else {
     add_app_flags(model::AppView(*task), flags);
     add_task_variables(model, unit, index, flags);
   }
-  for (const auto& [name, value] : task.env())
+  for (const auto& [name, value] : task.env()) {
     flags.push_back({"env", name + "=" + model::word(model, *value)});
-  for (const auto& [name, value] : task.labels())
+  }
+  for (const auto& [name, value] : task.labels()) {
     flags.push_back({"label", name + "=" + model::word(model, *value)});
+  }
   for (const auto value : task.args()) flags.push_back({"", model::word(model, *value)});
   return flags;
 }
@@ -176,8 +183,9 @@ void apply(const Flag& flag, Document& service) {
   const auto equals = flag.value.find('=');
   const auto name = flag.value.substr(0, equals), value = flag.value.substr(equals + 1);
   // Any other policy would start the containers whenever this machine boots.
-  if (flag.name == "restart" && flag.value != "no")
+  if (flag.name == "restart" && flag.value != "no") {
     service.put("restart", literal(flag.value.starts_with("on-failure") ? flag.value : "on-failure"));
+  }
   if (flag.name == "network" && flag.value == "none") service.put("network_mode", literal("none"));
   if (flag.name == "log-opt" && (name == "max-size" || name == "max-file")) {
     auto& logging = service.object_at("logging", {});

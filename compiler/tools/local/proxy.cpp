@@ -30,14 +30,17 @@ bool use_containers(Selection& selection, const Unit& proxy, const haproxy::Rout
   target.slots.reset();
   target.forwards = false;
   target.servers.clear();
-  for (const auto& name : unit->containers)
+  for (const auto& name : unit->containers) {
     target.servers.push_back(
         {prefix + name, fmt::format("{}:{}", name, unit->ports.at(target.port->key)), {route.span}, true});
+  }
   target.instances = std::ssize(target.servers);
   if (target.checked) target.check_port = unit->ports.at(target.checked->key);
-  for (const auto& [name, port] : unit->view.ports())
-    if (port.host_port() && route.source.check_port().as<std::int64_t>() == *port.host_port())
+  for (const auto& [name, port] : unit->view.ports()) {
+    if (port.host_port() && route.source.check_port().as<std::int64_t>() == *port.host_port()) {
       target.check_port = unit->ports.at(name);
+    }
+  }
   return true;
 }
 
@@ -50,12 +53,13 @@ bool use_local_targets(Selection& selection, const Unit& proxy, haproxy::Route& 
       return target.port && other.port && other.port->owner == target.port->owner &&
              other.port->key == target.port->key;
     });
-    if (same != route.targets.end())
+    if (same != route.targets.end()) {
       same->share += target.share;
-    else if (use_containers(selection, proxy, route, target))
+    } else if (use_containers(selection, proxy, route, target)) {
       route.targets.push_back(std::move(target));
-    else
+    } else {
       selection.note("Route left out for the targets that do not run", route.label);
+    }
   }
   if (route.targets.empty()) return false;
   if (route.targets.front().weight) haproxy::scale_weights(route.targets);
@@ -88,9 +92,11 @@ LocalProxy local_proxy(Selection& selection, const Unit& unit) {
   DiagnosticSink reported_earlier;
   auto proxy = haproxy::build_proxy(model, selection.engines, model.id_of(unit.proxy), reported_earlier);
   for (const auto id : {field::proxy::tls, field::proxy::vip, field::proxy::proxy_protocol,
-                        field::proxy::ipv6, field::proxy::marathon_credentials})
-    if (unit.proxy->is_set(id))
+                        field::proxy::ipv6, field::proxy::marathon_credentials}) {
+    if (unit.proxy->is_set(id)) {
       selection.note(fmt::format("Ignores `{}`", schema::info(id).name), proxy.name);
+    }
+  }
   proxy.tls.reset();
   proxy.listeners.proxy_protocol.clear();
   proxy.listeners.ipv6 = false;
@@ -110,12 +116,14 @@ LocalProxy local_proxy(Selection& selection, const Unit& unit) {
     // Requests come from Docker's gateway, and only this machine can send them.
     auto record = *route.source;
     if (std::erase_if(record.fields,
-                      [](const auto& entry) { return entry.first == field::route::allow_from; }))
+                      [](const auto& entry) { return entry.first == field::route::allow_from; })) {
       selection.note("Ignores `allow_from`", proxy.name);
+    }
     sources.push_back(model::make_shared_value(std::move(record), route.span));
     route.source = model::RouteView(sources.back());
-    for (const auto& secret : {route.users, route.ca})
+    for (const auto& secret : {route.users, route.ca}) {
       if (secret) result.secrets.insert(secret->text);
+    }
     add_urls(proxy, route, result.urls);
     proxy.routes.push_back(std::move(route));
   }

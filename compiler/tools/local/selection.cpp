@@ -32,8 +32,9 @@ model::ProxyView proxy_of(const model::Model& model, DeclId service) {
 }
 
 bool publishes_port(const Unit& unit) {
-  for (const auto& [name, port] : unit.view.ports())
+  for (const auto& [name, port] : unit.view.ports()) {
     if (!topology::is_private(port)) return true;
+  }
   return false;
 }
 
@@ -77,13 +78,17 @@ Selection::Selection(const backend::Input& input)
     if (domain) hosts_.emplace(host.name + "." + *domain, id);
     if (!host.address.empty()) hosts_.emplace(host.address, id);
   }
-  for (const auto proxy : model::all<model::ProxyView>(model))
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
     for (const auto& [name, span] : topology::host_names(proxy)) route_names_.insert(name);
+  }
   omit_infrastructure();
-  for (const bool proxies : {false, true})
-    for (const auto* order : {&input.graph.start_order, &input.graph.launch_order})
-      for (const auto id : *order)
+  for (const bool proxies : {false, true}) {
+    for (const auto* order : {&input.graph.start_order, &input.graph.launch_order}) {
+      for (const auto id : *order) {
         if (bool(proxy_of(model, id)) == proxies) add(id);
+      }
+    }
+  }
   // As in the launchers, the jobs of schedulers run after the apps.
   for (const auto id : model.of_kind(BlockType::job)) add(id);
 }
@@ -96,32 +101,41 @@ const Unit* Selection::find(DeclId id) const {
 void Selection::omit_infrastructure() {
   for (const auto id : model.of_kind(BlockType::slaves)) infrastructure_.insert(id);
   std::set<std::string> holders;
-  for (const auto proxy : model::all<model::ProxyView>(model))
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
     if (proxy.vip()) holders.insert(proxy->name + "-address");
-  for (const auto kind : {BlockType::service, BlockType::app})
-    for (const auto id : model.of_kind(kind))
+  }
+  for (const auto kind : {BlockType::service, BlockType::app}) {
+    for (const auto id : model.of_kind(kind)) {
       if (model::Workload(model[id]).provides() || (model.runners.contains(id) && !proxy_of(model, id)) ||
-          (kind == BlockType::service && holders.contains(model[id].name)))
+          (kind == BlockType::service && holders.contains(model[id].name))) {
         infrastructure_.insert(id);
-  for (const auto id : infrastructure_)
+      }
+    }
+  }
+  for (const auto id : infrastructure_) {
     note("Left out, because it schedules containers or manages hosts", model[id].name);
+  }
 
   std::map<DeclId, std::vector<DeclId>> users;
-  for (const auto& edge : model.edges)
+  for (const auto& edge : model.edges) {
     if (edge.from != edge.to && model[edge.from].in_use) users[edge.to].push_back(edge.from);
+  }
   const auto& order = input_.graph.start_order;
-  for (auto id = order.rbegin(); id != order.rend(); ++id)
+  for (auto id = order.rbegin(); id != order.rend(); ++id) {
     if (const auto& own = users[*id]; !own.empty() && std::ranges::all_of(own, [&](auto user) {
           return infrastructure_.contains(user);
-        }) && infrastructure_.insert(*id).second)
+        }) && infrastructure_.insert(*id).second) {
       note("Left out, because only schedulers and host management use it", model[*id].name);
+    }
+  }
 }
 
 std::string Selection::reason_to_omit(DeclId id, model::JobView job) const {
   const auto app = model::as<model::AppView>(model[id]);
   // A job of Chronos without a schedule can depend on a scheduled one.
-  if (const auto* engine = model::engine_with(model, model[id], &schema::EngineTraits::runs_apps, false))
+  if (const auto* engine = model::engine_with(model, model[id], &schema::EngineTraits::runs_apps, false)) {
     return fmt::format("{} runs it", engine->title);
+  }
   if (app && !app.image()) return "it has no image";
   if (app ? *app.instances() == 0 : !job && model.hosts_of(id).empty()) return "it has no instances";
   if (job && model::mode_of(job) != model::JobMode::once) return "it is a scheduled or manual job";
@@ -133,11 +147,13 @@ void Selection::add(DeclId id) {
   const bool is_app = declaration.kind == BlockType::app;
   const auto scheduled_job = model::as<model::JobView>(declaration);
   if ((!is_app && !scheduled_job && declaration.kind != BlockType::service) || !declaration.in_use ||
-      model.replicas.contains(id) || infrastructure_.contains(id) || !visited_.insert(id).second)
+      model.replicas.contains(id) || infrastructure_.contains(id) || !visited_.insert(id).second) {
     return;
+  }
   const auto job = scheduled_job ? scheduled_job : model::job_of(model, declaration);
-  if (const auto reason = reason_to_omit(id, job); !reason.empty())
+  if (const auto reason = reason_to_omit(id, job); !reason.empty()) {
     return note("Left out, because " + reason, declaration.name);
+  }
   const model::Workload view(scheduled_job ? job_services_.emplace_back(model::as_service(declaration))
                                            : declaration);
   if (input_.images.missing_pins.contains(id) || input_.images.missing_pins.contains(*view.image())) {
@@ -146,7 +162,7 @@ void Selection::add(DeclId id) {
   }
 
   Unit unit{id, view, model.hosts_of(id), {}, {}, {}, false, proxy_of(model, id), job};
-  for (const auto from : {id, unit.proxy ? model.runners.at(id) : DeclId{}})
+  for (const auto from : {id, unit.proxy ? model.runners.at(id) : DeclId{}}) {
     for (auto [at, end] = edges_.equal_range(from); at != end; ++at) {
       const auto& edge = *at->second;
       unit.references.insert(edge.to);
@@ -154,19 +170,22 @@ void Selection::add(DeclId id) {
       add(edge.to);
       if (find(edge.to) != nullptr) unit.after.push_back(edge.to);
     }
+  }
   unit.has_peers =
       !job && ((!is_app && topology::ensemble_of(model, declaration)) ||
                model::replication_of(model, declaration).mode == model::Replication::Mode::replicated);
   const auto declared = is_app ? static_cast<std::size_t>(*model::AppView(declaration).instances())
                                : std::max<std::size_t>(unit.hosts.size(), 1);
   const auto count = unit.has_peers ? declared : std::min(declared, unit.proxy ? 1 : max_instances);
-  if (count < declared)
+  if (count < declared) {
     note("Runs fewer instances", fmt::format("{} ({} of {})", declaration.name, count, declared));
-  for (std::size_t i = 0; i < count; ++i)
+  }
+  for (std::size_t i = 0; i < count; ++i) {
     unit.containers.push_back(is_app          ? fmt::format("{}.task{}", declaration.name, i + 1)
                               : scheduled_job ? declaration.name + ".job"
                               : count == 1    ? declaration.name
                                               : declaration.name + "." + model.hosts[unit.hosts[i]].name);
+  }
   unit.ports = port_numbers(model, view);
   add_sockets(unit);
   positions_[id] = units.size();
@@ -174,11 +193,14 @@ void Selection::add(DeclId id) {
 }
 
 void Selection::add_sockets(const Unit& unit) {
-  for (std::size_t i = 0; i < unit.hosts.size(); ++i)
-    for (const auto& [name, port] : unit.view.ports())
-      if (const auto taken = model::taken_port(model, unit.view, *port.raw(), unit.hosts[i]))
+  for (std::size_t i = 0; i < unit.hosts.size(); ++i) {
+    for (const auto& [name, port] : unit.view.ports()) {
+      if (const auto taken = model::taken_port(model, unit.view, *port.raw(), unit.hosts[i])) {
         sockets_[{unit.hosts[i], std::to_string(taken->number)}] =
             fmt::format("{}:{}", unit.containers[i % unit.containers.size()], *port.listen());
+      }
+    }
+  }
 }
 
 /// Returns the unit that `client` means by a host without a port in `text`, or null if there is none or
@@ -186,16 +208,19 @@ void Selection::add_sockets(const Unit& unit) {
 const Unit* Selection::unit_on(const Unit& client, HostId host, bool is_own, std::string_view text) const {
   if (is_own) return &client;
   std::vector<const Unit*> candidates;
-  for (const auto id : client.references)
+  for (const auto id : client.references) {
     if (const auto* unit = find(id);
-        unit != nullptr && publishes_port(*unit) && !container_on(*unit, host).empty())
+        unit != nullptr && publishes_port(*unit) && !container_on(*unit, host).empty()) {
       candidates.push_back(unit);
+    }
+  }
   // A list of hosts means the unit that runs on all of them.
-  for (std::size_t at = 0; at < text.size() && candidates.size() > 1; at += word_at(text, at).size() + 1)
+  for (std::size_t at = 0; at < text.size() && candidates.size() > 1; at += word_at(text, at).size() + 1) {
     if (const auto other = hosts_.find(word_at(text, at)); other != hosts_.end()) {
       const auto is_absent = [&](const Unit* unit) { return container_on(*unit, other->second).empty(); };
       if (!std::ranges::all_of(candidates, is_absent)) std::erase_if(candidates, is_absent);
     }
+  }
   if (candidates.empty() && !container_on(client, host).empty()) return &client;
   return candidates.size() == 1 ? candidates.front() : nullptr;
 }
@@ -229,10 +254,11 @@ std::string Selection::localize(const Unit& unit, const std::string& setting, co
         replacement = container_on(*target, host);
       }
       const auto subject = fmt::format("{} ({})", unit.view->name, setting);
-      if (!replacement.empty())
+      if (!replacement.empty()) {
         note("Hosts are replaced with the names of containers", subject);
-      else if (is_host)
+      } else if (is_host) {
         note("Still refers to a production host, which has no matching container", subject);
+      }
     } else if (route_names_.contains(word) && topology::is_used_as_host(context, word, unit.view)) {
       note("Still refers to a route of the production proxy",
            fmt::format("{} ({})", unit.view->name, setting));

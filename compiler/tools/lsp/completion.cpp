@@ -44,8 +44,9 @@ Surroundings surroundings_of(const std::string& text, std::uint32_t offset) {
   syntax::Reporter reporter(sources, sources.add("", text), ignored);
   const auto list = syntax::scan(reporter).value_or(syntax::TokenList{});
   Surroundings at{offset, offset};
-  for (const auto& comment : list.comments)
+  for (const auto& comment : list.comments) {
     at.has_no_word |= comment.span.begin < offset && offset <= comment.span.end;
+  }
   for (const auto& token : list.tokens) {
     const bool is_word = token.kind == TokenKind::identifier || syntax::is_keyword(token.kind);
     const bool is_open_ended = is_word || token.kind == TokenKind::number || token.kind == TokenKind::bad;
@@ -79,11 +80,12 @@ Surroundings surroundings_of(const std::string& text, std::uint32_t offset) {
 /// interpolation has no fixed spelling, and also ends its string.
 std::string closers(const Surroundings& at, std::size_t from) {
   std::string text;
-  for (const auto index : at.open | std::views::reverse)
+  for (const auto index : at.open | std::views::reverse) {
     if (const auto& token = at.before[index]; token.begin >= from) {
       const auto closer = syntax::spelling(syntax::closer_of(token.kind));
       text += closer.empty() ? ")\"" : closer == "}" && from == 0 ? "\n}" : closer;
     }
+  }
   return text;
 }
 
@@ -104,15 +106,17 @@ std::optional<std::string> repair(const std::string& text, const Surroundings& a
   const auto head = text.substr(0, at.begin).append(placeholder);
   syntax::ParseCache cache;
   for (const auto& rest : {text.substr(at.end), closers(at, line_begin) + text.substr(line_end),
-                           closers(at, 0) + text.substr(next_declaration(text, at.end))})
+                           closers(at, 0) + text.substr(next_declaration(text, at.end))}) {
     for (const auto* tail : {"", " = none", " {}", ")\"", ": none", " then none else none", " else none"}) {
       SourceMap sources;
       DiagnosticSink ignored;
       const auto file = sources.add("", head + tail + rest);
       if (syntax::dump(syntax::parse(sources, file, ignored, {}, cache)).find(placeholder) !=
-          std::string::npos)
+          std::string::npos) {
         return sources[file].text;
+      }
     }
+  }
   return std::nullopt;
 }
 
@@ -121,8 +125,9 @@ std::string assignments(const std::vector<std::string>& keys, std::string_view i
   std::size_t width = 0;
   for (const auto& key : keys) width = std::max(width, key.size());
   std::vector<std::string> lines;
-  for (const auto& key : keys)
+  for (const auto& key : keys) {
     lines.push_back(fmt::format("{}{:<{}} = ${}", indent, key, width, first_stop++));
+  }
   return join(lines, "\n");
 }
 
@@ -148,10 +153,12 @@ void add_kinds(bool with_body, Proposals& proposals) {
     if (!type.is_kind) continue;
     const auto label = type.shape == schema::BlockType::test ? " \"${1:description}\"" : " ${1:name}";
     const auto body = label + body_with(required_keys(type.shape, {}), 2);
-    for (const auto name : {type.name, type.shape == schema::BlockType::slaves ? schema::slaves_alias : ""})
-      if (!name.empty())
+    for (const auto name : {type.name, type.shape == schema::BlockType::slaves ? schema::slaves_alias : ""}) {
+      if (!name.empty()) {
         proposals.push_back({{std::string(name), Kind::block, "block", std::string(type.doc)},
                              with_body ? std::string(name) + body : ""});
+      }
+    }
   }
 }
 
@@ -173,19 +180,22 @@ class Proposer {
     auto words = type->words;
     if (type->scalar == schema::Scalar::restart) words = {"always", "unless-stopped", "on-failure", "no"};
     if (type->scalar == schema::Scalar::client_network) words = {"cluster"};
-    if (with_hosts && (type->scalar == schema::Scalar::hosts || type->scalar == schema::Scalar::host))
+    if (with_hosts && (type->scalar == schema::Scalar::hosts || type->scalar == schema::Scalar::host)) {
       for (const auto& host : index_.compilation().lowered.project_model().hosts) words.push_back(host.name);
+    }
     for (const auto& word : words) add({fmt::format("\"{}\"", word), Kind::choice});
   }
 
   void add_all() {
-    if (const auto* site = index_.site_at(point_); site != nullptr && !context_.key.known())
+    if (const auto* site = index_.site_at(point_); site != nullptr && !context_.key.known()) {
       return add_values(*site);
+    }
     if (context_.key.known()) return add_keys();
     for (const auto* module : index_.modules()) {
       for (const auto& block : module->block_decls) {
-        if (block.from != nullptr && touches(block.from->span, point_))
+        if (block.from != nullptr && touches(block.from->span, point_)) {
           return add_components(*module, &block, block.from->span);
+        }
         if (add_types(block.names, *module)) return;
       }
       if (add_types(module->names, *module)) return;
@@ -199,20 +209,26 @@ class Proposer {
   }
 
   void add_values(const Site& site) {
-    if (const auto* access = std::get_if<ast::Access>(&site.expr->node))
-      for (std::size_t step = 0; step < access->steps.size(); ++step)
+    if (const auto* access = std::get_if<ast::Access>(&site.expr->node)) {
+      for (std::size_t step = 0; step < access->steps.size(); ++step) {
         if (const auto* name = std::get_if<ast::Name>(&access->steps[step].value);
             name != nullptr && touches(name->span, point_)) {
-          for (auto& member : index_.members(site, step))
-            if (!member.name.starts_with('_') && member.kind != Kind::component && is_identifier(member.name))
+          for (auto& member : index_.members(site, step)) {
+            if (!member.name.starts_with('_') && member.kind != Kind::component &&
+                is_identifier(member.name)) {
               add(std::move(member));
+            }
+          }
           return;
         }
+      }
+    }
     add_choices(false);
     const auto* type = context_.type ? &*context_.type : nullptr;
     if (type != nullptr && type->form == schema::Type::Form::scalar &&
-        type->scalar == schema::Scalar::boolean)
+        type->scalar == schema::Scalar::boolean) {
       add_keywords({"true", "false"}, completion_.proposals);
+    }
     std::vector<std::string> names;
     sema::collect_names(site.scope.wanting(type), names);
     for (const auto& name : names) {
@@ -234,8 +250,9 @@ class Proposer {
 
   void add_required(std::vector<std::string> keys) {
     std::erase_if(keys, [&](const std::string& key) { return context_.siblings.contains(key); });
-    if (!keys.empty() && ends_line_)
+    if (!keys.empty() && ends_line_) {
       add({"required fields", Kind::snippet, join(keys, ", ")}, assignments(keys, "", 1));
+    }
   }
 
   void add_fields(schema::BlockType owner) {
@@ -255,18 +272,22 @@ class Proposer {
     }
     const auto& block = *context_.block;
     const bool is_environment = block.role == sema::BlockDecl::Role::environment;
-    if (block.role == sema::BlockDecl::Role::declaration)
+    if (block.role == sema::BlockDecl::Role::declaration) {
       add_required(required_keys(block.kind, sema::lower_layers(block)));
-    for (const auto& param : params_of(index_, block))
+    }
+    for (const auto& param : params_of(index_, block)) {
       if (!context_.siblings.contains(param.name)) add(param, param.name + " = $0");
+    }
     if (!is_environment) add_fields(block.kind);
     add_keywords({"let", "output", "require", "allow", "change", "remove"}, completion_.proposals);
     if (block.is_component()) add_keywords({"param"}, completion_.proposals);
     Proposals kinds;
     add_kinds(ends_line_, kinds);
-    for (auto& kind : kinds)
-      if (is_environment || !schema::find_field(block.kind, kind.symbol.name))
+    for (auto& kind : kinds) {
+      if (is_environment || !schema::find_field(block.kind, kind.symbol.name)) {
         completion_.proposals.push_back(std::move(kind));
+      }
+    }
   }
 
   /// Proposes qualified names for the whole of `path`: for the `from` of `block`, or for a type if that is
@@ -275,10 +296,12 @@ class Proposer {
     completion_.begin = path.begin;
     const auto add_module = [&](const sema::Module& module, const std::string& prefix) {
       for (const auto& [name, entry] : module.names) {
-        if (entry.kind != sema::NameEntry::Kind::component || (!prefix.empty() && name.starts_with('_')))
+        if (entry.kind != sema::NameEntry::Kind::component || (!prefix.empty() && name.starts_with('_'))) {
           continue;
-        if (block != nullptr && (entry.block_decl->kind != block->kind || entry.block_decl == block))
+        }
+        if (block != nullptr && (entry.block_decl->kind != block->kind || entry.block_decl == block)) {
           continue;
+        }
         auto symbol = index_.declared_at(entry.span);
         symbol.name.insert(0, prefix);
         auto layers = sema::lower_layers(*entry.block_decl);
@@ -287,8 +310,9 @@ class Proposer {
       }
     };
     add_module(from, "");
-    for (const auto& [alias, entry] : from.names)
+    for (const auto& [alias, entry] : from.names) {
       if (entry.package != nullptr) add_module(*entry.package, alias + ".");
+    }
     for (const auto& [name, module] : index_.symbols().standard) add_module(*module, module->prefix());
   }
 
@@ -317,8 +341,9 @@ class Proposer {
     };
     if (std::ranges::none_of(block.body->items, is_target)) return;
     const auto add_names = [&](const sema::Names& names) {
-      for (const auto& [name, entry] : names)
+      for (const auto& [name, entry] : names) {
         if (entry.kind == sema::NameEntry::Kind::declaration) add(index_.declared_at(entry.span));
+      }
     };
     if (block.role == sema::BlockDecl::Role::environment) add_names(block.module->names);
     for (const auto* layer : sema::lower_layers(block)) add_names(layer->names);
@@ -356,10 +381,11 @@ Completion complete(const std::string& path, const std::string& text, std::uint3
     const Index index(compilation);
     // The point is inside the placeholder, so that it touches no neighboring token.
     Proposer proposer(index, {*file, at.begin + 1, at.begin + 1}, ends_line, completion);
-    if (at.is_in_string)
+    if (at.is_in_string) {
       proposer.add_choices(/*with_hosts=*/true);
-    else
+    } else {
       proposer.add_all();
+    }
   }
   std::set<std::string> seen;
   std::erase_if(proposals, [&](const Proposal& one) {

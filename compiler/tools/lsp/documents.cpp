@@ -20,15 +20,17 @@ void Documents::close(const std::string& path) {
 
 std::string& Documents::text_of(const std::string& path) {
   const auto found = workspace_.documents.find(path);
-  if (found == workspace_.documents.end())
+  if (found == workspace_.documents.end()) {
     throw RequestError{invalid_params, "the document is not an open file"};
+  }
   return found->second;
 }
 
 Document Documents::select(const std::string& path) {
   const auto& text = text_of(path);
-  if (is_copy(path))
+  if (is_copy(path)) {
     return {last_entry_, std::string(standard_prefix) + relative_to(copies_->path() + "/std", path), text};
+  }
   if (!entries_.contains(path)) entries_[path] = workspace_.find_entry(path);
   last_entry_ = entries_[path];
   return {last_entry_, relative_to(parent_path(last_entry_) + "/", path), text};
@@ -49,8 +51,9 @@ std::string Documents::uri_of_copy(const std::string& name, std::string_view byt
   const auto path = join_path(copies_->path(), name);
   if (const auto known = platform::read_file(path); !known || *known != bytes) {
     (void)platform::make_directories(parent_path(path));
-    if (const auto status = platform::replace_cache_file(path, bytes); !status)
+    if (const auto status = platform::replace_cache_file(path, bytes); !status) {
       throw RequestError{request_failed, status.failure().message};
+    }
     std::filesystem::permissions(path, std::filesystem::perms::owner_read);
   }
   return uri_of(path);

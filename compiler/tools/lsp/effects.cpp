@@ -28,9 +28,11 @@ struct Plan {
 
   Steps steps() const {
     Steps result;
-    for (const auto& cluster : clusters)
-      for (const auto& step : cluster.steps)
+    for (const auto& cluster : clusters) {
+      for (const auto& step : cluster.steps) {
         if (step.action != diff::Action::keep) result.push_back(&step);
+      }
+    }
     return result;
   }
 };
@@ -57,8 +59,9 @@ std::string summarize(const Steps& steps) {
 
 std::vector<Span> top_level_items(const pipeline::Compilation& compilation) {
   std::vector<Span> spans;
-  for (const auto& file : compilation.program.files)
+  for (const auto& file : compilation.program.files) {
     for (const auto& item : file.items) spans.push_back(item.span);
+  }
   return spans;
 }
 
@@ -69,12 +72,14 @@ bool mentions(std::string_view text, const SourceMap& sources, Span item) {
   for (auto at = text.find(prefix); at != text.npos; at = text.find(prefix, at + 1)) {
     auto rest = text.substr(at + prefix.size());
     std::uint32_t line = 0;
-    for (; !rest.empty() && is_digit(rest.front()); rest.remove_prefix(1))
+    for (; !rest.empty() && is_digit(rest.front()); rest.remove_prefix(1)) {
       line = line * 10 + (rest.front() - '0');
+    }
     if ((at == 0 || text[at - 1] == ' ' || text[at - 1] == '(') &&
         !rest.starts_with(diff::old_revision_suffix) && sources.start(item).line <= line &&
-        line <= sources.end(item).line)
+        line <= sources.end(item).line) {
       return true;
+    }
   }
   return false;
 }
@@ -88,14 +93,16 @@ std::string causes_of(const diff::Step& step) {
 
 /// Returns the top-level declaration that a step concerns, or else the cluster.
 Span declaration_of(const diff::Step& step, const model::Model& model) {
-  for (const auto& declaration : model.declarations)
+  for (const auto& declaration : model.declarations) {
     if (declaration.name == step.name && !declaration.library &&
         std::ranges::count(step.kind->declared_by, declaration.kind) > 0) {
       const auto* outermost = &declaration;
-      while (outermost->owner.valid() && model[outermost->owner].kind != schema::BlockType::cluster)
+      while (outermost->owner.valid() && model[outermost->owner].kind != schema::BlockType::cluster) {
         outermost = &model[outermost->owner];
+      }
       return outermost->span;
     }
+  }
   return model[model.cluster].span;
 }
 
@@ -143,9 +150,10 @@ std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after
     std::vector<Span> targets;
     std::ranges::copy_if(changed, std::back_inserter(targets),
                          [&](Span item) { return mentions(causes, now.sources, item); });
-    if (targets.empty())
+    if (targets.empty()) {
       std::ranges::copy_if(items, std::back_inserter(targets),
                            [&](Span item) { return is_inside(declared, item); });
+    }
     for (const auto item : targets) effects[item].push_back(step);
   }
   std::vector<Lens> result;
@@ -153,28 +161,35 @@ std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after
     result.push_back({location_of(now.sources, {item.file, item.begin, item.begin}), std::move(title)});
   };
   for (const auto& [item, steps] : effects) add(item, summarize(steps));
-  for (const auto item : changed)
-    if (!effects.contains(item))
+  for (const auto item : changed) {
+    if (!effects.contains(item)) {
       add(item, effects.empty() ? "changes nothing on the hosts" : "changed; `herdc plan` shows the effects");
-  for (const auto& finding : plan.findings)
-    for (const auto item : items)
-      if (is_inside(finding.span, item))
+    }
+  }
+  for (const auto& finding : plan.findings) {
+    for (const auto item : items) {
+      if (is_inside(finding.span, item)) {
         add(item, fmt::format("{}: {}", code_text(finding.code), finding.message));
+      }
+    }
+  }
   return result;
 }
 
 std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& analysis) {
   std::vector<Lens> result;
-  if (std::ranges::any_of(analysis.check.runs, [](const auto& run) { return run->sink.has_errors(); }))
+  if (std::ranges::any_of(analysis.check.runs, [](const auto& run) { return run->sink.has_errors(); })) {
     return result;
+  }
   for (const auto& settings : analysis.environments()) {
     const auto now = tools::trace(analysis.project, settings);
     const auto* committed =
         now.run->sink.has_errors() ? nullptr : workspace.baseline(analysis, settings, now);
     if (committed == nullptr) continue;
     const auto& environment = settings.choices.environment;
-    for (const auto& [location, title] : lenses(*committed, now))
+    for (const auto& [location, title] : lenses(*committed, now)) {
       result.push_back({location, environment.empty() ? title : environment + ": " + title});
+    }
   }
   return result;
 }
@@ -182,9 +197,11 @@ std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& anal
 std::string summarize_plan(const tools::Traced& before, const tools::Traced& after) {
   const Plan plan(before, after);
   auto text = summarize(plan.steps());
-  for (const auto* findings : {&plan.findings, &plan.old_findings})
-    for (const auto& finding : *findings)
+  for (const auto* findings : {&plan.findings, &plan.old_findings}) {
+    for (const auto& finding : *findings) {
       text += fmt::format("{}{} ({})", text.empty() ? "" : "; ", finding.message, code_text(finding.code));
+    }
+  }
   return text;
 }
 

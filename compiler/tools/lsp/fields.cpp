@@ -72,15 +72,18 @@ class FieldWalker {
     if (const auto* map = std::get_if<ast::Map>(&expr.node)) {
       context_.siblings.clear();
       for (const auto& one : map->entries) context_.siblings.insert(key_text(one.key));
-      for (const auto& one : map->entries)
+      for (const auto& one : map->entries) {
         if (touches(cover(one.key.span, one.value.span), point_)) return entry(one.key, one.value);
+      }
     } else if (const auto* list = std::get_if<ast::List>(&expr.node)) {
       if (type && type->form == Form::list) type = schema::Type(type->element.front());
-      for (const auto& item : list->items)
+      for (const auto& item : list->items) {
         if (touches(item.span, point_)) return value(item);
+      }
     } else if (const auto* choice = std::get_if<ast::If>(&expr.node)) {
-      for (const auto* branch : {&*choice->then, &*choice->otherwise})
+      for (const auto* branch : {&*choice->then, &*choice->otherwise}) {
         if (touches(branch->span, point_)) return value(*branch);
+      }
     } else if (std::holds_alternative<ast::NameRef>(expr.node)) {
       return;  // a name, such as the placeholder of a completion, has the expected type
     }
@@ -105,11 +108,12 @@ class FieldWalker {
     const auto& block = *context_.block;
     if (block.role != sema::BlockDecl::Role::environment) enter_field(block.kind, key);
     DiagnosticSink ignored;
-    for (const auto& [names, module] : param_scopes(block))
+    for (const auto& [names, module] : param_scopes(block)) {
       if (const auto found = names->find(key); found != names->end() && found->second.param != nullptr) {
         context_.symbol = index_.declared_at(found->second.span);
         context_.type = sema::type_of(found->second.param->type, index_.symbols(), *module, ignored);
       }
+    }
   }
 
   void enter_field(schema::BlockType owner, const std::string& key) {
@@ -132,23 +136,28 @@ FieldContext field_context(const Index& index, Span point) {
 
 std::vector<Symbol> params_of(const Index& index, const sema::BlockDecl& block) {
   std::vector<Symbol> params;
-  for (const auto& [names, module] : param_scopes(block))
-    for (const auto& [name, entry] : *names)
+  for (const auto& [names, module] : param_scopes(block)) {
+    for (const auto& [name, entry] : *names) {
       if (entry.param != nullptr) params.push_back(index.declared_at(entry.span));
+    }
+  }
   return params;
 }
 
 std::vector<std::string> required_keys(schema::BlockType kind,
                                        const std::vector<const sema::BlockDecl*>& layers) {
   std::vector<std::string> keys;
-  for (const auto field : schema::info(kind).fields)
+  for (const auto field : schema::info(kind).fields) {
     if (schema::info(field).is(schema::required)) keys.emplace_back(schema::info(field).name);
+  }
   for (const auto* layer : layers) {
     const auto written = keys_of(*layer->body);
     std::erase_if(keys, [&](const std::string& key) { return written.contains(key); });
-    for (const auto& item : layer->body->items)
-      if (const auto* param = std::get_if<ast::Param>(&item.node); param != nullptr && !param->fallback)
+    for (const auto& item : layer->body->items) {
+      if (const auto* param = std::get_if<ast::Param>(&item.node); param != nullptr && !param->fallback) {
         keys.push_back(param->name.text);
+      }
+    }
   }
   return keys;
 }

@@ -24,9 +24,11 @@ using sema::NameEntry;
 
 std::vector<const ast::Binding*> outputs_of(const BlockDecl& block) {
   std::vector<const ast::Binding*> outputs;
-  for (const auto& item : block.body->items)
-    if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
+  for (const auto& item : block.body->items) {
+    if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output) {
       outputs.push_back(binding);
+    }
+  }
   return outputs;
 }
 
@@ -45,8 +47,9 @@ class Sampler {
  public:
   Sampler(sema::Evaluator& ev, const Site& site, std::size_t steps) : ev_(ev), site_(site), steps_(steps) {
     // A loop with two variables is in the list twice.
-    for (const auto* local = site.scope.locals; local != nullptr; local = local->outer)
+    for (const auto* local = site.scope.locals; local != nullptr; local = local->outer) {
       if (local->name == &local->loop->first) loops_.insert(loops_.begin(), local->loop);
+    }
   }
 
   void add_instance(DeclId id) {
@@ -111,8 +114,9 @@ Symbol symbol_of(const schema::Field& field) {
 
 Index::Index(const pipeline::Compilation& compilation) : compilation_(compilation) {
   add_module(*symbols().project);
-  for (const auto* libraries : {&symbols().packages, &symbols().standard})
+  for (const auto* libraries : {&symbols().packages, &symbols().standard}) {
     for (const auto& [name, module] : *libraries) add_module(*module);
+  }
   DiagnosticSink ignored;
   sema::resolve(symbols(), ignored, [&](const ast::Expr& expr, const sema::Scope& scope) {
     sites_.push_back({&expr, {scope.module, scope.block_decl, keep(scope.locals)}});
@@ -130,10 +134,13 @@ void Index::add_module(const sema::Module& module) {
     add_loop(sema::loop_of(block));
     for (const auto* output : outputs_of(block)) {
       auto& declared = declared_[output->name.span] = {output->name.text};
-      for (const auto* layer : sema::lower_layers(block))
-        for (const auto* lower : outputs_of(*layer))
-          if (lower->name.text == output->name.text && !declared.overrides.known())
+      for (const auto* layer : sema::lower_layers(block)) {
+        for (const auto* lower : outputs_of(*layer)) {
+          if (lower->name.text == output->name.text && !declared.overrides.known()) {
             declared.overrides = lower->name.span;
+          }
+        }
+      }
     }
   }
 }
@@ -154,10 +161,12 @@ const sema::Locals* Index::keep(const sema::Locals* locals) {
 
 const Site* Index::site_at(Span point) const {
   const Site* found = nullptr;
-  for (const auto& site : sites_)
+  for (const auto& site : sites_) {
     if (touches(site.expr->span, point) &&
-        (found == nullptr || is_inside(site.expr->span, found->expr->span)))
+        (found == nullptr || is_inside(site.expr->span, found->expr->span))) {
       found = &site;
+    }
+  }
   return found;
 }
 
@@ -168,19 +177,24 @@ const Site* Index::site_of(const ast::Expr& expr) const {
 
 const BlockDecl* Index::block_at(Span point) const {
   const BlockDecl* found = nullptr;
-  for (const auto* module : modules_)
-    for (const auto& block : module->block_decls)
+  for (const auto* module : modules_) {
+    for (const auto& block : module->block_decls) {
       if (const auto body = block.body->span; touches(body, point) && point.begin > body.begin &&
-                                              (found == nullptr || is_inside(body, found->body->span)))
+                                              (found == nullptr || is_inside(body, found->body->span))) {
         found = &block;
+      }
+    }
+  }
   return found;
 }
 
 std::vector<DeclId> Index::instances_of(const BlockDecl* block) const {
   std::vector<DeclId> ids;
   const auto& instances = evaluator().instances();
-  for (DeclId id{0}; block != nullptr && id.index < instances.size() && ids.size() < max_samples; ++id.index)
+  for (DeclId id{0}; block != nullptr && id.index < instances.size() && ids.size() < max_samples;
+       ++id.index) {
     if (std::ranges::count(instances[id].layers, block, &sema::Layer::decl) > 0) ids.push_back(id);
+  }
   if (!ids.empty()) return ids;
   const bool is_test = block != nullptr && block->kind == schema::BlockType::test && instances.size() > 0;
   return {is_test ? sema::instantiate_test(evaluator(), *block) : DeclId{}};
@@ -237,12 +251,14 @@ void Index::add_members(const model::Value& object, std::vector<Symbol>& found) 
     for (const auto& layer : ev.instance(*id).layers) layers.push_back(layer.decl);
     add_members(ev.instance(*id).kind(), layers, found);
   } else if (const auto* map = object.get<model::Map>()) {
-    for (const auto& [key, value] : *map)
+    for (const auto& [key, value] : *map) {
       found.push_back(
           {key, Symbol::Kind::choice, sema::format_value(ev, value), "", value.key.without_provenance()});
+    }
   } else if (const auto* record = object.get<model::Record>()) {
-    for (const auto field : schema::info(record->shape).fields)
+    for (const auto field : schema::info(record->shape).fields) {
       found.push_back(symbol_of(schema::info(field)));
+    }
     if (record->shape == schema::BlockType::port) add_computed({"endpoint", "endpoints"}, found);
   } else if (object.get<model::HostId>() != nullptr) {
     add_computed(sema::host_attributes(), found);
@@ -256,15 +272,19 @@ std::optional<std::vector<Symbol>> Index::library_members(const Site& site, std:
   std::vector<Symbol> found;
   const sema::Module* library = nullptr;
   if (const auto alias = site.scope.module->names.find(root);
-      step == 0 && alias != site.scope.module->names.end())
+      step == 0 && alias != site.scope.module->names.end()) {
     library = alias->second.package;
-  if (root == "std" && step == 1)
+  }
+  if (root == "std" && step == 1) {
     if (const auto* name = std::get_if<ast::Name>(&access.steps[0].value);
-        name != nullptr && symbols().standard.contains(name->text))
+        name != nullptr && symbols().standard.contains(name->text)) {
       library = symbols().standard.at(name->text).get();
+    }
+  }
   if (library != nullptr) {
-    for (const auto& [name, entry] : library->names)
+    for (const auto& [name, entry] : library->names) {
       if (entry.package == nullptr) found.push_back(declared_at(entry.span));
+    }
   } else if (root == "std" && step == 0) {
     for (const auto& [name, files] : compilation_.program.standard) {
       const auto& text = sources()[files.front().id].text;
@@ -289,12 +309,14 @@ void Index::add_declared_members(const Site& site, std::vector<Symbol>& found) c
   const auto* entry = declared == declared_.end() ? nullptr : declared->second.entry;
   const auto* block = root == "self" ? site.scope.block_decl : nullptr;
   if (entry != nullptr && entry->kind == NameEntry::Kind::declaration &&
-      sema::loop_of(*entry->block_decl) == nullptr)
+      sema::loop_of(*entry->block_decl) == nullptr) {
     block = entry->block_decl;
+  }
   if (entry != nullptr && entry->param != nullptr && entry->param->type.name) {
     const auto& type = *entry->param->type.name;
-    if (const auto kind = schema::find_kind(type.first.text); kind && type.steps.empty())
+    if (const auto kind = schema::find_kind(type.first.text); kind && type.steps.empty()) {
       return add_members(*kind, {}, found);
+    }
     DiagnosticSink ignored;
     block = sema::find_component(symbols(), *declared->second.module, type, ignored);
   }
@@ -313,11 +335,15 @@ std::vector<Symbol> Index::members(const Site& site, std::size_t step) const {
           objects.empty() && step > 0 ? std::get_if<ast::Name>(&access.steps[step - 1].value) : nullptr) {
     auto& ev = evaluator();
     const auto mark = ev.sink().mark();
-    for (const auto& owner : values(site, step - 1))
-      if (const auto* id = owner.value.get<DeclId>())
-        if (const auto field = schema::find_field(ev.instance(*id).kind(), name->text))
-          if (const auto value = sema::evaluate_field_on_all_hosts(ev, *id, *field))
+    for (const auto& owner : values(site, step - 1)) {
+      if (const auto* id = owner.value.get<DeclId>()) {
+        if (const auto field = schema::find_field(ev.instance(*id).kind(), name->text)) {
+          if (const auto value = sema::evaluate_field_on_all_hosts(ev, *id, *field)) {
             objects.push_back({"", *value});
+          }
+        }
+      }
+    }
     ev.sink().take_since(mark);
   }
   std::vector<Symbol> found;

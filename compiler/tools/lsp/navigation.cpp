@@ -22,15 +22,18 @@ struct Target {
 
 Target find_target(Analysis& analysis, const std::string& path, std::uint32_t offset) {
   Target target;
-  for (const auto& index : analysis.indexes())
-    if (const auto file = index.sources().find(path))
+  for (const auto& index : analysis.indexes()) {
+    if (const auto file = index.sources().find(path)) {
       for (const auto& [span, symbol] :
            index.occurrences([&](Span one) { return touches(one, {*file, offset, offset}); })) {
         target = {symbol.name, symbol.kind, location_of(index.sources(), span).range,
                   std::move(target.declarations)};
-        if (symbol.declared.known())
+        if (symbol.declared.known()) {
           target.declarations.insert(location_of(index.sources(), symbol.declared));
+        }
       }
+    }
+  }
   return target;
 }
 
@@ -46,8 +49,9 @@ Result<Buffers> replaced(const Analysis& analysis, const std::set<Location>& loc
   Buffers files;
   // From the end, so that each edit leaves the remaining ranges valid.
   for (const auto& [path, range] : locations | std::views::reverse) {
-    if (is_in_library(analysis, path))
+    if (is_in_library(analysis, path)) {
       return Failure{fmt::format("{} reads this name, and cannot be changed", path)};
+    }
     if (!files.contains(path)) {
       auto text = analysis.project.files->read(path, sema::max_input_bytes);
       if (!text) return text.failure();
@@ -62,18 +66,21 @@ Result<Buffers> replaced(const Analysis& analysis, const std::set<Location>& loc
 
 std::multiset<int> error_codes(const tools::ProjectCheck& check) {
   std::multiset<int> codes;
-  for (const auto& found : check.found)
+  for (const auto& found : check.found) {
     if (is_error(found.diagnostic.code.severity)) codes.insert(found.diagnostic.code.number);
+  }
   return codes;
 }
 
 /// Fails with the first error of `after` that `before` does not have.
 Status check_no_new_error(const tools::ProjectCheck& before, const tools::ProjectCheck& after) {
   const auto known = error_codes(before), all = error_codes(after);
-  for (const auto& [error, run] : after.found)
-    if (all.count(error.code.number) > known.count(error.code.number))
+  for (const auto& [error, run] : after.found) {
+    if (all.count(error.code.number) > known.count(error.code.number)) {
       return Failure{fmt::format("the rename would cause an error at {}: {}",
                                  run->compilation.sources.place(error.span), error.message)};
+    }
+  }
   return success();
 }
 
@@ -85,15 +92,18 @@ Status check_other_projects(Workspace& workspace, const tools::Project& project,
   for (const auto& entry : entries) {
     const auto& other = workspace.analyze(entry);
     Buffers shared;
-    for (const auto& [path, text] : files)
+    for (const auto& [path, text] : files) {
       if (auto name = relative_to(other.project.root, project.root + "/" + path);
-          other.check.runs.front()->compilation.sources.find(name))
+          other.check.runs.front()->compilation.sources.find(name)) {
         shared[name] = text;
+      }
+    }
     if (shared.empty() || !declares_cluster(other)) continue;
     const auto renamed = workspace.open(entry, shared);
     if (const auto status = check_no_new_error(other.check, tools::check_project(renamed, other.settings));
-        !status)
+        !status) {
       return Failure{fmt::format("in the project {}, {}", entry, status.failure().message)};
+    }
   }
   return success();
 }
@@ -112,8 +122,9 @@ std::string deployment_warning(const Analysis& analysis, const tools::Project& r
           "Renaming `{}` may replace containers or move data. Fix the errors and run `herdc plan`.",
           target.name);
     }
-    if (const auto summary = summarize_plan(before, after); !summary.empty())
+    if (const auto summary = summarize_plan(before, after); !summary.empty()) {
       effects.push_back(environment.empty() ? summary : fmt::format("in {}, {}", environment, summary));
+    }
   }
   if (effects.empty()) return "";
   return fmt::format("Renaming `{}` changes the deployment: {}. `herdc plan` shows the details.", target.name,
@@ -132,18 +143,23 @@ void add_headings(const std::vector<ast::Item>& items, const SourceMap& sources,
                           {}});
       if (body != nullptr) add_headings(body->items, sources, headings.back().children);
     };
-    if (const auto* block = std::get_if<ast::Block>(&item.node); block != nullptr && block->label)
+    if (const auto* block = std::get_if<ast::Block>(&item.node); block != nullptr && block->label) {
       add(block->label->span, block->kind.text, Symbol::Kind::block, &block->body);
-    if (const auto* component = std::get_if<ast::Component>(&item.node))
+    }
+    if (const auto* component = std::get_if<ast::Component>(&item.node)) {
       add(component->name.span, component->kind.text + " component", Symbol::Kind::component,
           &component->body);
-    if (const auto* change = std::get_if<ast::Change>(&item.node))
+    }
+    if (const auto* change = std::get_if<ast::Change>(&item.node)) {
       add(change->every ? change->every->span : change->target->span,
           change->every ? "change every" : "change", Symbol::Kind::block, &change->body);
-    if (const auto* param = std::get_if<ast::Param>(&item.node))
+    }
+    if (const auto* param = std::get_if<ast::Param>(&item.node)) {
       add(param->name.span, "param", Symbol::Kind::param);
-    if (const auto* binding = std::get_if<ast::Binding>(&item.node))
+    }
+    if (const auto* binding = std::get_if<ast::Binding>(&item.node)) {
       add(binding->name.span, binding->output ? "output" : "let", Symbol::Kind::value);
+    }
   }
 }
 
@@ -152,14 +168,18 @@ void add_headings(const std::vector<ast::Item>& items, const SourceMap& sources,
 std::set<Location> definitions(Analysis& analysis, const std::string& path, std::uint32_t offset) {
   const auto& compilation = analysis.check.runs.front()->compilation;
   const auto id = compilation.sources.find(path);
-  for (const auto& file : compilation.program.files)
-    for (const auto& item : file.items)
+  for (const auto& file : compilation.program.files) {
+    for (const auto& item : file.items) {
       if (const auto* use = std::get_if<ast::Use>(&item.node);
           use != nullptr && file.id == id && touches(use->path_span, {*id, offset, offset}) &&
-          use->path.constant() != nullptr)
+          use->path.constant() != nullptr) {
         if (const auto used = sema::resolve_relative_path(path, *use->path.constant());
-            used && compilation.sources.find(*used))
+            used && compilation.sources.find(*used)) {
           return {{*used, {}}};
+        }
+      }
+    }
+  }
   return find_target(analysis, path, offset).declarations;
 }
 
@@ -170,18 +190,21 @@ std::set<Location> references(Analysis& analysis, const std::string& path, std::
   for (const auto& index : analysis.indexes()) {
     const auto& sources = index.sources();
     for (const auto& [span, symbol] :
-         index.occurrences([&](Span one) { return sources.text(one) == target.name; }))
-      if (symbol.declared.known())
+         index.occurrences([&](Span one) { return sources.text(one) == target.name; })) {
+      if (symbol.declared.known()) {
         candidates[location_of(sources, span)].insert(location_of(sources, symbol.declared));
+      }
+    }
   }
   // One use can refer to several declarations, such as one in each environment. Those then belong together.
   for (bool has_grown = !found.empty(); has_grown;) {
     const auto before = found.size();
-    for (const auto& [use, declarations] : candidates)
+    for (const auto& [use, declarations] : candidates) {
       if (std::ranges::any_of(declarations, [&](const Location& one) { return found.contains(one); })) {
         found.insert(use);
         found.insert(declarations.begin(), declarations.end());
       }
+    }
     has_grown = found.size() != before;
   }
   return found;
@@ -189,34 +212,42 @@ std::set<Location> references(Analysis& analysis, const std::string& path, std::
 
 Result<Range> find_renamable(Analysis& analysis, const std::string& path, std::uint32_t offset) {
   const auto target = find_target(analysis, path, offset);
-  if (target.declarations.empty() || target.kind == Symbol::Kind::choice)
+  if (target.declarations.empty() || target.kind == Symbol::Kind::choice) {
     return Failure{"there is no declared name here"};
-  for (const auto& declaration : target.declarations)
-    if (is_in_library(analysis, declaration.path))
+  }
+  for (const auto& declaration : target.declarations) {
+    if (is_in_library(analysis, declaration.path)) {
       return Failure{fmt::format("`{}` is declared in a library", target.name)};
-  for (const auto& found : analysis.check.found)
-    if (is_syntax_error(found.diagnostic.code) && is_error(found.diagnostic.code.severity))
+    }
+  }
+  for (const auto& found : analysis.check.found) {
+    if (is_syntax_error(found.diagnostic.code) && is_error(found.diagnostic.code.severity)) {
       return Failure{fmt::format("fix the syntax error at {} first, because it may hide a use of the name",
                                  found.run->compilation.sources.place(found.diagnostic.span))};
+    }
+  }
   return target.range;
 }
 
 Result<Rename> rename(Workspace& workspace, Analysis& analysis, const std::string& path, std::uint32_t offset,
                       const std::string& name) {
   if (const auto range = find_renamable(analysis, path, offset); !range) return range.failure();
-  if (name.empty() ||
-      !std::ranges::all_of(name, [](char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '-'; }))
+  if (name.empty() || !std::ranges::all_of(
+                          name, [](char c) { return is_letter(c) || is_digit(c) || c == '_' || c == '-'; })) {
     return Failure{"a name consists of letters, digits, `-` and `_`"};
+  }
   auto locations = references(analysis, path, offset);
   const auto files = replaced(analysis, locations, name);
   if (!files) return files.failure();
   const auto renamed = workspace.open(join_path(analysis.project.root, analysis.project.entry), *files);
   if (const auto status =
           check_no_new_error(analysis.check, tools::check_project(renamed, analysis.settings));
-      !status)
+      !status) {
     return status.failure();
-  if (const auto status = check_other_projects(workspace, analysis.project, *files); !status)
+  }
+  if (const auto status = check_other_projects(workspace, analysis.project, *files); !status) {
     return status.failure();
+  }
   return Rename{std::move(locations),
                 deployment_warning(analysis, renamed, find_target(analysis, path, offset), name)};
 }

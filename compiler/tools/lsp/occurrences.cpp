@@ -16,15 +16,18 @@ class OccurrenceFinder {
   std::vector<Occurrence> find() && {
     for (const auto& [span, declared] : index_.declared_) {
       add(span, span);
-      if (declared.entry != nullptr && declared.entry->param != nullptr)
+      if (declared.entry != nullptr && declared.entry->param != nullptr) {
         add_type(declared.entry->param->type, *declared.module);
+      }
     }
     for (const auto& site : index_.sites_) add_expression(site);
-    for (const auto* module : index_.modules())
+    for (const auto* module : index_.modules()) {
       for (const auto& block : module->block_decls) add_block(block);
+    }
     const auto& project = *index_.symbols().project;
-    for (const auto& test : project.tests)
+    for (const auto& test : project.tests) {
       for (const auto& param : test.params) add_name(param.name, project);
+    }
     add_dockerfiles();
     return std::move(found_);
   }
@@ -32,19 +35,22 @@ class OccurrenceFinder {
  private:
   void add(Span span, Span declared) {
     if (!span.known() || !wanted_(span)) return;
-    if (auto symbol = index_.declared_at(declared); !symbol.name.empty())
+    if (auto symbol = index_.declared_at(declared); !symbol.name.empty()) {
       found_.push_back({span, std::move(symbol)});
+    }
   }
 
   /// Adds a name that is declared at the top level of `module`.
   void add_name(const ast::Name& name, const sema::Module& module) {
-    if (const auto entry = module.names.find(name.text); entry != module.names.end())
+    if (const auto entry = module.names.find(name.text); entry != module.names.end()) {
       add(name.span, entry->second.span);
+    }
   }
 
   void add_reference(const ast::Expr& expr, const sema::Scope& scope) {
-    if (const auto* name = std::get_if<ast::NameRef>(&expr.node); name != nullptr && wanted_(expr.span))
+    if (const auto* name = std::get_if<ast::NameRef>(&expr.node); name != nullptr && wanted_(expr.span)) {
       add(expr.span, sema::find_visible(name->name, scope).value_or(Span{}));
+    }
   }
 
   void add_expression(const Site& site) {
@@ -57,22 +63,29 @@ class OccurrenceFinder {
     const auto* access = std::get_if<ast::Access>(&site.expr->node);
     if (access == nullptr) return;
     add_reference(*access->object, site.scope);
-    for (std::size_t step = 0; step < access->steps.size(); ++step)
+    for (std::size_t step = 0; step < access->steps.size(); ++step) {
       if (const auto* name = std::get_if<ast::Name>(&access->steps[step].value);
-          name != nullptr && wanted_(name->span))
-        for (auto& member : index_.members(site, step))
+          name != nullptr && wanted_(name->span)) {
+        for (auto& member : index_.members(site, step)) {
           if (member.name == name->text) found_.push_back({name->span, std::move(member)});
+        }
+      }
+    }
   }
 
   /// Adds a string, or each string of a list, that names an environment.
   void add_environments(const ast::Expr& expr) {
-    if (const auto* list = std::get_if<ast::List>(&expr.node))
+    if (const auto* list = std::get_if<ast::List>(&expr.node)) {
       for (const auto& item : list->items) add_environments(item);
+    }
     if (const auto* text = std::get_if<ast::String>(&expr.node);
-        text != nullptr && text->constant() != nullptr)
-      for (const auto* environment : index_.symbols().project->environments)
-        if (environment->name.text == *text->constant())
+        text != nullptr && text->constant() != nullptr) {
+      for (const auto* environment : index_.symbols().project->environments) {
+        if (environment->name.text == *text->constant()) {
           add({expr.span.file, expr.span.begin + 1, expr.span.end - 1}, environment->name.span);
+        }
+      }
+    }
   }
 
   void add_component(const ast::Path& path, const sema::Module& module) {
@@ -80,21 +93,24 @@ class OccurrenceFinder {
     const auto* last = path.steps.empty() ? &path.first : std::get_if<ast::Name>(&path.steps.back().value);
     if (last == nullptr || !wanted_(last->span)) return;
     DiagnosticSink ignored;
-    if (const auto* component = sema::find_component(index_.symbols(), module, path, ignored))
+    if (const auto* component = sema::find_component(index_.symbols(), module, path, ignored)) {
       add(last->span, component->name.span);
+    }
   }
 
   void add_type(const ast::Type& type, const sema::Module& module) {
-    if (type.name && (!type.name->steps.empty() || !schema::find_type(type.name->first.text)))
+    if (type.name && (!type.name->steps.empty() || !schema::find_type(type.name->first.text))) {
       add_component(*type.name, module);
+    }
     for (const auto& argument : type.arguments) add_type(argument, module);
   }
 
   /// Adds a key that sets or removes a param.
   void add_param(const ast::Name& name, const sema::BlockDecl& block) {
     if (block.role == sema::BlockDecl::Role::environment) return add_name(name, *block.module);
-    if (const auto* param = sema::find_below(block, name.text, sema::NameEntry::Kind::param))
+    if (const auto* param = sema::find_below(block, name.text, sema::NameEntry::Kind::param)) {
       add(name.span, param->span);
+    }
   }
 
   void add_block(const sema::BlockDecl& block) {
@@ -106,13 +122,15 @@ class OccurrenceFinder {
     }
     for (const auto& item : block.body->items) {
       if (const auto* part = std::get_if<ast::Block>(&item.node);
-          part != nullptr && sema::may_be_param(*part, block))
+          part != nullptr && sema::may_be_param(*part, block)) {
         add_param(part->kind, block);
+      }
       const auto* field = std::get_if<ast::Field>(&item.node);
       const auto* key = field == nullptr ? nullptr : std::get_if<ast::Name>(&field->key.value);
       if (key != nullptr) add_param(*key, block);
-      if (key != nullptr && block.kind == schema::BlockType::test && key->text == "environment")
+      if (key != nullptr && block.kind == schema::BlockType::test && key->text == "environment") {
         add_environments(field->value);
+      }
     }
   }
 
@@ -121,14 +139,16 @@ class OccurrenceFinder {
     const auto& model = index_.compilation().lowered.project_model();
     for (const auto& edge : model.edges) {
       if (!edge.span.known() ||
-          std::ranges::count(model.files, edge.span.file, &model::InputFile::source) == 0)
+          std::ranges::count(model.files, edge.span.file, &model::InputFile::source) == 0) {
         continue;
+      }
       const auto declared = model[edge.to].span.without_provenance();
       const auto name = index_.sources().text(declared), written = index_.sources().text(edge.span);
       if (written == name || written.ends_with("." + std::string(name)) ||
-          written.ends_with("=" + std::string(name)))
+          written.ends_with("=" + std::string(name))) {
         add({edge.span.file, edge.span.end - static_cast<std::uint32_t>(name.size()), edge.span.end},
             declared);
+      }
     }
   }
 

@@ -72,11 +72,13 @@ Range range_in(const std::string& text, std::size_t begin, std::size_t end) {
 
 std::string uri_of(std::string_view path) {
   std::string uri(file_scheme);
-  for (const char c : path)
-    if (is_letter(c) || is_digit(c) || std::string_view("-._~/").find(c) != std::string_view::npos)
+  for (const char c : path) {
+    if (is_letter(c) || is_digit(c) || std::string_view("-._~/").find(c) != std::string_view::npos) {
       uri += c;
-    else
+    } else {
       uri += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    }
+  }
   return uri;
 }
 
@@ -120,8 +122,9 @@ std::optional<std::string> MessageReader::next() {
         std::string_view(buffer_).substr(0, begin + length + max_header_bytes).find(end_of_headers, begin);
     if (const auto next = blank == std::string::npos ? blank : buffer_.rfind(length_header, blank);
         next != std::string::npos && next >= begin && next < begin + length &&
-        buffer_.find('"', next) > blank)
+        buffer_.find('"', next) > blank) {
       length = next - begin;
+    }
     if (buffer_.size() < begin + length) return std::nullopt;
     auto message = buffer_.substr(begin, length);
     buffer_.erase(0, begin + length);

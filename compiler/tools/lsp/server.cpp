@@ -131,8 +131,9 @@ class Server {
       error = {internal, thrown.what()};
       workspace_.invalidate();  // an evaluation may have stopped halfway
     }
-    if (id != nullptr)
+    if (id != nullptr) {
       return send({{"id", *id}, {"error", {{"code", error.code}, {"message", error.message}}}});
+    }
     notify(error.code == internal ? "window/showMessage" : "window/logMessage",
            {{"type", error_message}, {"message", error.message}});
   }
@@ -141,8 +142,9 @@ class Server {
   void handle(const Json& message, const std::deque<Json>& queue) {
     static const Json null;
     if (message.is_object() && !message.contains("method") &&
-        (message.contains("result") || message.contains("error")))
+        (message.contains("result") || message.contains("error"))) {
       return;  // a response
+    }
     const bool is_valid = message.is_object() && message.contains("method") && message["method"].is_string();
     // A notification has no ID and gets no response. An invalid message gets one with a null ID.
     const auto* id = message.contains("id") ? &message["id"] : is_valid ? nullptr : &null;
@@ -155,8 +157,9 @@ class Server {
             {"jsonrpc", "2.0"}, {"method", "$/cancelRequest"}, {"params", {{"id", *id}}}};
         if (handler == nullptr) throw RequestError{method_not_found, "unknown method"};
         if (is_shut_down_) throw RequestError{invalid_request, "the server is shut down"};
-        if (std::find(queue.begin(), queue.end(), cancellation) != queue.end())
+        if (std::find(queue.begin(), queue.end(), cancellation) != queue.end()) {
           throw RequestError{request_cancelled, "cancelled"};
+        }
       }
       auto result =
           handler != nullptr ? (this->*handler)(message.contains("params") ? message["params"] : null) : null;
@@ -264,8 +267,9 @@ class Server {
 
   Json locations(const Analysis& analysis, const std::set<Location>& all) {
     auto result = Json::array();
-    for (const auto& [path, range] : all)
+    for (const auto& [path, range] : all) {
       result.push_back({{"uri", documents_.uri_in(analysis, path)}, {"range", range}});
+    }
     return result;
   }
 
@@ -274,8 +278,9 @@ class Server {
   Json describe(const Analysis& analysis, const ShownDiagnostic& shown) {
     const auto& diagnostic = shown.found.diagnostic;
     auto related = Json::array();
-    for (const auto& [location, text] : related_locations(shown))
+    for (const auto& [location, text] : related_locations(shown)) {
       related.push_back({{"location", locations(analysis, {location})[0]}, {"message", text}});
+    }
     const auto code = code_text(diagnostic.code);
     return {{"range", shown.location.range},
             {"severity", shown_severity(diagnostic, analysis)},
@@ -298,8 +303,9 @@ class Server {
     }
     for (const auto& entry : entries) {
       const auto& analysis = workspace_.analyze(entry);
-      for (const auto& shown : shown_diagnostics(analysis))
+      for (const auto& shown : shown_diagnostics(analysis)) {
         by_uri[documents_.uri_in(analysis, shown.location.path)].push_back(describe(analysis, shown));
+      }
     }
     for (auto& [uri, list] : by_uri) {
       if (!list.empty()) published_.insert(uri);
@@ -314,13 +320,15 @@ class Server {
     auto actions = Json::array();
     for (const auto& shown : shown_diagnostics(analysis)) {
       const auto& [path, place] = shown.location;
-      if (path != document.path || place.end.line < range.start.line || range.end.line < place.start.line)
+      if (path != document.path || place.end.line < range.start.line || range.end.line < place.start.line) {
         continue;
+      }
       for (const auto& fix : quick_fixes(shown)) {
         Json changes;
-        for (const auto& [location, text] : fix.edits)
+        for (const auto& [location, text] : fix.edits) {
           changes[documents_.uri_in(analysis, location.path)].push_back(
               {{"range", location.range}, {"newText", text}});
+        }
         actions.push_back({{"title", fix.title},
                            {"kind", "quickfix"},
                            {"isPreferred", fix.is_safe},
@@ -414,9 +422,10 @@ class Server {
         {"changeAnnotations",
          {{"deployment",
            {{"label", "Changes the deployment"}, {"description", warning}, {"needsConfirmation", true}}}}}};
-    for (const auto& [uri, edits] : changes.items())
+    for (const auto& [uri, edits] : changes.items()) {
       result["documentChanges"].push_back(
           {{"textDocument", {{"uri", uri}, {"version", nullptr}}}, {"edits", edits}});
+    }
     return result;
   }
 
@@ -439,9 +448,11 @@ class Server {
     const auto document = document_of(params);
     auto& analysis = workspace_.analyze(document.entry);
     auto found = lsp::references(analysis, document.path, document.offset);
-    if (!params.value(Json::json_pointer("/context/includeDeclaration"), true))
-      for (const auto& declaration : definitions(analysis, document.path, document.offset))
+    if (!params.value(Json::json_pointer("/context/includeDeclaration"), true)) {
+      for (const auto& declaration : definitions(analysis, document.path, document.offset)) {
         found.erase(declaration);
+      }
+    }
     return locations(analysis, found);
   }
 
@@ -455,8 +466,9 @@ class Server {
     auto result = Json::array();
     for (const auto& settings : analysis.environments()) {
       const auto traced = tools::trace(analysis.project, settings);
-      if (traced.run->sink.has_errors())
+      if (traced.run->sink.has_errors()) {
         throw RequestError{request_failed, "nothing is generated while the project has errors"};
+      }
       for (const auto& [name, file, lines] :
            generated_lines(traced, document.path, params.at("position").get<Point>().line)) {
         if (result.size() >= max_locations) break;
@@ -464,8 +476,9 @@ class Server {
         const auto written = analysis.project.files->read(path, file.bytes.size());
         const auto uri = written && *written == file.bytes ? documents_.uri_in(analysis, path)
                                                            : documents_.uri_of_copy(path, file.bytes);
-        for (const auto line : lines)
+        for (const auto line : lines) {
           result.push_back({{"uri", uri}, {"range", Range{{line, 0}, {line, 0}}}});
+        }
       }
     }
     return result;
@@ -475,9 +488,11 @@ class Server {
     const auto document = document_of(params);
     const auto& analysis = workspace_.analyze(document.entry);
     auto result = Json::array();
-    for (const auto& [location, title] : lenses_since_commit(workspace_, analysis))
-      if (location.path == document.path)
+    for (const auto& [location, title] : lenses_since_commit(workspace_, analysis)) {
+      if (location.path == document.path) {
         result.push_back({{"range", location.range}, {"command", {{"title", title}, {"command", ""}}}});
+      }
+    }
     return result;
   }
 

@@ -44,15 +44,17 @@ std::vector<ShownDiagnostic> shown_diagnostics(const Analysis& analysis) {
   for (const auto& found : analysis.check.found) {
     const auto& [diagnostic, run] = found;
     if (!tools::is_selected(diagnostic.code, analysis.settings.selection) ||
-        !(is_project || is_syntax_error(diagnostic.code)) || !quota.admit(diagnostic))
+        !(is_project || is_syntax_error(diagnostic.code)) || !quota.admit(diagnostic)) {
       continue;
+    }
     const auto& sources = run->compilation.sources;
     const auto is_own = [&](Span span) {
       return span.known() && !sources[span.file].path.starts_with(standard_prefix);
     };
     auto span = diagnostic.span;
-    for (const auto& note : diagnostic.notes)
+    for (const auto& note : diagnostic.notes) {
       if (!is_own(span)) span = note.span;
+    }
     result.push_back(is_own(span) ? ShownDiagnostic{found, span, location_of(sources, span)}
                                   : ShownDiagnostic{found, {}, {analysis.project.entry, {}}});
   }
@@ -62,8 +64,9 @@ std::vector<ShownDiagnostic> shown_diagnostics(const Analysis& analysis) {
 std::string full_message(const diagnostics::Diagnostic& diagnostic) {
   auto message = diagnostic.message + (diagnostic.label.empty() ? "" : "\n" + diagnostic.label);
   for (const auto& part : diagnostic.parts) message += fmt::format("\n{} is {}", part.text, part.value);
-  for (const auto& note : diagnostic.notes)
+  for (const auto& note : diagnostic.notes) {
     if (!note.span.known()) message += "\nnote: " + note.text;
+  }
   for (const auto& hint : diagnostic.hints) message += "\nhelp: " + hint;
   return message;
 }
@@ -78,23 +81,27 @@ std::vector<LocatedText> related_locations(const ShownDiagnostic& shown) {
   const auto& [diagnostic, run] = shown.found;
   const auto& sources = run->compilation.sources;
   std::vector<LocatedText> related;
-  if (diagnostic.span.known() && diagnostic.span != shown.span)
+  if (diagnostic.span.known() && diagnostic.span != shown.span) {
     related.push_back({location_of(sources, diagnostic.span), "reported in the standard library"});
-  for (const auto& note : diagnostic.notes)
+  }
+  for (const auto& note : diagnostic.notes) {
     if (note.span.known()) related.push_back({location_of(sources, note.span), note.text});
+  }
   return related;
 }
 
 std::vector<QuickFix> quick_fixes(const ShownDiagnostic& shown) {
   const auto& [diagnostic, run] = shown.found;
   auto fixes = diagnostic.fixes;
-  if (auto suppression = suppression_of(diagnostic, shown.span, run->compilation.program))
+  if (auto suppression = suppression_of(diagnostic, shown.span, run->compilation.program)) {
     fixes.push_back(std::move(*suppression));
+  }
   std::vector<QuickFix> result;
   for (const auto& fix : fixes) {
     QuickFix resolved{fix.title, fix.safe};
-    for (const auto& edit : run->resolve_fix(fix).value_or(std::vector<diagnostics::Edit>{}))
+    for (const auto& edit : run->resolve_fix(fix).value_or(std::vector<diagnostics::Edit>{})) {
       resolved.edits.push_back({location_of(run->compilation.sources, edit.span), edit.text});
+    }
     if (!resolved.edits.empty()) result.push_back(std::move(resolved));
   }
   return result;

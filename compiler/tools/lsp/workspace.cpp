@@ -14,9 +14,11 @@ std::string relative_to(const std::string& root, const std::string& absolute) {
 }
 
 const std::deque<Index>& Analysis::indexes() {
-  if (built_indexes.empty())
-    for (const auto& run : check.runs)
+  if (built_indexes.empty()) {
+    for (const auto& run : check.runs) {
       if (run->compilation.session != nullptr) built_indexes.emplace_back(run->compilation);
+    }
+  }
   return built_indexes;
 }
 
@@ -27,11 +29,14 @@ std::vector<tools::CompileSettings> Analysis::environments() const {
 }
 
 bool declares_cluster(const Analysis& analysis) {
-  for (const auto& file : analysis.check.runs.front()->compilation.program.files)
-    for (const auto& item : file.items)
+  for (const auto& file : analysis.check.runs.front()->compilation.program.files) {
+    for (const auto& item : file.items) {
       if (const auto* block = std::get_if<ast::Block>(&item.node);
-          block != nullptr && block->kind.text == "cluster")
+          block != nullptr && block->kind.text == "cluster") {
         return true;
+      }
+    }
+  }
   return false;
 }
 
@@ -58,10 +63,12 @@ tools::Project Workspace::open(const std::string& entry, const Buffers& edits) c
       std::make_unique<OverlayFileSystem>(disk ? std::move(*disk) : std::make_unique<MemoryFileSystem>());
   files->contents = edits;
   // A document outside the root counts only if it is a file of the same repository.
-  for (const auto& [path, text] : documents)
+  for (const auto& [path, text] : documents) {
     if (const auto relative = relative_to(root, path);
-        levels_up(relative) == 0 || files->status(relative).kind == FileKind::regular)
+        levels_up(relative) == 0 || files->status(relative).kind == FileKind::regular) {
       files->contents.emplace(relative, text);
+    }
+  }
   return {root, base_name(entry), std::move(files)};
 }
 
@@ -87,12 +94,15 @@ std::string Workspace::find_entry(const std::string& path) {
     const auto entry = (directory / tools::default_entry).string();
     std::error_code ignored;
     if (entry == path ||
-        ((documents.contains(entry) || std::filesystem::is_regular_file(entry, ignored)) && imports(entry)))
+        ((documents.contains(entry) || std::filesystem::is_regular_file(entry, ignored)) && imports(entry))) {
       return entry;
+    }
   }
-  for (const auto& [other, text] : documents)
-    if (other != path && other.ends_with(".herd") && imports(other) && declares_cluster(analyze(other)))
+  for (const auto& [other, text] : documents) {
+    if (other != path && other.ends_with(".herd") && imports(other) && declares_cluster(analyze(other))) {
       return other;
+    }
+  }
   return path;
 }
 

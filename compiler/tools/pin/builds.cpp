@@ -37,12 +37,13 @@ class BuildImporter {
         const auto key = image::build_key(image.name, architecture);
         const auto found = built_.find(key);
         if (found != built_.end() && found->second.reference == context.reference &&
-            found->second.context == context.checkout_digest)
+            found->second.context == context.checkout_digest) {
           taken[key] = merged(image.name, context.build_for(architecture), found->second);
-        else if (context.is_recorded(architecture))  // build.sh --outdated skips it
+        } else if (context.is_recorded(architecture)) {  // build.sh --outdated skips it
           taken[key] = context.builds.at(architecture);
-        else
+        } else {
           report_not_built(image, key);
+        }
       }
     }
     return taken;
@@ -58,11 +59,12 @@ class BuildImporter {
   /// image.
   model::Build merged(const std::string& image, const model::Build* known, model::Build built) {
     if (!known || known->context != built.context) return built;
-    if (known->id != built.id)
+    if (known->id != built.id) {
       sink_.report(catalog::built_twice, place_, image, shortened(known->id), shortened(built.id), path_)
           .with_hint(
               "to keep the image in herd.lock, run `herdc build` and then images/build.sh, which pulls it")
           .with_hint(fmt::format("to roll out a new image, run `herdc lock --refresh {}` first", image));
+    }
     if (built.digest.empty()) built.digest = known->digest;
     return built;
   }
@@ -95,8 +97,9 @@ class BuildAuditor {
       const auto& build = builds.at(key);
       const auto before = known.find(key);
       if (before == known.end() || before->second.id != build.id ||
-          before->second.reference != build.reference)
+          before->second.reference != build.reference) {
         audit(expected, build, key);
+      }
     }
   }
 
@@ -135,9 +138,11 @@ class BuildAuditor {
     std::vector<std::string> reasons;
     for (const auto& [name, read] : sources) {
       auto images = read();
-      if (images)
-        for (auto& image : *images)
+      if (images) {
+        for (auto& image : *images) {
           if (tools::has_digest(image, build.id)) return std::move(image);
+        }
+      }
       reasons.push_back(
           fmt::format("{}: {}", name, images ? "it has another image" : images.failure().message));
     }
@@ -166,8 +171,9 @@ class BuildAuditor {
       return;
     }
     image->names = {build.reference};
-    for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations_).diagnostics)
+    for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations_).diagnostics) {
       sink_.add(std::move(diagnostic));
+    }
   }
 
   const tools::Expectations expectations_;
@@ -208,8 +214,9 @@ Status record_builds(const pipeline::Cluster& cluster, const std::string& direct
   }
   auto& builds = lock.builds[cluster.tree.name];
   auto taken = BuildImporter(run.compilation, path, *built, run.sink).take(cluster);
-  if (!run.sink.has_errors())
+  if (!run.sink.has_errors()) {
     BuildAuditor(run, directory, logins, settings, environment).audit_new(cluster, taken, builds);
+  }
   if (!settings.quiet && !run.sink.has_errors()) show(taken, builds, environment);
   builds = std::move(taken);
   return success();
@@ -218,8 +225,9 @@ Status record_builds(const pipeline::Cluster& cluster, const std::string& direct
 Result<std::vector<OutdatedBuild>> outdated_builds(const tools::Project& project,
                                                    pipeline::Cluster& cluster) {
   if (const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
-      !hashed)
+      !hashed) {
     return hashed.failure();
+  }
   return unrecorded_builds(cluster);
 }
 
@@ -228,9 +236,11 @@ std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster) {
   for (const auto id : cluster.graph.build_order) {
     const auto found = cluster.images.contexts.find(id);
     if (found == cluster.images.contexts.end() || cluster.images.missing_pins.contains(id)) continue;
-    for (const auto& architecture : found->second.architectures)
-      if (!found->second.is_recorded(architecture))
+    for (const auto& architecture : found->second.architectures) {
+      if (!found->second.is_recorded(architecture)) {
         builds.push_back({id, architecture, image::build_key(cluster.model[id].name, architecture)});
+      }
+    }
   }
   return builds;
 }

@@ -46,14 +46,16 @@ Result<std::string> fetch_package(const sema::GitPackage& wanted, const std::str
   const platform::TemporaryDirectory clone;
   const auto commit = platform::fetch_tag(wanted.url, wanted.tag, clone.path(), environment);
   if (!commit) return commit;
-  if (!expected.empty() && *commit != expected)
+  if (!expected.empty() && *commit != expected) {
     return Failure{fmt::format("the tag has moved from {:.12} to {:.12}; to accept that, pass `--refresh {}`",
                                expected, *commit, root)};
+  }
   std::vector<std::string> notes;
   const auto files = platform::open_revision(clone.path(), *commit, notes, environment);
   if (!files) return files.failure();
-  if ((*files)->status(std::string(sema::package_file)).kind != FileKind::regular)
+  if ((*files)->status(std::string(sema::package_file)).kind != FileKind::regular) {
     return Failure{fmt::format("the repository has no `{}` file", sema::package_file)};
+  }
   const auto installed = install_package(**files, project, root);
   return installed ? commit : installed.failure();
 }
@@ -79,21 +81,25 @@ Status vendor_git_packages(const tools::Project& project, const pipeline::Compil
     auto& pin = lock.git_packages[root];
     const bool is_pinned = pin.url == wanted.url && pin.tag == wanted.tag && !refreshes;
     if (is_pinned && exists) continue;
-    if (exists && !refreshes && !is_unmodified(compilation, root))
+    if (exists && !refreshes && !is_unmodified(compilation, root)) {
       return Failure{fmt::format(
           "`{0}` has files that herdc did not fetch; to replace them, pass `--refresh {0}`", root)};
+    }
     const auto commit = fetch_package(wanted, is_pinned ? pin.commit : "", project, root, environment);
-    if (!commit)
+    if (!commit) {
       return Failure{
           fmt::format("cannot fetch {} of {}: {}", wanted.tag, wanted.url, commit.failure().message)};
+    }
     pin = {wanted.url, wanted.tag, *commit};
     if (!is_pinned) lock.packages.erase(root);
     if (auto saved = platform::replace_file(path_in(project, pipeline::lock_file), sema::write_lock(lock));
-        !saved)
+        !saved) {
       return saved;
-    if (!settings.quiet)
+    }
+    if (!settings.quiet) {
       environment.out << fmt::format("fetched {} ({:.12}) into {}; review and commit it\n", wanted.tag,
                                      *commit, root);
+    }
   }
   return success();
 }

@@ -35,8 +35,9 @@ Result<std::string> run_skopeo(std::vector<std::string> command, const std::stri
   std::ranges::move(registries.logins.skopeo_options(reference), std::back_inserter(command));
   command.push_back("docker://" + reference);
   auto answer = registries.environment.run(command);
-  if (answer.exit_code == 127)
+  if (answer.exit_code == 127) {
     return Failure{"`skopeo` is required to query registries; install it with `apt-get install skopeo`"};
+  }
   if (answer.exit_code != 0) return Failure{skopeo_message(answer.errors)};
   return std::move(answer.output);
 }
@@ -56,8 +57,9 @@ Result<std::string> fetch_config(const std::string& reference, const std::string
   constexpr std::array flags = {"--override-os=", "--override-arch=", "--override-variant="};
   std::vector<std::string> command{"skopeo"};
   const auto parts = split(platform, "/");
-  for (std::size_t i = 0; i < std::min(parts.size(), flags.size()); ++i)
+  for (std::size_t i = 0; i < std::min(parts.size(), flags.size()); ++i) {
     command.push_back(flags[i] + parts[i]);
+  }
   command.insert(command.end(), {"inspect", "--config", "--raw"});
   return run_skopeo(command, reference, registries);
 }
@@ -79,16 +81,19 @@ model::Inspection unavailable_because(std::string evidence) {
 Result<model::Inspection> inspect(const ThirdPartyImage& use, const std::string& reference,
                                   const Registries& registries) {
   const auto text = fetch_config(reference, use.platform, registries);
-  if (!text && text.failure().message.find("no image found in") != std::string::npos)
+  if (!text && text.failure().message.find("no image found in") != std::string::npos) {
     return unavailable_because("it has no image for this platform");
+  }
   if (!text) return text.failure();
   if (text->empty()) return unknown_because("its manifest has no configuration");  // Docker's schema 1
   // A configuration that cannot be read may be hiding its history, so it does not count as `unknown`.
   const auto config = oci::parse_config(*text);
   if (!config) return Failure{"invalid image configuration: " + config.failure().message};
   // For a tag without an index, skopeo ignores the platform.
-  if (!config->architecture.empty() && config->architecture != topology::platform_architecture(use.platform))
+  if (!config->architecture.empty() &&
+      config->architecture != topology::platform_architecture(use.platform)) {
     return unavailable_because(fmt::format("it exists only for {:.20}", printable(config->architecture)));
+  }
   const auto result = oci::classify(*config, use.name.repository);
   model::Inspection found;
   found.verdict = oci::verdict_name(result.verdict);
@@ -96,8 +101,9 @@ Result<model::Inspection> inspect(const ThirdPartyImage& use, const std::string&
   found.layers = config->diff_ids;
   found.on_build = config->on_build;
   found.settings = {config->volumes, config->user, config->health_test};
-  if (!std::ranges::all_of(found.layers, sema::is_digest))
+  if (!std::ranges::all_of(found.layers, sema::is_digest)) {
     return Failure{"invalid image configuration: a layer has no SHA-256 digest"};
+  }
   if (result.verdict == oci::Verdict::dockerfile) return found;
   found.evidence = result.evidence;
   found.layer = config->diff_ids.empty() ? 0 : static_cast<std::int64_t>(result.layer) + 1;
@@ -121,8 +127,9 @@ class ImagePinner {
     const auto before = recorded_digest(name, lock_);
     const bool resolves = name.digest.empty() && (before.empty() || wants_update(name));
     if (!resolves && missing_verdicts(uses, before).empty()) return true;
-    if (environment_.terminal && !settings_.quiet)
+    if (environment_.terminal && !settings_.quiet) {
       environment_.err << fmt::format("{} querying {}\n", progress, name.text());
+    }
     const auto digest = resolves ? resolve_tag(name.text(), registries_) : Result<std::string>(before);
     if (!digest) return fail(fmt::format("cannot resolve `{}`: {}", name.text(), digest.failure().message));
     if (const auto added = add_verdicts(uses, *digest); !added) {
@@ -156,10 +163,12 @@ class ImagePinner {
                                                                  const std::string& digest) const {
     const auto known = lock_.verdicts.find(uses.front()->name.repository + "@" + digest);
     std::map<std::string, const ThirdPartyImage*> missing;
-    for (const auto* use : uses)
+    for (const auto* use : uses) {
       if (known == lock_.verdicts.end() || !known->second.contains(use->platform) ||
-          !known->second.at(use->platform).settings)
+          !known->second.at(use->platform).settings) {
         missing[use->platform] = use;
+      }
+    }
     return missing;
   }
 
@@ -178,15 +187,17 @@ class ImagePinner {
   void show(const dockerfile::ImageName& name, const std::string& before, const std::string& digest,
             bool resolved) {
     std::vector<std::string> verdicts;
-    for (const auto& [platform, found] : lock_.verdicts[name.repository + "@" + digest])
+    for (const auto& [platform, found] : lock_.verdicts[name.repository + "@" + digest]) {
       verdicts.push_back(fmt::format("{}: {}", platform, found.verdict));
+    }
     const auto reference = name.digest.empty() ? name.text() + " " + digest : name.text();
-    if (before.empty())
+    if (before.empty()) {
       environment_.out << "pinned " << reference;
-    else if (before != digest)
+    } else if (before != digest) {
       environment_.out << fmt::format("updated {} {} -> {}", name.text(), before, digest);
-    else
+    } else {
       environment_.out << (resolved ? "unchanged " : "inspected ") << reference;
+    }
     environment_.out << fmt::format(" ({})\n", printable(join(verdicts, ", ")));
   }
 
@@ -231,20 +242,24 @@ bool pin_images(const std::vector<ThirdPartyImage>& images, RegistryLogins& logi
   ImagePinner pinner(logins, settings, lock, environment);
   bool complete = true;
   std::size_t count = 0;
-  for (const auto& [reference, uses] : references)
+  for (const auto& [reference, uses] : references) {
     complete &= pinner.pin(uses, fmt::format("[{}/{}]", ++count, references.size()));
+  }
   return complete;
 }
 
 void prune_pins(const std::vector<ThirdPartyImage>& images, const Settings& settings, sema::Lock& lock,
                 Environment& environment) {
   std::set<std::string> used;
-  for (const auto& use : images)
+  for (const auto& use : images) {
     used.insert({use.name.text(), use.name.repository + "@" + recorded_digest(use.name, lock)});
+  }
   const auto is_unused = [&](const auto& entry) { return !used.contains(entry.first); };
-  for (const auto& entry : lock.bases)
-    if (is_unused(entry) && !settings.quiet)
+  for (const auto& entry : lock.bases) {
+    if (is_unused(entry) && !settings.quiet) {
       environment.out << fmt::format("removed {} (no longer used)\n", printable(entry.first));
+    }
+  }
   std::erase_if(lock.bases, is_unused);
   std::erase_if(lock.verdicts, is_unused);
 }

@@ -40,8 +40,9 @@ Result<std::string> download(const char* script, const std::string& url, std::ve
   arguments.insert(arguments.begin(), {"bash", "-c", std::string(download_function) + script, "herdc", url});
   auto answer = environment.run(arguments);
   if (answer.exit_code == 127) return Failure{"`curl` is required; install it with `apt-get install curl`"};
-  if (answer.exit_code != 0)
+  if (answer.exit_code != 0) {
     return Failure{fmt::format("{}: {}", url, answer.errors.substr(0, answer.errors.find('\n')))};
+  }
   return std::move(answer.output);
 }
 
@@ -89,8 +90,9 @@ Result<std::string> fetch_signed_index(const std::string& suite, const std::stri
     done
     fail "the Release file lists no index $2 that can be downloaded")sh";
   const platform::TemporaryDirectory directory;
-  if (const auto written = platform::replace_cache_file(directory.path() + "/key", key); !written)
+  if (const auto written = platform::replace_cache_file(directory.path() + "/key", key); !written) {
     return written.failure();
+  }
   return download(script, suite, {path, directory.path()}, environment);
 }
 
@@ -100,9 +102,11 @@ std::vector<IndexEntry> parse_package_index(const std::string& text, const std::
   for (const auto& paragraph : split(text, "\n\n")) {
     if (paragraph.find(name) == std::string::npos) continue;  // Debian's index has 60,000 entries.
     IndexEntry entry;
-    for (const auto& line : split(paragraph, "\n"))
-      if (const auto colon = line.find(": "); colon != std::string::npos)
+    for (const auto& line : split(paragraph, "\n")) {
+      if (const auto colon = line.find(": "); colon != std::string::npos) {
         entry[line.substr(0, colon)] = line.substr(colon + 2);
+      }
+    }
     if (entry["Package"] == name) entries.push_back(std::move(entry));
   }
   return entries;
@@ -130,8 +134,9 @@ Result<std::string> fetch_indexes(const PackageQuery& query, Environment& enviro
 /// Finds the requested version of a package, or else its newest one.
 Result<model::DebPin> resolve_package(const PackageQuery& query, Environment& environment) {
   // A signature does not prevent the replay of an old index.
-  if (!query.repository.starts_with("https://"))
+  if (!query.repository.starts_with("https://")) {
     return Failure{"a repository without a `key` must use HTTPS"};
+  }
   std::optional<model::DebPin> best;
   bool has_dpkg = true;
   const auto is_newer = [&](const std::string& version) {
@@ -143,15 +148,19 @@ Result<model::DebPin> resolve_package(const PackageQuery& query, Environment& en
   };
   const auto index = fetch_indexes(query, environment);
   if (!index) return index.failure();
-  for (auto& entry : parse_package_index(*index, query.name))
+  for (auto& entry : parse_package_index(*index, query.name)) {
     if ((entry["Architecture"] == query.architecture || entry["Architecture"] == "all") &&
-        (query.version ? query.version == entry["Version"] : is_newer(entry["Version"])))
+        (query.version ? query.version == entry["Version"] : is_newer(entry["Version"]))) {
       best = {entry["Version"], query.repository + entry["Filename"], "sha256:" + entry["SHA256"]};
-  if (!has_dpkg)
+    }
+  }
+  if (!has_dpkg) {
     return Failure{"`dpkg` is required to find the newest version; install it, or set `version`"};
+  }
   if (!best) return Failure{"the repository does not list it for " + query.architecture};
-  if (!sema::is_valid(*best))
+  if (!sema::is_valid(*best)) {
     return Failure{"its entry in the index has no valid version, file name or SHA-256"};
+  }
   return *best;
 }
 
@@ -164,9 +173,11 @@ PinnedFile pinned_file(const image::ThirdPartyPackage& package, const model::Mod
                      *source.name(), source.version().optional()};
   query.architecture = package.architecture;
   const bool may_be_unsigned = std::ranges::count(settings.unsigned_packages, query.name) > 0;
-  for (const auto& [repository, file] : model::ClusterView(model[model.cluster]).apt_keys())
-    if (!may_be_unsigned && as_directory(repository) == query.repository && !file->files.empty())
+  for (const auto& [repository, file] : model::ClusterView(model[model.cluster]).apt_keys()) {
+    if (!may_be_unsigned && as_directory(repository) == query.repository && !file->files.empty()) {
       query.key = model.files[file->files.front()].bytes;
+    }
+  }
   const auto resolve = [=, url = *source.repository()](Environment& environment) -> Result<model::DebPin> {
     if (query.key || may_be_unsigned) return resolve_package(query, environment);
     return Failure{fmt::format(
@@ -197,8 +208,9 @@ bool pin_files(const std::vector<PinnedFile>& files, const Settings& settings, F
       continue;
     }
     const char* verb = known == pins.end() ? "pinned" : known->second == *pin ? "unchanged" : "updated";
-    if (!settings.quiet)
+    if (!settings.quiet) {
       environment.out << fmt::format("{} {} {} {}\n", verb, name, pin->version, pin->digest);
+    }
     pins[key] = *pin;
   }
   return complete;
@@ -208,8 +220,9 @@ void prune_file_pins(const std::vector<PinnedFile>& files, const Settings& setti
                      Environment& environment) {
   std::erase_if(pins, [&](const auto& entry) {
     if (std::ranges::count(files, entry.first, &PinnedFile::key) > 0) return false;
-    if (!settings.quiet)
+    if (!settings.quiet) {
       environment.out << fmt::format("removed {} (no longer used)\n", printable(entry.first));
+    }
     return true;
   });
 }

@@ -23,8 +23,9 @@ std::string_view without_newlines(std::string_view password) {
 void RegistryLogins::add(const model::Model& model) {
   for (const auto& [registry, login] : topology::all_logins(model)) {
     const auto secret = topology::password_of(model, login);
-    if (auto source = backend::source_of(secret))
+    if (auto source = backend::source_of(secret)) {
       logins_.try_emplace(registry, Login{*login.username(), secret->name, std::move(*source)});
+    }
   }
 }
 
@@ -48,11 +49,12 @@ std::vector<std::string> RegistryLogins::skopeo_options(std::string_view referen
     status = platform::replace_cache_file(
         auth_file(registry), json::write(Object{{"auths", Object{{registry, Object{{"auth", auth}}}}}}));
   }
-  if (status)
+  if (status) {
     login.options->push_back("--authfile=" + auth_file(registry));
-  else
+  } else {
     environment_.err << fmt::format("herdc: warning: continuing without the `login` for {}: {}\n", registry,
                                     printable(status.failure().message));
+  }
   return *login.options;
 }
 
@@ -73,9 +75,10 @@ Status RegistryLogins::verify(const deploy::Secrets& secrets) {
     // skopeo has one exit status for all errors. A token server may also answer with status 403.
     static const Regex rejection(
         R"((?is).*(invalid username/password|unauthorized|denied:|(registry|status:?) 40[13]\b).*)");
-    if (rejection.matches(result.errors))
+    if (rejection.matches(result.errors)) {
       return Failure{fmt::format("the registry {} rejects the user {} with the password in the secret {}",
                                  registry, login.username, login.secret)};
+    }
     environment_.err << fmt::format("herdc: warning: cannot check the `login` for {}: {}\n", registry,
                                     printable(trim(skopeo_message(result.errors), "\n")));
   }

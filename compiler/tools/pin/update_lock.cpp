@@ -39,8 +39,9 @@ bool refresh_names(const Settings& settings, const std::string& name) {
 /// Returns the digests of the top-level packages by directory. Nested packages are part of their parent.
 std::map<std::string, std::string> packages_of(const sema::Program& program) {
   std::map<std::string, std::string> digests;
-  for (const auto& [root, package] : program.packages)
+  for (const auto& [root, package] : program.packages) {
     if (!package.inner) digests[root] = package.digest;
+  }
   return digests;
 }
 
@@ -68,14 +69,17 @@ Pinnable find_pinnable(const ProjectCheck& check, const Settings& settings) {
   Pinnable found;
   found.dns_names = dns_names_of(check);
   found.packages = packages_of(check.runs.front()->compilation.program);
-  for (const auto& run : check.runs)
+  for (const auto& run : check.runs) {
     for (const auto& cluster : run->compilation.clusters) {
       std::ranges::move(image::third_party_images(cluster.model), std::back_inserter(found.third_party));
-      for (const auto& package : image::third_party_packages(cluster.model))
+      for (const auto& package : image::third_party_packages(cluster.model)) {
         found.debs.push_back(pinned_file(package, cluster.model, settings));
-      for (const auto id : cluster.model.of_kind(schema::BlockType::image))
+      }
+      for (const auto id : cluster.model.of_kind(schema::BlockType::image)) {
         found.images.insert(cluster.model[id].name);
+      }
     }
+  }
   return found;
 }
 
@@ -83,13 +87,15 @@ Pinnable find_pinnable(const ProjectCheck& check, const Settings& settings) {
 sema::Lock with_new_ordinals(const ProjectCheck& check) {
   auto lock = check.runs.front()->compilation.lowered.lock;
   DiagnosticSink repeated;
-  for (const auto& run : check.runs)
+  for (const auto& run : check.runs) {
     for (const auto& cluster : run->compilation.clusters) {
-      for (const auto& [service, ordinals] : cluster.model.ordinals)
+      for (const auto& [service, ordinals] : cluster.model.ordinals) {
         lock.ordinals[cluster.tree.name][service] = ordinals;
+      }
       // Each compilation has chosen its node ports without knowing those of the others.
       backend::assign_node_ports(cluster.model, cluster.tree.name, lock.node_ports, repeated);
     }
+  }
   return lock;
 }
 
@@ -97,17 +103,20 @@ sema::Lock with_new_ordinals(const ProjectCheck& check) {
 std::optional<std::string> unknown_refresh(const Settings& settings, const Pinnable& pinnable) {
   auto names = pinnable.images;
   names.insert(pinnable.dns_names.begin(), pinnable.dns_names.end());
-  for (const auto& use : pinnable.third_party)
+  for (const auto& use : pinnable.third_party) {
     if (use.name.digest.empty()) names.insert(use.name.text());
+  }
   for (const auto& deb : pinnable.debs) names.insert(deb.name);
   for (const auto& [root, digest] : pinnable.packages) names.insert(root);
-  for (const auto& name : settings.refresh)
+  for (const auto& name : settings.refresh) {
     if (name != "all" && !names.contains(name) &&
         std::ranges::none_of(pinnable.third_party,
-                             [&](const auto& use) { return names_image(name, use.name); }))
+                             [&](const auto& use) { return names_image(name, use.name); })) {
       return fmt::format(
           "`--refresh {}` does not match a base image, image or package; possible values are: {}", name,
           fmt::join(names, ", "));
+    }
+  }
   return std::nullopt;
 }
 
@@ -116,9 +125,11 @@ void force_rebuilds(const std::set<std::string>& images, const Settings& setting
   for (const auto& image : images) {
     if (!refresh_names(settings, image)) continue;
     ++lock.rebuilds[image];
-    for (auto& [tree, builds] : lock.builds)
-      for (const auto* architecture : topology::all_architectures)
+    for (auto& [tree, builds] : lock.builds) {
+      for (const auto* architecture : topology::all_architectures) {
         builds.erase(image::build_key(image, architecture));
+      }
+    }
   }
 }
 
@@ -162,13 +173,15 @@ Result<LockUpdate> update_lock(const Project& project, tools::CompileSettings co
   auto& overlaid = overlay->contents;
   const Project resolved{project.root, project.entry, std::move(overlay)};
   if (auto lock = previous; lock.usable) {
-    if (const auto pinned = pin_addresses(dns_names_of(check), settings, lock, environment); !pinned)
+    if (const auto pinned = pin_addresses(dns_names_of(check), settings, lock, environment); !pinned) {
       return pinned.failure();
+    }
     overlaid[std::string(pipeline::lock_file)] = sema::write_lock(lock);
     if (lock != previous) check = check_project(resolved, compile);
   }
-  for (auto& run : check.runs)
+  for (auto& run : check.runs) {
     if (!can_lock(*run, settings)) return LockUpdate{.invalid = std::move(run)};
+  }
   const auto& first = check.runs.front()->compilation;
   const auto pinnable = find_pinnable(check, settings);
   if (const auto problem = unknown_refresh(settings, pinnable)) return Failure{*problem};
@@ -178,8 +191,9 @@ Result<LockUpdate> update_lock(const Project& project, tools::CompileSettings co
   lock.packages = pinnable.packages;
   std::erase_if(lock.git_packages,
                 [&](const auto& entry) { return !first.program.git_packages.contains(entry.first); });
-  for (const auto& run : check.runs)
+  for (const auto& run : check.runs) {
     for (const auto& cluster : run->compilation.clusters) logins.add(cluster.model);
+  }
   bool complete = pin_images(pinnable.third_party, logins, settings, lock, environment);
   complete &= pin_files(pinnable.debs, settings, lock.debs, environment);
   const bool pinned_any =

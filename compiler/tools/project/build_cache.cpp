@@ -138,8 +138,9 @@ CachedBuild parse(std::string_view text) {
     if (kind == 'a') std::from_chars(word.data(), word.data() + word.size(), build.suppressed);
     if (kind == 'm') std::from_chars(word.data(), word.data() + word.size(), max_bytes);
     if (kind == 'o') std::from_chars(word.data(), word.data() + word.size(), offset);
-    if (kind == 's' || kind == 'c' || kind == 'n' || kind == 'p' || kind == 'l')
+    if (kind == 's' || kind == 'c' || kind == 'n' || kind == 'p' || kind == 'l') {
       build.queries.push_back({static_cast<FileQuery::Kind>(kind), word, max_bytes, offset});
+    }
     if (kind == 't') build.trees.push_back({word, {}});
     if (build.trees.empty()) continue;
     if (kind == 'd') build.trees.back().files.digest = word;
@@ -174,8 +175,9 @@ void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree
                  std::size_t suppressed, const std::vector<std::string>& arguments,
                  const platform::Environment& environment) {
   const auto directory = cache_directory(environment);
-  if (environment.process_identity.empty() || directory.empty() || !platform::make_directories(directory))
+  if (environment.process_identity.empty() || directory.empty() || !platform::make_directories(directory)) {
     return;
+  }
   const auto key = cache_key(arguments, environment);
   CachedBuild build;
   for (const auto& [query, answer] : files.answers()) build.queries.push_back(query);

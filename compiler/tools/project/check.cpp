@@ -24,12 +24,13 @@ bool needs_environment(const CompiledProject& run) {
 
 std::vector<std::string> environments_of(const sema::Program& program) {
   std::vector<std::string> names;
-  for (const auto& file : program.files)
+  for (const auto& file : program.files) {
     for (const auto& item : file.items) {
       const auto* block = std::get_if<ast::Block>(&item.node);
       if (block == nullptr || block->kind.text != "environment" || !block->label) continue;
       if (const auto* name = std::get_if<ast::Name>(&block->label->value)) names.push_back(name->text);
     }
+  }
   return names;
 }
 
@@ -51,19 +52,22 @@ std::vector<Diagnostic> without_unreliable_fixes(std::vector<Diagnostic> list, c
   for (const auto& d : list) {
     const auto number = d.code.number;
     if (!is_syntax_error(d.code) || !d.span.known() || number == catalog::unknown_unit.code.number ||
-        std::ranges::any_of(d.fixes, &diagnostics::Fix::safe))
+        std::ranges::any_of(d.fixes, &diagnostics::Fix::safe)) {
       continue;
+    }
     const bool spreads = number == catalog::unterminated_string.code.number ||
                          number == catalog::unterminated_multiline_string.code.number ||
                          number == catalog::unterminated_interpolation.code.number ||
                          number == catalog::other_language.code.number;
     unreliable.emplace(d.span.file, spreads ? whole_file : sources.start(d.span).line);
   }
-  for (auto& d : list)
+  for (auto& d : list) {
     if (d.span.known() && (unreliable.contains({d.span.file, whole_file}) ||
                            unreliable.contains({d.span.file, sources.start(d.span).line}) ||
-                           (is_syntax_error(d.code) && is_between_quotes(d.span, sources))))
+                           (is_syntax_error(d.code) && is_between_quotes(d.span, sources)))) {
       for (auto& fix : d.fixes) fix.safe = false;
+    }
+  }
   return list;
 }
 
@@ -87,9 +91,10 @@ class DiagnosticMerger {
       const bool everywhere = where.size() == environments;
       // A suppression is unused only if no environment needs it.
       if (!everywhere && found.diagnostic.code.number == catalog::unused_allow.code.number) continue;
-      if (!everywhere)
+      if (!everywhere) {
         found.diagnostic.with_note(
             {}, fmt::format("only in environment{} {}", where.size() > 1 ? "s" : "", enumerate(where)));
+      }
       result.push_back(std::move(found));
     }
     return result;
@@ -124,16 +129,22 @@ Runs compile_unselected(const Project& project, const sema::Program& program, Co
 /// Reports to each of `runs` its conflicts with all other environments. Skips those that have errors.
 void compare_environments(const Runs& runs, const Runs& unselected) {
   std::vector<const model::Model*> models;
-  for (const auto* list : {&runs, &unselected})
-    for (const auto& run : *list)
-      if (!run->sink.has_errors())
+  for (const auto* list : {&runs, &unselected}) {
+    for (const auto& run : *list) {
+      if (!run->sink.has_errors()) {
         for (const auto& cluster : run->compilation.clusters) models.push_back(&cluster.model);
+      }
+    }
+  }
   for (const auto& run : runs) {
     if (run->sink.has_errors()) continue;
-    for (const auto& cluster : run->compilation.clusters)
-      for (const auto* other : models)
-        if (other->environment != cluster.model.environment)
+    for (const auto& cluster : run->compilation.clusters) {
+      for (const auto* other : models) {
+        if (other->environment != cluster.model.environment) {
           checks::check_shared_hosts(cluster.model, *other, run->sink);
+        }
+      }
+    }
   }
 }
 
@@ -152,9 +163,10 @@ ProjectCheck check_project(const Project& project, const CompileSettings& settin
       result.runs.push_back(compile_project(project, chosen));
     }
   }
-  if (settings.last == pipeline::Phase::artifacts)
+  if (settings.last == pipeline::Phase::artifacts) {
     compare_environments(result.runs,
                          compile_unselected(project, result.runs.front()->compilation.program, settings));
+  }
   DiagnosticMerger merger;
   for (std::size_t i = 0; i < names.size(); ++i) {
     merger.add(*result.runs[i], names[i]);

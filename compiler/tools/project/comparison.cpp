@@ -16,8 +16,9 @@ namespace {
 std::string item_name(const ast::Item& item) {
   if (const auto* binding = std::get_if<ast::Binding>(&item.node)) return binding->name.text;
   if (const auto* param = std::get_if<ast::Param>(&item.node)) return param->name.text;
-  if (const auto* component = std::get_if<ast::Component>(&item.node))
+  if (const auto* component = std::get_if<ast::Component>(&item.node)) {
     return "component " + component->name.text;
+  }
   const auto* block = std::get_if<ast::Block>(&item.node);
   if (block == nullptr || block->kind.text != "environment" || !block->label) return "";
   const auto* name = std::get_if<ast::Name>(&block->label->value);
@@ -26,9 +27,11 @@ std::string item_name(const ast::Item& item) {
 
 std::map<std::string, Span> names_of(const sema::Program& program) {
   std::map<std::string, Span> names;
-  for (const auto& file : program.files)
-    for (const auto& item : file.items)
+  for (const auto& file : program.files) {
+    for (const auto& item : file.items) {
       if (auto name = item_name(item); !name.empty()) names.emplace(std::move(name), item.span);
+    }
+  }
   return names;
 }
 
@@ -36,15 +39,19 @@ std::map<std::string, Span> names_of(const sema::Program& program) {
 void add_layers(const std::vector<ast::Item>& items, diff::Revision& side) {
   for (const auto& item : items) {
     if (const auto* use = std::get_if<ast::Use>(&item.node);
-        use != nullptr && use->path.constant() != nullptr)
+        use != nullptr && use->path.constant() != nullptr) {
       if (const auto path =
-              sema::resolve_relative_path(side.sources[item.span.file].path, *use->path.constant()))
+              sema::resolve_relative_path(side.sources[item.span.file].path, *use->path.constant())) {
         side.uses[*path] = item.span;
-    if (const auto* remove = std::get_if<ast::Remove>(&item.node))
+      }
+    }
+    if (const auto* remove = std::get_if<ast::Remove>(&item.node)) {
       side.removals.push_back(remove->target.span);
+    }
     if (const auto* block = std::get_if<ast::Block>(&item.node)) {
-      if (block->label && block->from)
+      if (block->label && block->from) {
         side.froms[block->label->span] = {block->label->span, block->from->span};
+      }
       add_layers(block->body.items, side);
     }
     if (const auto* part = std::get_if<ast::Component>(&item.node)) {
@@ -103,11 +110,14 @@ class Comparison {
 
   /// Detects renamed clusters, which their machines would treat as different ones.
   void check_successors(const Clusters& clusters) {
-    for (const auto& [old_name, gone] : clusters)
-      for (const auto& [name, comes] : clusters)
-        if (!gone.second && !comes.first)
+    for (const auto& [old_name, gone] : clusters) {
+      for (const auto& [name, comes] : clusters) {
+        if (!gone.second && !comes.first) {
           diff::check_successor(side(gone.first, before_, old_names_), side(comes.second, after_, names_),
                                 after_.run->sink);
+        }
+      }
+    }
   }
 
   const backend::PlanScope scope_;
@@ -149,8 +159,9 @@ void drop_undeclared_params(const CompiledProject& failed, const std::string& fr
 
 bool share_a_host(const CompiledProject& before, const CompiledProject& after) {
   std::set<std::pair<std::string, std::string>> machines;
-  for (const auto& cluster : before.compilation.clusters)
+  for (const auto& cluster : before.compilation.clusters) {
     for (const auto& host : cluster.model.hosts) machines.emplace(host.name, host.address);
+  }
   const auto& all = after.compilation.clusters;
   return std::any_of(all.begin(), all.end(), [&](const pipeline::Cluster& cluster) {
     return std::any_of(cluster.model.hosts.begin(), cluster.model.hosts.end(),
@@ -205,8 +216,9 @@ Traced trace(const Project& project, const CompileSettings& settings) {
 
 Traced compile_baseline(const Project& baseline, const std::string& from, const CompileSettings& settings,
                         const CompiledProject& now, Notes& notes) {
-  if (baseline.files->status(baseline.entry).kind == FileKind::missing)
+  if (baseline.files->status(baseline.entry).kind == FileKind::missing) {
     return empty_baseline(baseline.entry + " does not exist in " + from, notes);
+  }
   auto traced = trace(baseline, settings);
   if (!traced.run->sink.has_errors()) return traced;
   // The errors may come from a --param or an environment that the baseline does not declare yet.
@@ -214,17 +226,20 @@ Traced compile_baseline(const Project& baseline, const std::string& from, const 
   drop_undeclared_params(*traced.run, from, again, notes);
   const bool is_new_environment = reports(*traced.run, catalog::unknown_environment.code);
   if (is_new_environment) {
-    if (auto renamed = trace_renamed(baseline, from, again, *traced.run, now, notes))
+    if (auto renamed = trace_renamed(baseline, from, again, *traced.run, now, notes)) {
       return std::move(*renamed);
+    }
     again.choices.environment = "";
   }
   if (again.choices == settings.choices) return traced;
   traced = trace(baseline, again);
-  if (again.choices.environment.empty() && reports(*traced.run, catalog::environment_needed.code))
+  if (again.choices.environment.empty() && reports(*traced.run, catalog::environment_needed.code)) {
     return empty_baseline(from + " declares only other environments", notes);
-  if (is_new_environment && has_other_machines(*traced.run, now))
+  }
+  if (is_new_environment && has_other_machines(*traced.run, now)) {
     return empty_baseline(
         fmt::format("{} shares no host with environment `{}`", from, settings.choices.environment), notes);
+  }
   if (is_new_environment) notes.push_back(undeclared_note(from, "environment", settings.choices.environment));
   return traced;
 }
@@ -237,9 +252,11 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
       const auto status = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
       if (!status && !is_baseline) return status;  // An unknown digest in the baseline is not a change.
     }
-    for (auto& [id, context] : contexts)
-      if (const auto* build = context.any_build(); is_baseline && build != nullptr)
+    for (auto& [id, context] : contexts) {
+      if (const auto* build = context.any_build(); is_baseline && build != nullptr) {
         context.checkout_digest = build->context;
+      }
+    }
   }
   return success();
 }

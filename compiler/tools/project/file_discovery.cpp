@@ -24,8 +24,9 @@ Status collect(const FileSystem& files, const std::string& directory, std::vecto
     const auto kind = files.status(path).kind;
     if (kind == FileKind::regular && name.ends_with(".herd")) found.push_back(path);
     if (kind != FileKind::directory || name.starts_with('.') || name == "generated" ||
-        is_package(files, path))
+        is_package(files, path)) {
       continue;
+    }
     if (const auto inside = collect(files, path, found); !inside) return inside;
   }
   return success();
@@ -40,8 +41,9 @@ Result<std::vector<std::string>> find_herd_files(const std::string& path,
   if (!directory) return directory.failure();
   std::vector<std::string> files;
   if (const auto collected = collect(**directory, "", files); !collected) return collected.failure();
-  if (path != ".")
+  if (path != ".") {
     for (auto& file : files) file = fmt::format("{}{}{}", path, path.ends_with('/') ? "" : "/", file);
+  }
   return files;
 }
 
@@ -49,8 +51,9 @@ namespace {
 
 Status collect_projects(const FileSystem& files, const std::string& directory,
                         std::vector<std::string>& found) {
-  if (const auto entry = join_path(directory, default_entry); files.status(entry).kind == FileKind::regular)
+  if (const auto entry = join_path(directory, default_entry); files.status(entry).kind == FileKind::regular) {
     return found.push_back(entry), success();
+  }
   if (files.status(join_path(directory, output::manifest_name)).kind != FileKind::missing) return success();
   const auto names = files.list(directory);
   if (!names) return names.failure();
@@ -83,8 +86,9 @@ Result<std::vector<std::string>> find_projects(const std::string& path,
   if (!files) return files.failure();
   std::vector<std::string> found;
   if (const auto status = collect_projects(**files, "", found); !status) return status.failure();
-  if (found.empty())
+  if (found.empty()) {
     return Failure{fmt::format("no {} found in `{}` or its subdirectories", default_entry, path)};
+  }
   const auto root = path == "." || path == "./" ? "" : path.ends_with('/') ? path : path + "/";
   for (auto& file : found) file = root + file;
   return found;

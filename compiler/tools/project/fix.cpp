@@ -29,8 +29,9 @@ class FixPass {
     for (const auto& fix : found.diagnostic.fixes) {
       const auto edits = fix.safe ? found.run->resolve_fix(fix) : std::nullopt;
       if (!edits || !std::all_of(edits->begin(), edits->end(),
-                                 [&](const Edit& edit) { return is_free(edit, *found.run); }))
+                                 [&](const Edit& edit) { return is_free(edit, *found.run); })) {
         continue;
+      }
       for (const auto& edit : *edits) take(edit, sources);
       done.push_back(fmt::format("fixed {}{}: {} ({})\n", found.run->root,
                                  sources.place(found.diagnostic.span), fix.title,
@@ -61,8 +62,9 @@ class FixPass {
 
   bool is_free(const Edit& edit, const CompiledProject& run) const {
     const auto& own = run.compilation.program.files;
-    if (std::none_of(own.begin(), own.end(), [&](const auto& file) { return file.id == edit.span.file; }))
+    if (std::none_of(own.begin(), own.end(), [&](const auto& file) { return file.id == edit.span.file; })) {
       return false;
+    }
     const auto file = files_.find(run.compilation.sources[edit.span.file].path);
     return file == files_.end() ||
            std::none_of(file->second.edits.begin(), file->second.edits.end(), [&](const Edit& other) {
@@ -81,8 +83,9 @@ class FixPass {
 
 FixPass next_pass(const Project& project, const CompileSettings& settings) {
   FixPass pass;
-  for (const auto& found : check_project(project, settings).found)
+  for (const auto& found : check_project(project, settings).found) {
     if (is_selected(found.diagnostic.code, settings.selection)) pass.add(found);
+  }
   return pass;
 }
 
@@ -110,9 +113,11 @@ Result<std::vector<std::string>> apply_fixes(Project& project, const CompileSett
     overlay.contents = std::move(contents);
     done.insert(done.end(), pass.done.begin(), pass.done.end());
   }
-  for (const auto& [path, text] : overlay.contents)
-    if (const auto status = platform::replace_file(path_in(project, path), text); !status)
+  for (const auto& [path, text] : overlay.contents) {
+    if (const auto status = platform::replace_file(path_in(project, path), text); !status) {
       return status.failure();
+    }
+  }
   return done;
 }
 

@@ -21,19 +21,23 @@ bool is_ipv4(const std::string& text) {
 
 /// Returns the first word of `text` that is an IPv4 address other than a loopback one, or "".
 std::string first_address(std::string_view text) {
-  for (const auto& word : split(replace_all(replace_all(text, "/", " "), "\n", " "), " "))
+  for (const auto& word : split(replace_all(replace_all(text, "/", " "), "\n", " "), " ")) {
     if (is_ipv4(word) && !word.starts_with("127.")) return word;
+  }
   return "";
 }
 
 std::string local_address(platform::Environment& environment) {
   // This only consults the routing table. 192.0.2.0/24 is reserved for documentation (RFC 5737).
   const auto route = environment.run({"ip", "-4", "-o", "route", "get", "192.0.2.1"}).output;
-  if (const auto source = route.find(" src "); source != std::string::npos)
+  if (const auto source = route.find(" src "); source != std::string::npos) {
     return first_address(route.substr(source));
-  for (const auto& line : split(environment.run({"ip", "-4", "-o", "address", "show", "up"}).output, "\n"))
-    if (line.find(": docker") == std::string::npos && line.find(": br-") == std::string::npos)
+  }
+  for (const auto& line : split(environment.run({"ip", "-4", "-o", "address", "show", "up"}).output, "\n")) {
+    if (line.find(": docker") == std::string::npos && line.find(": br-") == std::string::npos) {
       if (auto address = first_address(line); !address.empty()) return address;
+    }
+  }
   return "";
 }
 
@@ -45,8 +49,9 @@ Result<NewHost> parse_new_host(const std::string& word, std::size_t number,
   NewHost host{to_lower(parts.front()), parts.back()};
   if (at != std::string::npos) {
     host.user = word.substr(0, at);
-    if (auto problem = sema::validate_string_type(schema::Scalar::ssh_user, host.user); !problem.empty())
+    if (auto problem = sema::validate_string_type(schema::Scalar::ssh_user, host.user); !problem.empty()) {
       return Failure{problem};
+    }
   }
   if (parts.size() == 1 && is_ipv4(host.address)) host.name = fmt::format("server{}", number);
   if (auto problem = sema::validate_host_name(host.name); !problem.empty()) return Failure{problem};
@@ -54,13 +59,16 @@ Result<NewHost> parse_new_host(const std::string& word, std::size_t number,
     // getent works in a statically linked program, unlike getaddrinfo(3).
     host.address = first_address(environment.run({"getent", "ahostsv4", host.name}).output);
     host.is_resolved = true;
-    if (host.address.empty())
+    if (host.address.empty()) {
       return Failure{fmt::format("cannot find its IPv4 address; write `{}=ADDRESS`", host.name)};
+    }
   }
-  if (auto problem = sema::validate_string_type(schema::Scalar::address, host.address); !problem.empty())
+  if (auto problem = sema::validate_string_type(schema::Scalar::address, host.address); !problem.empty()) {
     return Failure{problem};
-  if (host.address.starts_with("127."))
+  }
+  if (host.address.starts_with("127.")) {
     return Failure{"a host cannot have a loopback address; omit `--hosts` to deploy to this machine"};
+  }
   return host;
 }
 
@@ -84,8 +92,9 @@ Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& wor
     const auto host = parse_new_host(word, hosts.size() + 1, environment);
     if (!host) return refuse(host.failure().message);
     for (const auto& earlier : hosts) {
-      if (earlier.name == host->name || earlier.address == host->address)
+      if (earlier.name == host->name || earlier.address == host->address) {
         return refuse("its name or address is given twice");
+      }
       if (earlier.user != host->user) return refuse("all hosts must have the same user");
     }
     hosts.push_back(*host);
@@ -95,8 +104,9 @@ Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& wor
 
 std::vector<std::string> machine_fields(const std::vector<NewHost>& hosts, bool is_local) {
   std::vector<std::string> lines{"hosts = {"}, ssh;
-  for (const auto& host : hosts)
+  for (const auto& host : hosts) {
     lines.push_back(fmt::format(R"(  "{}" = {{ address = "{}" }})", host.name, host.address));
+  }
   lines.push_back("}");
   if (is_local) lines.push_back(R"(connection = "local" # remove this line to deploy over SSH)");
 #ifdef __aarch64__
@@ -129,9 +139,11 @@ Status write_new_files(const std::map<std::string, std::string>& files, const st
     return (fs::path(root) / path).lexically_normal().string();
   };
   std::error_code ignored;
-  for (const auto& [path, contents] : files)
-    if (fs::exists(fs::symlink_status(shown(path), ignored)))
+  for (const auto& [path, contents] : files) {
+    if (fs::exists(fs::symlink_status(shown(path), ignored))) {
       return Failure{fmt::format("`{}` already exists; nothing was written", shown(path))};
+    }
+  }
   for (const auto& [path, contents] : files) {
     const auto parent = (fs::path(root) / path).parent_path().string();
     if (auto made = platform::make_directories(parent); !made) return made;
@@ -140,8 +152,9 @@ Status write_new_files(const std::map<std::string, std::string>& files, const st
     const auto name = fs::path(path).filename().string();
     if (auto made = directory->create_file(
             name, contents, path.starts_with(secrets + "/") && name != ".gitignore" ? 0600 : 0644);
-        !made)
+        !made) {
       return made;
+    }
     environment.out << fmt::format("wrote {}\n", printable(shown(path)));
   }
   return success();

@@ -20,9 +20,10 @@ std::string test_case(const TestResult& result) {
   const auto head =
       fmt::format("    <testcase classname=\"{}\" name=\"{}\"", xml(result.file), xml(result.name));
   if (result.messages.empty()) return head + "/>\n";
-  if (!result.counts)
+  if (!result.counts) {
     return fmt::format("{}>\n      <skipped message=\"{}\"/>\n    </testcase>\n", head,
                        xml(join(result.messages, "; ")));
+  }
   return fmt::format("{0}>\n      <{1} message=\"{2}\">{3}</{1}>\n    </testcase>\n", head,
                      result.ran ? "failure" : "error", xml(join(result.messages, "; ")), xml(result.details));
 }

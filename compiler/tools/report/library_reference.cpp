@@ -36,18 +36,21 @@ class ModuleReader {
         module.members.push_back(std::move(member));
       }
       if (const auto* block = std::get_if<ast::Block>(&item.node);
-          block != nullptr && block->kind.text == "image")
+          block != nullptr && block->kind.text == "image") {
         module.members.push_back(
             {fmt::format("{}.{}", module.name, sources_.text(block->label->span)), "image", doc});
+      }
     }
   }
 
  private:
   void add_values(const ast::Component& component, LibraryMember& member) const {
-    for (const auto& item : file_.items)
+    for (const auto& item : file_.items) {
       if (const auto* parent = std::get_if<ast::Component>(&item.node);
-          parent != nullptr && component.from && parent->name.text == sources_.text(component.from->span))
+          parent != nullptr && component.from && parent->name.text == sources_.text(component.from->span)) {
         add_values(*parent, member);
+      }
+    }
     for (const auto& item : component.body.items) {
       const auto doc = comment_above(text_, item.span.begin);
       if (const auto* param = std::get_if<ast::Param>(&item.node)) {
@@ -55,8 +58,10 @@ class ModuleReader {
         member.inputs.push_back(
             {squeezed(text_.substr(param->name.span.begin, end - param->name.span.begin)), doc});
       }
-      if (const auto* binding = std::get_if<ast::Binding>(&item.node); binding != nullptr && binding->output)
+      if (const auto* binding = std::get_if<ast::Binding>(&item.node);
+          binding != nullptr && binding->output) {
         member.outputs.push_back({binding->name.text, doc});
+      }
     }
   }
 
@@ -79,15 +84,17 @@ std::string paragraph(const std::string& text, std::size_t indent) {
 
 std::string value_list(std::string_view title, const std::vector<LibraryValue>& values) {
   auto text = values.empty() ? "" : fmt::format("\n{}:\n", title);
-  for (const auto& value : values)
+  for (const auto& value : values) {
     text += fmt::format("  {}\n{}", value.declaration, paragraph(value.doc, 6));
+  }
   return text;
 }
 
 std::string value_table(std::string_view title, const std::vector<LibraryValue>& values) {
   auto text = values.empty() ? "" : fmt::format("\n| {} | Description |\n|---|---|\n", title);
-  for (const auto& value : values)
+  for (const auto& value : values) {
     text += fmt::format("| `{}` | {} |\n", replace_all(value.declaration, "|", "\\|"), value.doc);
+  }
   return text;
 }
 
@@ -136,10 +143,11 @@ std::string library_markdown(const std::vector<LibraryModule>& modules) {
       "has the [fields](fields.md) of its kind, and\nan input without a default is required.\n";
   for (const auto& module : modules) {
     text += fmt::format("\n## `{}`\n\n{}\n", module.name, module.doc);
-    for (const auto& member : module.members)
+    for (const auto& member : module.members) {
       text += fmt::format("\n### `{}`\n\n*{}*{}\n{}{}", member.name, member.kind,
                           member.doc.empty() ? "" : ". " + member.doc, value_table("Input", member.inputs),
                           value_table("Output", member.outputs));
+    }
   }
   return text;
 }

@@ -6,8 +6,9 @@ namespace herdc::tools {
 
 std::string_view page_of(const diagnostics::Code& code) {
   const auto name = diagnostics::code_text(code) + ".md";
-  for (const auto& file : embedded::diagnostic_pages)
+  for (const auto& file : embedded::diagnostic_pages) {
     if (file.path == name) return file.bytes;
+  }
   return {};
 }
 

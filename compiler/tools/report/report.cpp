@@ -27,8 +27,9 @@ std::string command_property(std::string_view text) {
 std::string region(const Location& place) {
   if (place.begin.line == 0) return "";
   auto text = fmt::format(",line={},endLine={}", place.begin.line, place.end.line);
-  if (place.begin.line == place.end.line)
+  if (place.begin.line == place.end.line) {
     text += fmt::format(",col={},endColumn={}", place.begin.column, place.end.column);
+  }
   return text;
 }
 
@@ -40,10 +41,11 @@ std::string_view level_of(const Finding& finding) {
 
 std::string report_lines(const Report& report) {
   std::string text;
-  for (const auto& finding : report.findings)
+  for (const auto& finding : report.findings) {
     text += fmt::format("{}:{}:{}: {}[{}]: {}\n", printable(finding.place.path),
                         std::max(1u, finding.place.begin.line), std::max(1u, finding.place.begin.column),
                         level_of(finding), code_text(finding.code), printable(finding.message));
+  }
   return text;
 }
 
@@ -96,8 +98,9 @@ json::Value row(const Finding& finding) {
   Array fixes;
   for (const auto& fix : finding.fixes) {
     Array edits;
-    for (const auto& edit : fix.edits)
+    for (const auto& edit : fix.edits) {
       edits.emplace_back(Object{{"place", place_of(edit.place)}, {"text", edit.text}});
+    }
     fixes.emplace_back(Object{{"title", fix.title}, {"safe", fix.safe}, {"edits", edits}});
   }
   return Object{{"code", code_text(finding.code)},
@@ -137,11 +140,13 @@ Object message(std::string text) {
 std::string uri(std::string_view path) {
   constexpr std::string_view kept = "-._~/!$&'()*+,;=:@";
   std::string text;
-  for (const char c : path)
-    if (is_letter(c) || is_digit(c) || kept.find(c) != std::string_view::npos)
+  for (const char c : path) {
+    if (is_letter(c) || is_digit(c) || kept.find(c) != std::string_view::npos) {
       text += c;
-    else
+    } else {
       text += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    }
+  }
   return text;
 }
 
@@ -173,8 +178,9 @@ Object rule(const diagnostics::Code& code) {
 /// text.
 Object message_of(const Finding& finding) {
   auto text = finding.message;
-  for (const auto& note : finding.notes)
+  for (const auto& note : finding.notes) {
     if (!note.place) text += "\n" + note.text;
+  }
   for (const auto& hint : finding.hints) text += "\n" + hint;
   return message(text);
 }
@@ -182,13 +188,15 @@ Object message_of(const Finding& finding) {
 /// SARIF groups the edits of a fix by file.
 Object fix_of(const Finding::Fix& fix) {
   std::map<std::string, Array> by_file;
-  for (const auto& edit : fix.edits)
+  for (const auto& edit : fix.edits) {
     by_file[edit.place.path].emplace_back(
         Object{{"deletedRegion", sarif_region(edit.place)}, {"insertedContent", message(edit.text)}});
+  }
   Array changes;
-  for (const auto& [path, replacements] : by_file)
+  for (const auto& [path, replacements] : by_file) {
     changes.emplace_back(
         Object{{"artifactLocation", Object{{"uri", uri(path)}}}, {"replacements", replacements}});
+  }
   return {{"description", message(fix.title)}, {"artifactChanges", changes}};
 }
 
@@ -222,8 +230,9 @@ std::string report_sarif(const Report& report) {
     index[number] = static_cast<std::int64_t>(rules.size());
     rules.emplace_back(rule(code));
   }
-  for (const auto& finding : report.findings)
+  for (const auto& finding : report.findings) {
     results.emplace_back(result(finding, index.at(finding.code.number)));
+  }
   const Object driver{{"name", "herdc"}, {"version", std::string(pipeline::version())}, {"rules", rules}};
   Object run{{"tool", Object{{"driver", driver}}}, {"columnKind", "unicodeCodePoints"}, {"results", results}};
   if (!report.properties.empty()) run["properties"] = report.properties;

@@ -34,8 +34,9 @@ bool has(const Words& words, std::string_view wanted) {
 /// Returns the distinct code prefixes of `length` characters.
 std::vector<std::string> candidates(std::size_t length) {
   std::vector<std::string> all;
-  for (const auto& code : diagnostics::all_codes())
+  for (const auto& code : diagnostics::all_codes()) {
     all.push_back(diagnostics::code_text(code).substr(0, length));
+  }
   all.erase(std::unique(all.begin(), all.end()), all.end());
   return all;
 }
@@ -49,10 +50,12 @@ Selection merge_selections(const Selection& upper, const Selection& lower) {
 
 std::set<int> enabled_optional_rules(const Selection& selection) {
   std::set<int> numbers;
-  for (const auto& code : diagnostics::all_codes())
+  for (const auto& code : diagnostics::all_codes()) {
     if (diagnostics::is_optional(code) &&
-        (names(selection.select, code) || matches_exactly(selection.error_on, code)))
+        (names(selection.select, code) || matches_exactly(selection.error_on, code))) {
       numbers.insert(code.number);
+    }
+  }
   return numbers;
 }
 
@@ -77,8 +80,9 @@ bool is_selected(const diagnostics::Code& code, const Selection& selection) {
 
 std::set<int> hidden_codes(const Selection& selection) {
   std::set<int> numbers;
-  for (const auto& code : diagnostics::all_codes())
+  for (const auto& code : diagnostics::all_codes()) {
     if (!is_selected(code, selection)) numbers.insert(code.number);
+  }
   return numbers;
 }
 
@@ -119,8 +123,9 @@ Status read_setting(const toml::key& name, const toml::node& value, Selection& s
   for (const auto& element : *value.as_array()) {
     if (!element.is_string()) return error_at(element.source(), wrong_type);
     codes.push_back(element.as_string()->get());
-    if (const auto problem = key->problem(codes.back()); !problem.empty())
+    if (const auto problem = key->problem(codes.back()); !problem.empty()) {
       return error_at(element.source(), problem);
+    }
   }
   return success();
 }
@@ -134,12 +139,15 @@ Result<Selection> parse_settings(std::string_view text) {
   }
   Selection selection;
   for (const auto& [name, table] : document) {
-    if (!table.is_table())
+    if (!table.is_table()) {
       return error_at(name.source(), fmt::format("`{}` must be inside the `[check]` table", name.str()));
-    if (name.str() != "check")
+    }
+    if (name.str() != "check") {
       return error_at(name.source(), fmt::format("unknown table `[{}]`; expected `[check]`", name.str()));
-    for (const auto& [key, value] : *table.as_table())
+    }
+    for (const auto& [key, value] : *table.as_table()) {
       if (const auto status = read_setting(key, value, selection); !status) return status.failure();
+    }
   }
   return selection;
 }

@@ -18,9 +18,11 @@ using diagnostics::Diagnostic;
 /// directory.
 sema::Emitted emitted_files(const pipeline::Compilation& c) {
   sema::Emitted files;
-  for (const auto& cluster : c.clusters)
-    for (const auto& [path, file] : cluster.tree.artifacts)
+  for (const auto& cluster : c.clusters) {
+    for (const auto& [path, file] : cluster.tree.artifacts) {
       files[pipeline::path_prefix(c, cluster) + path] = {file.bytes, file.executable};
+    }
+  }
   return files;
 }
 
@@ -33,12 +35,15 @@ std::vector<Diagnostic> compare(const sema::TestBlock& test, const std::vector<D
   std::vector<Diagnostic> wrong;
   for (const auto& diagnostic : reported) {
     actual.insert(diagnostic.code.number);
-    if (is_error(diagnostic.code.severity) && !expected.contains(diagnostic.code.number))
+    if (is_error(diagnostic.code.severity) && !expected.contains(diagnostic.code.number)) {
       wrong.push_back(diagnostic);
+    }
   }
-  for (const auto& code : test.diagnostics)
-    if (!actual.contains(code.number))
+  for (const auto& code : test.diagnostics) {
+    if (!actual.contains(code.number)) {
       sink.report(catalog::missing_diagnostic, test.span, test.name, diagnostics::code_text(code));
+    }
+  }
   for (auto& diagnostic : sink.take_since(mark)) wrong.push_back(std::move(diagnostic));
   return wrong;
 }
@@ -54,9 +59,11 @@ void add_errors(const std::vector<Diagnostic>& reported, const SourceMap& source
   const auto add = [&](const std::string& text) {
     if (errors.find(text) == std::string::npos) errors += (errors.empty() ? "" : "\n") + text;
   };
-  for (const auto& diagnostic : reported)
-    if (is_error(diagnostic.code.severity) && quota.admit(diagnostic))
+  for (const auto& diagnostic : reported) {
+    if (is_error(diagnostic.code.severity) && quota.admit(diagnostic)) {
       add(diagnostics::render_text(diagnostic, sources, {}));
+    }
+  }
   if (quota.omitted() > 0) add(fmt::format("{} more errors not shown; run `herdc check`\n", quota.omitted()));
 }
 
@@ -111,8 +118,9 @@ void run_variant(const TestVariant& variant, const pipeline::Inputs& inputs,
   std::vector<std::vector<Diagnostic>> wrong(variant.tests.size());
   const auto finish = [&](sema::Session& session, const pipeline::Compilation& c) {
     const auto files = emitted_files(c);
-    for (std::size_t i = 0; i < variant.tests.size(); ++i)
+    for (std::size_t i = 0; i < variant.tests.size(); ++i) {
       wrong[i] = session.run(session.tests()[variant.tests[i]], c.lowered.project_model(), files);
+    }
   };
   const auto c = pipeline::compile(inputs, pipeline::Phase::artifacts, sink, {}, finish);
   const auto reported = sink.sorted();
@@ -136,8 +144,9 @@ TestRun run_tests(const pipeline::Inputs& inputs, const std::string& today) {
   TestRun run;
   run.results.resize(tests.size());
   std::vector<TestVariant> variants;
-  for (std::size_t i = 0; i < tests.size(); ++i)
+  for (std::size_t i = 0; i < tests.size(); ++i) {
     find_or_add_variant(variants, choices_of(tests[i], inputs.choices)).tests.push_back(i);
+  }
   for (const auto& variant : variants) {
     auto variant_inputs = inputs;
     variant_inputs.choices = variant.choices;

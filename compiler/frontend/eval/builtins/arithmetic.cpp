@@ -102,8 +102,9 @@ ArithmeticResult apply_to_units(Operator op, const Value& left, const Value& rig
     if (op == Operator::divide) return apply_to_integers(op, unit_count(*l), unit_count(*r));
     return ArithmeticError::wrong_operands;
   }
-  if (l != nullptr && is_number(right) && (op == Operator::multiply || op == Operator::divide))
+  if (l != nullptr && is_number(right) && (op == Operator::multiply || op == Operator::divide)) {
     return scale(op, *l, right);
+  }
   if (r != nullptr && is_number(left) && op == Operator::multiply) return scale(op, *r, left);
   return ArithmeticError::wrong_operands;
 }

@@ -32,8 +32,9 @@ struct DocumentConverter {
   std::optional<Document> convert(const Value& value, std::size_t depth) const {
     // Shared elements can make a small value print as a huge document.
     const Budget::Nesting nesting(ev.budget());
-    if (!ev.budget().spend_step(call) || !ev.budget().spend_bytes(value_cost + 2 * depth, call))
+    if (!ev.budget().spend_step(call) || !ev.budget().spend_bytes(value_cost + 2 * depth, call)) {
       return std::nullopt;
+    }
     if (const auto* list = value.get<model::List>()) return convert_list(*list, value.span, depth);
     if (const auto* map = value.get<model::Map>()) return convert_map(*map, value.span, depth);
     if (value.is_none()) return Document::null(value.span);

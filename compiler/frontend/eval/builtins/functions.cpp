@@ -88,10 +88,11 @@ EvalResult builtin_lower(const CallContext& call) {
 /// Escapes all but the unreserved characters. Source: RFC 3986, sections 2.1 and 2.3.
 std::string percent_encoded(std::string_view text) {
   std::string result;
-  for (const char c : text)
+  for (const char c : text) {
     result += is_letter(c) || is_digit(c) || c == '-' || c == '.' || c == '_' || c == '~'
                   ? std::string(1, c)
                   : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
   return result;
 }
 
@@ -138,8 +139,9 @@ EvalResult builtin_ends_with(const CallContext& call) {
 EvalResult builtin_count(const CallContext& call) {
   if (const auto* list = call[0].get<List>()) return call.result(static_cast<std::int64_t>(list->size()));
   if (const auto* map = call[0].get<Map>()) return call.result(static_cast<std::int64_t>(map->size()));
-  if (const auto* text = call[0].get<std::string>())
+  if (const auto* text = call[0].get<std::string>()) {
     return call.result(static_cast<std::int64_t>(utf8::length(*text)));
+  }
   return call.wrong_argument(0, "a list, a map or a string");
 }
 
@@ -149,15 +151,17 @@ EvalResult builtin_sum(const CallContext& call) {
   if (list->empty()) return call.result(std::int64_t{0});
   const auto& first = list->front();
   if (!first.get<std::int64_t>() && !first.get<Decimal>() && !first.get<model::Bytes>() &&
-      !first.get<model::Duration>())
+      !first.get<model::Duration>()) {
     return call.wrong_argument(0, "a list of numbers, sizes or durations");
+  }
   Value total = list->front();
   for (std::size_t i = 1; i < list->size(); ++i) {
     auto next = apply_operator(Operator::add, total, (*list)[i]);
-    if (const auto* error = std::get_if<ArithmeticError>(&next))
+    if (const auto* error = std::get_if<ArithmeticError>(&next)) {
       return *error == ArithmeticError::inexact
                  ? call.inexact()
                  : call.wrong_argument(0, "numbers, sizes or durations of the same type");
+    }
     total.data = std::get<Value::Data>(next);
   }
   return call.result(total.data);
@@ -172,8 +176,9 @@ EvalResult extreme(const CallContext& call, Operator op) {
   for (const auto& item : all) {
     const auto better = apply_operator(op, item, *best);
     const auto* data = std::get_if<Value::Data>(&better);
-    if (data == nullptr)
+    if (data == nullptr) {
       return call.wrong_argument(0, "numbers, strings, sizes or durations of the same type");
+    }
     if (std::get<bool>(*data)) best = &item;
   }
   return call.result(best->data);
@@ -193,8 +198,9 @@ EvalResult builtin_distinct(const CallContext& call) {
   if (contains_secret(call.ev, call[0])) return call.wrong_argument(0, "a list without secrets");
   List result;
   for (const auto& item : *list) {
-    if (!call.spend_bytes(result.size()))
+    if (!call.spend_bytes(result.size())) {
       return std::nullopt;  // The quadratic comparisons count against the byte limit.
+    }
     const bool known = std::any_of(result.begin(), result.end(),
                                    [&](const Value& v) { return values_equal(call.ev, v, item); });
     if (!known) result.push_back(item);
@@ -252,8 +258,9 @@ EvalResult builtin_merge(const CallContext& call) {
   for (std::size_t i = 0; i < call.size(); ++i) {
     const auto* map = call.map(i);
     if (map == nullptr || !call.spend_bytes(map->size() * value_cost)) return std::nullopt;
-    for (const auto* entry : model::in_written_order(*map))
+    for (const auto* entry : model::in_written_order(*map)) {
       model::set_entry(result, entry->first, entry->second, next);
+    }
   }
   return call.result(std::move(result));
 }
@@ -310,10 +317,11 @@ std::optional<std::pair<std::int64_t, std::int64_t>> division_operands(const Cal
   const auto* divisor = dividend == nullptr ? nullptr : call.integer(1);
   if (dividend == nullptr || divisor == nullptr) return std::nullopt;
   if (*divisor != 0 && *divisor != -1) return std::pair{*dividend, *divisor};
-  if (*divisor == 0)
+  if (*divisor == 0) {
     call.ev.report(call.frame, catalog::division_by_zero, call.span);
-  else
+  } else {
     call.wrong_argument(1, "a divisor other than -1");
+  }
   return std::nullopt;
 }
 
@@ -346,11 +354,13 @@ EvalResult builtin_ceil(const CallContext& call) {
 
 /// Returns the smallest majority of a list or of a number of members.
 EvalResult builtin_quorum(const CallContext& call) {
-  if (const auto* list = call[0].get<List>())
+  if (const auto* list = call[0].get<List>()) {
     return call.result(static_cast<std::int64_t>(list->size() / 2 + 1));
+  }
   const auto* number = call[0].get<std::int64_t>();
-  if (number == nullptr || *number < 1)
+  if (number == nullptr || *number < 1) {
     return call.wrong_argument(0, "a list or a positive number of members");
+  }
   return call.result(*number / 2 + 1);
 }
 
@@ -373,16 +383,19 @@ EvalResult builtin_cidr_host(const CallContext& call) {
   const auto* network = call.string(0);
   const auto* number = network == nullptr ? nullptr : call.integer(1);
   if (network == nullptr || number == nullptr) return std::nullopt;
-  if (!validate_string_type(schema::Scalar::cidr, *network).empty())
+  if (!validate_string_type(schema::Scalar::cidr, *network).empty()) {
     return call.wrong_argument(0, "a network such as \"10.0.0.0/24\"");
+  }
   std::uint64_t address = 0;
   const auto slash = network->find('/');
-  for (const auto& part : split(network->substr(0, slash), "."))
+  for (const auto& part : split(network->substr(0, slash), ".")) {
     address = address * 256 + static_cast<std::uint64_t>(Decimal::parse(part)->floor());
+  }
   const auto free_bits = 32 - Decimal::parse(network->substr(slash + 1))->floor();
   const std::uint64_t hosts = std::uint64_t{1} << free_bits;
-  if (*number < 0 || static_cast<std::uint64_t>(*number) >= hosts)
+  if (*number < 0 || static_cast<std::uint64_t>(*number) >= hosts) {
     return call.wrong_argument(1, fmt::format("a number from 0 to {}", hosts - 1));
+  }
   const std::uint64_t result = address / hosts * hosts + static_cast<std::uint64_t>(*number);
   return call.string_result(
       fmt::format("{}.{}.{}.{}", result >> 24, (result >> 16) & 255, (result >> 8) & 255, result & 255));
@@ -467,8 +480,9 @@ EvalResult evaluate_call(Evaluator& ev, const ast::Call& call, Span span, const 
   const auto& name = call.function.text;
   const auto* signature = find_function(name);
   if (signature == nullptr || call.arguments.size() < signature->min_arguments ||
-      call.arguments.size() > signature->max_arguments)
+      call.arguments.size() > signature->max_arguments) {
     return std::nullopt;
+  }
   if (name == "exists") return evaluate_exists(ev, call.arguments[0], frame);
   if (name == "at") return evaluate_at(ev, call.arguments[0], call.arguments[1], frame);
   if (name == "unordered") return evaluate_unordered(ev, call.arguments[0], frame);

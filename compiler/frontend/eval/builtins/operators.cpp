@@ -20,10 +20,12 @@ std::size_t count_elements(const Value& value, std::size_t limit) {
   const auto add = [&](const Value& part) {
     if (count < limit) count += count_elements(part, limit - count);
   };
-  if (const auto* list = value.get<model::List>())
+  if (const auto* list = value.get<model::List>()) {
     for (const auto& item : *list) add(item);
-  if (const auto* map = value.get<model::Map>())
+  }
+  if (const auto* map = value.get<model::Map>()) {
     for (const auto& [key, item] : *map) add(item);
+  }
   return count;
 }
 
@@ -55,9 +57,10 @@ bool search_secret(Evaluator& ev, const Value& value, std::size_t& remaining) {
   --remaining;
   if (value.get<model::SecretString>() != nullptr) return true;
   if (const auto* id = value.get<DeclId>()) return ev.instance(*id).kind() == schema::BlockType::secret;
-  if (const auto* list = value.get<model::List>())
+  if (const auto* list = value.get<model::List>()) {
     return std::any_of(list->begin(), list->end(),
                        [&](const Value& item) { return search_secret(ev, item, remaining); });
+  }
   const auto* map = value.get<model::Map>();
   return map != nullptr && std::any_of(map->begin(), map->end(), [&](const auto& item) {
            return search_secret(ev, item.second, remaining);
@@ -82,13 +85,15 @@ bool report_secret_operand(Evaluator& ev, Operator op, const Value& left, const 
 EvalResult evaluate_in(Evaluator& ev, const Value& container, const Value& item, Span span,
                        const Frame& frame) {
   if (const auto* list = container.get<model::List>()) {
-    for (const auto& candidate : *list)
+    for (const auto& candidate : *list) {
       if (values_equal(ev, candidate, item)) return Value{true, span};
+    }
     return Value{false, span};
   }
   const auto key = string_form(ev, item);
-  if (const auto* map = container.get<model::Map>(); map != nullptr && key)
+  if (const auto* map = container.get<model::Map>(); map != nullptr && key) {
     return Value{map->contains(*key), span};
+  }
   report_operands(ev, "in", item, container, span, frame)
       .with_hint("`in` tests for an element of a list or a key of a map");
   return std::nullopt;
@@ -104,8 +109,9 @@ EvalResult evaluate_range(Evaluator& ev, const Value& from, const Value& to, Spa
   model::List items;
   const auto count = subtract(*last, *first);
   if (!count ||
-      !ev.budget().spend_bytes(*count < 0 ? 0 : static_cast<std::size_t>(*count) * value_cost, span))
+      !ev.budget().spend_bytes(*count < 0 ? 0 : static_cast<std::size_t>(*count) * value_cost, span)) {
     return std::nullopt;
+  }
   for (std::int64_t i = 0; i <= *count; ++i) items.push_back(Value{*first + i, span});
   return model::make_shared_value(std::move(items), span);
 }
@@ -119,11 +125,13 @@ diagnostics::Fix div_call_fix(Span span, std::string_view text) {
 }
 
 std::string_view division_hint(const Value& left) {
-  if (left.get<model::Bytes>() != nullptr)
+  if (left.get<model::Bytes>() != nullptr) {
     return "a size must be a whole number of bytes; use `div(mib(SIZE), 3) * 1MiB` to round down";
-  if (left.get<model::Duration>() != nullptr)
+  }
+  if (left.get<model::Duration>() != nullptr) {
     return "a duration must be a whole number of milliseconds; use `div(seconds(TIME), 3) * 1s` to round "
            "down";
+  }
   return "numbers have at most six decimal places and are never rounded; use `div` and `mod` for integer "
          "division";
 }
@@ -133,10 +141,12 @@ void report_wrong_arithmetic(Evaluator& ev, Operator op, const Value& left, cons
   auto& diagnostic = report_operands(ev, spelling(op), left, right, span, frame);
   diagnostic.with_note(left.span, "the left operand").with_note(right.span, "the right operand");
   const bool strings = left.get<std::string>() != nullptr || right.get<std::string>() != nullptr;
-  if (op == Operator::add && strings)
+  if (op == Operator::add && strings) {
     diagnostic.with_hint("use interpolation to concatenate strings: \"\\(a)\\(b)\"");
-  if (op == Operator::add && left.get<model::List>() != nullptr)
+  }
+  if (op == Operator::add && left.get<model::List>() != nullptr) {
     diagnostic.with_hint("use `concat(a, b)` to concatenate lists");
+  }
 }
 
 EvalResult evaluate_arithmetic(Evaluator& ev, Operator op, const Value& left, const Value& right, Span span,
@@ -173,10 +183,12 @@ bool values_equal(Evaluator& ev, const Value& left, const Value& right) {
     ev.budget().exceed(left.span, fmt::format("{} elements in a comparison", limit), "compared");
     return false;
   }
-  if (left.get<HostId>() != nullptr && right.get<std::string>() != nullptr)
+  if (left.get<HostId>() != nullptr && right.get<std::string>() != nullptr) {
     return string_form(ev, left) == *right.get<std::string>();
-  if (right.get<HostId>() != nullptr && left.get<std::string>() != nullptr)
+  }
+  if (right.get<HostId>() != nullptr && left.get<std::string>() != nullptr) {
     return values_equal(ev, right, left);
+  }
   if (model::same(left, right)) return true;
   const auto less_equal = apply_operator(Operator::less_equal, left, right),
              greater_equal = apply_operator(Operator::greater_equal, left, right);
@@ -193,9 +205,10 @@ EvalResult evaluate_binary(Evaluator& ev, Operator op, const Value& left, const 
     case Operator::equal:
     case Operator::not_equal:
       if (report_secret_operand(ev, op, left, right, span, frame)) return std::nullopt;
-      if (is_never_equal(left, right))
+      if (is_never_equal(left, right)) {
         ev.report(frame, catalog::never_equal, span, scalar_category(left), scalar_category(right))
             .with_hint("strings are quoted, but numbers, `true` and `false` are not");
+      }
       return Value{values_equal(ev, left, right) == (op == Operator::equal), span};
     case Operator::in:
       if (report_secret_operand(ev, op, left, right, span, frame)) return std::nullopt;

@@ -41,8 +41,9 @@ void report_not_owned(Evaluator& ev, const Instance& owner, const ast::Step& ste
 /// `web["shop"]`.
 std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const ast::Step> steps, Span span,
                                   const Frame& frame) {
-  if (!evaluate_header(ev, member, steps.empty() ? span : steps.front().span) || member.broken)
+  if (!evaluate_header(ev, member, steps.empty() ? span : steps.front().span) || member.broken) {
     return std::nullopt;
+  }
   if (member.header.value) ev.provenance().read(member.header.value->span);
   ev.provenance().read(member.removed);
   if (member.removed.known() || (!member.collection && !member.single.valid())) return false;
@@ -51,16 +52,19 @@ std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const
   if (member.collection) {
     const auto key = subscript_key(ev, steps.front(), frame);
     if (!key) return std::nullopt;
-    if (const auto removed = member.removed_elements.find(*key); removed != member.removed_elements.end())
+    if (const auto removed = member.removed_elements.find(*key); removed != member.removed_elements.end()) {
       ev.provenance().read(removed->second);
+    }
     const auto element = member.elements.find(*key);
     if (element == member.elements.end() || steps.size() == 1) return element != member.elements.end();
     id = element->second;
     steps = steps.subspan(1);
   }
-  if (const auto* name = std::get_if<ast::Name>(&steps.front().value))
-    if (auto* owned = ev.instances().find_member(id, *member.decl->module, name->text))
+  if (const auto* name = std::get_if<ast::Name>(&steps.front().value)) {
+    if (auto* owned = ev.instances().find_member(id, *member.decl->module, name->text)) {
       return member_exists(ev, *owned, steps.subspan(1), owned->decl->name.span, frame);
+    }
+  }
   report_not_owned(ev, ev.instance(id), steps.front(), frame);
   return std::nullopt;
 }
@@ -80,8 +84,9 @@ EvalResult evaluate_at(Evaluator& ev, const ast::Expr& expr, const ast::Expr& ho
   if (!id) return std::nullopt;
   const ScopedContext scope(ev);
   auto& context = ev.context();
-  if (context.host_domain.valid() && std::ranges::count(hosts_of(ev, context.host_domain), *id) > 0)
+  if (context.host_domain.valid() && std::ranges::count(hosts_of(ev, context.host_domain), *id) > 0) {
     context.host = *id;
+  }
   context.at_host = *id;
   return evaluate(ev, expr, frame);
 }

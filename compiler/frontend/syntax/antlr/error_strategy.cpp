@@ -36,8 +36,9 @@ bool fits_sequence(std::size_t rule, K kind) {
 
 /// Returns the first token of the item or map entry that contains `context`.
 std::size_t start_of_item(const antlr4::RuleContext* context) {
-  while (context->parent != nullptr && !is_recovery_point(context->getRuleIndex()))
+  while (context->parent != nullptr && !is_recovery_point(context->getRuleIndex())) {
     context = static_cast<const antlr4::RuleContext*>(context->parent);
+  }
   const auto* start = static_cast<const antlr4::ParserRuleContext*>(context)->start;
   return start == nullptr ? 0 : start->getTokenIndex();
 }
@@ -81,8 +82,9 @@ std::size_t ErrorStrategy::body_of_item(std::size_t begin, std::size_t failed, s
 
 void ErrorStrategy::note(antlr4::ParserRuleContext* context, std::size_t token) {
   // A missing body is attributed to the header.
-  if (context->getRuleIndex() == Herd::RuleBody && context->start->getTokenIndex() == token)
+  if (context->getRuleIndex() == Herd::RuleBody && context->start->getTokenIndex() == token) {
     context = static_cast<antlr4::ParserRuleContext*>(context->parent);
+  }
   errors.push_back({static_cast<std::uint32_t>(token), static_cast<std::uint32_t>(start_of_item(context)),
                     static_cast<Rule>(context->getRuleIndex())});
 }
@@ -128,10 +130,11 @@ void ErrorStrategy::sync(antlr4::Parser* parser) {
   const auto begin = item == nullptr ? at : item->start->getTokenIndex();
   errors.push_back(
       {static_cast<std::uint32_t>(at), static_cast<std::uint32_t>(begin), static_cast<Rule>(rule)});
-  if (item != nullptr)
+  if (item != nullptr) {
     item->exception = std::make_exception_ptr(antlr4::InputMismatchException(parser));
-  else
+  } else {
     context->exception = std::make_exception_ptr(antlr4::InputMismatchException(parser));
+  }
   stream->seek(end_of_item(begin, at));
 }
 

@@ -34,8 +34,9 @@ bool is_token(const antlr4::tree::ParseTree& tree) {
 
 antlr4::ParserRuleContext* skip_precedence_levels(antlr4::ParserRuleContext* context) {
   while (is_precedence_level(static_cast<Rule>(context->getRuleIndex())) && context->children.size() == 1 &&
-         !is_token(*context->children.front()))
+         !is_token(*context->children.front())) {
     context = static_cast<antlr4::ParserRuleContext*>(context->children.front());
+  }
   return context;
 }
 

@@ -61,8 +61,9 @@ Fix close_bracket_fix(const Reporter& reporter, const Token& opener, const Token
   const auto text = reporter.text();
   if (closer != "}") return insert_fix(reporter, last.end, std::string(closer));
   const auto inside = text.substr(opener.end, std::max(last.end, opener.end) - opener.end);
-  if (!inside.empty() && inside.find('\n') == std::string_view::npos)
+  if (!inside.empty() && inside.find('\n') == std::string_view::npos) {
     return insert_fix(reporter, last.end, " }");  // a block on one line
+  }
   const auto at = static_cast<std::uint32_t>(end_of_indented(text, opener.begin));
   return {
       "write `}`",

@@ -48,8 +48,9 @@ constexpr CharacterHint character_hints[] = {
 };
 
 std::string_view hint_for_character(char character) {
-  for (const auto& entry : character_hints)
+  for (const auto& entry : character_hints) {
     if (entry.character == character) return entry.hint;
+  }
   return "";
 }
 
@@ -74,8 +75,9 @@ Line first_line(std::string_view text) {
     const auto end = std::min(text.find('\n', begin), text.size());
     const auto line = text.substr(begin, end - begin);
     const auto first = line.find_first_not_of(" \t\r");
-    if (first != std::string_view::npos && line[first] != '#')
+    if (first != std::string_view::npos && line[first] != '#') {
       return {line.substr(0, line.find_last_not_of(" \t\r") + 1), begin};
+    }
     begin = end + 1;
   }
   return {"", 0};
@@ -90,8 +92,9 @@ bool continued(std::string_view text, const Line& line) {
 bool is_yaml_field(std::string_view line) {
   const auto colon = line.find(':');
   if (colon == 0 || colon == std::string_view::npos) return false;
-  for (const char c : line.substr(0, colon))
+  for (const char c : line.substr(0, colon)) {
     if (!is_letter(c) && !is_digit(c) && c != '-' && c != '_') return false;
+  }
   return colon + 1 == line.size() || line[colon + 1] == ' ';
 }
 
@@ -107,8 +110,9 @@ bool is_json(std::string_view text, std::size_t begin) {
 
 std::string_view name_of_language(std::string_view text, const Line& line) {
   if (is_json(text, line.begin)) return "JSON";
-  if ((line.text == "---" || is_yaml_field(line.text)) && continued(text, line) && !has_blocks(text))
+  if ((line.text == "---" || is_yaml_field(line.text)) && continued(text, line) && !has_blocks(text)) {
     return "YAML";
+  }
   if (line.text.starts_with("FROM ")) return "a Dockerfile";
   return "";
 }
@@ -185,12 +189,13 @@ void Scanner::scan_foreign_word(std::size_t begin) {
               text_.substr(at_, foreign.size))
       .with_hint("names consist of a-z, 0-9, `-` and `_`; quote anything else");
   while (at_ < text_.size()) {
-    if (is_word_char(peek()) || peek() == '-')
+    if (is_word_char(peek()) || peek() == '-') {
       ++at_;
-    else if (static_cast<unsigned char>(peek()) >= 0x80 && is_foreign_letter(at_))
+    } else if (static_cast<unsigned char>(peek()) >= 0x80 && is_foreign_letter(at_)) {
       at_ += utf8::decode(text_, at_).size;
-    else
+    } else {
       break;
+    }
   }
   push(K::bad, begin);
 }
@@ -373,8 +378,9 @@ std::string_view heredoc_word(std::string_view line) {
 
 /// Returns the offset of the next line that contains only `word`, or npos.
 std::size_t line_of(std::string_view text, std::size_t at, std::string_view word) {
-  for (at = next_line(text, at); at < text.size(); at = next_line(text, at))
+  for (at = next_line(text, at); at < text.size(); at = next_line(text, at)) {
     if (without_indentation(line_at(text, at)) == word) return at;
+  }
   return std::string_view::npos;
 }
 
@@ -385,10 +391,11 @@ bool Scanner::scan_conflict() {
   const bool at_margin = at_ == 0 || text_[at_ - 1] == '\n';
   if (!at_margin || !is_conflict_marker(text_.substr(at_, line_end() - at_))) return false;
   const char sign = peek();
-  if (!in_conflict_)
+  if (!in_conflict_) {
     reporter_.report(catalog::unknown_character, offset(at_), offset(at_ + 7), text_.substr(at_, 7))
         .with_label("unresolved merge conflict")
         .with_hint("resolve the conflict and remove the `<<<<<<<`, `=======` and `>>>>>>>` lines");
+  }
   list_.incomplete = true;
   const auto end = sign == '=' || sign == '|' ? text_.find("\n>>>>>>>", at_) : std::string_view::npos;
   if (end != std::string_view::npos) at_ = end + 1;
@@ -435,11 +442,12 @@ bool Scanner::scan_heredoc() {
                                  fmt::format("`{}` and `{}`", opening, word))
                          .with_hint("use `\"\"\"` for a multi-line string");
   // The closing quotes go in column 0, so that no indentation is stripped.
-  if (inside.find('\\') == std::string_view::npos && inside.find("\"\"\"") == std::string_view::npos)
+  if (inside.find('\\') == std::string_view::npos && inside.find("\"\"\"") == std::string_view::npos) {
     diagnostic.with_fix({"write `\"\"\"`",
                          false,
                          {{reporter_.span(offset(begin), offset(begin + opening.size())), "\"\"\""},
                           {reporter_.span(offset(last), offset(closing + word.size())), "\"\"\""}}});
+  }
   at_ = closing + word.size();
   push(K::bad, begin);
   return true;

@@ -36,8 +36,9 @@ std::string list_hint(const ErrorSite& site, std::string_view name, std::uint32_
 }
 
 bool explain_dash(const ErrorSite& site) {
-  if (site.here() != K::minus || site.at != site.item || !site.in({Rule::file, Rule::body, Rule::map}))
+  if (site.here() != K::minus || site.at != site.item || !site.in({Rule::file, Rule::body, Rule::map})) {
     return false;
+  }
   const auto end = end_of_lines_before(site);
   if (is_explained(site, end)) return true;
   const bool first = end > 1 && site.kind(end - 1) == K::brace_open && site.kind(end - 2) == K::identifier;
@@ -104,8 +105,9 @@ bool explain_clause_without_from(const ErrorSite& site) {
   if (!header || site.here() != K::identifier || !ends_operand(site.before())) return false;
   const auto end = end_of_path(site, site.at);
   if (site.kind(end) != K::brace_open) return false;
-  for (auto i = site.item; i < site.at; ++i)
+  for (auto i = site.item; i < site.at; ++i) {
     if (site.kind(i) == K::brace_open) return false;
+  }
   return report_missing_from(site, site.at, end,
                              fmt::format("{} {} …", site.text(site.item), site.text(site.item + 1)));
 }
@@ -144,8 +146,9 @@ bool explain_label(const ErrorSite& site) {
 bool explain_header(const ErrorSite& site) {
   const bool word =
       site.here() == K::for_ || site.here() == K::if_ || site.here() == K::from || site.here() == K::as;
-  if (!word || site.first() != K::identifier || !site.in({Rule::block, Rule::body, Rule::item, Rule::file}))
+  if (!word || site.first() != K::identifier || !site.in({Rule::block, Rule::body, Rule::item, Rule::file})) {
     return false;
+  }
   if (site.kind(site.item + 1) == K::equals || site.kind(site.item + 1) == K::append) return false;
   site.reporter.report(catalog::header_order, site.token(), site.text(site.at))
       .with_hint("the order is `kind name for x in list if condition from component { … }`");
@@ -168,13 +171,14 @@ bool precedes_name(K before) {
 bool report_keyword(const ErrorSite& site, std::uint32_t index) {
   const auto word = site.text(index);
   auto& diagnostic = site.reporter.report(catalog::keyword_as_name, site.tokens[index], word);
-  if (index == site.item)
+  if (index == site.item) {
     diagnostic.with_hint(
         fmt::format("to use it as a map key, for example in `env`, quote it: `\"{}\"`", word));
-  else if (index > 0 && site.kind(index - 1) == K::dot)
+  } else if (index > 0 && site.kind(index - 1) == K::dot) {
     diagnostic.with_hint(fmt::format("write `[\"{}\"]`", word));
-  else
+  } else {
     diagnostic.with_hint("choose another name");
+  }
   return true;
 }
 
@@ -182,8 +186,9 @@ bool report_keyword(const ErrorSite& site, std::uint32_t index) {
 bool explain_keyword(const ErrorSite& site) {
   const bool sets = site.here() == K::equals || site.here() == K::append || site.here() == K::colon ||
                     site.here() == K::brace_open;
-  if (sets && site.read() == 1 && is_keyword(site.first()) && site.first() != K::require)
+  if (sets && site.read() == 1 && is_keyword(site.first()) && site.first() != K::require) {
     return report_keyword(site, site.item);
+  }
   if (!is_keyword(site.here())) return false;
   const bool starts = site.at == site.item &&
                       (site.after() == K::equals || site.after() == K::append || site.after() == K::colon);
@@ -192,12 +197,14 @@ bool explain_keyword(const ErrorSite& site) {
 }
 
 std::string_view hint_for_start(K kind) {
-  if (kind == K::if_)
+  if (kind == K::if_) {
     return "there is no `if` statement: put `if` in a block header, or use the expression `if a then b else "
            "c`";
-  if (kind == K::for_)
+  }
+  if (kind == K::for_) {
     return "there is no `for` statement: put `for` in a block header, as in `app web for name, a in apps { … "
            "}`";
+  }
   if (kind == K::brace_open) return "a block starts with its kind: `service zookeeper { … }`";
   if (kind == K::divide) return "a path is a string and needs quotes: \"/data\"";
   if (is_infix(kind)) return "to continue an expression, put the operator at the end of the previous line";
@@ -236,8 +243,9 @@ bool explain_start(const ErrorSite& site) {
 /// A block of HCL: `resource "kind" "name" {`.
 bool explain_foreign_start(const ErrorSite& site) {
   if (site.read() != 2 || site.first() != K::identifier || site.here() != K::string ||
-      site.before() != K::string)
+      site.before() != K::string) {
     return false;
+  }
   site.reporter.report(catalog::foreign_declaration, site.tokens[site.item], site.text(site.item))
       .with_hint("a block has a kind and one unquoted name: `service web { … }`");
   return true;
@@ -246,8 +254,9 @@ bool explain_foreign_start(const ErrorSite& site) {
 /// An item that starts on the line of the previous item is probably an operand after a missing operator.
 bool explain_missing_separator(const ErrorSite& site) {
   if (site.item == 0 || !site.in({Rule::item, Rule::entry, Rule::block, Rule::field, Rule::key}) ||
-      !ends_operand(site.kind(site.item - 1)))
+      !ends_operand(site.kind(site.item - 1))) {
     return false;
+  }
   if (site.kind(site.item - 1) == K::brace_close && site.here() != K::newline) return false;
   site.reporter.report(catalog::missing_comma, site.tokens[site.item], site.text(site.item))
       .with_hint("separate them with `,`, an operator or a newline")
@@ -316,15 +325,16 @@ bool explain_bare_word(const ErrorSite& site) {
   auto& diagnostic = site.reporter.report(catalog::bare_word, site.tokens[site.item], word);
   const bool listed =
       site.item > 1 && site.kind(site.item - 1) == K::comma && ends_operand(site.kind(site.item - 2));
-  if (listed && site.rule != Rule::entry)
+  if (listed && site.rule != Rule::entry) {
     diagnostic.with_hint("use a list for multiple values: `[a, b]`");
-  else if (site.first() == K::string)
+  } else if (site.first() == K::string) {
     diagnostic.with_hint(
         "a string must be a field value or a list element; the message of a `require` follows a `:`");
-  else if (site.rule == Rule::entry)
+  } else if (site.rule == Rule::entry) {
     diagnostic.with_hint(fmt::format("a map entry has the form `{} = value`", word));
-  else
+  } else {
     diagnostic.with_hint(fmt::format("write `{0} = value` or `{0} {{ … }}`", word));
+  }
   return true;
 }
 
@@ -367,21 +377,23 @@ bool explain_missing_body(const ErrorSite& site) {
   if (site.read() < 2 || !site.at_end() || site.first() != K::identifier) return false;
   const auto kind = site.text(site.item), name = site.text(site.item + 1);
   const bool reads_file = one_of(kind, {"import", "include", "load", "source"});
-  if (site.read() == 2 && site.before() == K::string && !reads_file)
+  if (site.read() == 2 && site.before() == K::string && !reads_file) {
     return report_missing_equals(site, site.at - 1);
+  }
   auto& diagnostic =
       site.reporter.report(catalog::missing_body, site.tokens[site.item].begin, site.previous().end,
                            site.reporter.text().substr(site.tokens[site.item].begin,
                                                        site.previous().end - site.tokens[site.item].begin));
-  if (reads_file)
+  if (reads_file) {
     diagnostic.with_hint(fmt::format("load another file with `use {}`", name));
-  else if (site.before() == K::brace_close)
+  } else if (site.before() == K::brace_close) {
     diagnostic.with_hint("`{ … }` was parsed as a map, because the expression after `if` or `in` is missing");
-  else if (site.read() == 2)
+  } else if (site.read() == 2) {
     diagnostic.with_hint(
         fmt::format("add `{{ … }}` to declare a block, or write `{} = …` to set a field", kind));
-  else
+  } else {
     diagnostic.with_hint("add `{ … }` on the same line");
+  }
   return true;
 }
 
@@ -431,8 +443,9 @@ bool explain_call_item(const ErrorSite& site) {
 bool explain_item(const ErrorSite& site) {
   if (explain_clause_without_from(site) || explain_keyword(site) || explain_foreign_start(site) ||
       explain_decimal_comma(site) || explain_dash(site) || explain_start(site) ||
-      explain_missing_separator(site) || explain_assignment_operator(site))
+      explain_missing_separator(site) || explain_assignment_operator(site)) {
     return true;
+  }
   if (site.in({Rule::block, Rule::body, Rule::item, Rule::file}) && explain_header(site)) return true;
   if (!site.in({Rule::item, Rule::block, Rule::field, Rule::entry, Rule::key})) return false;
   return explain_bare_word(site) || explain_call_item(site) || explain_dotted(site) ||

@@ -12,8 +12,9 @@ using antlr_adapter::Rule;
 /// because it is also close to `user`.
 Suggestion suggest_keyword(const ErrorSite& site) {
   const auto word = site.text(site.item);
-  if (site.kind(site.item + 1) == K::string && site.text(site.item + 1).ends_with(".herd\""))
+  if (site.kind(site.item + 1) == K::string && site.text(site.item + 1).ends_with(".herd\"")) {
     return did_you_mean(word, {"use"});
+  }
   return did_you_mean(word, {"param", "let", "output", "component", "require", "allow", "change", "remove"});
 }
 
@@ -114,8 +115,9 @@ bool explain_component(const ErrorSite& site) {
 
 bool explain_change(const ErrorSite& site) {
   if (!site.in({Rule::change, Rule::remove, Rule::path}) ||
-      (site.first() != K::change && site.first() != K::remove))
+      (site.first() != K::change && site.first() != K::remove)) {
     return false;
+  }
   const bool change = site.first() == K::change;
   site.reporter
       .report(catalog::bad_change, error_token(site), site.text(site.item),
@@ -129,8 +131,10 @@ bool explain_change(const ErrorSite& site) {
 
 /// In `require x, "why"` the comma ends the item, so the message is parsed as a separate item.
 bool explain_require(const ErrorSite& site) {
-  if (site.first() != K::string || site.read() != 1 || site.item < 2 || site.kind(site.item - 1) != K::comma)
+  if (site.first() != K::string || site.read() != 1 || site.item < 2 ||
+      site.kind(site.item - 1) != K::comma) {
     return false;
+  }
   for (auto i = site.item - 1; i-- > 0 && site.kind(i) != K::newline;) {
     if (site.kind(i) != K::require) continue;
     site.reporter.report(catalog::bad_require, site.tokens[site.item - 1], "expected `:` before the message")

@@ -66,8 +66,9 @@ Fix stray_branch_fix(const ErrorSite& site) {
 /// Rewrites `{{ a }}` as `a`.
 Fix double_brace_fix(const ErrorSite& site) {
   const auto end = find_end(site, site.at + 1, K::end);
-  if (end == site.at + 1 || site.kind(end) != K::brace_close || site.kind(end + 1) != K::brace_close)
+  if (end == site.at + 1 || site.kind(end) != K::brace_close || site.kind(end + 1) != K::brace_close) {
     return {};
+  }
   return diagnostics::replacement_fix(site.reporter.span(site.previous().begin, site.tokens[end + 1].end),
                                       text(site, site.at + 1, end));
 }
@@ -76,8 +77,9 @@ Fix double_brace_fix(const ErrorSite& site) {
 std::string_view adjacent(const ErrorSite& site, std::uint32_t first) {
   auto last = first;
   while (site.kind(last + 1) != K::end && site.kind(last + 1) != K::newline &&
-         site.tokens[last + 1].begin == site.tokens[last].end)
+         site.tokens[last + 1].begin == site.tokens[last].end) {
     ++last;
+  }
   const auto begin = site.tokens[first].begin;
   return site.reporter.text().substr(begin, site.tokens[last].end - begin);
 }
@@ -87,8 +89,9 @@ std::string hint_for_missing(const ErrorSite& site, const Token& sign) {
     case K::equals:
     case K::append:
       if (site.here() == K::newline) return "the value must start on the same line as `=`";
-      if (site.here() == K::divide)
+      if (site.here() == K::divide) {
         return fmt::format("a path is a string: write `\"{}\"`", adjacent(site, site.at));
+      }
       return "";
     case K::from:
       return "`from` expects a component path, such as `std.zookeeper.server`";
@@ -168,8 +171,9 @@ bool explain_if(const ErrorSite& site) {
 /// Returns whether the error is in the condition of a comprehension: `[for h in hosts if h.number = 1: h]`.
 bool in_condition(const ErrorSite& site) {
   auto at = site.at;
-  while (at > site.item && site.kind(at) != K::if_ && site.kind(at) != K::colon && site.kind(at) != K::for_)
+  while (at > site.item && site.kind(at) != K::if_ && site.kind(at) != K::colon && site.kind(at) != K::for_) {
     --at;
+  }
   return site.in({Rule::list_for, Rule::map_for}) && site.kind(at) == K::if_;
 }
 
@@ -244,8 +248,9 @@ bool explain_number(const ErrorSite& site) {
 /// Two values without a separator.
 bool explain_comma(const ErrorSite& site) {
   if (!ends_operand(site.before()) || !starts_operand(site.here()) || site.here() == K::if_ ||
-      site.here() == K::not_ || site.here() == K::paren_open)
+      site.here() == K::not_ || site.here() == K::paren_open) {
     return false;
+  }
   site.reporter.report(catalog::missing_comma, site.token(), site.text(site.at))
       .with_hint(site.text(site.item) == "require" && site.here() == K::string
                      ? "put a colon before the message: `require CONDITION : \"why\"`"
@@ -263,8 +268,9 @@ bool explain_adjacent_lists(const ErrorSite& site) {
     if (closes(site.kind(open))) ++depth;
     if (opens(site.kind(open))) --depth;
   }
-  if (open == site.item || site.kind(open) != K::bracket_open || site.kind(open - 1) != K::bracket_close)
+  if (open == site.item || site.kind(open) != K::bracket_open || site.kind(open - 1) != K::bracket_close) {
     return false;
+  }
   const auto end = site.tokens[open - 1].end;
   site.reporter.report(catalog::missing_comma, site.tokens[open], site.text(open))
       .with_hint("put a `,` between the two lists")
@@ -312,8 +318,9 @@ bool is_reported(const ErrorSite& site, std::uint32_t index) {
 
 /// Returns whether an unterminated string on this line, which is already reported, explains the error.
 bool line_has_unterminated_string(const ErrorSite& site) {
-  for (auto i = site.at; site.kind(i) != K::end && site.kind(i) != K::newline; ++i)
+  for (auto i = site.at; site.kind(i) != K::end && site.kind(i) != K::newline; ++i) {
     if (site.tokens[i].kind == K::bad && site.tokens[i].swallowed_line) return true;
+  }
   return false;
 }
 
@@ -324,21 +331,24 @@ void report_generic(const ErrorSite& site) {
     return;
   }
   auto& diagnostic = site.reporter.report(catalog::unexpected, site.token(), site.text(site.at));
-  if (site.here() == K::brace_open && site.before() == K::brace_open)
+  if (site.here() == K::brace_open && site.before() == K::brace_open) {
     diagnostic.with_hint("write `NAME` without braces, or `\\(NAME)` inside a string")
         .with_fix(double_brace_fix(site));
-  if (site.here() == K::colon && site.before() == K::identifier)
+  }
+  if (site.here() == K::colon && site.before() == K::identifier) {
     diagnostic.with_hint(site.rule == antlr_adapter::Rule::block
                              ? "use `from` to name the component"
                              : "image tags, addresses and times are strings and need quotes");
+  }
   if (ends_operand(site.before()) &&
-      (site.here() == K::if_ || site.here() == K::for_ || site.here() == K::not_))
+      (site.here() == K::if_ || site.here() == K::for_ || site.here() == K::not_)) {
     diagnostic.with_hint(fmt::format("`{}` comes before its operands", site.text(site.at)));
-  else if (site.here() == K::if_)
+  } else if (site.here() == K::if_) {
     diagnostic.with_hint("parenthesize an `if` expression that is an operand: `1 + (if a then b else c)`");
-  else if (is_keyword(site.here()))
+  } else if (is_keyword(site.here())) {
     diagnostic.with_hint(
         fmt::format("`{}` is a keyword; quote it to use it as a string", site.text(site.at)));
+  }
 }
 
 }  // namespace

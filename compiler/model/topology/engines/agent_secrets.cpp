@@ -20,8 +20,9 @@ std::vector<SecretUse> secret_uses(const model::Model& model, const model::Decla
   };
   for (const auto reference : app ? app.secrets() : pool.secrets()) add(reference, "");
   for (const auto& [name, value] : app ? app.env() : pool.env()) add(value.as<model::DeclId>(), name);
-  if (pool)
+  if (pool) {
     for (const auto& [registry, login] : logins_of(model, model.id_of(owner))) add(login.password(), "");
+  }
   return uses;
 }
 
@@ -31,9 +32,11 @@ std::string secret_directory(model::AppView app) {
 
 std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
   std::vector<SecretDelivery> deliveries;
-  for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
-    if (auto uses = secret_uses(model, model[pool]); !uses.empty())
+  for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon")) {
+    if (auto uses = secret_uses(model, model[pool]); !uses.empty()) {
       deliveries.push_back({pool, {}, std::move(uses), {}, {}});
+    }
+  }
   for (const auto pool : model::all_on<model::SlavesView>(model, "nomad")) {
     SecretDelivery delivery{model.id_of(*pool), {}, secret_uses(model, pool), {}, {}};
     const auto servers = nomad_servers(model, *pool.masters());
@@ -57,8 +60,9 @@ std::vector<SecretDelivery> secret_deliveries(const model::Model& model) {
       if (hosts.empty()) continue;
       std::vector origins{app->span, app.name().span(), app.group().span(), app.constraints().span()};
       if (app.placement()) origins.insert(origins.end(), {app.placement().span(), pool.attributes().span()});
-      if (app.constraints() || app.placement() || app.gpus())
+      if (app.constraints() || app.placement() || app.gpus()) {
         origins.insert(origins.end(), {pool.hosts().span(), pool.flags().span()});
+      }
       if (hosts.size() == pool.hosts().size()) hosts.clear();
       deliveries.push_back({id, app, uses, std::move(hosts), std::move(origins)});
     }

@@ -33,24 +33,28 @@ std::vector<FlagEntry> split_entries(std::string_view text) {
 
 /// Reads the `attributes` flag, which is a map or a string in Mesos syntax.
 void read_attributes(AnyView flag, Agent& agent) {
-  for (const auto& [name, value] : flag.as_map())
+  for (const auto& [name, value] : flag.as_map()) {
     agent.attributes[name] = value.at(agent.host).text().value_or("");
-  for (const auto& entry : split_attributes(flag.as_string().value_or("")))
+  }
+  for (const auto& entry : split_attributes(flag.as_string().value_or(""))) {
     if (entry.value) agent.attributes[std::string(trim(entry.name))] = trim(*entry.value);
+  }
 }
 
 /// Returns the amounts that a `resources` flag gives to the resource `name`, one per role. An amount that is
 /// not a scalar is "". Returns std::nullopt if the flag is a file name or JSON, which are not interpreted.
 std::optional<std::vector<std::string>> resource_amounts(AnyView flag, std::string_view name) {
   std::vector<std::string> amounts;
-  for (const auto& [key, value] : flag.as_map())
+  for (const auto& [key, value] : flag.as_map()) {
     if (resource_name(key) == name) amounts.push_back(value.text().value_or(""));
+  }
   if (!flag || flag.as_map()) return amounts;
   const auto text = flag.as_string();
   if (!text || text->starts_with('/') || text->starts_with("file:")) return std::nullopt;
   if (trim(*text).starts_with('[') && text->find(name) != std::string::npos) return std::nullopt;
-  for (const auto& entry : split_resources(*text))
+  for (const auto& entry : split_resources(*text)) {
     if (entry.value && trim(resource_name(entry.name)) == name) amounts.push_back(*entry.value);
+  }
   return amounts;
 }
 
@@ -69,9 +73,11 @@ std::optional<Ranges> offered_ports(AnyView resources) {
 
 /// Returns whether the `resources` flag may set `mem` on any host of `pool`.
 bool may_set_memory(SlavesView pool) {
-  for (const auto flags : pool.flags().variants())
-    for (const auto resources : flags["resources"].variants())
+  for (const auto flags : pool.flags().variants()) {
+    for (const auto resources : flags["resources"].variants()) {
       if (const auto amounts = resource_amounts(resources, "mem"); !amounts || !amounts->empty()) return true;
+    }
+  }
   return false;
 }
 
@@ -80,8 +86,9 @@ bool may_set_memory(SlavesView pool) {
 Ranges parse_ranges(std::string_view text) {
   Ranges ranges;
   const auto plain = replace_all(text, " ", "");
-  if (plain.size() < 2 || plain.front() != '[' || plain.back() != ']')
+  if (plain.size() < 2 || plain.front() != '[' || plain.back() != ']') {
     return {{}, "expected ranges such as [31000-32000,33000-34000]"};
+  }
   for (const auto& part : split(plain.substr(1, plain.size() - 2), ",")) {
     const auto ends = split(part, "-");
     const auto begin = ends.size() == 2 ? parse_range_end(ends[0]) : std::nullopt;
@@ -125,23 +132,26 @@ std::string_view resource_name(std::string_view key) {
 
 std::vector<Agent> nomad_clients_of(const model::Model& model, const std::vector<model::SlavesView>& pools) {
   std::vector<Agent> clients;
-  for (const auto pool : pools)
+  for (const auto pool : pools) {
     for (const auto host : pool.hosts()) {
       auto& client = clients.emplace_back(Agent{*host, model.id_of(*pool), {}, {}});
-      for (const auto& [name, value] : model::host_attributes(model, pool, *host))
+      for (const auto& [name, value] : model::host_attributes(model, pool, *host)) {
         client.attributes.emplace(name, model::word(model, value));
+      }
     }
+  }
   return clients;
 }
 
 std::vector<Agent> agents_of(const model::Model& model) {
   std::vector<Agent> agents;
-  for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon"))
+  for (const auto pool : model::of_kind_on(model, schema::BlockType::slaves, "marathon")) {
     for (const auto host : model.hosts_of(pool)) {
       Agent agent{host, pool, {}, offered_ports(AnyView(agent_flag(model[pool], "resources", host)))};
       read_attributes(AnyView(agent_flag(model[pool], "attributes", host)), agent);
       agents.push_back(std::move(agent));
     }
+  }
   return agents;
 }
 

@@ -29,8 +29,9 @@ std::vector<std::int64_t> pod_ports(model::AppView app) {
 std::vector<model::MapView<model::AnyView>> raw_kubernetes_maps(const model::Declaration& workload) {
   const auto app = model::as<model::AppView>(workload);
   std::vector<model::MapView<model::AnyView>> maps;
-  if (const auto block = app ? app.kubernetes() : model::as<model::JobView>(workload).kubernetes())
+  if (const auto block = app ? app.kubernetes() : model::as<model::JobView>(workload).kubernetes()) {
     for (const auto& [field, value] : block->fields) add_maps(model::AnyView(value), maps);
+  }
   return maps;
 }
 

@@ -24,9 +24,11 @@ model::DeclId marathon_of(const model::Model& model, const std::vector<model::De
 
 model::Typed<model::DeclId> api_password_of(const model::Model& model, model::DeclId scheduler) {
   for (const auto* name :
-       {"MARATHON_HTTP_CREDENTIALS", "SETTING_http_credentials", "MESOSPHERE_HTTP_CREDENTIALS"})
-    if (const model::AnyView value(env_value(model[scheduler], name)); value)
+       {"MARATHON_HTTP_CREDENTIALS", "SETTING_http_credentials", "MESOSPHERE_HTTP_CREDENTIALS"}) {
+    if (const model::AnyView value(env_value(model[scheduler], name)); value) {
       return value.as<model::DeclId>();
+    }
+  }
   return {};
 }
 
@@ -40,15 +42,17 @@ model::SecretView api_password(const model::Model& model, model::DeclId schedule
 
 std::vector<Span> provides_origins(const model::Model& model) {
   std::vector<Span> origins;
-  for (const auto service : model::all<model::ServiceView>(model))
+  for (const auto service : model::all<model::ServiceView>(model)) {
     if (service.provides()) origins.push_back(service.provides().span());
+  }
   return origins;
 }
 
 Span first_own_check(const model::Model& model, const model::Declaration& service) {
   if (!is_marathon(service)) return {};
-  for (const auto app : model::all_on<model::AppView>(model, "marathon"))
+  for (const auto app : model::all_on<model::AppView>(model, "marathon")) {
     if (const auto checks = marathon_checks_of(app); !checks.empty()) return checks.front();
+  }
   return {};
 }
 

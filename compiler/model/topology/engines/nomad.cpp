@@ -22,11 +22,14 @@ std::vector<NomadAddress> addresses_of(const model::Model& model, model::Service
 /// Searches outwards from `near`, because the secrets that a component declares are next to its instance.
 model::SecretView find_secret(const model::Model& model, const std::string& name, model::DeclId near) {
   const auto count = static_cast<std::uint32_t>(model.declarations.size());
-  for (std::uint32_t distance = 1; distance < count; ++distance)
-    for (const auto index : {near.index + distance, near.index - distance})
+  for (std::uint32_t distance = 1; distance < count; ++distance) {
+    for (const auto index : {near.index + distance, near.index - distance}) {
       if (const model::DeclId id{index};
-          index < count && model[id].kind == schema::BlockType::secret && model[id].name == name)
+          index < count && model[id].kind == schema::BlockType::secret && model[id].name == name) {
         return model::SecretView(model[id]);
+      }
+    }
+  }
   return {};
 }
 
