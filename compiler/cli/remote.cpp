@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/model/topology/launchers.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
@@ -100,8 +101,8 @@ Result<deploy::Names> Remote::find_hosts(const std::vector<std::string>& pattern
 
 Status Remote::select(const pipeline::Compilation& compilation, const pipeline::Cluster& cluster) {
   tree_ = &cluster.tree;
-  cluster_ = backend::describe_deployment({cluster.model, cluster.graph, cluster.images, compilation.sources},
-                                          cluster.tree);
+  cluster_ = backend::describe_deployment(
+      {cluster.model, cluster.graph, cluster.images, compilation.sources, backend::engines()}, cluster.tree);
   Status status = success();
   const auto hosts_of = [&](const std::vector<std::string>& patterns, std::string_view option) {
     const auto hosts = find_hosts(patterns, option);
