@@ -25,6 +25,6 @@ foreach(layer base diagnostics syntax format schema dockerfile oci model validat
   endif()
 endforeach()
 
-foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz harness runner)
+foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz harness runner style)
   add_subdirectory(${topic})
 endforeach()

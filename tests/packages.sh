@@ -65,6 +65,7 @@ integration_set=(
   nginx-light                           # serves dns/, dhcp/ and pxe/ from git
   containerd containernetworking-plugins conntrack # a Kubernetes node; tests/conda.sh installs the rest
   busybox-static                        # small images for Nomad and Kubernetes
+  shfmt                                 # tests/style/check.py
   fdisk e2fsprogs dosfstools            # disk images for the installer's decision about disks
 )
 
