@@ -12,7 +12,7 @@ sysroot=$directory/sysroot
 download_libraries() {
   local package
   local -a wanted apt=(apt-get -qq -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o APT::Sandbox::User="$(id -un)"
-    -o Dir::State="$directory/apt" -o Dir::State::status=/dev/null -o Dir::Cache="$directory/apt" -o Debug::NoLocking=true)
+  -o Dir::State="$directory/apt" -o Dir::State::status=/dev/null -o Dir::Cache="$directory/apt" -o Debug::NoLocking=true)
   mapfile -t wanted < <(tests/packages.sh --list build | grep -e '-dev$' | grep -v catch2)
   mkdir -p "$directory"/apt/{lists,archives}/partial "$sysroot.new"
   "${apt[@]}" update || true # a third-party source may have no index for arm64

@@ -34,39 +34,39 @@ build_set=(
 )
 
 test_set=(
-  git                                   # `herdc plan` and `herdc build --check` on real repositories
-  python3-yaml                          # reads generated inventories and Compose files
+  git          # `herdc plan` and `herdc build --check` on real repositories
+  python3-yaml # reads generated inventories and Compose files
 )
 
 integration_set=(
   clang-format-19 shellcheck ccache
-  docker.io apparmor                    # client and dockerd; apparmor_parser where the kernel has AppArmor
-  skopeo docker-registry                # `herdc lock` is tested against a real registry
-  buildah                               # the second builder of images/build.sh, and a source of handcrafted images
-  debootstrap                           # base images and virtual hosts
-  haproxy socat jq openssl              # the proxy, the tools in its image, and jq for marathon/launch.sh
-  gnupg gpgv                            # `herdc lock` verifies the signatures of Debian repositories
-  lego pebble                           # the ACME client in that image, and an ACME server
-  postgresql wrk                        # a TCP client and server behind the proxy, and its benchmark
+  docker.io apparmor       # client and dockerd; apparmor_parser where the kernel has AppArmor
+  skopeo docker-registry   # `herdc lock` is tested against a real registry
+  buildah                  # the second builder of images/build.sh, and a source of handcrafted images
+  debootstrap              # base images and virtual hosts
+  haproxy socat jq openssl # the proxy, the tools in its image, and jq for marathon/launch.sh
+  gnupg gpgv               # `herdc lock` verifies the signatures of Debian repositories
+  lego pebble              # the ACME client in that image, and an ACME server
+  postgresql wrk           # a TCP client and server behind the proxy, and its benchmark
   iproute2 iptables procps util-linux hostname
-  zstd                                  # compresses layers for the tests of `herdc audit`
+  zstd # compresses layers for the tests of `herdc audit`
   strace ca-certificates curl
-  graphviz                              # `herdc graph --format dot`
-  neovim python3-pygments               # consumers of `herdc lsp` and of editors/
-  fish zsh mandoc                       # consumers of `herdc completion` and `herdc man`
-  dpkg-dev file                         # CPack needs them for the dependencies of the package
-  python3-jsonschema                    # validates Marathon apps and SARIF
-  python3-ruamel.yaml                   # a YAML 1.2 parser for the test of the YAML printer
-  pre-commit                            # the hooks of .pre-commit-hooks.yaml
-  ansible-core ansible-lint             # the generated playbook, and vault files
-  openssh-client                        # the test machines install openssh-server and systemd themselves
-  bind9 bind9-utils bind9-dnsutils      # the consumers of dns/, and dig
-  kea-dhcp4-server udhcpc               # the consumer of dhcp/, and a DHCP client
-  nginx-light                           # serves dns/, dhcp/ and pxe/ from git
+  graphviz                                         # `herdc graph --format dot`
+  neovim python3-pygments                          # consumers of `herdc lsp` and of editors/
+  fish zsh mandoc                                  # consumers of `herdc completion` and `herdc man`
+  dpkg-dev file                                    # CPack needs them for the dependencies of the package
+  python3-jsonschema                               # validates Marathon apps and SARIF
+  python3-ruamel.yaml                              # a YAML 1.2 parser for the test of the YAML printer
+  pre-commit                                       # the hooks of .pre-commit-hooks.yaml
+  ansible-core ansible-lint                        # the generated playbook, and vault files
+  openssh-client                                   # the test machines install openssh-server and systemd themselves
+  bind9 bind9-utils bind9-dnsutils                 # the consumers of dns/, and dig
+  kea-dhcp4-server udhcpc                          # the consumer of dhcp/, and a DHCP client
+  nginx-light                                      # serves dns/, dhcp/ and pxe/ from git
   containerd containernetworking-plugins conntrack # a Kubernetes node; tests/conda.sh installs the rest
-  busybox-static                        # small images for Nomad and Kubernetes
-  shfmt                                 # tests/style/check.py
-  fdisk e2fsprogs dosfstools            # disk images for the installer's decision about disks
+  busybox-static                                   # small images for Nomad and Kubernetes
+  shfmt                                            # tests/style/check.py
+  fdisk e2fsprogs dosfstools                       # disk images for the installer's decision about disks
 )
 
 # Virtual machines that boot from the network. They are large, so only the tests that need them install them.

@@ -34,7 +34,7 @@ is_empty() { [[ -z $(find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -print
 case ${1-} in
   backup)
     restic cat config >/dev/null || restic init # which refuses an existing repository
-    restic unlock # only the locks of runs that were killed
+    restic unlock                               # only the locks of runs that were killed
     # Otherwise, the backups of a volume that has lost its data would replace the good ones.
     ! is_empty /data || [[ $(restic snapshots --json) == '[]' ]] || die "the volume is empty; restore it with \`herdc run $BACKUP_NAME-restore\`"
     is_empty /data || restic backup --host="$BACKUP_NAME" "${@:2}" /data

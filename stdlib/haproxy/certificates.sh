@@ -243,7 +243,7 @@ renew() {
   # The shell runs this trap only after the current command, so that an issued certificate is never lost.
   trap 'stopping=yes' TERM INT
   exec 9>"$data/lock"
-  flock 9 # the process from before a reload may still be finishing an order
+  flock 9                                                           # the process from before a reload may still be finishing an order
   key_text=$(openssl pkey -in "$secrets/$account_key" -traditional) # lego does not read PKCS #8
   while [[ -z $stopping ]]; do
     for name in "${automatic[@]}"; do

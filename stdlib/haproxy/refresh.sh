@@ -34,8 +34,8 @@ log_once() { # TOPIC SENTENCE
 # --- The app table ---
 
 declare -A schedulers=() # addresses by name, the most recently responsive one first
-declare -A engine_of=() # "marathon" or "nomad", by name
-declare -A tls_of=() # "SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", by name
+declare -A engine_of=()  # "marathon" or "nomad", by name
+declare -A tls_of=()     # "SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", by name
 declare -A address_of=() # by host name, for the hosts that are not in the table
 
 read_table() {

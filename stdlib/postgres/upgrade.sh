@@ -17,7 +17,10 @@ checksums=$("/usr/lib/postgresql/$old_version/bin/pg_controldata" "$data" | sed 
 initdb --pgdata="$new_data" --username=postgres --encoding=UTF8 --locale=C.UTF-8 --auth-local=peer --auth-host=scram-sha-256 \
   ${checksums:+"$checksums"} >/dev/null
 pg_upgrade --old-bindir="/usr/lib/postgresql/$old_version/bin" --old-datadir="$data" --new-datadir="$new_data" --username=postgres ||
-  { tail -n 20 "$new_data"/pg_upgrade_output.d/*/*.txt 2>/dev/null || true; die "the upgrade has failed, and the old data is unchanged"; }
+  {
+    tail -n 20 "$new_data"/pg_upgrade_output.d/*/*.txt 2>/dev/null || true
+    die "the upgrade has failed, and the old data is unchanged"
+  }
 cp "$data/postgresql.auto.conf" "$new_data/"
 
 # The libraries of the new release may sort strings differently, and pg_upgrade copies no statistics.

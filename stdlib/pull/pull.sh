@@ -187,7 +187,7 @@ authenticate() (
   git -c gpg.ssh.allowedSignersFile="$GIT_DIR/signers" -c gpg.minTrustLevel=fully -c gpg.openpgp.program=false \
     -c gpg.x509.program=false verify-commit "$commit" &>/dev/null || reject "it is not signed by one of the signers"
   [[ $(git rev-list --count "$commit") == "${2% *}" &&
-    $(git rev-parse "$commit:${directory%/}/herd.manifest.json" 2>&1) == "$(git hash-object --no-filters "$store/manifest")" ]] ||
+  $(git rev-parse "$commit:${directory%/}/herd.manifest.json" 2>&1) == "$(git hash-object --no-filters "$store/manifest")" ]] ||
     reject "the mirror's files are not those of the signed commit"
   [[ ! -s $store/authenticated ]] || git merge-base --is-ancestor "$(<"$store/authenticated")" "$commit" 2>/dev/null ||
     reject "it does not descend from commit $(cut -c -12 "$store/authenticated"); to accept a rewritten history, delete pull/authenticated in the volume"

@@ -22,7 +22,7 @@ builds() { # COMMENT NUMBER
   local code=0
   printf '#pragma once\n// %s\ninline int number() { return %s; }\n' "$@" >number.h
   cmake --build build --target clean # as in a fresh clone
-  sleep 1.1 # ccache ignores files that were modified in the current second
+  sleep 1.1                          # ccache ignores files that were modified in the current second
   cmake --build build --target CMakeFiles/small.dir/cmake_pch.hxx.gch
   sleep 1.1
   cmake --build build

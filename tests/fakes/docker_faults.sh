@@ -42,7 +42,7 @@ case $1 in
     if ((calls == $(cat /tmp/kill-at))); then
       case $(cat /tmp/signal) in
         KILL) kill -KILL 0 ;; # the whole process group
-        INT) kill -INT 0 ;; # like Ctrl-C; bash ignores a SIGINT that its child did not receive too
+        INT) kill -INT 0 ;;   # like Ctrl-C; bash ignores a SIGINT that its child did not receive too
         # Field 5 is the process group, whose leader is the script itself.
         *) kill -"$(cat /tmp/signal)" "$(cut -d ' ' -f 5 /proc/$$/stat)" ;;
       esac

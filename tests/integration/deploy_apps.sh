@@ -36,7 +36,7 @@ cd "$WORK/project"
 cp "$here/deploy_apps/cluster.herd" "$root/examples/factual/herd.lock" .
 options=(--launch-host cow1 --launch-option={marathon,chronos}'=--marathon=http://127.0.0.1:8080' --provision-option={--wait,0})
 
-keys='' # typed at the confirmation prompt
+keys=''   # typed at the confirmation prompt
 herdc() { # STATUS WORD...
   local status=0
   local -a terminal=()

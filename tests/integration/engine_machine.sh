@@ -41,8 +41,7 @@ client create /kept "written before the container went away"
 [[ $(cat "$data/myid") == 1 ]] || fail "the data volume has no myid of 1"
 
 log "the settings take effect in the container"
-[[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}} {{.HostConfig.NanoCpus}}' zookeeper) == \
-"536870912 536870912 1000000000" ]] || fail "the limits differ from the declared ones"
+[[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}} {{.HostConfig.NanoCpus}}' zookeeper) == "536870912 536870912 1000000000" ]] || fail "the limits differ from the declared ones"
 pid=$("$docker" inspect --format '{{.State.Pid}}' zookeeper)
 grep -q '^NoNewPrivs:[[:space:]]*1' "/proc/$pid/status" || fail "the process may gain privileges"
 grep -qx -- '-Xmx256m' <<<"$(tr '\0' '\n' <"/proc/$pid/cmdline")" || fail "the heap size differs from ZK_HEAP_MIB"

@@ -17,7 +17,10 @@ mapfile -t documents < <(find "$WORK/examples" tests/golden/*/*/expected -regex 
 ((${#documents[@]})) || fail "no app was found"
 for document in "${documents[@]}"; do
   # herdc must format JSON like jq: two spaces, sorted keys and a final newline.
-  jq -S . "$document" | cmp -s - "$document" || { printf '%s is not in normal form\n' "$document"; status=1; }
+  jq -S . "$document" | cmp -s - "$document" || {
+    printf '%s is not in normal form\n' "$document"
+    status=1
+  }
 done
 "$here/marathon.py" schema "${documents[@]}" || status=1
 for project in tests/golden/marathon/wild tests/golden/marathon/options tests/golden/stdlib/chronos tests/golden/marathon/several; do

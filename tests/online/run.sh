@@ -46,7 +46,7 @@ HERD_HOST=core1 "$tree/core/core-up.sh"
 HERD_HOST=cow1 "$tree/slaves/cattle/provision.sh"
 
 through_proxy() { curl --silent --fail --max-time 10 --header "Host: $1.online.test" "${@:3}" "http://$address$2"; } # NAME PATH
-answers() { through_proxy "$1" "$2" | jq --exit-status --slurp "length == 1 and (.[0] | $3)"; } # NAME PATH CONDITION
+answers() { through_proxy "$1" "$2" | jq --exit-status --slurp "length == 1 and (.[0] | $3)"; }                      # NAME PATH CONDITION
 wait_for 120 "the agent to register" answers mesos /master/state '.activated_slaves == 1'
 
 log "run an app"

@@ -60,7 +60,7 @@ set_up() {
 }
 
 run_scenario() {
-  scenario_pid=$BASHPID # for `abort`
+  scenario_pid=$BASHPID                # for `abort`
   if [[ $scenario == deploy-* ]]; then # these create their own hosts
     # shellcheck source=tests/scenarios/deploy/lib.sh
     source "$scenarios/deploy/lib.sh"

@@ -83,7 +83,7 @@ serve() {
   trap 'exit 0' TERM INT
   chmod 0755 "$volume"
   echo 'Signature: 8a477f597d28d172789f06886806bc55' >"$volume/CACHEDIR.TAG" # see https://bford.info/cachedir/
-  [[ -n $IMAGE_ID ]] || rm -f "$volume/current"                             # nothing shows whether it is this image
+  [[ -n $IMAGE_ID ]] || rm -f "$volume/current"                              # nothing shows whether it is this image
   while :; do
     if ((SECONDS >= verify_at)) || ! health 2>/dev/null; then
       verify 2>/dev/null || { rm -f "$volume/verified" && publish; } || { log "cannot publish the image" && sleep 60; }

@@ -64,7 +64,11 @@ filter_inspect() { printf '[[ $* != "container inspect --format {{.State.Status}
 
 # Restores the engine's socket two seconds after a hook has moved it away.
 docker_restarts() {
-  (until [[ -e /run/away.sock ]]; do sleep 0.1; done; sleep 2; mv /run/away.sock /run/docker.sock) &
+  (
+    until [[ -e /run/away.sock ]]; do sleep 0.1; done
+    sleep 2
+    mv /run/away.sock /run/docker.sock
+  ) &
 }
 
 # A hook that makes the gate refuse every update.

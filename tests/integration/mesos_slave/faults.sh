@@ -128,7 +128,7 @@ power_failure() {
   agent_flags >/tmp/good
   printf -- '--gc_disk_headroom=0.2\n' >"$STATE/dies"
   local untried
-  for untried in broken fewer; do # flags that never ran must not be used for a rollback
+  for untried in broken fewer; do                         # flags that never ran must not be used for a rollback
     stub sleep 'kill -KILL $PPID; exec /usr/bin/sleep 60' # outlives the script, and must not hold its lock
     provision 137 "$untried" --spread 600
     rm /tmp/bin/sleep

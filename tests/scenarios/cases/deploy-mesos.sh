@@ -65,7 +65,10 @@ assert_cluster() {
   local host before runs
   for host in "${machines[@]}"; do
     assert_equal "the pages of both tiers on $host" "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" \
-      "$(route "$host" web /; at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/")"
+      "$(
+        route "$host" web /
+        at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/"
+      )"
   done
 
   change cluster.herd "\"${buffers}MB\"" "\"$((++buffers))MB\""
@@ -76,10 +79,16 @@ assert_cluster() {
   expect 0 workstation herdc run hello
   wait_for 180 "the job's output" printed_since "$runs"
 
-  before=$(tasks | grep -v /debian:; instances zookeeper mesos-master marathon edge)
+  before=$(
+    tasks | grep -v /debian:
+    instances zookeeper mesos-master marathon edge
+  )
   deploy --build-network host
   assert_matches '^No changes\.'
-  assert_equal "the containers" "$before" "$(tasks | grep -v /debian:; instances zookeeper mesos-master marathon edge)"
+  assert_equal "the containers" "$before" "$(
+    tasks | grep -v /debian:
+    instances zookeeper mesos-master marathon edge
+  )"
   assert_equal "the job's output" "Hello from Chronos" "$(printed_since "$runs")"
 }
 
@@ -138,7 +147,10 @@ secret marathon-login { from_env = "MARATHON_LOGIN" }
 secret chronos-login { from_env = "CHRONOS_LOGIN" }
 END
 leader=$(leader_of_marathon)
-while :; do ps -eww -o args; sleep 0.5; done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
+while :; do
+  ps -eww -o args
+  sleep 0.5
+done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
 deploy --build-network host
 assert_equal "the Marathon that was updated last" "$leader" "$(awk '/marathon: replace \(/ { host = $1 } END { print host }' <<<"$output")"
 for host in "${agents[@]}"; do # the job's next run must pull its image

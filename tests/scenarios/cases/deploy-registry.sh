@@ -115,7 +115,10 @@ greet registry
 refused --on "$desk" "the registry $private rejects the user ci" herdc deploy --yes
 [[ $output != *Build* ]] || fail "an image was built before the login was checked"
 on "$desk" tee secrets/token <<<"$password" >/dev/null
-while :; do ps -eww -o args; sleep 0.1; done >"$WORK/processes" &
+while :; do
+  ps -eww -o args
+  sleep 0.1
+done >"$WORK/processes" &
 watcher=$!
 deploy
 kill "$watcher"

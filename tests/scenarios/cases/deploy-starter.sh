@@ -67,7 +67,10 @@ change cluster.herd ', args = ["false"]' ''
 deploy
 
 log "a rotation with two roles, under load"
-while :; do visit ops110 >>"$WORK/pages" 2>>"$WORK/failures" || true; sleep 0.1; done &
+while :; do
+  visit ops110 >>"$WORK/pages" 2>>"$WORK/failures" || true
+  sleep 0.1
+done &
 load=$!
 new_password next-password
 echo 'secret next-password { command = ["cat", "secrets/next-password"] }' >>"$source/cluster.herd"

@@ -9,7 +9,7 @@ serves() { [[ $(get "$1") == "$2" ]]; }
 
 # The virtual hosts are PID namespaces inside this one.
 processes() { pgrep --full "^probe $1" || (($? == 1)) || abort "cannot list the processes"; } # 1: no match
-runs() { [[ $(processes "$2" | wc -l) == "$1" ]]; } # COUNT 'NAME [VERSION]'
+runs() { [[ $(processes "$2" | wc -l) == "$1" ]]; }                                           # COUNT 'NAME [VERSION]'
 
 # Prints the agent of a process, whose parent is the container's shim.
 agent_of() { nsenter --target "$(ps -o ppid= -p "$1" | tr -d ' ')" --uts hostname; }

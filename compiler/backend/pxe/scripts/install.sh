@@ -260,7 +260,7 @@ END
   fi
 }
 
-require_space() { # DEVICE
+require_space() {                                                                                                # DEVICE
   needed=$(layout "$1" | awk '{ sum += ($3 != "rest" ? $3 : $2 == "root" ? 2048 : 300) } END { print sum + 2 }') # XFS needs 300 MiB
   [ $(($(bytes_of "$1") >> 20)) -ge "$needed" ] || refuse "$1 is smaller than the $needed MiB that its partitions need"
 }
@@ -351,7 +351,10 @@ prepare_file_system() { # MOUNT TYPE ID
     /dev/md*:) mdadm --create "$node" --quiet --run --level=1 --raid-devices=2 --metadata=1.2 --bitmap=internal --homehost=any $fresh ;;
     /dev/md*)
       mdadm --assemble "$node" --quiet --run $kept
-      [ -z "$fresh" ] || { mdadm --zero-superblock $fresh 2>/dev/null || true; mdadm "$node" --quiet --add $fresh; } || {
+      [ -z "$fresh" ] || {
+        mdadm --zero-superblock $fresh 2>/dev/null || true
+        mdadm "$node" --quiet --add $fresh
+      } || {
         log "warning: cannot add $fresh, so $1 has only one disk"
         copies=$(echo "$copies" | grep ' done ')
       }
@@ -442,7 +445,7 @@ boot_installed() { # NODE...
   eval "set -- $(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1)" # GRUB quotes like a shell
   kernel=$2 arguments=''
   shift 2
-  for word; do case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac; done
+  for word; do case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac done
   initrd=$(awk '$1 == "initrd" { print $NF; exit }' "$root/boot/grub/grub.cfg")
   chroot "$root" kexec --kexec-syscall-auto --load "$kernel" --initrd="$initrd" --command-line="$arguments" &&
     chroot "$root" kexec --exec

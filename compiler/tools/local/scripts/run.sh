@@ -7,9 +7,9 @@
 # Exit status: 0 success, 1 a build or a container failed, 2 could not run.
 set -euo pipefail
 
-project=''     # name in Compose
-sources=''     # directory of the herd sources
-compose=()     # the Compose command
+project='' # name in Compose
+sources='' # directory of the herd sources
+compose=() # the Compose command
 directory=$(realpath -- "$(dirname -- "${BASH_SOURCE[0]}")")
 
 die() { # STATUS MESSAGE
