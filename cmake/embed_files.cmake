@@ -1,6 +1,7 @@
 # Writes OUTPUT, which defines herdc::embedded::NAME from the FILES below BASE. Every byte is escaped, so no content can
 # terminate a literal, and literals are split every 4 KiB to stay within compiler limits.
-set(code "#include <array>\n#include <herdc/embedded_${NAME}.h>\nnamespace herdc::embedded {\nnamespace {\nusing namespace std::string_view_literals;\n")
+string(CONCAT code "#include <array>\n#include <herdc/embedded_${NAME}.h>\n"
+                   "namespace herdc::embedded {\nnamespace {\nusing namespace std::string_view_literals;\n")
 set(rows "")
 set(count 0)
 foreach(file IN LISTS FILES)

@@ -36,7 +36,8 @@ endif()
 # herdc_sources(TARGET FILE…): adds sources to TARGET. With HERDC_UNITY they are compiled as one translation unit, so
 # that headers are parsed and templates are instantiated only once. File-local names must then be unique in TARGET.
 #
-# CMake's own UNITY_BUILD writes absolute paths (before CMake 4.0), which keeps two checkouts from sharing ccache entries.
+# CMake's own UNITY_BUILD writes absolute paths (before CMake 4.0), which keeps two checkouts from sharing ccache
+# entries.
 function(herdc_sources target)
   if(NOT HERDC_UNITY)
     target_sources(${target} PRIVATE ${ARGN})
@@ -53,18 +54,20 @@ function(herdc_sources target)
   target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
 endfunction()
 
-# Precompiles the standard library and fmt, which every layer includes. Project headers are left out, so that editing one
-# rebuilds only its users.
+# Precompiles the standard library and fmt, which every layer includes. Project headers are left out, so that editing
+# one rebuilds only its users.
 function(herdc_precompile target)
   if(target STREQUAL herdc_base)
-    target_precompile_headers(${target} PRIVATE <algorithm> <cstdint> <functional> <map> <memory> <optional> <set> <span>
+    target_precompile_headers(${target} PRIVATE <algorithm> <cstdint> <functional> <map> <memory> <optional> <set>
+                              <span>
                               <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h>)
   else()
     target_precompile_headers(${target} REUSE_FROM herdc_base)
   endif()
 endfunction()
 
-# herdc_layer(PATH [FOLDERS SUBFOLDER…] [INCLUDES LAYER…] [FENCE LIBRARY…]): the layer is named after the last part of PATH.
+# herdc_layer(PATH [FOLDERS SUBFOLDER…] [INCLUDES LAYER…] [FENCE LIBRARY…]): the layer is named after the last part of
+# PATH.
 function(herdc_layer path)
   cmake_parse_arguments(LAYER "" "" "FOLDERS;INCLUDES;FENCE" ${ARGN})
   cmake_path(GET path FILENAME name)

@@ -10,7 +10,8 @@ file(MAKE_DIRECTORY ${extras})
 function(herdc_prints file)
   add_custom_command(
     OUTPUT ${extras}/${file}
-    COMMAND sh -c "\"$0\" \"$@\" >${extras}/${file}.new && mv ${extras}/${file}.new ${extras}/${file}" $<TARGET_FILE:herdc> ${ARGN}
+    COMMAND sh -c "\"$0\" \"$@\" >${extras}/${file}.new && mv ${extras}/${file}.new ${extras}/${file}"
+            $<TARGET_FILE:herdc> ${ARGN}
     DEPENDS herdc
     VERBATIM)
 endfunction()

@@ -1,6 +1,6 @@
-# `cmake --build DIR --target tarball` creates DIR/herdc-VERSION-linux-ARCHITECTURE.tar.gz with a statically linked herdc.
-# It is linked from the same archives as the normal one, so nothing is compiled twice. It uses glibc's allocator, because
-# Debian ships mimalloc only as a shared library.
+# `cmake --build DIR --target tarball` creates DIR/herdc-VERSION-linux-ARCHITECTURE.tar.gz with a statically linked
+# herdc. It is linked from the same archives as the normal one, so nothing is compiled twice. It uses glibc's allocator,
+# because Debian ships mimalloc only as a shared library.
 
 # Appends the static libraries of a directory and its subdirectories to `archives`.
 function(herdc_collect_archives directory)

@@ -24,7 +24,8 @@ for package in libantlr4-runtime-dev libarchive-dev libboost-graph-dev libbz2-de
   nlohmann-json3-dev uuid-dev zlib1g-dev; do
   add "doc/herdc/third-party/${package%-dev}" <"/usr/share/doc/$package/copyright"
 done
-if [[ -e /usr/share/doc/libabsl-dev ]]; then add doc/herdc/third-party/libabsl </usr/share/doc/libabsl-dev/copyright; fi # for RE2
+# RE2 uses Abseil.
+if [[ -e /usr/share/doc/libabsl-dev ]]; then add doc/herdc/third-party/libabsl </usr/share/doc/libabsl-dev/copyright; fi
 tar --create --directory "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime=2026-01-01T00:00Z "$name" |
   gzip -n >"$work/archive"
 mv "$work/archive" "$output"

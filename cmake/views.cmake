@@ -1,5 +1,5 @@
-# herdc_generate_views(TARGET): gives TARGET and its users the header <herdc/generated_views.h>, which holds the typed views
-# of the model. The header is replaced only if it changes, so relinking the generator recompiles nothing.
+# herdc_generate_views(TARGET): gives TARGET and its users the header <herdc/generated_views.h>, which holds the typed
+# views of the model. The header is replaced only if it changes, so relinking the generator recompiles nothing.
 function(herdc_generate_views target)
   add_executable(generate_views generate_views.cpp)
   target_link_libraries(generate_views PRIVATE herdc_schema herdc_options)

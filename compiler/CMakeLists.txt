@@ -64,7 +64,8 @@ file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
 herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
 file(GLOB runtime_scripts CONFIGURE_DEPENDS runtime/scripts/*)
 herdc_embed(herdc_runtime runtime_scripts ${CMAKE_CURRENT_SOURCE_DIR}/runtime/scripts ${runtime_scripts})
-target_include_directories(herdc_runtime INTERFACE ${CMAKE_BINARY_DIR}/embedded/include) # runtime.h uses `embedded::File`
+# runtime.h uses `embedded::File`.
+target_include_directories(herdc_runtime INTERFACE ${CMAKE_BINARY_DIR}/embedded/include)
 file(GLOB launcher_scripts CONFIGURE_DEPENDS launcher/scripts/*)
 herdc_embed(herdc_launcher launcher_scripts ${CMAKE_CURRENT_SOURCE_DIR}/launcher/scripts ${launcher_scripts})
 set(local ${CMAKE_CURRENT_SOURCE_DIR}/tools/local/scripts)

@@ -20,8 +20,12 @@ vim.fn.search("^service web")
 vim.cmd("normal! zt2\25")
 vim.fn.search("address =")
 vim.lsp.buf.hover()
-vim.defer_fn(function() vim.fn.system({ "import", "-window", "root", "-strip", vim.env.PICTURE }) vim.cmd("qall!") end, 3000)
+vim.defer_fn(function()
+  vim.fn.system({ "import", "-window", "root", "-strip", vim.env.PICTURE })
+  vim.cmd("qall!")
+end, 3000)
 END
-PATH=$root/build/release:$PATH PICTURE=$root/docs/editor.png LC_ALL=C.UTF-8 xvfb-run --auto-servernum --server-args='-screen 0 964x450x24' \
-  xterm -fa 'DejaVu Sans Mono' -fs 12 -geometry 96x23+0+0 -bg '#1e2127' -bw 0 \
-  -e nvim --clean -n --cmd "set runtimepath^=$root/editors/vim" cluster.herd -c "autocmd VimEnter * luafile $work/show.lua"
+PATH=$root/build/release:$PATH PICTURE=$root/docs/editor.png LC_ALL=C.UTF-8 xvfb-run --auto-servernum \
+  --server-args='-screen 0 964x450x24' xterm -fa 'DejaVu Sans Mono' -fs 12 -geometry 96x23+0+0 -bg '#1e2127' -bw 0 \
+  -e nvim --clean -n --cmd "set runtimepath^=$root/editors/vim" cluster.herd \
+  -c "autocmd VimEnter * luafile $work/show.lua"

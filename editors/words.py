@@ -51,7 +51,7 @@ def vim(text, words):
 
 
 def textmate(text, words):
-    """Updates the TextMate grammar. The order of alternatives is irrelevant, because each must end at a word boundary."""
+    """Updates the TextMate grammar. The order of alternatives is irrelevant, because each ends at a word boundary."""
     lookahead = {
         "field": r'(?=\s*(?:\+?=(?!=)|\{|")|\s+for\b)',
         "kind": r'(?=\s*\{|\s+(?!(?:' + "|".join(expression_keywords(words)) + r')\b)["A-Za-z_])',

@@ -28,11 +28,13 @@ examples/build.sh build/quick/herdc "examples/$example" --quiet
 # shellcheck disable=SC2016 # the backquotes are printed
 declare -A contents=(
   [ansible]='a playbook, for those who do not use `herdc deploy`'
-  [chronos]='jobs for Chronos' [kubernetes]='manifests for Kubernetes' [marathon]='apps for Marathon' [nomad]='jobs for Nomad'
+  [chronos]='jobs for Chronos' [kubernetes]='manifests for Kubernetes'
+  [marathon]='apps for Marathon' [nomad]='jobs for Nomad'
   [core]='a `docker run` script for each service'
   [dhcp]='the configuration of Kea' [dns]='zones for BIND' [haproxy]='the configuration of HAProxy'
   [images]='a Dockerfile for each image'
-  [machines]='scripts that prepare a host' [pxe]='network boot and installation' [slaves]='the configuration of the agents'
+  [machines]='scripts that prepare a host' [pxe]='network boot and installation'
+  [slaves]='the configuration of the agents'
 )
 trees=("examples/$example/generated"/*/)
 printf '\nherdc compiled examples/%s/cluster.herd into %s\n\n' "$example" "${trees[0]}"

@@ -12,7 +12,8 @@ target_include_directories(catch_main PRIVATE ${CMAKE_SOURCE_DIR})
 # Optimizing Catch2's macros takes far longer than running the unit tests. The code under test keeps its flags.
 target_compile_options(catch_main PUBLIC -O0)
 
-foreach(layer base diagnostics syntax format schema dockerfile oci model validation lower checks graph diagram artifact images pipeline docker mesos marathon haproxy diff executor output tools lsp cli)
+foreach(layer base diagnostics syntax format schema dockerfile oci model validation lower checks graph diagram artifact
+              images pipeline docker mesos marathon haproxy diff executor output tools lsp cli)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${layer}_*test.cpp)
   if(sources)
     set(library herdc_${layer})
@@ -25,6 +26,7 @@ foreach(layer base diagnostics syntax format schema dockerfile oci model validat
   endif()
 endforeach()
 
-foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz harness runner style)
+foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz
+              harness runner style)
   add_subdirectory(${topic})
 endforeach()

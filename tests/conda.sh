@@ -35,7 +35,8 @@ fi
 exec 9<"$cache"
 flock 9 # tests run in parallel
 if [[ ! -e $cache/$name.installed ]]; then
-  command -v micromamba >/dev/null || { printf 'SKIP: neither %s nor micromamba is installed\n' "$program" >&2 && exit 77; }
+  command -v micromamba >/dev/null ||
+    { printf 'SKIP: neither %s nor micromamba is installed\n' "$program" >&2 && exit 77; }
   rm -rf "${cache:?}/$name"
   micromamba create --quiet --yes --prefix "$cache/$name" --channel conda-forge "${packages[@]}" >&2 || exit 2
   touch "$cache/$name.installed"

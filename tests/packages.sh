@@ -103,7 +103,9 @@ wanted() {
       tidy) printf '%s\n' clang-tidy-22 ;;
       integration) printf '%s\n' "${integration_set[@]}" ;;
       test) printf '%s\n' "${test_set[@]}" ;;
-      *) fail "unknown package set '$set'; expected build, test, integration, boot, cross, docs, tidy, coverage or fuzz" ;;
+      *)
+        fail "unknown package set '$set'; expected build, test, integration, boot, cross, docs, tidy, coverage or fuzz"
+        ;;
     esac
   done
 }
@@ -154,7 +156,8 @@ main() {
   list=$(wanted "$@")
   [[ -z ${HERDC_NO_PACKAGES-} ]] || return 0
   [[ $(system) == debian\ 1[23] ]] || fail "this is $(system), but herdc is built and tested on Debian 12 and 13.
-Build it in a Debian container, as docs/how-to/install.md shows. Or install GCC 12 or later, CMake 3.25, ANTLR 4.9 and the
+Build it in a Debian container, as docs/how-to/install.md shows." \
+    "Or install GCC 12 or later, CMake 3.25, ANTLR 4.9 and the
 equivalents of these Debian packages, and run the command again with HERDC_NO_PACKAGES=1:
 ${list//$'\n'/ }"
   for name in $list; do

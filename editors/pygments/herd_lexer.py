@@ -8,8 +8,8 @@ from pygments.token import Comment, Keyword, Name, Number, Operator, Punctuation
 __all__ = ["HerdLexer"]
 
 RULES = json.loads((Path(__file__).parents[1] / "vscode/syntaxes/herd.tmLanguage.json").read_text())["repository"]
-WORDS = {"number": Number, "constant": Keyword.Constant, "conditional": Keyword, "keyword": Keyword, "function": Name.Function,
-         "kind": Keyword.Declaration, "field": Name.Attribute, "root": Name.Builtin}
+WORDS = {"number": Number, "constant": Keyword.Constant, "conditional": Keyword, "keyword": Keyword,
+         "function": Name.Function, "kind": Keyword.Declaration, "field": Name.Attribute, "root": Name.Builtin}
 
 
 class HerdLexer(RegexLexer):

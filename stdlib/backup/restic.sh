@@ -17,11 +17,12 @@ case $BACKUP_TYPE in
     export RESTIC_REPOSITORY=sftp://$BACKUP_USER@$BACKUP_HOST:$BACKUP_PORT/$BACKUP_PATH/$BACKUP_NAME
     printf '%s\n' "$(<"$BACKUP_CREDENTIALS_FILE")" >/tmp/ssh_key
     tr ';' '\n' <<<"$BACKUP_KNOWN_HOSTS" >/tmp/known_hosts
-    printf '%s\n' 'IdentityFile /tmp/ssh_key' 'UserKnownHostsFile /tmp/known_hosts' 'StrictHostKeyChecking yes' 'BatchMode yes' \
-      'ServerAliveInterval 30' >/etc/ssh/ssh_config.d/backup.conf
+    printf '%s\n' 'IdentityFile /tmp/ssh_key' 'UserKnownHostsFile /tmp/known_hosts' \
+      'StrictHostKeyChecking yes' 'BatchMode yes' 'ServerAliveInterval 30' >/etc/ssh/ssh_config.d/backup.conf
     ;;
   s3)
-    export RESTIC_REPOSITORY=s3:https://$BACKUP_HOST:$BACKUP_PORT$BACKUP_PATH/$BACKUP_NAME AWS_DEFAULT_REGION=$BACKUP_REGION
+    export RESTIC_REPOSITORY=s3:https://$BACKUP_HOST:$BACKUP_PORT$BACKUP_PATH/$BACKUP_NAME \
+      AWS_DEFAULT_REGION=$BACKUP_REGION
     IFS=: read -r AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY <<<"$(<"$BACKUP_CREDENTIALS_FILE")"
     export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
     options+=(${BACKUP_CA_FILE:+"--cacert=$BACKUP_CA_FILE"})
@@ -36,7 +37,8 @@ case ${1-} in
     restic cat config >/dev/null || restic init # which refuses an existing repository
     restic unlock                               # only the locks of runs that were killed
     # Otherwise, the backups of a volume that has lost its data would replace the good ones.
-    ! is_empty /data || [[ $(restic snapshots --json) == '[]' ]] || die "the volume is empty; restore it with \`herdc run $BACKUP_NAME-restore\`"
+    ! is_empty /data || [[ $(restic snapshots --json) == '[]' ]] ||
+      die "the volume is empty; restore it with \`herdc run $BACKUP_NAME-restore\`"
     is_empty /data || restic backup --host="$BACKUP_NAME" "${@:2}" /data
     restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
     ;;

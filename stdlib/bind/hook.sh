@@ -21,7 +21,8 @@ serial_of() { awk '$2 == "SOA" { print $5; exit }' "$1"; }
 with_serial() { sed -E "0,/^(@ +SOA +[^ ]+ +[^ ]+ +)[0-9]+/s//\1$1/" "$2"; }
 
 # Keeps the serial of each zone that is unchanged, and gives the others the current time or else the next number. A new
-# named.conf counts as a change, so that the serials show whether named has loaded it. The generated serial is a minimum.
+# named.conf counts as a change, so that the serials show whether named has loaded it. The generated serial is a
+# minimum.
 set_serials() { # DIR
   local file old serial minimum
   for file in "$1"/zones/db.*; do

@@ -3,8 +3,9 @@
 #
 #   herd-certificate CA_KEY DIRECTORY COMMON_NAME [HOST_NAME | ADDRESS]...
 #
-# Writes ca.pem, certificate.pem and key.pem to DIRECTORY. The CA's certificate has a fixed name, so all that are made from one
-# key are interchangeable, and only that key needs to be distributed. The dates are fixed too, so that no clock can cause an outage.
+# Writes ca.pem, certificate.pem and key.pem to DIRECTORY. The CA's certificate has a fixed name, so all that are made
+# from one key are interchangeable, and only that key needs to be distributed. The dates are fixed too, so that no clock
+# can cause an outage.
 set -euo pipefail
 umask 077
 

@@ -19,7 +19,9 @@ read_members() { # CLIENT_URL...
 
 is_declared() { [[ " ${declared[*]} " == *" $2 "* || (-n $1 && " ${declared[*]} " == *" $1 "*) ]]; } # NAME PEER_URL
 
-# Prints the versions of a member and its cluster. This needs no quorum. The peer port offers HTTP/2, but does not serve it.
+# Prints the versions of a member and its cluster. This needs no quorum. The peer port offers HTTP/2, but does not serve
+# it.
 version_at() { # PEER_URL
-  curl --silent --fail --http1.1 --max-time 2 --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$1/version"
+  curl --silent --fail --http1.1 --max-time 2 --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" \
+    --key "$ETCDCTL_KEY" "$1/version"
 }

@@ -1,11 +1,13 @@
 #!/bin/bash
-# Entry point of the etcd image. A member without data joins the running cluster as a learner, or else founds it with the others.
+# Entry point of the etcd image. A member without data joins the running cluster as a learner, or else founds it with
+# the others.
 #
 #   MEMBER_NAME        Name of this member
 #   CA_KEY_FILE        Private key of the certificate authority
 #   CERTIFICATE_NAMES  Host names and addresses of this member, separated by spaces
 #
-# Each line of /etc/etcd-members is "NAME PEER_URL CLIENT_URL". Source: https://etcd.io/docs/v3.5/op-guide/runtime-configuration/
+# Each line of /etc/etcd-members is "NAME PEER_URL CLIENT_URL".
+# Source: https://etcd.io/docs/v3.5/op-guide/runtime-configuration/
 # shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
 # shellcheck source=/dev/null # lib.sh
@@ -34,12 +36,13 @@ read_declared() {
 
 is_own() { [[ $1 == "$MEMBER_NAME" || $2 == "$own_peer_url" ]]; } # NAME PEER_URL
 
-# Waits until one peer belongs to a cluster, or until all have answered that they do not. A peer that is unreachable may have the
-# data. Meanwhile, this member gives the answer of an etcd without a cluster.
+# Waits until one peer belongs to a cluster, or until all have answered that they do not. A peer that is unreachable may
+# have the data. Meanwhile, this member gives the answer of an etcd without a cluster.
 cluster_exists() {
   local url answer unknown responder status=''
   mkdir -p /tmp/empty && echo '{"etcdcluster":"not_decided"}' >/tmp/empty/version
-  (cd /tmp/empty && exec openssl s_server -quiet -WWW -ign_eof -accept 2380 -cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY" &>/dev/null) &
+  (cd /tmp/empty &&
+    exec openssl s_server -quiet -WWW -ign_eof -accept 2380 -cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY" &>/dev/null) &
   responder=$!
   while [[ -z $status ]]; do
     unknown=''
@@ -63,7 +66,8 @@ try_to_join() {
     IFS=, read -r id _ name peer_url client_url _ <<<"$member"
     if is_own "$name" "$peer_url" && [[ -z $client_url && $peer_url == "$own_peer_url" ]]; then
       name=$MEMBER_NAME is_expected=yes
-    elif is_own "$name" "$peer_url" || { ! is_declared "$name" "$peer_url" && ! version_at "$peer_url" >/dev/null; }; then
+    elif is_own "$name" "$peer_url" ||
+      { ! is_declared "$name" "$peer_url" && ! version_at "$peer_url" >/dev/null; }; then
       # A member that has lost its data must not vote again, and etcd accepts no new member while one is down.
       log "removing the lost member ${name:-$id}"
       etcdctl member remove "$id" >&2
@@ -102,7 +106,8 @@ if [[ ! -d $data/member/wal ]] && cluster_exists; then
 fi
 complete_membership &
 
-# Old revisions would otherwise fill the database. Docker's NAT hides the address of a peer, so only its certificate counts.
+# Old revisions would otherwise fill the database. Docker's NAT hides the address of a peer, so only its certificate
+# counts.
 export ETCD_AUTO_COMPACTION_RETENTION=${ETCD_AUTO_COMPACTION_RETENTION:-1h}
 exec etcd --name="$MEMBER_NAME" --data-dir="$data" \
   --initial-cluster="${initial_cluster#,}" --initial-cluster-state="$state" \

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Obtains certificates by ACME with lego, loads them into the running HAProxy, and checks all certificates of a proxy.
 #
-#   haproxy-certificates prepare DIRECTORY   Write the files that HAProxy loads, and print lines for its `global` section
+#   haproxy-certificates prepare DIRECTORY   Write the files that HAProxy loads, and print its `global` lines
 #   haproxy-certificates renew               Order and renew certificates until stopped
 #   haproxy-certificates report [SECONDS]    Print one line per problem, after waiting up to SECONDS for first orders
 #   haproxy-certificates retry               Repeat failed orders now
@@ -69,7 +69,8 @@ sort_names() {
   for secret in "${supplied[@]}"; do
     while read -r name; do
       covered[${name,,}]=yes
-    done < <(openssl x509 -in "$secrets/$secret" -noout -ext subjectAltName 2>/dev/null | grep -o 'DNS:[^, ]\+' | cut -c 5-)
+    done < <(openssl x509 -in "$secrets/$secret" -noout -ext subjectAltName 2>/dev/null | grep -o 'DNS:[^, ]\+' |
+      cut -c 5-)
   done
   for name in "${names[@]}"; do
     [[ -z $directory || $name == '*'* ]] || is_covered "$name" || automatic+=("$name")
@@ -110,7 +111,8 @@ public_key() {
     modulus=$(openssl rsa -in "$secrets/$account_key" -noout -modulus)
     printf '{"e":"%s","kty":"RSA","n":"%s"}' "$(from_hex <<<"$exponent")" "$(from_hex <<<"${modulus#*=}")"
   else
-    die "secret $account_key is not an unencrypted P-256, P-384 or RSA key; create one with \`openssl ecparam -name prime256v1 -genkey -noout\`"
+    die "secret $account_key is not an unencrypted P-256, P-384 or RSA key;" \
+      "create one with \`openssl ecparam -name prime256v1 -genkey -noout\`"
   fi
 }
 
@@ -122,8 +124,8 @@ prepare() { # DIRECTORY
   mkdir -p "$1"
   # HAProxy does not start without a certificate, and it has to run before the first one can be ordered.
   [[ -s $1/placeholder.pem ]] ||
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj /CN=no-certificate.invalid \
-      -keyout - -out - 2>/dev/null >"$1/placeholder.pem"
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 \
+      -subj /CN=no-certificate.invalid -keyout - -out - 2>/dev/null >"$1/placeholder.pem"
   printf '%s\n' "$1/placeholder.pem" >"$1/certificates"
   for name in "${automatic[@]}"; do
     [[ ! -f $store/$name.pem ]] || printf '%s\n' "$store/$name.pem" >>"$1/certificates"
@@ -187,7 +189,8 @@ save() { # NAME WORK
     echo "the certificate was issued for the key of another host"
     return 1
   fi
-  grep -h . "$issued.crt" "$issued.key" >"$store/$1.new" && sync "$store/$1.new" && mv "$store/$1.new" "$store/$1.pem" ||
+  grep -h . "$issued.crt" "$issued.key" >"$store/$1.new" && sync "$store/$1.new" &&
+    mv "$store/$1.new" "$store/$1.pem" ||
     return 1
   # Without a delay, a wrong clock would use up the rate limit within seconds.
   (($(renewal_time "$store/$1.pem") > EPOCHSECONDS)) && return 0
@@ -208,7 +211,8 @@ record_failure() { # NAME OUTPUT
   delay=$((first_retry_seconds * 5 ** (failures < 8 ? failures : 8)))
   ((delay < longest_retry_seconds)) || delay=$longest_retry_seconds
   delay=$((delay + RANDOM % (delay / 4 + 1))) # separates the hosts
-  reason=$(grep . <<<"$2" | tail -n 1 | tr -cd '[:print:]' | sed 's|^[0-9/]\{10\} [0-9:]\{8\} ||' | cut -c 1-400) || true
+  reason=$(grep . <<<"$2" | tail -n 1 | tr -cd '[:print:]' |
+    sed 's|^[0-9/]\{10\} [0-9:]\{8\} ||' | cut -c 1-400) || true
   log "the order for $1 failed, and is repeated in $delay s: $reason"
   printf '%s %s %s\n' "$((failures + 1))" "$((EPOCHSECONDS + delay))" "$reason" >"$failed/$1"
 }
@@ -243,7 +247,8 @@ renew() {
   # The shell runs this trap only after the current command, so that an issued certificate is never lost.
   trap 'stopping=yes' TERM INT
   exec 9>"$data/lock"
-  flock 9                                                           # the process from before a reload may still be finishing an order
+  # The process from before a reload may still be finishing an order.
+  flock 9
   key_text=$(openssl pkey -in "$secrets/$account_key" -traditional) # lego does not read PKCS #8
   while [[ -z $stopping ]]; do
     for name in "${automatic[@]}"; do

@@ -76,7 +76,8 @@ fetch() { # ADDRESS PATH FILE
     --header 'Accept: application/json' --output "$3" "http://$1$2"
 }
 
-# Definitions of app versions other than the current one, as JSON, by "MARATHON APP-ID VERSION". A version never changes.
+# Definitions of app versions other than the current one, as JSON, by "MARATHON APP-ID VERSION". A version never
+# changes.
 declare -A definitions=()
 
 # Runs tasks.jq on the fetched apps and tasks and on the cached definitions, and sets `answer` to its output.
@@ -115,7 +116,8 @@ fetch_versions() { # NAME ADDRESS
 
 query_marathon() { # NAME ADDRESS
   rm -f "$scratch/apps" "$scratch/tasks"
-  fetch "$2" '/v2/apps?embed=apps.readiness' "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" && select_tasks "$1" &&
+  fetch "$2" '/v2/apps?embed=apps.readiness' "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" &&
+    select_tasks "$1" &&
     fetch_versions "$1" "$2"
 }
 
@@ -189,7 +191,8 @@ resolve_hosts() {
     if [[ -z ${address_of[$host]-} ]]; then
       # An agent may have registered as NAME.DOMAIN.
       if ! found=$(timeout 5 getent ahostsv4 "$host") &&
-        ! found=$(awk -v name="${host%%.*}" '$1 == "host" && $2 == name { print $3; ok = 1 } END { exit !ok }' "$table"); then
+        ! found=$(awk -v name="${host%%.*}" \
+          '$1 == "host" && $2 == name { print $3; ok = 1 } END { exit !ok }' "$table"); then
         log_once "host $host" "cannot be resolved"
         continue
       fi
@@ -233,7 +236,9 @@ poll() {
 
 # Saves the server state, so that HAProxy can start while a scheduler is down.
 save_state() {
-  if ! { admin_command 'show servers state' >"$state_file.new" && mv "$state_file.new" "$state_file"; }; then log "cannot write $state_file"; fi
+  if ! { admin_command 'show servers state' >"$state_file.new" && mv "$state_file.new" "$state_file"; }; then
+    log "cannot write $state_file"
+  fi
 }
 
 # --- Command line ---

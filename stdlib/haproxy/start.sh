@@ -75,7 +75,8 @@ user_list() {
     [[ $user =~ ^[A-Za-z0-9][A-Za-z0-9._@+-]*$ ]] ||
       die "line $number of $file: a user name may contain only letters, digits and . _ @ + -"
     [[ $hash =~ $known_hash ]] ||
-      die "line $number of $file: unsupported password hash for $user; use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} work only in Apache)"
+      die "line $number of $file: unsupported password hash for $user;" \
+        "use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} work only in Apache)"
     printf '  user %s password %s\n' "$user" "$hash"
   done <"$file"
 }

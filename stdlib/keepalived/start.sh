@@ -51,7 +51,11 @@ find_machine() {
   peers=()
   for machine in "${all[@]}"; do
     require_address "an address in MACHINES" "$machine"
-    if [[ -n ${interface_of[$machine]-} ]]; then own=$machine interface=${interface_of[$machine]}; else peers+=("$machine"); fi
+    if [[ -n ${interface_of[$machine]-} ]]; then
+      own=$machine interface=${interface_of[$machine]}
+    else
+      peers+=("$machine")
+    fi
   done
   [[ -n $own ]] || die "this machine has none of the addresses in MACHINES ($MACHINES)"
   ((${#peers[@]} == ${#all[@]} - 1)) || die "this machine has several of the addresses in MACHINES ($MACHINES)"
@@ -167,7 +171,8 @@ main() {
   write_config
   # Remove an address left by a killed instance, because another host has taken it over.
   ip addr del "$ADDRESS/32" dev "$interface" 2>/dev/null || true
-  keepalived --dont-fork --log-console --vrrp --use-file "$config" --pid /run/keepalived/pid --vrrp_pid /run/keepalived/vrrp.pid &
+  keepalived --dont-fork --log-console --vrrp --use-file "$config" --pid /run/keepalived/pid \
+    --vrrp_pid /run/keepalived/vrrp.pid &
   supervise "$!"
 }
 

@@ -55,7 +55,8 @@ require_unlocked() {
 
 require_untried() {
   local other
-  other=$(query '[.Items | to_entries[] | select(.value == $definition) | .key | ltrimstr("failed.")] - [$host] | .[0] // ""' <<<"$state")
+  other=$(query '[.Items | to_entries[] | select(.value == $definition) | .key | ltrimstr("failed.")]
+    - [$host] | .[0] // ""' <<<"$state")
   [[ -z $other ]] || refuse "this definition has failed on $other"
 }
 
@@ -73,20 +74,23 @@ require_healthy_peers() {
 # three voters can never spare one.
 require_quorum() {
   query --exit-status --argjson leaving "$1" 'map(select(.Voter))
-    | length < 3 or (map(select(.Healthy and .Name != $host)) | length) * 2 > length - $leaving' <<<"$health" >/dev/null ||
+    | length < 3 or (map(select(.Healthy and .Name != $host)) | length) * 2 > length - $leaving' \
+    <<<"$health" >/dev/null ||
     refuse "the other servers would not have a quorum"
 }
 
 # Spares the cluster the timeout that precedes an election.
 hand_over() {
   local successor
-  successor=$(query 'select(any(.Leader and .Name == $host)) | map(select(.Healthy and .Voter and .Name != $host))[0].ID // ""' <<<"$health")
+  successor=$(query 'select(any(.Leader and .Name == $host))
+    | map(select(.Healthy and .Voter and .Name != $host))[0].ID // ""' <<<"$health")
   [[ -z $successor ]] || api "$server" "operator/raft/transfer-leadership?id=$successor" --request PUT &>/dev/null
 }
 
 take() {
   ((${#servers[@]} > 1)) || return 0
-  connect && require_unlocked && require_untried && require_healthy_peers && require_quorum 0 && update '.lock = $host' || return
+  connect && require_unlocked && require_untried && require_healthy_peers && require_quorum 0 &&
+    update '.lock = $host' || return
   hand_over || true # the others elect a leader in any case
 }
 
@@ -102,7 +106,8 @@ leave() {
   id=$(query 'select(length > 1)[] | select(.Name == $host).ID' <<<"$health")
   [[ -n $id ]] || return 0
   hand_over || refuse "cannot hand over the leadership" || return
-  api "$server" "operator/raft/peer?id=$id" --request DELETE &>/dev/null || refuse "cannot remove $host from the Raft peers"
+  api "$server" "operator/raft/peer?id=$id" --request DELETE &>/dev/null ||
+    refuse "cannot remove $host from the Raft peers"
 }
 
 attempt() {

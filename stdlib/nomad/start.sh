@@ -23,7 +23,8 @@ check_secrets() {
   local key
   key=$(<"$GOSSIP_KEY_FILE")
   [[ $key =~ ^[A-Za-z0-9+/]{43}=$ ]] || die "$GOSSIP_KEY_FILE must contain 32 bytes in Base64"
-  [[ $(<"$TOKEN_FILE") =~ ^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$ ]] || die "$TOKEN_FILE must contain a UUID in lowercase"
+  [[ $(<"$TOKEN_FILE") =~ ^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$ ]] ||
+    die "$TOKEN_FILE must contain a UUID in lowercase"
   # Nomad would silently prefer its keyring to the new key.
   [[ ! -e $keyring || $(<"$keyring") == *"$key"* ]] ||
     die "the gossip key is not in the servers' keyring; add it with \`nomad operator gossip keyring install\` first"
@@ -71,9 +72,11 @@ set_up_acls() {
   local server=127.0.0.1:$PORT_HTTP answer
   until install_policy "$server" &>/dev/null; do
     sleep 1
-    answer=$(jq --raw-input '{ BootstrapSecret: . }' "$TOKEN_FILE" | request "$server" acl/bootstrap --data @- 2>&1) || true
+    answer=$(jq --raw-input '{ BootstrapSecret: . }' "$TOKEN_FILE" |
+      request "$server" acl/bootstrap --data @- 2>&1) || true
     [[ $answer != *'bootstrap already done'* ]] || install_policy "$server" &>/dev/null || {
-      log "the cluster does not accept the token in $TOKEN_FILE; create a new token with \`nomad acl token create -type=management\`"
+      log "the cluster does not accept the token in $TOKEN_FILE;" \
+        "create a new token with \`nomad acl token create -type=management\`"
       sleep 10
     }
   done

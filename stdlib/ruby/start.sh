@@ -45,7 +45,8 @@ configure_ssh() {
 # Clones into a temporary directory first, so that an interrupted clone is restarted from scratch.
 fetch() {
   local branch=${GIT_BRANCH:-master} copy=$HOME/clone
-  [[ $GITHUB_REPO == https://?* || $GITHUB_REPO =~ ^[a-z][a-z0-9_-]*@[A-Za-z0-9.-]+:[^:]+$ || $GITHUB_REPO == ssh://?* ]] ||
+  [[ $GITHUB_REPO == https://?* || $GITHUB_REPO =~ ^[a-z][a-z0-9_-]*@[A-Za-z0-9.-]+:[^:]+$ ||
+    $GITHUB_REPO == ssh://?* ]] ||
     die "GITHUB_REPO is $(printf %q "$GITHUB_REPO"); it must be https://..., ssh://... or git@host:path"
   [[ $branch != -* ]] || die "GIT_BRANCH is $(printf %q "$branch"); it must not start with a hyphen"
   rm -rf "$copy"
@@ -57,7 +58,8 @@ fetch() {
 
 enter() {
   local directory
-  directory=$(realpath -e -- "$app/${GIT_PATH-}" 2>/dev/null) || die "the repository has no directory $(printf %q "${GIT_PATH-}")"
+  directory=$(realpath -e -- "$app/${GIT_PATH-}" 2>/dev/null) ||
+    die "the repository has no directory $(printf %q "${GIT_PATH-}")"
   [[ $directory == "$app" || $directory == "$app"/* ]] || die "GIT_PATH points outside the repository"
   cd "$directory"
 }

@@ -16,10 +16,12 @@ hash=$(printf %s "$password" | sha256sum)
 
 # A server with `appendonly yes` would ignore a copied snapshot, and start empty.
 [[ ! -e /data/dump.rdb || -e /data/appendonlydir || ${SETTING_APPENDONLY:-yes} != yes ]] ||
-  die "/data has only dump.rdb; start with the setting appendonly = \"no\", run \`valkey-cli config set appendonly yes\`, and remove the setting"
+  die "/data has only dump.rdb; start with the setting appendonly = \"no\"," \
+    "run \`valkey-cli config set appendonly yes\`, and remove the setting"
 
 {
-  printf '%s\n' 'dir /data' 'appendonly yes' "maxmemory ${MAX_MEMORY_MIB:-0}mb" "user default on #${hash%% *} ~* &* +@all"
+  printf '%s\n' 'dir /data' 'appendonly yes' "maxmemory ${MAX_MEMORY_MIB:-0}mb" \
+    "user default on #${hash%% *} ~* &* +@all"
   while IFS= read -r -d '' entry; do
     name=${entry%%=*} name=${name#SETTING_} name=${name//_/-} value=${entry#*=}
     [[ $value != *$'\n'* ]] || die "the setting ${name,,} has more than one line"

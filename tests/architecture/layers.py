@@ -20,7 +20,8 @@ PAGE = "docs/architecture.md"
 FENCES = {
     "antlr4-runtime.h": ["compiler/frontend/syntax/antlr/"],
     "Herd.h": ["compiler/frontend/syntax/antlr/"],
-    "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp", "compiler/tools/lsp/server.cpp"],
+    "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp",
+                  "compiler/tools/lsp/server.cpp"],
     "nettle/": ["compiler/support/base/hash.cpp", "compiler/deploy/secrets/vault.cpp"],
     "boost/": ["compiler/model/graph/dependency_graph.cpp"],
     "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp", "compiler/cli/option_sets.h"],
@@ -29,7 +30,8 @@ FENCES = {
                   "compiler/deploy/secrets/vault.cpp"],
     "re2/": ["compiler/support/base/regex.cpp"],
     "utf8proc.h": ["compiler/support/base/utf8.cpp"],
-    "archive": ["compiler/formats/oci/tar.cpp", "compiler/formats/dockerfile/root_files.cpp", "compiler/deploy/transport/pack.cpp"],
+    "archive": ["compiler/formats/oci/tar.cpp", "compiler/formats/dockerfile/root_files.cpp",
+                "compiler/deploy/transport/pack.cpp"],
     "zlib.h": ["compiler/formats/oci/decompress.cpp"],
     "zstd.h": ["compiler/formats/oci/decompress.cpp"],
     "mimalloc": ["compiler/memory.cpp"],
@@ -38,8 +40,9 @@ FENCES = {
 
 # An engine is named only in these folders. Other code tests its traits; see compiler/model/schema/engines.h.
 ENGINE = re.compile(r'"(marathon|chronos|nomad|kubernetes)"')
-ENGINE_FOLDERS = re.compile(r"compiler/(backend/(marathon|chronos|mesos|nomad|kubernetes)/|model/schema/|model/topology/engines/"
-                            r"|model/validation/mesos_types|tools/import/marathon)")
+ENGINE_FOLDERS = re.compile(
+    r"compiler/(backend/(marathon|chronos|mesos|nomad|kubernetes)/|model/schema/|model/topology/engines/"
+    r"|model/validation/mesos_types|tools/import/marathon)")
 ENGINE_EXCEPTIONS = {
     "compiler/backend/haproxy/routes.cpp",  # the health checks of the products behind `provides`
     "compiler/cli/options.cpp",  # `herdc import marathon`
@@ -109,7 +112,8 @@ def table_problems(root, table):
         if table.get(layer) != included:
             yield (f"compiler/CMakeLists.txt: {layer} includes {sorted(included)}, and {PAGE} says "
                    f"{sorted(table.get(layer, []))}")
-    for folder in sorted({path.parent.relative_to(root).as_posix() for path in sources(root, "compiler")} - {"compiler"}):
+    for folder in sorted(
+            {path.parent.relative_to(root).as_posix() for path in sources(root, "compiler")} - {"compiler"}):
         if layer_of(table, folder + "/") is None:
             yield f"{PAGE}: {folder} is not in the table"
     for layer in sorted(table):
@@ -205,8 +209,10 @@ def replace(path, before, after):
 # Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
     (lambda root: append(root / "compiler/checks/jobs.cpp", 'auto engine = "nomad";\n'), "names the engine nomad"),
-    (lambda root: append(root / "compiler/support/base/text.h", '#include "compiler/support/source/span.h"\n'), "base may not include"),
-    (lambda root: append(root / "compiler/model/graph/dependency_graph.h", '#include "compiler/frontend/syntax/ast.h"\n'),
+    (lambda root: append(root / "compiler/support/base/text.h", '#include "compiler/support/source/span.h"\n'),
+     "base may not include"),
+    (lambda root: append(root / "compiler/model/graph/dependency_graph.h",
+                         '#include "compiler/frontend/syntax/ast.h"\n'),
      "graph may not include"),
     (lambda root: append(root / "compiler/backend/docker/backend.h", '#include "compiler/frontend/syntax/ast.h"\n'),
      "backend may not include"),
@@ -222,15 +228,18 @@ MISTAKES = [
     (lambda root: append(root / "compiler/CMakeLists.txt",
                          "set_target_properties(herdc_api PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)\n"),
      "hides a cycle"),
-    (lambda root: append(root / "compiler/model/value.h", "#include <nlohmann/json.hpp>\n"), "only compiler/support/base/json"),
+    (lambda root: append(root / "compiler/model/value.h", "#include <nlohmann/json.hpp>\n"),
+     "only compiler/support/base/json"),
     (lambda root: append(root / "compiler/frontend/syntax/parse.cpp", "#  include <antlr4-runtime.h>\n"),
      "only compiler/frontend/syntax/antlr/"),
     (lambda root: append(root / "compiler/support/source/span.h", '#include "tests/support/files.h"\n'),
      "the compiler includes tests"),
     (lambda root: replace(root / "compiler/CMakeLists.txt", "herdc_layer(support/source INCLUDES base)",
-                          "herdc_layer(support/source INCLUDES base model)"), "source includes ['model', 'support/base']"),
+                          "herdc_layer(support/source INCLUDES base model)"),
+     "source includes ['model', 'support/base']"),
     (lambda root: replace(root / PAGE, "\nsupport/source: base\n", "\nsupport/source: base cli\n"), "in a cycle"),
-    (lambda root: shutil.copytree(root / "compiler/support/source", root / "compiler/support/extra"), "extra is not in the table"),
+    (lambda root: shutil.copytree(root / "compiler/support/source", root / "compiler/support/extra"),
+     "extra is not in the table"),
 ]
 
 

@@ -44,7 +44,8 @@ def main():
             rounds = [[run([HERDC, command, str(directory)])[0] for directory in projects] for _ in range(RUNS)]
             small, large = (median(times) for times in zip(*rounds))
             ratios.append(large / small)
-            print(f"{command}: {small:.3f} s with 1 ignored file, {large:.3f} s with {IGNORED_FILES}: {ratios[-1]:.2f} x")
+            print(f"{command}: {small:.3f} s with 1 ignored file, {large:.3f} s with {IGNORED_FILES}: "
+                  f"{ratios[-1]:.2f} x")
     if max(ratios) > LIMIT:
         sys.exit(f"FAIL: a ratio exceeds {LIMIT}")
 

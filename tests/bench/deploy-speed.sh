@@ -7,7 +7,8 @@ on ops100 sh -c 'apt-get update && apt-get install --yes --no-install-recommends
 on ops100 ip route add local 10.78.0.0/24 dev lo
 on workstation ip route add 10.78.0.0/24 via "$(address_of ops100)"
 sed -i 's/^ops100,/10.78.0.*,/' "$home/.ssh/known_hosts"
-on ops100 sh -c 'echo MaxStartups 200 >/etc/ssh/sshd_config.d/many.conf && systemctl restart ssh && echo keep >/run/action'
+on ops100 sh -c \
+  'echo MaxStartups 200 >/etc/ssh/sshd_config.d/many.conf && systemctl restart ssh && echo keep >/run/action'
 on ops100 install /dev/stdin /usr/local/bin/bash <<'END'
 #!/bin/sh
 case $6 in
@@ -18,7 +19,8 @@ case $6 in
     read -r action </run/action
     echo '{"kind": "files", "linked": ["web"]}'
     echo '{"kind": "setup"}'
-    echo "{\"kind\": \"service\", \"resource\": \"web\", \"action\": \"$action\", \"health\": \"healthy\", \"running\": true}"
+    echo "{\"kind\": \"service\", \"resource\": \"web\", \"action\": \"$action\"," \
+      "\"health\": \"healthy\", \"running\": true}"
     ;;
 esac
 END
@@ -43,7 +45,8 @@ declare_hosts 200
 measure 'herdc deploy --yes' >/dev/null # writes the record
 read -r ssh _ < <(measure "seq 200 | xargs -P $parallel -I @ ssh -n -l admin 10.78.0.@ true")
 read -r herdc _ < <(measure "herdc deploy --yes --parallel $parallel | grep '^No changes'")
-read -r ping _ < <(measure "ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible all -m ping --forks $parallel --timeout 60")
+read -r ping _ \
+  < <(measure "ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible all -m ping --forks $parallel --timeout 60")
 report "200 hosts without changes: herdc deploy $herdc ms, ssh $ssh ms, Ansible's ping $ping ms"
 
 on ops100 sh -c 'echo replace >/run/action'

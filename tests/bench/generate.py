@@ -48,7 +48,8 @@ service masters from std.mesos.master {{ on = ops, memory = 1GiB, cpus = 1, zook
 service marathon from std.marathon.server {{
   on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper, masters = masters
 }}
-slaves cattle {{ hosts = "cow[1..{hosts}]", address = cidr_host("10.128.0.0/9", host.number), cpus = 8, memory = 32GiB, masters = masters }}
+slaves cattle {{ hosts = "cow[1..{hosts}]", address = cidr_host("10.128.0.0/9", host.number), \
+cpus = 8, memory = 32GiB, masters = masters }}
 """
 
 

@@ -33,7 +33,8 @@ def main():
         "definition": (0.1, lambda: client.ask("definition", SOURCE, name.end() + 1)),
         "completion": (1.5, lambda: client.ask("completion", SOURCE, name.end())),
     }
-    rounds = [[run([HERDC, "check", "--quiet", str(SOURCE)])[0], *(seconds(work) for _, work in requests.values())] for _ in range(RUNS)]
+    rounds = [[run([HERDC, "check", "--quiet", str(SOURCE)])[0], *(seconds(work) for _, work in requests.values())]
+              for _ in range(RUNS)]
     check, *times = (median(column) for column in zip(*rounds))
     print(f"herdc check: {check * 1000:.1f} ms")
     failed = False
@@ -45,7 +46,8 @@ def main():
         for _, work in requests.values():
             work()
         if edit in (EDITS // 10, EDITS):
-            sizes.append(int(re.search(r"VmRSS:\s+(\d+)", Path(f"/proc/{client.process.pid}/status").read_text())[1]) / 1024)
+            sizes.append(
+                int(re.search(r"VmRSS:\s+(\d+)", Path(f"/proc/{client.process.pid}/status").read_text())[1]) / 1024)
     print(f"memory: {sizes[0]:.0f} MiB after {EDITS // 10} edits, {sizes[1]:.0f} MiB after {EDITS}")
     client.close()
     if failed or sizes[1] > 1.2 * sizes[0]:

@@ -97,7 +97,8 @@ class Bench:
         self.write(directory, self.source.replace('LEVEL = "info"', 'LEVEL = "debug"', 1))
 
     def measure(self):
-        words = [sys.executable, str(HERE / "generate.py"), "--apps", str(self.asked.apps), "--hosts", str(self.asked.hosts)]
+        words = [sys.executable, str(HERE / "generate.py"), "--apps", str(self.asked.apps), "--hosts",
+                 str(self.asked.hosts)]
         if self.asked.comprehension:
             words.append("--comprehension")
         self.source = subprocess.run(words, check=True, capture_output=True, text=True).stdout
@@ -195,7 +196,8 @@ def show(rows):
     copy, build = (median([r[0] for r in rows[name]]) for name in ("cp -r of the output", "full build"))
     for name, results in rows.items():
         seconds, memory = median([r[0] for r in results]), max(r[1] for r in results)
-        print(f"{name:<26}{seconds:>9.3f} s {seconds / copy:>8.2f} x cp {seconds / build:>8.2f} x build {memory:>8.0f} MiB")
+        print(f"{name:<26}{seconds:>9.3f} s {seconds / copy:>8.2f} x cp {seconds / build:>8.2f} x build "
+              f"{memory:>8.0f} MiB")
 
 
 def main():
@@ -213,7 +215,8 @@ def main():
         rows = bench.measure()
         shape = "one comprehension" if asked.comprehension else "blocks"
         busy = os.getloadavg()[0] / os.cpu_count()
-        print(f"{asked.apps} apps as {shape}, {asked.hosts} slaves; median of {asked.runs}; {busy:.1f} processes a core")
+        print(f"{asked.apps} apps as {shape}, {asked.hosts} slaves; median of {asked.runs}; "
+              f"{busy:.1f} processes a core")
         show(rows)
         print(f"full build: {bench.phases}")
         for name in bench.absent:

@@ -81,7 +81,8 @@ def measure_routes():
         runs = [[requests_per_second(port, host, "/" + path) for port in sizes] for _ in range(9)]
         one, many = (statistics.median(column) for column in zip(*runs))
         ratio = statistics.median(second / first for first, second in runs)
-        print(f"{kind}: {one:.0f} requests/s with 1 route, {many:.0f} with {ROUTES}; median ratio {ratio:.2f}", flush=True)
+        print(f"{kind}: {one:.0f} requests/s with 1 route, {many:.0f} with {ROUTES}; median ratio {ratio:.2f}",
+              flush=True)
         passed &= ratio >= 0.9
         for proxy in proxies:
             proxy.stop()
@@ -97,9 +98,11 @@ def measure_refresher():
                       "ports { http = {} } }\n" for n in range(apps))
               + f"proxy apps-{apps} {{\n  on = edges\n"
               + "".join(f'  route "a{n}.example.com" {{ to = a{n}.ports.http }}\n' for n in range(apps)) + "}\n")
-        marathon.apps = [{"id": f"/a{n}", "version": VERSION, "portDefinitions": [{"name": "http"}], "healthChecks": [{}]}
-                         for n in range(apps)]
-        marathon.tasks = [Marathon.task(f"/a{n % apps}", f"127.1.{n // 200}.{n % 200 + 1}", [31000]) for n in range(TASKS)]
+        marathon.apps = [
+            {"id": f"/a{n}", "version": VERSION, "portDefinitions": [{"name": "http"}], "healthChecks": [{}]}
+            for n in range(apps)]
+        marathon.tasks = [Marathon.task(f"/a{n % apps}", f"127.1.{n // 200}.{n % 200 + 1}", [31000])
+                          for n in range(TASKS)]
         proxy = DefaultProxy(f"apps-{apps}", WORK)
         proxy.start()
         fill = until(60, "all tasks", lambda: proxy.log.read_text().count(" is enabled") >= TASKS)

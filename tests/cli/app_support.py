@@ -34,7 +34,8 @@ MESOS = 'containerizer = "mesos", network = "host"'
 TOKEN = 'secret token { from_env = "TOKEN" }'
 RACKS = 'flags { attributes = { rack = "r\\(host.number)" } }'
 GPU_POOL = """slaves gpu { hosts = "gpu1", masters = masters, allow HERD6220 because "Mesos is preinstalled"
-  flags { isolation = "cgroups/devices,docker/runtime,docker/volume,filesystem/linux,gpu/nvidia", attributes = "fast:yes" } }"""
+  flags { isolation = "cgroups/devices,docker/runtime,docker/volume,filesystem/linux,gpu/nvidia", \
+attributes = "fast:yes" } }"""
 EXTERNAL = 'env { MARATHON_ENABLE_FEATURES = "external_volumes" }'
 RESERVING = 'env { MARATHON_MESOS_ROLE = "m", MARATHON_MESOS_AUTHENTICATION_PRINCIPAL = "m" }'
 MOUNT = 'mounts { "/data" = data }'
@@ -67,7 +68,8 @@ class AppSupport(Case):
     def test_typed_fields_equal_their_raw_form(self):
         parts = {"marathon": RESERVING.replace(" }", ', MARATHON_ENABLE_FEATURES = "gpu_resources,external_volumes" }')}
         typed = self.compile(MESOS + """, force_pull = true, gpus = 1, accepted_roles = ["*", "m"], ports { http = {} }
-            fetch = ["https://a.test/a.zip", { uri = "https://a.test/b", to = "bin/b", executable = true, cache = true }]
+            fetch = ["https://a.test/a.zip", { uri = "https://a.test/b", to = "bin/b", \
+executable = true, cache = true }]
             readiness { path = "/ready", statuses = [200, 302], interval = 5s, timeout = 2s }
             health { protocol = "TCP" }, health_checks = [{ command = "true" }]
             """ + MOUNT, **parts, more=GPU_POOL + """
@@ -75,16 +77,19 @@ class AppSupport(Case):
         raw = self.compile("""network = "host", ports { http = {} }, marathon {
             gpus = 1, accepted_resource_roles = ["*", "m"]
             container = { type = "MESOS", docker = { force_pull_image = true }, volumes = [{
-              container_path = "/data", mode = "RW", external = { provider = "dvdi", name = "data", size = 2, shared = true
+              container_path = "/data", mode = "RW", \
+external = { provider = "dvdi", name = "data", size = 2, shared = true
                 options = { "dvdi/driver" = "rexray", "dvdi/iops" = "150" } } }] }
-            fetch = [{ uri = "https://a.test/a.zip" }, { uri = "https://a.test/b", dest_path = "bin/b", executable = true, cache = true }]
+            fetch = [{ uri = "https://a.test/a.zip" }, \
+{ uri = "https://a.test/b", dest_path = "bin/b", executable = true, cache = true }]
             readiness_checks = [{ protocol = "HTTP", path = "/ready", port_name = "http", interval_seconds = 5
               timeout_seconds = 2, http_status_codes_for_ready = [200, 302] }] }""", **parts, more=GPU_POOL)
         self.assertEqual([check["protocol"] for check in typed.pop("healthChecks")], ["TCP", "COMMAND"])
         self.assertEqual(typed, raw)
 
     def test_marathon_validates_typed_fields(self):
-        self.assert_refused(6340, "would never run", 'health { command = "true" }, health_checks = [{ command = "false" }]')
+        self.assert_refused(6340, "would never run",
+                            'health { command = "true" }, health_checks = [{ command = "false" }]')
         self.assert_refused(6313, "less than its interval", "ports { http = 80 }, readiness { interval = 5s }")
         self.assert_refused(6324, "no port", 'readiness = "/ready"')
         self.assert_refused(6310, "container.type", MESOS + ', marathon { container = { type = "MESOS" } }')
@@ -92,13 +97,17 @@ class AppSupport(Case):
                                   ("cannot run twice", "upgrade { minimum_health_capacity = 0 }", '"rexray"'),
                                   ("require the Mesos containerizer", "", '{ driver = "rexray", size = 1GiB }'),
                                   ("only lowercase", "", '"rexray/ebs"')):
-            self.assert_refused(6313, text, f"{MOUNT}\n{app}", marathon=EXTERNAL, more=f"volume data {{ external = {volume} }}")
+            self.assert_refused(6313, text, f"{MOUNT}\n{app}", marathon=EXTERNAL,
+                                more=f"volume data {{ external = {volume} }}")
         other = f"app other {{ image = std.debian.image, cpus = 1, memory = 1GiB, {MOUNT} }}\n"
-        self.assert_refused(6313, "mounted twice", MOUNT, marathon=EXTERNAL, more=other + 'volume data { external = "rexray" }')
-        self.compile(MOUNT, marathon=EXTERNAL, more=other + 'volume data { external { driver = "rexray", shared = true } }')
+        self.assert_refused(6313, "mounted twice", MOUNT, marathon=EXTERNAL,
+                            more=other + 'volume data { external = "rexray" }')
+        self.compile(MOUNT, marathon=EXTERNAL,
+                     more=other + 'volume data { external { driver = "rexray", shared = true } }')
 
     def test_dedicated_disk(self):
-        app = self.compile(MOUNT, marathon=RESERVING, more='volume data { size = 1GiB, disk = "mount", max_size = 2GiB }')
+        app = self.compile(MOUNT, marathon=RESERVING,
+                           more='volume data { size = 1GiB, disk = "mount", max_size = 2GiB }')
         self.assertEqual(app["container"]["volumes"][0]["persistent"], {"size": 1024, "type": "mount", "maxSize": 2048})
         self.assert_refused(3028, "without `size`", MOUNT, more='volume data { host_path = "/srv/a", disk = "mount" }')
 
@@ -107,17 +116,22 @@ class AppSupport(Case):
         self.assertEqual(self.generated("slaves/cattle/etc/mesos-slave/image_providers"), "docker\n")
         self.assertIn("filesystem/linux,docker/runtime", self.generated("slaves/cattle/etc/mesos-slave/isolation"))
         self.compile(MESOS + ', constraints = [["rack", "IS", "r2"]]', pool=RACKS)
-        rows = [line for line in self.generated("slaves/cattle/provision.sh").splitlines() if "image_providers docker" in line]
+        rows = [line for line in self.generated("slaves/cattle/provision.sh").splitlines()
+                if "image_providers docker" in line]
         self.assertEqual([row.split()[0] for row in rows], ["cow2)"])
 
     def test_agents_must_support_the_app(self):
-        self.assert_refused(6223, "`mesos` in its flag `containerizers`", MESOS, pool='flags { containerizers = "docker" }')
+        self.assert_refused(6223, "`mesos` in its flag `containerizers`", MESOS,
+                            pool='flags { containerizers = "docker" }')
         self.assert_refused(6223, "`docker/runtime`", MESOS, pool='flags { isolation = ["filesystem/linux"] }')
         self.assert_refused(6223, "`launcher`", MESOS, pool='flags { launcher = "posix" }')
         self.assert_refused(6223, "network_cni_config_dir", 'marathon { container = { type = "MESOS" } }')
-        self.assert_refused(6223, "docker/volume", f"{MESOS}, {MOUNT}", marathon=EXTERNAL, more='volume data { external = "rexray" }')
-        self.assert_refused(6223, "gpu/nvidia", MESOS + ", gpus = 1", marathon='args = ["--enable_features", "gpu_resources"]')
-        self.compile('containerizer = "mesos"', pool='flags { network_cni_config_dir = "/etc/cni", network_cni_plugins_dir = "/opt/cni" }')
+        self.assert_refused(6223, "docker/volume", f"{MESOS}, {MOUNT}", marathon=EXTERNAL,
+                            more='volume data { external = "rexray" }')
+        self.assert_refused(6223, "gpu/nvidia", MESOS + ", gpus = 1",
+                            marathon='args = ["--enable_features", "gpu_resources"]')
+        self.compile('containerizer = "mesos"',
+                     pool='flags { network_cni_config_dir = "/etc/cni", network_cni_plugins_dir = "/opt/cni" }')
 
     def test_marathon_must_support_the_app(self):
         persistent, stored = "volume data { size = 1GiB }", 'secret token { marathon = "token" }'
@@ -128,9 +142,11 @@ class AppSupport(Case):
         self.assert_refused(6372, "the role `public`", 'accepted_roles = ["public"]', marathon=RESERVING)
         self.assert_refused(6372, "default network", unnamed)
         self.compile(unnamed, marathon='env { MARATHON_DEFAULT_NETWORK_NAME = "overlay" }')
-        self.assert_refused(6372, "no plugin", "env { A = token }", more=stored, marathon='env { MARATHON_ENABLE_FEATURES = "secrets" }')
+        self.assert_refused(6372, "no plugin", "env { A = token }", more=stored,
+                            marathon='env { MARATHON_ENABLE_FEATURES = "secrets" }')
         self.compile("env { A = token }", more=stored,
-                     marathon='env { MARATHON_ENABLE_FEATURES = "secrets", MARATHON_PLUGIN_CONF = "/etc/plugins.json" }')
+                     marathon='env { MARATHON_ENABLE_FEATURES = "secrets", '
+                              'MARATHON_PLUGIN_CONF = "/etc/plugins.json" }')
 
     def test_secrets_reach_only_the_agents_that_can_run_the_app(self):
         more = f"{TOKEN}\n{GPU_POOL}"
@@ -150,7 +166,8 @@ class AppSupport(Case):
     def run_fetching_task(self, name, content, checksum_of):
         """Runs the generated command as Mesos does, in a sandbox that holds the downloaded file."""
         digest = hashlib.sha256(checksum_of).hexdigest()
-        app = self.compile(f'cmd = "cat inside", fetch = [{{ uri = "https://a.test/x", to = "{name}", sha256 = "{digest}" }}]')
+        app = self.compile(
+            f'cmd = "cat inside", fetch = [{{ uri = "https://a.test/x", to = "{name}", sha256 = "{digest}" }}]')
         self.assertIs(app["fetch"][0]["extract"], False)
         sandbox = self.write(f"sandbox-{digest}/{name}", content).parent
         done = subprocess.run(["sh", "-c", app["cmd"]], cwd=sandbox, env={**os.environ, "MESOS_SANDBOX": str(sandbox)},

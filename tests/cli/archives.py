@@ -69,7 +69,8 @@ class Image:
         return image
 
 
-BASE = Image().step("ADD rootfs.tar / # buildkit", tar({"etc/os-release": b"ID=test\n"}), comment="buildkit.dockerfile.v0")
+BASE = Image().step("ADD rootfs.tar / # buildkit", tar({"etc/os-release": b"ID=test\n"}),
+                    comment="buildkit.dockerfile.v0")
 
 
 def docker_files(image, *names):
@@ -122,5 +123,6 @@ def docker25_files(image, *names):
 
 
 if __name__ == "__main__":  # writes the example of docs/how-to/audit.md
-    pet = BASE.build("RUN make install").commit({"etc/shop.conf": b"debug\n", "root/.bash_history": b"vi /etc/shop.conf\n"})
+    pet = BASE.build("RUN make install").commit(
+        {"etc/shop.conf": b"debug\n", "root/.bash_history": b"vi /etc/shop.conf\n"})
     sys.stdout.buffer.write(docker_archive(pet, "shop:fixed"))

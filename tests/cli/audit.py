@@ -149,8 +149,9 @@ class WithProject(Audit):
         pin = Layout().manifest(BASE)["digest"]
         self.write("cluster.herd", CLUSTER)
         self.write("herd.lock", encoded({"version": 1, "bases": {"docker.io/library/tiny:1": pin}, "verdicts": {
-            f"docker.io/library/tiny@{pin}": {"linux/amd64": {"verdict": "dockerfile", "id": BASE.id, "layers": BASE.diff_ids,
-                                                                "settings": {}}}}}))
+            f"docker.io/library/tiny@{pin}": {
+                "linux/amd64": {"verdict": "dockerfile", "id": BASE.id, "layers": BASE.diff_ids,
+                                  "settings": {}}}}}))
         self.assert_code(self.herdc("build"), 0)
         self.images = self.directory / "generated/demo/images"
         self.tool = self.built("tool", BASE)
@@ -184,12 +185,14 @@ class WithProject(Audit):
             self.assert_outcome(self.audit(archive), "recorded")
 
     def test_images_are_recognized_without_their_name(self):
-        self.assertEqual(self.assert_outcome(self.audit(docker_archive(self.tool, "x:1")), "matches")["declaration"], "tool")
+        self.assertEqual(
+            self.assert_outcome(self.audit(docker_archive(self.tool, "x:1")), "matches")["declaration"], "tool")
         self.assert_outcome(self.audit(docker_archive(HONEST, "x:1")), "consistent")
         self.assert_outcome(self.audit(docker_archive(HONEST, "registry.example.com/web:older")), "consistent")
 
     def test_an_unknown_image_is_compared_with_the_closest_dockerfile(self):
-        pet = self.web.step("RUN /bin/sh -c edit # buildkit", tar({"etc/app.conf": b""}), comment="buildkit.dockerfile.v0")
+        pet = self.web.step("RUN /bin/sh -c edit # buildkit", tar({"etc/app.conf": b""}),
+                            comment="buildkit.dockerfile.v0")
         image = self.assert_outcome(self.audit(docker_archive(pet, "x:1")), "consistent")
         self.assertIn("Dockerfile of `web`", image["reason"])
         self.assertIn("it changes /etc/app.conf", self.herdc("audit", "image.tar").out)

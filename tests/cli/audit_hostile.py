@@ -176,7 +176,8 @@ class Malformed(Hostile):
         for field in b"\x80\0\0\0\x7f" + b"\xff" * 7, b"\x80" + b"\xff" * 11, b"\xff" * 12, b"77777777777\0":
             self.invalid(with_size_field(field), "corrupt|truncated|invalid size|not a tar")
         for size in "9223372036854775807", "-1", "512":
-            self.invalid(tar({"a": {"pax_headers": {"size": size}}, **FILES}), "corrupt|truncated|invalid size|trailing")
+            self.invalid(tar({"a": {"pax_headers": {"size": size}}, **FILES}),
+                         "corrupt|truncated|invalid size|trailing")
 
     def test_sparse_member(self):
         sparse = {"GNU.sparse.size": str(1 << 60), "GNU.sparse.numblocks": "1", "GNU.sparse.map": "4096,0"}

@@ -94,7 +94,8 @@ proxy edge {
 
     def test_the_only_user_of_an_image(self):
         """An image is built because of its only service."""
-        row = lambda: self.blamed(f"images/build.d/ruby.conf:{self.line_of('images/build.d/ruby.conf', 'ruby ')}")["from"]
+        row = lambda: self.blamed(
+            f"images/build.d/ruby.conf:{self.line_of('images/build.d/ruby.conf', 'ruby ')}")["from"]
         service = "service %s {\n  image  = std.ruby.image\n  on = ops\n  memory = 64MiB\n  cpus = 0.1\n}\n"
         self.cluster(more=service % "first")
         self.assert_code(self.herdc("build"), 0)
@@ -263,14 +264,16 @@ service parts {
 
     def test_a_whole_map_of_another_place(self):
         """With `env = common`, the reference is a cause because it selects the map."""
-        self.cluster(more="let common = {\n  COLOR = \"red\"\n}\nservice painted { image = debian, on = ops, memory = 64MiB, cpus = 0.1,\n"
+        self.cluster(more="let common = {\n  COLOR = \"red\"\n}\n"
+                          "service painted { image = debian, on = ops, memory = 64MiB, cpus = 0.1,\n"
                           "  env = common }\n")
         self.assert_code(self.herdc("build"), 0)
         answer = self.blamed(f"core/painted.sh:{self.line_of('core/painted.sh', 'COLOR')}")
         lines = [row["line"] for row in answer["from"]]
         for text in 'COLOR = "red"', "env = common":
             self.assertIn(self.source_line(text), lines, text)
-        self.assertIn("COLOR=red", self.herdc("blame", "--impact", f"cluster.herd:{self.source_line('env = common')}").out)
+        self.assertIn("COLOR=red",
+                      self.herdc("blame", "--impact", f"cluster.herd:{self.source_line('env = common')}").out)
 
     def test_impact(self):
         result = self.herdc("blame", "--impact", f"cluster.herd:{self.source_line('64MiB')}")

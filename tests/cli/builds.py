@@ -78,7 +78,8 @@ class Taken(Builds):
         self.fine("build")
         script = self.text(TREE + "core/site.sh")
         self.assertIn(f"recorded_id={self.ids['b']}\nrecorded_digest={digest('d')}\n", script)
-        self.assertEqual([line for line in script.splitlines() if not line.startswith("recorded_")], before.splitlines())
+        self.assertEqual([line for line in script.splitlines() if not line.startswith("recorded_")],
+                         before.splitlines())
         self.assertIn(f"[tool]={self.ids['a']},{digest('d')},", self.text(TREE + "images/build.d/tool.conf"))
 
     def test_a_second_time_changes_nothing(self):

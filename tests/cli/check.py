@@ -69,8 +69,9 @@ class Formats(Check):
     def test_github(self):
         self.mistakes("a,b")
         lines = self.herdc("check", "--format=github", "a,b").out.splitlines()
-        self.assertEqual(lines[0], "::error file=a%2Cb/cluster.herd,line=2,endLine=2,col=72,endColumn=78,title=HERD3001::"
-                                   "machines has no field `memroy`%0Adid you mean `memory`?")
+        self.assertEqual(lines[0],
+                         "::error file=a%2Cb/cluster.herd,line=2,endLine=2,col=72,endColumn=78,title=HERD3001::"
+                         "machines has no field `memroy`%0Adid you mean `memory`?")
         self.assertTrue(all(line.startswith("::error file=") for line in lines), lines)
 
     def test_junit(self):
@@ -153,7 +154,8 @@ class Fix(Check):
     def test_safe_ones_are_applied(self):
         """Fixes are applied in several passes and written once. The rest of the file is unchanged."""
         text = (self.directory / "cluster.herd").read_text()
-        self.write("cluster.herd", text.replace("memory = 64MiB", "memroy = 64 Mi").replace("cpus   = 0.1", "cpus: '0.1'"))
+        self.write("cluster.herd",
+                   text.replace("memory = 64MiB", "memroy = 64 Mi").replace("cpus   = 0.1", "cpus: '0.1'"))
         result = self.herdc("check", "--fix")
         self.assert_code(result, 0)
         self.assertIn("fixed cluster.herd:7: write `memory` (HERD3001)", result.err)
@@ -196,7 +198,8 @@ class Fix(Check):
                 ('cap_drop = ["ALL"]', 'capabilities { drop = ["ALL"] }'),
                 ('cap_add = ["NET_ADMIN"]', 'capabilities { add = ["NET_ADMIN"] }'),
                 ("log { max_size = 10MiB, max_file = 5 }", "log { max_size = 10MiB, files = 5 }"),
-                ("ports { http = { containerPort = 80, hostPort = 81 } }", "ports { http = { listen = 80, host_port = 81 } }"),
+                ("ports { http = { containerPort = 80, hostPort = 81 } }",
+                 "ports { http = { listen = 80, host_port = 81 } }"),
                 ("ports { dns = 53/udp }", 'ports { dns = "53/udp" }')):
             self.assertEqual(self.fixed("  " + written), "  " + right)
 

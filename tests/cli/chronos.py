@@ -16,7 +16,8 @@ CLUSTER = """\
 cluster demo { domain = "example.com" }
 machines ops { hosts = "ops1", address = "10.0.0.1" }
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
-app chronos { cmd = "exec chronos", cpus = 1, memory = 1GiB, provides = "chronos", ports = { libprocess = {}, http = {} } }
+app chronos { cmd = "exec chronos", cpus = 1, memory = 1GiB, provides = "chronos", \
+ports = { libprocess = {}, http = {} } }
 """
 
 
@@ -122,17 +123,21 @@ class Launcher(Compiled):
     def build(self, jobs):
         """Copies the launcher, without its wait for a new leader."""
         super().build(jobs)
-        self.script = shutil.copytree(self.directory / "generated/demo/chronos", self.directory / "copy", dirs_exist_ok=True) / "launch.sh"
-        self.script.write_text(self.script.read_text().replace("loading_seconds=5", "loading_seconds=0").replace("offer_seconds=15", "offer_seconds=1"))
+        self.script = shutil.copytree(self.directory / "generated/demo/chronos", self.directory / "copy",
+                                      dirs_exist_ok=True) / "launch.sh"
+        self.script.write_text(self.script.read_text().replace("loading_seconds=5", "loading_seconds=0")
+                               .replace("offer_seconds=15", "offer_seconds=1"))
 
     def start(self, fake, *words):
-        process = self.enterContext(subprocess.Popen([sys.executable, ROOT / "tests/fakes" / fake, *words], stdout=subprocess.PIPE))
+        process = self.enterContext(
+            subprocess.Popen([sys.executable, ROOT / "tests/fakes" / fake, *words], stdout=subprocess.PIPE))
         self.addCleanup(process.kill)
         return process
 
     def api(self, path, body=None, url=None):
         data = None if body is None else json.dumps(body).encode()
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open((url or self.url) + path, data) as response:
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open((url or self.url) + path, data) as response:
             return json.loads(response.read() or "null")
 
     def live(self, name):
@@ -140,7 +145,8 @@ class Launcher(Compiled):
 
     def launch(self, *words, code=0, chronos=True):
         result = subprocess.run([self.script, *words], capture_output=True, text=True,
-                                env={"PATH": os.environ["PATH"], "TZ": "America/New_York", "HERD_CHRONOS": self.url * chronos})
+                                env={"PATH": os.environ["PATH"], "TZ": "America/New_York",
+                                     "HERD_CHRONOS": self.url * chronos})
         self.assertEqual(result.returncode, code, result.stdout + result.stderr)
         return result.stdout + result.stderr
 
@@ -184,7 +190,8 @@ class Launcher(Compiled):
         self.launch()
         for name, (_, days, matches) in schedules.items():
             start = datetime.datetime.fromisoformat(self.live(name)["schedule"].split("/")[1])
-            self.assertTrue(matches(start) and earliest < start < earliest + datetime.timedelta(days, 120), (name, start))
+            self.assertTrue(matches(start) and earliest < start < earliest + datetime.timedelta(days, 120),
+                            (name, start))
         self.api("/_control", {"due": list(schedules)})
         self.assertNotIn("update", self.launch("--plan"))
 
@@ -254,7 +261,8 @@ class Launcher(Compiled):
         self.write("login", "ops:secret\n")
         source = CLUSTER.replace('cmd =', 'image = debian, env { SETTING_http_credentials = login }, cmd =')
         with unittest.mock.patch.dict(globals(), CLUSTER=source):
-            self.build(EXPORT + f'secret login {{ file = "{self.directory}/login" }}\nallow HERD6223 because "no agents"\n')
+            self.build(EXPORT
+                       + f'secret login {{ file = "{self.directory}/login" }}\nallow HERD6223 because "no agents"\n')
         self.api("/_control", {"user": "ops:secret"})
         self.launch()
         self.happened("POST export")
@@ -279,15 +287,17 @@ class Launcher(Compiled):
         self.build(EXPORT.replace("csv", "tsv"))
         export, restore, launcher = map(json.loads, self.launch("--plan", "--json").splitlines())
         self.assertRegex(export.pop("next_run"), "T04:00:00 Europe/Berlin")
-        self.assertEqual(export, {"kind": "job", "resource": "export", "id": "export", "scheduler": "chronos", "action": "update",
-                                  "method": "update in place", "health": "scheduled", "changes": ['env FORMAT: "csv" -> "tsv"']})
+        self.assertEqual(
+            export, {"kind": "job", "resource": "export", "id": "export", "scheduler": "chronos", "action": "update",
+                     "method": "update in place", "health": "scheduled", "changes": ['env FORMAT: "csv" -> "tsv"']})
         self.assertEqual((restore["resource"], restore["action"], launcher["kind"]), ("restore", "remove", "launcher"))
 
     def test_the_jobs_of_another_environment_are_protected(self):
         self.deploy(EXPORT + RESTORE)
         for name in "export", "restore":
             live = self.live(name)
-            self.api("/v1/scheduler/iso8601", {**live, "description": live["description"].replace("demo//", "demo/staging/")})
+            self.api("/v1/scheduler/iso8601",
+                     {**live, "description": live["description"].replace("demo//", "demo/staging/")})
         self.happened("POST export", "POST restore")
         self.build(RESTORE)
         self.assertIn("belongs to cluster demo, environment staging", self.launch("--prune", code=2))

@@ -24,7 +24,8 @@ class Usage(Case):
         result = self.herdc("check", "--print=grap")
         self.assert_code(result, 2)
         self.assertIn("invalid value `grap`; did you mean `graph`?", result.err)
-        self.assertIn("possible values are ast, program, model, graph, artifacts and layers", self.herdc("check", "--print=x").err)
+        self.assertIn("possible values are ast, program, model, graph, artifacts and layers",
+                      self.herdc("check", "--print=x").err)
 
     def test_unknown_flag_names_the_nearest(self):
         for words, nearest in [(["build", "--lockd"], "--locked"), (["check", "--timing"], "--timings"),

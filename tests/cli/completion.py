@@ -55,7 +55,8 @@ class Completion(Case):
         script = str(self.script("bash"))
         for typed, offered in [*EXPECTED, ("herdc build --color = al", {"always"}), ("herdc check clu", {"files"})]:
             words = [word for word in typed.split(" ")]
-            out = subprocess.run(["bash", "-c", BASH, "bash", script, *words], capture_output=True, text=True, check=True)
+            out = subprocess.run(["bash", "-c", BASH, "bash", script, *words], capture_output=True,
+                                 text=True, check=True)
             self.assertEqual(set(out.stdout.split()), offered, typed)
         subprocess.run(["shellcheck", "--shell=bash", script], check=True)
 
@@ -63,7 +64,8 @@ class Completion(Case):
         script = self.script("fish")
         for typed, offered in EXPECTED:
             out = subprocess.run(["fish", "--no-config", "-c", f"source {script}; complete -C '{typed}'"],
-                                 capture_output=True, text=True, check=True, env={**os.environ, "HOME": str(self.directory)})
+                                 capture_output=True, text=True, check=True,
+                                 env={**os.environ, "HOME": str(self.directory)})
             self.assertEqual({line.split("\t")[0] for line in out.stdout.splitlines()}, offered, typed)
 
     def test_zsh(self):
@@ -82,7 +84,8 @@ class Completion(Case):
         self.assertEqual(found, [])
         text = subprocess.run(["mandoc", "-T", "utf8", "-O", "width=200", page], capture_output=True, text=True).stdout
         text = re.sub(".\b", "", text)
-        for command in subprocess.run([HERDC, "--help"], capture_output=True, text=True).stdout.split("Start a project:")[1].split("\n  "):
+        for command in subprocess.run([HERDC, "--help"], capture_output=True,
+                                      text=True).stdout.split("Start a project:")[1].split("\n  "):
             name = command.split()
             if name and name[0].isalpha() and command[0] != " ":
                 self.assertIn(f"herdc {name[0]}", text)

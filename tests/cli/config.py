@@ -76,8 +76,9 @@ class Config(Plan):
             self.assertEqual(self.rendered(template + TEMPLATE), template + "workers 4\nport 8080\n")
 
     def test_each_error_is_reported_once_in_the_template(self):
-        for text, code in [("\\(prot)", "HERD2002"), ("\\(port;\n$x \\(port) 'a", "HERD1022"), ("\\(self.prot)", "HERD2016"),
-                           ("\\(1GiB)", "HERD3022"), ('\\(template("web.conf"))', "HERD2012"), ("\\()", None),
+        for text, code in [("\\(prot)", "HERD2002"), ("\\(port;\n$x \\(port) 'a", "HERD1022"),
+                           ("\\(self.prot)", "HERD2016"), ("\\(1GiB)", "HERD3022"),
+                           ('\\(template("web.conf"))', "HERD2012"), ("\\()", None),
                            ("s/\\([a-z]*\\)/\\1/ \\(a|b\\)", None), ("\\(port port)", None), ("\\([port)", None)]:
             with self.subTest(text):
                 self.write("conf/web.conf", f"first\n{text}\n")
@@ -89,8 +90,9 @@ class Config(Plan):
 
     def test_a_template_must_be_a_file_of_the_project(self):
         (self.directory / "link").symlink_to("/etc/passwd")
-        for path, code in [('"conf/wbe.conf"', "HERD3029"), ('"../web.conf"', "HERD3029"), ('"/etc/passwd"', "HERD3029"),
-                           ('"link"', "HERD3029"), ('"conf"', "HERD3029"), ('"conf/\\(port)"', "HERD3013")]:
+        for path, code in [('"conf/wbe.conf"', "HERD3029"), ('"../web.conf"', "HERD3029"),
+                           ('"/etc/passwd"', "HERD3029"), ('"link"', "HERD3029"), ('"conf"', "HERD3029"),
+                           ('"conf/\\(port)"', "HERD3013")]:
             with self.subTest(path):
                 self.write("cluster.herd", SOURCE.replace('"conf/web.conf"', path))
                 self.assert_one(self.herdc("build"), code)

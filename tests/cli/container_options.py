@@ -46,10 +46,11 @@ class Options(Case):
         self.assertIn("`two` is privileged", result.err)
 
     def test_no_suppression_lets_a_flag_bypass_a_rule(self):
-        for flag in ("--privileged", "--privileged=1", "--volume=/:/host", "-v/:/host", "--mount=type=bind,src=/,dst=/host",
-                     "--volumes-from=web", "--use-api-socket", "--device=/dev/sda", "--net=host", "--publish=80:80", "-P",
-                     "--env-file=/etc/app.env", "--entrypoint=docker", "--label=org.herdc.service=web", "--restart=no",
-                     "--pull=always", "--platform=linux/arm64", "--name=web", "--rm", "--", "debian:12", "--pid", ""):
+        for flag in ("--privileged", "--privileged=1", "--volume=/:/host", "-v/:/host",
+                     "--mount=type=bind,src=/,dst=/host", "--volumes-from=web", "--use-api-socket", "--device=/dev/sda",
+                     "--net=host", "--publish=80:80", "-P", "--env-file=/etc/app.env", "--entrypoint=docker",
+                     "--label=org.herdc.service=web", "--restart=no", "--pull=always", "--platform=linux/arm64",
+                     "--name=web", "--rm", "--", "debian:12", "--pid", ""):
             with self.subTest(flag):
                 result = self.build(f'docker_flags = ["{flag}"], {ALLOW_ALL}')
                 self.assert_code(result, 1)

@@ -60,7 +60,8 @@ class Contexts(Case):
         self.assert_code(self.herdc("build"), 0)
         self.assert_code(self.script(), 0)
         lock = json.loads((self.directory / "herd.lock").read_text())
-        lock["images"] = {"demo": json.loads((self.directory / "generated/demo/images/built.json").read_text())["images"]}
+        lock["images"] = {
+            "demo": json.loads((self.directory / "generated/demo/images/built.json").read_text())["images"]}
         self.write("herd.lock", json.dumps(lock))
         self.assert_code(self.herdc("build"), 0)
 
@@ -102,7 +103,8 @@ class Contexts(Case):
         self.assertEqual(os.listdir(self.directory / CONTEXT), ["Dockerfile"])
 
     def test_the_umask_changes_nothing(self):
-        files = {self.write("app/lib/run", "x"): 0o700, self.write("app/lib/data", "x"): 0o666, self.directory / "app/lib": 0o700}
+        files = {self.write("app/lib/run", "x"): 0o700, self.write("app/lib/data", "x"): 0o666,
+                 self.directory / "app/lib": 0o700}
         for path, mode in files.items():
             path.chmod(mode)
         self.record()
@@ -113,8 +115,8 @@ class Contexts(Case):
         self.assertFalse(self.is_out_of_date())
 
     def test_any_file_name(self):
-        names = ["[id].js", "@types/a b", "-rf", "-", "new\nline", "back\\slash", "é/$(id)", "'*'", " x ", "README", "readme",
-                 os.fsdecode(b"\xff")]
+        names = ["[id].js", "@types/a b", "-rf", "-", "new\nline", "back\\slash", "é/$(id)", "'*'", " x ",
+                 "README", "readme", os.fsdecode(b"\xff")]
         for name in names:
             self.write("app/" + name, "x")
         (self.directory / "app/@types/link").symlink_to("../é")
@@ -152,8 +154,10 @@ class Contexts(Case):
     def test_options_reach_the_builder_and_change_the_tag(self):
         self.write("app/Dockerfile", "FROM debian AS web\nARG A\n")
         tags = set()
-        for field, flag in [("", "--network=host"), ('target = "web"', "--target=web"), ("hermetic = true", "--network=none"),
-                            ('build_args { A = "$(id) \'" }', "--build-arg=A=$(id) '"), ("build_args { A = 1 }", "--build-arg=A=1"),
+        for field, flag in [("", "--network=host"), ('target = "web"', "--target=web"),
+                            ("hermetic = true", "--network=none"),
+                            ('build_args { A = "$(id) \'" }', "--build-arg=A=$(id) '"),
+                            ("build_args { A = 1 }", "--build-arg=A=1"),
                             ('platform = "linux/amd64"', "--platform=linux/amd64")]:
             self.cluster(more=IMAGE.replace(" }", f"\n{field} }}"))
             self.assert_code(self.herdc("build"), 0)
@@ -201,7 +205,8 @@ class Contexts(Case):
         self.write("app/hidden/file", "x")
         self.commit()
         for command in "check", "build", "build", "plan":  # The second build uses the cache.
-            self.herdc(command, shell='strace -f -e trace=open,openat,openat2 -o trace "$@"', ASAN_OPTIONS="detect_leaks=0")
+            self.herdc(command, shell='strace -f -e trace=open,openat,openat2 -o trace "$@"',
+                       ASAN_OPTIONS="detect_leaks=0")
             trace = (self.directory / "trace").read_text()
             self.assertIn('.dockerignore"', trace)
             self.assertNotRegex(trace, r'("|app/)hidden')
@@ -252,7 +257,8 @@ class Contexts(Case):
         self.assertTrue(self.is_out_of_date())
         self.assertIn("image tools", self.herdc("plan").out)
         self.assert_code(self.herdc("build"), 0)
-        self.assertEqual([path.read_text() for path in self.directory.glob("generated/demo/images/tools/**/a")], ["two"])
+        self.assertEqual([path.read_text() for path in self.directory.glob("generated/demo/images/tools/**/a")],
+                         ["two"])
 
     def test_a_context_around_the_project_lacks_its_outputs(self):
         self.enter_subdirectory('image app { dockerfile = "../../app/Dockerfile", context = ".." }\n')
@@ -264,7 +270,8 @@ class Contexts(Case):
         self.write("deploy/common.json", "1")
         (self.directory / "link").symlink_to("/etc")
         self.enter_subdirectory("")
-        for path, reason in [("../local.json", "git ignores it"), ("../../.git/config", "`.git`"), ("../../link/passwd", "symbolic link"),
+        for path, reason in [("../local.json", "git ignores it"), ("../../.git/config", "`.git`"),
+                             ("../../link/passwd", "symbolic link"),
                              ("../../../a.json", "outside the project and its git repository")]:
             self.cluster(more=f'require json("{path}") == 1\n')
             self.assertIn(reason, self.herdc("check").err)
@@ -356,7 +363,8 @@ class Contexts(Case):
 
     def test_a_suppressed_secret_is_copied_but_not_printed(self):
         self.commit()
-        self.cluster(more=STEPS.replace('"site"', '"app"').replace("] }", '], allow HERD6045 because "test fixtures" }'))
+        self.cluster(
+            more=STEPS.replace('"site"', '"app"').replace("] }", '], allow HERD6045 because "test fixtures" }'))
         self.write("app/tls.key", KEY)
         self.write("app/.env", f"A={CANARY}\n")
         self.assertEqual(self.context(), ["Dockerfile", "app/.env", "app/Dockerfile", "app/tls.key"])

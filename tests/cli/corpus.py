@@ -68,7 +68,8 @@ class Corpus(Case):
 
     def copy_examples(self):
         for example in EXAMPLES:
-            shutil.copytree(ROOT / "examples" / example, self.directory / example, ignore=shutil.ignore_patterns("generated"))
+            shutil.copytree(ROOT / "examples" / example, self.directory / example,
+                            ignore=shutil.ignore_patterns("generated"))
 
     def test_examples_are_left_in_peace(self):
         self.copy_examples()
@@ -88,7 +89,8 @@ class Corpus(Case):
                 "exactly one diagnostic": len(found) == 1, "a fix": bool(fixes)}
         wrong = [] if all(well.values()) else [f"no {word}" for word, is_so in well.items() if not is_so]
         for fix in fixes:
-            path.write_bytes(edited(text.decode(errors="surrogateescape"), fix["edits"]).encode(errors="surrogateescape"))
+            path.write_bytes(
+                edited(text.decode(errors="surrogateescape"), fix["edits"]).encode(errors="surrogateescape"))
             left = self.findings(mistake.example, mistake.environment)
             if any(one["code"] == mistake.code or one["severity"] == "error" for one in left):
                 wrong.append(f"BAD FIX {fix['title']!r} leaves {[one['message'] for one in left]}")
@@ -106,7 +108,8 @@ class Corpus(Case):
             bad += [mistake.row for line in wrong if line.startswith("BAD FIX")]
             if wrong:
                 print(f"{mistake.row[:150]}\n    " + "\n    ".join(wrong))
-        print(f"MEASURED: {len(every)} mistakes: " + ", ".join(f"{word} {100 * n / len(every):.1f} %" for word, n in sums.items()))
+        print(f"MEASURED: {len(every)} mistakes: "
+              + ", ".join(f"{word} {100 * n / len(every):.1f} %" for word, n in sums.items()))
         self.assertGreaterEqual(len(every), 200)
         self.assertEqual(bad, [], "each fix that is offered has to work")
         for word, least in LEAST.items():

@@ -36,7 +36,8 @@ class DangerousValues(Case):
         self.assert_refused("HERD3033", AGENTS.format('work_dir = if host.number == 2 then "/" else "/srv/mesos"'))
         self.assert_refused("HERD3033", 'let root = "/"\n' + AGENTS.format("work_dir = root"))
         self.assert_accepted(AGENTS.format('work_dir = "/var/lib/mesos", runtime_dir = "/var/run/mesos", '
-                                           'fetcher_cache_dir = "/tmp/mesos/fetch", launcher_dir = "/usr/libexec/mesos"'))
+                                           'fetcher_cache_dir = "/tmp/mesos/fetch", '
+                                           'launcher_dir = "/usr/libexec/mesos"'))
 
     def test_raw_volumes(self):
         for path in "//etc", "/var/", "/./run/docker.sock", "/var/lib/containerd":

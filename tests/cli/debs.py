@@ -33,7 +33,8 @@ class Repository(Case):
         self.certificate = str(self.directory / "tls.pem")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=localhost", "-keyout",
                         self.certificate + ".key", "-out", self.certificate], check=True, capture_output=True)
-        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(Quiet, directory=self.directory / "repository"))
+        server = http.server.HTTPServer(("127.0.0.1", 0),
+                                        functools.partial(Quiet, directory=self.directory / "repository"))
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(self.certificate, self.certificate + ".key")
         server.socket = context.wrap_socket(server.socket, server_side=True)
@@ -43,7 +44,8 @@ class Repository(Case):
         self.url = f"https://localhost:{server.server_port}"
 
     def run_lock(self, *words, code=0, **variables):
-        result = self.herdc("lock", *words, **{"CURL_CA_BUNDLE": self.certificate, "no_proxy": "localhost", **variables})
+        result = self.herdc("lock", *words,
+                            **{"CURL_CA_BUNDLE": self.certificate, "no_proxy": "localhost", **variables})
         self.assert_code(result, code)
         return result
 
@@ -80,7 +82,8 @@ class Debs(Repository):
                           f'suite = "stable", name = "tool"{more} }} }}] }}\n')
         if key:
             text = (self.directory / "cluster.herd").read_text()
-            self.write("cluster.herd", text.replace("cluster demo {", f'cluster demo {{ apt_keys {{ "{self.url}" = "{key}" }},'))
+            self.write("cluster.herd",
+                       text.replace("cluster demo {", f'cluster demo {{ apt_keys {{ "{self.url}" = "{key}" }},'))
 
     def pins(self):
         return list(json.loads((self.directory / "herd.lock").read_text()).get("debs", {}).values())
@@ -88,7 +91,8 @@ class Debs(Repository):
     def test_newest_version(self):
         self.assert_one(self.herdc("check"), "HERD7001")
         self.assertIn("pinned tool 1.10 sha256:bbbb", self.run_lock().out)
-        self.assertEqual(self.pins(), [{"version": "1.10", "url": f"{self.url}/pool/tool_b.deb", "digest": "sha256:" + "b" * 64}])
+        self.assertEqual(self.pins(),
+                         [{"version": "1.10", "url": f"{self.url}/pool/tool_b.deb", "digest": "sha256:" + "b" * 64}])
         self.assert_code(self.herdc("build"), 0)
         self.assertIn("b" * 64, (self.directory / "generated/demo/images/tool/Dockerfile").read_text())
 

@@ -65,11 +65,12 @@ class Remote(Case):
     def setUp(self):
         super().setUp()
         self.state = self.directory
-        for name, text in ("ssh", (ROOT / "tests/fakes/deploy_host.py").read_text()), ("docker", DOCKER), ("skopeo", SKOPEO):
+        for name, text in (("ssh", (ROOT / "tests/fakes/deploy_host.py").read_text()), ("docker", DOCKER),
+                           ("skopeo", SKOPEO)):
             self.write(f"bin/{name}", text.replace('"registry.json"', repr(f"{self.state}/registry.json"))).chmod(0o755)
         (self.state / "tmp").mkdir()
-        self.variables = {"PATH": f"{self.state}/bin:/usr/bin:/bin", "STATE": str(self.state), "TMPDIR": f"{self.state}/tmp",
-                          "PYTHONPATH": str(Path(__file__).parent)}
+        self.variables = {"PATH": f"{self.state}/bin:/usr/bin:/bin", "STATE": str(self.state),
+                          "TMPDIR": f"{self.state}/tmp", "PYTHONPATH": str(Path(__file__).parent)}
         self.directory = self.state.resolve() / "a {{ project }}"
         self.source()
         self.lock()
@@ -117,7 +118,8 @@ class Remote(Case):
         self.write(f"{self.state}/hosts/10.0.0.1/{operation}.json", json.dumps({"reports": reports, **more}))
 
     def assert_no_change(self):
-        self.assertLessEqual({call["operation"] for call in self.calls()}, {"identify", "lock", "probe", "record", "read_log", "unlock"})
+        self.assertLessEqual({call["operation"] for call in self.calls()},
+                             {"identify", "lock", "probe", "record", "read_log", "unlock"})
 
     def replace(self, old, new):
         text = (self.directory / "cluster.herd").read_text()
@@ -138,7 +140,8 @@ class Arguments(Remote):
         self.assertEqual(self.hosts("probe"), ["edge1.example.org", "ops1"])
         self.assertEqual(self.calls("lock")[0]["arguments"][1], "any")
         [update] = self.calls("update")
-        self.assertEqual(update["arguments"][1:], ["site", "--wait=7", "--gate-wait=2", "--adopt", "--allow-data-change=notes"])
+        self.assertEqual(update["arguments"][1:],
+                         ["site", "--wait=7", "--gate-wait=2", "--adopt", "--allow-data-change=notes"])
         self.assertIn("-i key -o User=me", " ".join(update["ssh"]))
 
     def test_limit_from_a_file(self):
@@ -162,7 +165,8 @@ class Arguments(Remote):
         keyboard, terminal = self.open_terminal()
         for answer, status, updated in (b"\n", 1, []), (b"y\n", 0, ["ops1", "ops2"]):
             os.write(keyboard, answer)
-            result = subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=terminal, capture_output=True)
+            result = subprocess.run([HERDC, "deploy"], cwd=self.directory, env=self.variables, stdin=terminal,
+                                    capture_output=True)
             self.assertEqual((result.returncode, self.hosts("update")), (status, updated))
 
     def test_no_connection_is_shared(self):
@@ -231,7 +235,8 @@ class Errors(Remote):
             while '"update"' not in (self.state / "calls").read_text() and process.poll() is None:
                 time.sleep(0.05)
             send(process, keyboard)
-            self.assertIn("site: not done on ops1, ops2\n  The last step may still be running on ops1.", process.stdout.read())
+            self.assertIn("site: not done on ops1, ops2\n  The last step may still be running on ops1.",
+                          process.stdout.read())
         self.assertEqual((self.hosts("update"), len(self.calls("unlock"))), (["ops1"], 3))
         self.assertEqual(process.returncode, 130)
 
@@ -298,7 +303,8 @@ service client { image = debian, on = edge, memory = 64MiB, cpus = 0.1, after = 
     def test_locked(self):
         self.assert_refused("generated/demo is out of date", "deploy", "--yes", "--locked")
         self.deploy()
-        self.source(more="service numbered { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n")
+        self.source(more="service numbered { image = debian, on = ops, memory = 64MiB, cpus = 0.1, "
+                         "env { ID = host.ordinal } }\n")
         self.assert_refused("herd.lock is out of date", "deploy", "--yes", "--locked")
 
     def test_dry_run(self):
@@ -347,7 +353,8 @@ class Output(Remote):
                     {"kind": "container", "resource": evil, "image": evil, "health": evil})
         self.answer("run", {"kind": "setup", "notes": [evil]}, log=evil)
         self.answer("update", status=1, log=evil)
-        for words in ["deploy", "--yes", "-v"], ["deploy", "--yes", "--format=json"], ["status"], ["status", "--format=json"]:
+        for words in (["deploy", "--yes", "-v"], ["deploy", "--yes", "--format=json"], ["status"],
+                      ["status", "--format=json"]):
             result = self.run_command(*words, code=1)
             self.assertIn("title", result.out)
             self.assertTrue((result.out + result.err).replace("\n", "").isprintable(), result)
@@ -363,7 +370,8 @@ class Record(Remote):
 
     def database(self, fields='on = ops.hosts[0]'):
         self.source(more='volume rows { host_path = "/srv/rows" }\n'
-                         f'service db {{ image = debian, memory = 64MiB, cpus = 0.1, mounts {{ "/data" = rows }}, {fields} }}\n')
+                         f'service db {{ image = debian, memory = 64MiB, cpus = 0.1, mounts {{ "/data" = rows }}, '
+                         f'{fields} }}\n')
         self.deploy()
 
     def assert_guarded(self, message):
@@ -418,7 +426,8 @@ class Record(Remote):
         self.deploy()
 
     def test_other_plan_checks_run(self):
-        self.source(more="service ring { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n")
+        self.source(
+            more="service ring { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n")
         self.deploy()
         shutil.rmtree(self.directory / "generated")
         self.write("herd.lock", json.dumps({**self.locked(), "ordinals": {"demo": {"ring": {"ops1": 2, "ops2": 1}}}}))
@@ -429,8 +438,10 @@ class Record(Remote):
 
 class Secrets(Remote):
     def ansible_vault(self, *words, text):
-        return subprocess.run(["ansible-vault", *words, "--vault-id", f"team@{self.state}/password"], input=text, check=True,
-                              capture_output=True, env={"PATH": self.variables["PATH"], "HOME": str(self.state), "LC_ALL": "C.UTF-8"}).stdout.decode()
+        return subprocess.run(["ansible-vault", *words, "--vault-id", f"team@{self.state}/password"],
+                              input=text, check=True, capture_output=True,
+                              env={"PATH": self.variables["PATH"], "HOME": str(self.state),
+                                   "LC_ALL": "C.UTF-8"}).stdout.decode()
 
     def test_vault_secrets_reach_only_their_hosts(self):
         self.write(f"{self.state}/password", "sesame\n")
@@ -558,15 +569,18 @@ class Images(Remote):
         self.version("1")
         self.deploy()
         builds = self.locked()["images"]["demo"].values()
-        self.answer("probe", *({"kind": "service", "resource": name, "action": "add", "needs_image": True} for name in ("site", "idle")))
-        self.answer("pull", *({"kind": "image", "resource": build[key]} for build in builds for key in ("reference", "id")))
+        self.answer("probe", *({"kind": "service", "resource": name, "action": "add", "needs_image": True}
+                               for name in ("site", "idle")))
+        self.answer("pull",
+                    *({"kind": "image", "resource": build[key]} for build in builds for key in ("reference", "id")))
         self.deploy()
         self.assertEqual(self.docker("save"), [f"save {self.ids()['web']}"])
 
     def test_a_rejected_login_stops_before_the_build(self):
         self.version("1", more='secret token { command = ["echo", "x"] }\n',
                      registry=', registry = "ghcr.io/acme", login "ghcr.io" { username = "ci", password = token }')
-        (self.state / "bin/skopeo").write_text("#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
+        (self.state / "bin/skopeo").write_text(
+            "#!/bin/sh\necho 'invalid status code from registry 403 (Forbidden)' >&2; exit 1\n")
         result = self.herdc("deploy", "--yes", **self.variables)
         self.assertIn("the registry ghcr.io rejects the user ci", result.err)
         self.assertFalse((self.state / "docker.log").exists())
@@ -607,7 +621,8 @@ class Records(Remote):
 
     def test_another_host_forges_a_newer_record(self):
         body = '{"versions": [], "data": []}'
-        (self.state / "hosts/10.0.1.1/record").write_text(f"4294967295 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
+        (self.state / "hosts/10.0.1.1/record").write_text(
+            f"4294967295 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
         self.replace("ops[1..2]", "ops[2..2]")
         self.assert_refused()
 

@@ -1,4 +1,4 @@
-"""Checks user-written Dockerfiles: the constructs that public projects use, and the ways to bring in a handcrafted image."""
+"""Checks user-written Dockerfiles: the constructs of public projects, and the ways to bring in a handcrafted image."""
 import io
 import json
 import re
@@ -97,8 +97,9 @@ class Dockerfiles(Case):
 
     def test_root_file_system_in_any_stage(self):
         files = {"pet.tar": tar(ROOT_FILES), "app.conf": "x"} | {"deep/tree/" + name: "x" for name in ROOT_FILES}
-        for line in ["ADD pet.tar /x/", "ARG N=pet\nADD $N.tar /x/", "COPY *.tar /x/", "COPY deep /x", "COPY deep/tree/bin /x",
-                     "RUN --mount=source=pet.tar,target=/p tar -xf /p", "COPY --parents deep/**/bin /x"]:
+        for line in ["ADD pet.tar /x/", "ARG N=pet\nADD $N.tar /x/", "COPY *.tar /x/", "COPY deep /x",
+                     "COPY deep/tree/bin /x", "RUN --mount=source=pet.tar,target=/p tar -xf /p",
+                     "COPY --parents deep/**/bin /x"]:
             self.assert_reports("error 6028", f"FROM debian AS a\n{line}\nFROM debian\nCOPY --from=a /x /\n", files)
         self.assert_reports("error 6028", "FROM scratch\nADD pet.tar /\n", files)
         self.assert_reports("", "FROM debian\nCOPY app.conf /\n", files)
@@ -117,10 +118,13 @@ class Dockerfiles(Case):
             self.assert_reports(expected, dockerfile, {"server": "x"})
 
     def test_frontend_cannot_be_selected_by_a_build_argument(self):
-        self.assert_reports("error 6022", "FROM debian\n", fields='build_args { BUILDKIT_SYNTAX = "docker/dockerfile:1" }')
+        self.assert_reports("error 6022", "FROM debian\n",
+                            fields='build_args { BUILDKIT_SYNTAX = "docker/dockerfile:1" }')
 
     def test_copy_has_expanded_references(self):
-        self.write("herd.lock", json.dumps({"bases": BASES, "verdicts": {DEBIAN: {"linux/arm64": {"verdict": "unknown"}}}, "version": 1}))
+        self.write("herd.lock",
+                   json.dumps(
+                       {"bases": BASES, "verdicts": {DEBIAN: {"linux/arm64": {"verdict": "unknown"}}}, "version": 1}))
         lines = self.generated('ARG BASE=alpine\nFROM "${BASE}" AS on-arm64\nFROM on-$TARGETARCH\n'
                                'RUN --mount="from=${BASE},target=/x" cat << EOF\nFROM $BASE\nEOF\n',
                                'build_args { BASE = "debian" }, platform = "linux/arm64"')

@@ -8,11 +8,13 @@ Each page runs from top to bottom in its own git repository. The tags after a co
     bash excerpt FILE    Its lines must occur in FILE, in order.
     sh                   Run; must succeed.
     console              Each `$ ` line is run and must print the lines below it. With `fails`, it must exit with 1.
-    sh host              Needs Docker. Scripts and options must exist; tests/integration/tutorial.sh runs the tutorial's.
+    sh host              Needs Docker. Scripts and options must exist; tests/integration/tutorial.sh runs the
+                         tutorial's.
     sh quickstart        Run on a new server by tests/scenarios/cases/deploy-quickstart.sh.
     sh repository        Builds herdc. The scripts must exist; tests/fresh.sh runs the README's.
 
-`<!-- example: NAME -->` starts from a built and committed copy of examples/NAME. `<!-- setup: COMMAND -->` runs a command.
+`<!-- example: NAME -->` starts from a built and committed copy of examples/NAME.
+`<!-- setup: COMMAND -->` runs a command.
 """
 import json
 import os
@@ -27,7 +29,8 @@ from herdc import BASES, HERDC, ROOT, Case, main
 DOCS = ROOT / "docs"
 # The diagnostic pages have their own tests, and the contributor recipes edit the compiler.
 PAGES = [ROOT / "README.md",
-         *sorted(page for topic in ("tutorial", "how-to", "reference", "concepts") for page in (DOCS / topic).glob("*.md"))]
+         *sorted(page for topic in ("tutorial", "how-to", "reference", "concepts")
+                 for page in (DOCS / topic).glob("*.md"))]
 ITEM = re.compile(r"^<!-- (?P<directive>example|setup): (?P<argument>[^\n]*) -->$"
                   r"|^(?P<indent> *)```(?P<tags>[^\n]+)\n(?P<body>.*?)^(?P=indent)```$", re.DOTALL | re.MULTILINE)
 PRELUDE = re.search(r"```herd prelude\n(.*?)```", (DOCS / "reference/language.md").read_text(), re.DOTALL)[1]
@@ -108,14 +111,16 @@ class Examples(Case):
                 shutil.copy(path, self.directory / "fragment")
             elif path.is_dir() and path.name not in ("fragment", "generated", ".git"):
                 shutil.copytree(path, self.directory / "fragment" / path.name)
-        self.write("fragment/cluster.herd", source if re.search(r"^cluster ", source, re.MULTILINE) else PRELUDE + source)
+        self.write("fragment/cluster.herd",
+                   source if re.search(r"^cluster ", source, re.MULTILINE) else PRELUDE + source)
         self.shell(f"herdc build {options} fragment/cluster.herd && rm -r fragment")
 
     def check_host_commands(self, script):
         """Checks that each generated script exists and documents the options. Paths default to examples/factual."""
         for program, *options in (line.split() for line in script.splitlines()):
             if program.endswith(".sh"):
-                base = self.directory if program.startswith("generated/") else ROOT / "examples/factual/generated/factual-mesosphere"
+                base = (self.directory if program.startswith("generated/")
+                        else ROOT / "examples/factual/generated/factual-mesosphere")
                 usage = self.shell(f"'{base / program}' --help")
                 for option in options:
                     self.assertIn(option, usage, program)
@@ -139,7 +144,8 @@ class Pages(Case):
                     self.assertTrue(target.exists())
                     if anchor:
                         headings = re.findall(r"^#+ (.*)$", target.read_text(), re.MULTILINE)
-                        self.assertIn(anchor, [re.sub(r"[^\w -]", "", text).lower().replace(" ", "-") for text in headings])
+                        self.assertIn(anchor,
+                                      [re.sub(r"[^\w -]", "", text).lower().replace(" ", "-") for text in headings])
 
 
 if __name__ == "__main__":

@@ -55,8 +55,10 @@ class Pygments(Case):
         from herd_lexer import HerdLexer
 
         found = {(text, str(token)) for token, text in HerdLexer().get_tokens(SAMPLE)}
-        self.assertLessEqual({("service", "Token.Keyword.Declaration"), ("memory", "Token.Name.Attribute"), ("2GiB", "Token.Literal.Number"),
-                              ("join", "Token.Name.Function"), (" end", "Token.Literal.String"), ("# behind", "Token.Comment.Single")}, found)
+        self.assertLessEqual({("service", "Token.Keyword.Declaration"), ("memory", "Token.Name.Attribute"),
+                              ("2GiB", "Token.Literal.Number"),
+                              ("join", "Token.Name.Function"), (" end", "Token.Literal.String"),
+                              ("# behind", "Token.Comment.Single")}, found)
         for path in [*ROOT.glob("examples/*/*.herd"), *ROOT.glob("stdlib/*/*.herd")]:
             tokens = list(HerdLexer().get_tokens(path.read_text()))
             self.assertNotIn("Token.Error", {str(token) for token, _ in tokens}, path)
@@ -70,8 +72,8 @@ class Vim(Case):
         (self.directory / "bin/herdc").symlink_to(HERDC)
         self.write("a.herd", SAMPLE)
         self.write("script.vim", "\n".join((
-            "set nocompatible", f"set runtimepath^={ROOT}/editors/vim", "filetype plugin on", "syntax on", "edit a.herd",
-            *commands, "qall!")))
+            "set nocompatible", f"set runtimepath^={ROOT}/editors/vim", "filetype plugin on", "syntax on",
+            "edit a.herd", *commands, "qall!")))
         path = f"{self.directory}/bin:{os.environ['PATH']}"
         subprocess.run(["vim", "-es", "-u", "script.vim"], cwd=self.directory, stdin=subprocess.DEVNULL, timeout=60,
                        env={**os.environ, "PATH": path, "HOME": str(self.directory)})

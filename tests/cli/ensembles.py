@@ -91,7 +91,8 @@ class Etcd(EnsembleCase):
 
     def test_survives_one_failure_but_not_two(self):
         self.assertEqual([(loss["machines"], loss["no_majority"], loss["cut_off"]) for loss in self.losses()],
-                         [(hosts, ["etcd"], ["client"]) for hosts in (["ops1", "ops2"], ["ops1", "ops3"], ["ops2", "ops3"])])
+                         [(hosts, ["etcd"], ["client"])
+                          for hosts in (["ops1", "ops2"], ["ops1", "ops3"], ["ops2", "ops3"])])
 
     def test_plan_accepts_a_gated_update(self):
         self.assertEqual(self.codes("plan", ("1GiB", "2GiB")), [])

@@ -218,7 +218,8 @@ class Evil(Case):
         joint = b"" if instruction.endswith("=") or not instruction else b" "
         content = b"FROM debian\n" + instruction.encode() + joint + raw + b"\n" if instruction else raw
         self.write("own/Dockerfile", content)
-        self.assert_outcome(name, action, code, lambda allow: CLUSTER + BASE + b'image img { dockerfile = "own/Dockerfile"\n'
+        self.assert_outcome(name, action, code,
+                            lambda allow: CLUSTER + BASE + b'image img { dockerfile = "own/Dockerfile"\n'
                             + allow + b"\n}\n")
         if action == "same":
             emitted = (self.directory / "generated/demo/images/img/Dockerfile").read_bytes().split(b"\n", 2)
@@ -231,7 +232,8 @@ class Evil(Case):
         if how == "own":
             return self.own(name, "", "FROM debian\n" + text + "\n", action, code)
         steps = b'steps = [{ copy = "own/container-export.bin", to = "/r.tar" }, { run = ' + literal(text) + b" }]\n"
-        return self.assert_outcome(name, action, code, lambda allow: CLUSTER + BASE + b"image img { base = debian\n" + steps
+        return self.assert_outcome(name, action, code,
+                                   lambda allow: CLUSTER + BASE + b"image img { base = debian\n" + steps
                                    + allow + b"\n}\n")
 
     def symlink(self, name, how, text, action, code):
@@ -240,7 +242,8 @@ class Evil(Case):
         if how == "own":
             return self.own(name, "", "FROM debian\n" + text + "\n", action, code)
         step = b"{ copy = " + literal("own/" + text) + b', to = "/x" }'
-        return self.assert_outcome(name, action, code, lambda allow: CLUSTER + BASE + b"image img { base = debian, steps = ["
+        return self.assert_outcome(name, action, code,
+                                   lambda allow: CLUSTER + BASE + b"image img { base = debian, steps = ["
                                    + step + b"] }\n")
 
     def context(self, name, _, text, action, code):
@@ -328,7 +331,8 @@ class Evil(Case):
                     found.append((name, text, action, kind, inner))
         first = (CLUSTER + BASE).count(b"\n")
         for _ in range(6):  # later phases may reject more values
-            source = CLUSTER + BASE + b"".join(written(kind, 10 + n, inner) for n, (*_, kind, inner) in enumerate(found))
+            source = CLUSTER + BASE + b"".join(written(kind, 10 + n, inner)
+                                               for n, (*_, kind, inner) in enumerate(found))
             result = self.run_herdc(source)
             if result.code == 0:
                 return self.arrived(owner, field, found, result)

@@ -59,7 +59,8 @@ def look_at(case):
                 kind = (finding["code"], finding["message"])
                 after = findings(directory)
                 if kinds(after)[kind] >= kinds(before)[kind]:
-                    wrong.append(f"{case.name}: {kind}: {fix['title']!r} {[e['text'] for e in fix['edits']]} changes nothing")
+                    wrong.append(
+                        f"{case.name}: {kind}: {fix['title']!r} {[e['text'] for e in fix['edits']]} changes nothing")
                 path.write_bytes(original)
         return case, before, wrong
 

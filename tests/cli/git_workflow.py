@@ -81,7 +81,8 @@ class Repository(Case):
 
 
 def add_row(before, name, shape="web"):
-    return "apps.yml", f"\n{before}: ", f"\n{name}: {{ shape: {shape}, team: a, repository: https://example.com/a }}\n{before}: "
+    return ("apps.yml", f"\n{before}: ",
+            f"\n{name}: {{ shape: {shape}, team: a, repository: https://example.com/a }}\n{before}: ")
 
 
 def set_memory(app):
@@ -134,8 +135,9 @@ class NewNeighbours(Repository):
         self.write("x.conf", "x\n")
         self.start()
         config = 'config { files = ["x.conf"], to = "/etc/x" }'
-        self.assert_pairs_merge_cleanly({"a": ("cluster.herd", "# first", config), "c": ("cluster.herd", "# second", config),
-                                         "b": ("cluster.herd", "# third", service % ("bb", ""))})
+        self.assert_pairs_merge_cleanly(
+            {"a": ("cluster.herd", "# first", config), "c": ("cluster.herd", "# second", config),
+             "b": ("cluster.herd", "# third", service % ("bb", ""))})
 
     def test_a_new_file_next_to_an_edited_one(self):
         self.cluster(more='service aa {\n  image = debian, on = ops, memory = 64MiB, cpus = 0.1\n'
@@ -160,7 +162,8 @@ class ImagesAndServices(Repository):
                                     {"one": "aa", "two": "ab", "three": "nginx", "four": "redis"}.items())
                           + "# first\n\n# second\n")
         lock = json.loads((self.directory / "herd.lock").read_text())
-        lock["bases"] |= {"docker.io/library/nginx:1": "sha256:" + "a" * 64, "docker.io/library/redis:7": "sha256:" + "b" * 64}
+        lock["bases"] |= {"docker.io/library/nginx:1": "sha256:" + "a" * 64,
+                          "docker.io/library/redis:7": "sha256:" + "b" * 64}
         self.write("herd.lock", json.dumps(lock))
         self.assert_code(self.herdc("lock"), 0)
         self.start()
@@ -172,7 +175,8 @@ class ImagesAndServices(Repository):
     def test_bumps_of_different_images(self):
         self.assert_pairs_merge_cleanly({"aa": ("cluster.herd", "echo a1", "echo a2"),
                                          "ab": ("cluster.herd", "echo b1", "echo b2")})
-        self.assert_pairs_merge_cleanly({"nginx": ("herd.lock", "a" * 64, "c" * 64), "redis": ("herd.lock", "b" * 64, "d" * 64)})
+        self.assert_pairs_merge_cleanly(
+            {"nginx": ("herd.lock", "a" * 64, "c" * 64), "redis": ("herd.lock", "b" * 64, "d" * 64)})
 
     def test_new_tags_of_different_images(self):
         for name, old, new in ("nginx", "1", "2"), ("redis", "7", "8"):
@@ -185,16 +189,19 @@ class ImagesAndServices(Repository):
         def new(name, port, after):
             return (f'image {name}-image {{ base = nginx, steps = [{{ run = "echo {name}" }}] }}\n'
                     f'volume {name}-data {{ host_path = "/srv/{name}" }}\n'
-                    + self.service(name, name + "-image", f'after = [{after}], ports {{ http = {port} }}, mounts {{ "/data" = {name}-data }}'))
+                    + self.service(name, name + "-image",
+                                   f'after = [{after}], ports {{ http = {port} }}, mounts {{ "/data" = {name}-data }}'))
 
         self.assert_pairs_merge_cleanly({"a": ("cluster.herd", "# first", new("new-a", 8001, "one")),
                                          "b": ("cluster.herd", "# second", new("new-b", 8002, "two")),
                                          "bump": ("cluster.herd", "echo a1", "echo a2")})
 
     def test_a_new_dependency_and_a_new_dependent_of_one_service(self):
-        self.assert_pairs_merge_cleanly({"job": ("cluster.herd", "# first", 'job seed { image = aa, on = "ops1", after = [two], before = [one] }'),
-                                         "user": ("cluster.herd", "# second", self.service("api", "aa", "after = [one]"))})
-        script = '. generated/demo/core/lib.sh; directory=generated/demo/core group=ops host=ops1; find_services; echo "${host_services[@]}"'
+        self.assert_pairs_merge_cleanly(
+            {"job": ("cluster.herd", "# first", 'job seed { image = aa, on = "ops1", after = [two], before = [one] }'),
+             "user": ("cluster.herd", "# second", self.service("api", "aa", "after = [one]"))})
+        script = ('. generated/demo/core/lib.sh; directory=generated/demo/core group=ops host=ops1; find_services; '
+                  'echo "${host_services[@]}"')
         order = subprocess.run(["bash", "-euc", script], cwd=self.directory, capture_output=True, text=True)
         self.assertEqual((order.stdout, order.stderr), ("four three two web seed one api\n", ""))
 
@@ -291,7 +298,8 @@ class Lock(Repository):
         self.assertIn("herd.lock", self.merge("ours", "theirs"))
         self.assert_one(self.herdc("build", "--locked"), "HERD7005")
         self.assert_build_resolves()
-        self.assertEqual(list(json.loads((self.directory / "herd.lock").read_text())["ordinals"]["demo"]), ["aa", "bb", "web"])
+        self.assertEqual(list(json.loads((self.directory / "herd.lock").read_text())["ordinals"]["demo"]),
+                         ["aa", "bb", "web"])
 
 
 class Packages(Repository):
@@ -351,14 +359,16 @@ class LineEndings(Repository):
 
     def test_exactly_the_files_that_all_projects_share_are_collapsed(self):
         for name in "factual", "nomad", "kubernetes", "web":
-            self.assert_code(self.herdc("build", "-o", f"{self.directory}/examples", "--locked", str(ROOT / "examples" / name)), 0)
+            self.assert_code(
+                self.herdc("build", "-o", f"{self.directory}/examples", "--locked", str(ROOT / "examples" / name)), 0)
         paths = sorted(str(path) for path in self.directory.glob("examples/**/*") if path.is_file())
         marks = self.git("check-attr", "linguist-generated", "--", *paths).stdout.splitlines()
         collapsed = {}
         for path, mark in zip(paths, marks):
             text = (self.directory / path).read_text(errors="replace")
             if mark.endswith(": set") and not path.endswith("herd.manifest.json"):
-                kind = re.sub(r".*/examples/[^/]*/((machines|slaves)/)?([^/]*/)?", lambda found: found[1] or found[3] or "", path)
+                kind = re.sub(r".*/examples/[^/]*/((machines|slaves)/)?([^/]*/)?",
+                              lambda found: found[1] or found[3] or "", path)
                 collapsed.setdefault((kind, "Nomad client" in text), set()).add(text)
             elif not mark.endswith(": set") and path.endswith(".sh") and "/images/" not in path:
                 self.assertNotIn("\ndie() {", text, f"{path} has runtime code")
@@ -368,7 +378,8 @@ class LineEndings(Repository):
     def test_an_incomplete_copy_is_refused(self):
         (self.directory / "generated/demo/herd.manifest.json").unlink()
         shutil.rmtree(self.directory / "generated/demo/core/ops-up.d")
-        script = """source <(sed '/^group_main /d; s|^\\. .*|. generated/demo/core/lib.sh|' generated/demo/core/ops-up.sh)
+        script = """source <(sed '/^group_main /d; s|^\\. .*|. generated/demo/core/lib.sh|' \
+generated/demo/core/ops-up.sh)
             directory=generated/demo/core; find_services"""
         result = subprocess.run(["bash", "-c", script], cwd=self.directory, capture_output=True, text=True)
         self.assertEqual(result.returncode, 2, result.stderr)

@@ -11,12 +11,14 @@ FACTUAL = str(ROOT / "examples/factual/cluster.herd")
 SVG = "{http://www.w3.org/2000/svg}"
 
 MANY = """
-machines node { hosts = "node[1..300]", address = "10.\\(if host.number > 250 then 2 else 1).0.\\(mod(host.number, 250) + 1)",
+machines node { hosts = "node[1..300]", \
+address = "10.\\(if host.number > 250 then 2 else 1).0.\\(mod(host.number, 250) + 1)",
                 cpus = 16, memory = 64GiB }
 service store { image = debian, on = node, memory = 20GiB, cpus = 2 }
 service index { image = debian, on = ["node50", "node60", "node90"], memory = 1GiB, cpus = 1 }
 service cache { image = debian, on = "node[1..40]", memory = 8GiB, cpus = 15, after = [store, web] }
-app shop for n in 1..60 { name = "shop\\(n)", cmd = "true", cpus = 0.25, memory = 1GiB, env { WEB = join(web.hosts, ",") } }
+app shop for n in 1..60 { name = "shop\\(n)", cmd = "true", cpus = 0.25, memory = 1GiB, \
+env { WEB = join(web.hosts, ",") } }
 app job for n in 1..140 { name = "job\\(n)", cmd = "true", cpus = 0.5, memory = 1GiB }
 """
 
@@ -36,12 +38,14 @@ class Graph(Case):
         drawn = self.graph("--format=svg", FACTUAL)
         if os.environ.get("HERDC_UPDATE") == "1":
             PICTURE.write_text(drawn)
-        words = lambda svg: sorted(text.text for text in xml.fromstring(svg).iter(SVG + "text"))  # the layout depends on the fonts
+        # The layout depends on the fonts.
+        words = lambda svg: sorted(text.text for text in xml.fromstring(svg).iter(SVG + "text"))
         self.assertEqual(words(PICTURE.read_text()), words(drawn), "HERDC_UPDATE=1 draws docs/factual.svg anew")
 
     def test_text(self):
         text = self.graph(FACTUAL)
-        self.assertRegex(text, r"edge +proxy on 3 hosts\n +sends requests to marathon, mesos-master, chronos, postgis and web\n")
+        self.assertRegex(
+            text, r"edge +proxy on 3 hosts\n +sends requests to marathon, mesos-master, chronos, postgis and web\n")
         self.assertIn("ops: 3 hosts, each 16 cpus, 64 GiB\n", text)
         self.assertEqual(text.count("9.5 of 16 cpus (59 %), 7 GiB of 64 GiB (11 %)"), 3)
         self.assertIn("6 of 1600 cpus (<1 %), 8 GiB of 6.25 TiB (<1 %)", text)
@@ -74,8 +78,10 @@ class Graph(Case):
         self.assertEqual(json.loads(self.graph("--format=json", *words))["clusters"][0]["environment"], "staging")
 
     def test_who_launches_apps(self):
-        marathon = 'service NAME { provides = "marathon", image = debian, on = ops, memory = 1GiB, cpus = 1, ports { http = PORT } }\n'
-        one, two = (marathon.replace("NAME", name).replace("PORT", port) for name, port in (("first", "8080"), ("second", "8090")))
+        marathon = ('service NAME { provides = "marathon", image = debian, on = ops, memory = 1GiB, cpus = 1, '
+                    'ports { http = PORT } }\n')
+        one, two = (marathon.replace("NAME", name).replace("PORT", port)
+                    for name, port in (("first", "8080"), ("second", "8090")))
         job = 'app job { cmd = "true", cpus = 1, memory = 1GiB }\n'
         self.cluster(more=one + job)
         self.assertRegex(self.graph(), r"job +app, 1 task\n    starts after first\n")
@@ -89,7 +95,8 @@ machines far { hosts = "far[1..2]", address = "10.9.0.\\(host.number)" }
 service store { image = debian, on = ops, memory = 64MiB, cpus = 1, ports { http = 80 } }
 service near { image = debian, on = ops, memory = 64MiB, cpus = 1, after = [store] }
 service apart { image = debian, on = far, memory = 64MiB, cpus = 1, after = [store] }
-service reader { image = debian, on = far, memory = 64MiB, cpus = 1, env { STORE = join(store.ports.http.endpoints, ",") } }
+service reader { image = debian, on = far, memory = 64MiB, cpus = 1, \
+env { STORE = join(store.ports.http.endpoints, ",") } }
 """)
         text = self.graph()
         self.assertRegex(text, r"\n  near .*\n    starts after store\n")
@@ -108,13 +115,15 @@ proxy edge {
         text = self.graph()
         self.assertIn("    sends requests to 10.9.0.1:80 and 10.9.0.2:80\n", text)
         self.assertRegex(text, r"\n  10\.9\.0\.1:80 +server outside\n")
-        servers = [node for node in json.loads(self.graph("--format=json"))["clusters"][0]["nodes"] if node["kind"] == "server"]
+        servers = [node for node in json.loads(self.graph("--format=json"))["clusters"][0]["nodes"]
+                   if node["kind"] == "server"]
         self.assertEqual([node["names"] for node in servers], [["10.9.0.1:80"], ["10.9.0.2:80"]])
 
     def test_images(self):
         """A service also uses the image of its gate program. Only images have "is built on" edges."""
         text = self.graph("--all", FACTUAL)
-        self.assertRegex(text, r"\n  marathon +service on 3 hosts\n    uses std.marathon.image and std.zookeeper.image\n")
+        self.assertRegex(text,
+                         r"\n  marathon +service on 3 hosts\n    uses std.marathon.image and std.zookeeper.image\n")
         self.assertRegex(text, r"\n  std.marathon.image +image\n    is built on ")
 
     def test_many_machines_in_rows(self):
@@ -127,8 +136,10 @@ service part for n in 1..300 { name = "part\\(n)", image = debian, on = "node\\(
 
     def test_what_only_some_need(self):
         """When the collections are collapsed, their edges would look like a cycle."""
-        self.cluster(more='app site for n in 1..13 { name = "site\\(n)", cmd = "true", cpus = 1, memory = 1GiB, after = if n == 1 then [job[1]] else [] }\n'
-                     'app job for n in 1..13 { name = "job\\(n)", cmd = "true", cpus = 1, memory = 1GiB, after = if n == 2 then [site[2]] else [] }\n')
+        self.cluster(more='app site for n in 1..13 { name = "site\\(n)", cmd = "true", cpus = 1, memory = 1GiB, '
+                          'after = if n == 1 then [job[1]] else [] }\n'
+                     'app job for n in 1..13 { name = "job\\(n)", cmd = "true", cpus = 1, memory = 1GiB, '
+                     'after = if n == 2 then [site[2]] else [] }\n')
         text = self.graph()
         self.assertRegex(text, r"site\[…\] .*\n    partly starts after job\[…\]\n")
         self.assertRegex(text, r"job\[…\] .*\n    partly starts after site\[…\]\n")
@@ -163,7 +174,8 @@ proxy edge {
 """)
         text = self.graph("--all")
         self.assertRegex(text, r"\n  edge +proxy on 3 hosts\n.*\n.*\n.*\n    reads values of staff\n")
-        self.assertRegex(text, r"edge-address +service on 3 hosts\n    uses std.keepalived.image\n    sends requests to edge\n")
+        self.assertRegex(
+            text, r"edge-address +service on 3 hosts\n    uses std.keepalived.image\n    sends requests to edge\n")
 
     def test_around_a_machine(self):
         self.many()
@@ -175,7 +187,8 @@ proxy edge {
     def test_around_a_collection(self):
         text = self.graph("--around=site", "--env=production", str(ROOT / "examples/apps/cluster.herd"))
         self.assertIn("site[…]", text)
-        self.assertEqual(text, self.graph("--around=site[…]", "--env=production", str(ROOT / "examples/apps/cluster.herd")))
+        self.assertEqual(text,
+                         self.graph("--around=site[…]", "--env=production", str(ROOT / "examples/apps/cluster.herd")))
 
     def test_around_a_group_and_the_cluster(self):
         self.cluster(more="group books { service store { image = debian, on = ops, memory = 64MiB, cpus = 0.1 } }\n"
@@ -206,7 +219,8 @@ proxy edge {
 
     def test_the_ending_says_the_format(self):
         self.cluster()
-        for name, first in ("a.svg", "<?xml"), ("a.dot", "digraph"), ("a.mmd", "flowchart"), ("a.json", "{"), ("a", "cluster"):
+        for name, first in (("a.svg", "<?xml"), ("a.dot", "digraph"), ("a.mmd", "flowchart"), ("a.json", "{"),
+                            ("a", "cluster")):
             self.assertEqual(self.graph("-o", name), "")
             self.assertTrue((self.directory / name).read_text().startswith(first), name)
         self.graph("-o", "a.svg", "--format=dot")

@@ -47,7 +47,8 @@ def edited(text, edits):
     """Returns `text` with one fix from `herdc check --format=json` applied."""
     starts = [0] + [match.end() for match in re.finditer(r"\r\n|\r|\n", text)]
     for edit in reversed(edits):
-        begin, end = (starts[at["line"] - 1] + at["column"] - 1 for at in (edit["place"]["begin"], edit["place"]["end"]))
+        begin, end = (starts[at["line"] - 1] + at["column"] - 1
+                      for at in (edit["place"]["begin"], edit["place"]["end"]))
         text = text[:begin] + edit["text"] + text[end:]
     return text
 

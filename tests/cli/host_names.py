@@ -28,8 +28,10 @@ class HostNames(Case):
         definitions = path.read_text().rstrip().rpartition("\n")[0]
         removed = 'if is_removed_host; then echo "removed $host"; exit; fi' if script == "core/web.sh" else ""
         path.with_name("probe.sh").write_text(f'{definitions}\n{removed}\nfind_host; echo "$host"\n')
-        done = subprocess.run(["bash", path.with_name("probe.sh")], text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              env={"PATH": f"{self.directory}/bin:/usr/bin:/bin", "NAME": name, "ADDRESS": address, **variables})
+        done = subprocess.run(["bash", path.with_name("probe.sh")], text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT,
+                              env={"PATH": f"{self.directory}/bin:/usr/bin:/bin", "NAME": name,
+                                   "ADDRESS": address, **variables})
         return done.stdout.strip()
 
     def test_short_name_and_address_identify_the_host(self):
@@ -47,7 +49,8 @@ class HostNames(Case):
         self.assertEqual(self.identify("web1", "10.0.0.1"), "web1.dc7.example.com")
 
     def test_agent(self):
-        self.write("cluster.herd", (ROOT / "examples/factual/cluster.herd").read_text().replace("..00200]", "..00002].example.org"))
+        self.write("cluster.herd",
+                   (ROOT / "examples/factual/cluster.herd").read_text().replace("..00200]", "..00002].example.org"))
         self.write("herd.lock", (ROOT / "examples/factual/herd.lock").read_text())
         self.assert_code(self.herdc("build"), 0)
         (self.directory / "generated/factual-mesosphere").rename(self.directory / "generated/demo")

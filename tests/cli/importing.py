@@ -1,4 +1,7 @@
-"""Tests `herdc import` without a Docker engine. The scenario deploy-import runs the real Compose and adopts its containers."""
+"""Tests `herdc import` without a Docker engine.
+
+The scenario deploy-import runs the real Compose and adopts its containers.
+"""
 import json
 import os
 import shutil
@@ -14,7 +17,8 @@ case "$*" in
   *--config*/pet@*) built="$built,{\"created_by\":\"/bin/bash\"}" layer=$layer,$layer ;;
 esac
 case "$*" in
-  *--config*) echo "{\"architecture\":\"amd64\",\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[$layer]},\"history\":[$built]}" ;;
+  *--config*)
+      echo "{\"architecture\":\"amd64\",\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[$layer]},\"history\":[$built]}" ;;
   *) echo "$*" ;;
 esac
 """
@@ -44,7 +48,8 @@ class Compose(Import):
     def test_secrets_leave_the_source(self):
         result = self.compose({
             "db": {"image": "postgres", "environment": {"POSTGRES_PASSWORD": "Ohs8eiT$$a"}},
-            "web": {"image": "acme/web:1", "command": ["serve", "-pOhs8eiT$$a", "--token", "iePh4aen", "redis-cli -a Eiw3ohxa ping"],
+            "web": {"image": "acme/web:1",
+                    "command": ["serve", "-pOhs8eiT$$a", "--token", "iePh4aen", "redis-cli -a Eiw3ohxa ping"],
                     "environment": {"URL": "postgres://shop:Ohs8eiT$$a@db/shop", "OTHER": "mysql://a:uu9Aeth@h/"}}})
         self.assert_code(result, 0)
         self.assertIn(r'URL = "postgres://shop:\(postgres-password)@db/shop"', self.source())
@@ -59,33 +64,39 @@ class Compose(Import):
     def test_a_secret_is_not_copied_by_another_route(self):
         self.write("app/Dockerfile", "FROM debian:13\nARG DB\n")
         mount = {"type": "bind", "source": str(self.write("pw", "Ohs8eiTa")), "target": "/pw", "read_only": True}
-        result = self.compose({"web": {"build": {"context": f"{self.directory}/app", "args": {"DB": "Ohs8eiTa"}}, "volumes": [mount],
-                                       "environment": {"DB_PASSWORD": "Ohs8eiTa"}, "healthcheck": {"test": ["CMD", "redis-cli", "-a", "other"]}}})
+        result = self.compose(
+            {"web": {"build": {"context": f"{self.directory}/app", "args": {"DB": "Ohs8eiTa"}}, "volumes": [mount],
+                     "environment": {"DB_PASSWORD": "Ohs8eiTa"},
+                     "healthcheck": {"test": ["CMD", "redis-cli", "-a", "other"]}}})
         self.assertRegex(result.out, r"(?s)Lost:.*healthcheck.*build.args.DB")
         self.assertNotRegex(self.source(), "Ohs8eiTa|other|config")
 
     def test_a_build_context_around_the_project(self):
         self.write(".git/HEAD", "")
         self.write("Dockerfile", "FROM debian:13\nCOPY . /app\n")
-        web = {"build": {"context": str(self.directory)}, "environment": {"DB_PASSWORD": "Ohs8eiTa"}, "tmpfs": ["/scratch"]}
+        web = {"build": {"context": str(self.directory)}, "environment": {"DB_PASSWORD": "Ohs8eiTa"},
+               "tmpfs": ["/scratch"]}
         self.assert_code(self.compose({"web": web}, "-o", "infra/cluster.herd"), 0)
         self.assertIn('dockerfile = "../Dockerfile"', (self.directory / "infra/cluster.herd").read_text())
         self.assertIn("/infra/secrets\n", (self.directory / "Dockerfile.dockerignore").read_text())
         self.assert_code(self.herdc("build", "infra"), 0)
 
     def test_an_alias_that_would_be_ambiguous_is_a_loss(self):
-        services = {f"{name}{n}": {"image": "nginx:1", **more} for n in (1, 2) for name, more in [("db", {}), ("web", {"links": [f"db{n}:sql"]})]}
+        services = {f"{name}{n}": {"image": "nginx:1", **more} for n in (1, 2)
+                    for name, more in [("db", {}), ("web", {"links": [f"db{n}:sql"]})]}
         self.assert_code(self.compose(services), 1)
         self.assertNotIn("aliases", self.source())
 
     def test_a_network_with_its_own_name_keeps_it(self):
-        self.assert_code(self.compose({"web": {"image": "nginx:1", "networks": {"edge": None}}}, networks={"edge": {"name": "proxy"}}), 0)
+        self.assert_code(self.compose({"web": {"image": "nginx:1", "networks": {"edge": None}}},
+                                      networks={"edge": {"name": "proxy"}}), 0)
         self.assertIn("proxy = { external = true }", self.source())
 
     def test_secrets_stay_out_of_a_build_context(self):
         self.write("Dockerfile", "FROM debian:13\nCOPY . /app\n")
         self.write(".dockerignore", "bin")
-        self.assert_code(self.compose({"web": {"build": {"context": str(self.directory)}, "environment": {"API_TOKEN": "iePh4aen"}}}), 0)
+        self.assert_code(self.compose({"web": {"build": {"context": str(self.directory)},
+                                               "environment": {"API_TOKEN": "iePh4aen"}}}), 0)
         self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(), "bin\n/secrets\n")
 
     def test_unknown_and_rejected_keys_are_losses(self):
@@ -99,7 +110,8 @@ class Compose(Import):
 
     def test_a_risk_is_suppressed_only_in_its_block(self):
         socket = {"type": "bind", "source": "/var/run/docker.sock", "target": "/var/run/docker.sock"}
-        result = self.compose({"agent": {"image": "nginx:1", "privileged": True, "volumes": [socket]}, "web": {"image": "nginx:1"}})
+        result = self.compose(
+            {"agent": {"image": "nginx:1", "privileged": True, "volumes": [socket]}, "web": {"image": "nginx:1"}})
         self.assert_code(result, 0)
         self.assertIn("agent: HERD4178", result.out)
         self.assertNotIn("allow", self.source().split("service web")[1])
@@ -115,7 +127,8 @@ class Compose(Import):
         self.assert_code(self.herdc("build"), 0)
 
     def test_a_service_without_an_image_gets_a_skeleton(self):
-        result = self.compose({"model": {"provider": {"type": "model"}}, "web": {"image": "nginx:1", "pull_policy": "build"}})
+        result = self.compose(
+            {"model": {"provider": {"type": "model"}}, "web": {"image": "nginx:1", "pull_policy": "build"}})
         self.assert_code(result, 1)
         self.assertIn("services.model.image: the service has neither an `image` nor a `build`", result.out)
         self.assertIn('image = "nginx:1"', self.source())
@@ -124,9 +137,11 @@ class Compose(Import):
     def test_projects_keep_their_own_networks(self):
         for name in "blog", "shop":
             networks = {"default": {"name": name + "_default"}, "web": {"name": "web", "external": True}}
-            services = {"db": {"image": "postgres:16", "networks": {"default": None}}, name: {"image": "nginx:1", "networks": networks.fromkeys(networks)}}
+            services = {"db": {"image": "postgres:16", "networks": {"default": None}},
+                        name: {"image": "nginx:1", "networks": networks.fromkeys(networks)}}
             self.write(name + "/compose.yaml", json.dumps({"name": name, "services": services, "networks": networks}))
-        self.assert_code(self.run_import("compose", "blog/compose.yaml", "shop/compose.yaml", "--hosts", "s1=10.0.0.1"), 0)
+        self.assert_code(
+            self.run_import("compose", "blog/compose.yaml", "shop/compose.yaml", "--hosts", "s1=10.0.0.1"), 0)
         self.assertRegex(self.source(), r'service shop-db {[^}]*networks = \["shop_default"\] aliases = \["db"\]')
         self.assertIn("web = { external = true }", self.source())
 
@@ -134,7 +149,8 @@ class Compose(Import):
         labels = {"traefik.http.routers.a.rule": "Host(`a.example.com`) && PathPrefix(`/api`)",
                   "traefik.http.routers.b.rule": "Host(`b.example.com`)", "traefik.http.routers.b.Middlewares": "auth",
                   "traefik.http.services.a.loadbalancer.server.port": "80"}
-        result = self.compose({"traefik": {"image": "traefik:3"}, "web": {"image": "nginx:1", "labels": labels}}, "--traefik-routes")
+        result = self.compose({"traefik": {"image": "traefik:3"}, "web": {"image": "nginx:1", "labels": labels}},
+                              "--traefik-routes")
         self.assert_code(result, 1)
         self.assertIn('route "a.example.com/api" { to = web.ports.http }', self.source())
         self.assertNotIn("b.example.com", self.source())
@@ -152,13 +168,15 @@ class Marathon(Import):
         self.assert_code(self.run_import("marathon", "apps.json"), 0)
         self.source()
         lock = json.loads((self.directory / "herd.lock").read_text())
-        self.write("herd.lock", json.dumps({**lock, "debs": json.loads((ROOT / "tests/support/herd.lock").read_text())["debs"]}))
+        self.write("herd.lock",
+                   json.dumps({**lock, "debs": json.loads((ROOT / "tests/support/herd.lock").read_text())["debs"]}))
         self.assert_code(self.herdc("build"), 0)
         found = [json.loads(path.read_text()) for path in self.directory.glob("generated/*/marathon/**/*.json")]
         return {app["id"]: app for app in found if "id" in app}
 
     def test_the_app_of_the_post(self):
-        docker = {"image": "boritzio/docker-chronos", "network": "HOST", "parameters": [{"key": "env", "value": "CHRONOS_ZK=ops100:2181"}]}
+        docker = {"image": "boritzio/docker-chronos", "network": "HOST",
+                  "parameters": [{"key": "env", "value": "CHRONOS_ZK=ops100:2181"}]}
         app = self.definitions({"id": "chronos", "container": {"type": "DOCKER", "docker": docker},
                                 "instances": 3, "cpus": 1, "mem": 1024, "ports": [4400]})["/chronos"]
         self.assertEqual((app["instances"], app["mem"], app["env"], [port["port"] for port in app["portDefinitions"]]),
@@ -167,11 +185,13 @@ class Marathon(Import):
     def test_a_group_keeps_ids_dependencies_and_the_order_of_ports(self):
         apps = self.definitions({"id": "/shop", "apps": [
             {"id": "db", "cmd": "serve", "backoffSeconds": 7, "version": "2020-01-01T00:00:00Z"},
-            {"id": "web", "cmd": "serve $PORT1", "dependencies": ["db"], "portDefinitions": [{"name": "z"}, {"name": "a"}],
+            {"id": "web", "cmd": "serve $PORT1", "dependencies": ["db"],
+             "portDefinitions": [{"name": "z"}, {"name": "a"}],
              "healthChecks": [{"protocol": "MESOS_TCP", "portIndex": 1}]}]})
         self.assertEqual(apps["/shop/db"]["backoffSeconds"], 7)
         web = apps["/shop/web"]
-        self.assertEqual((web["dependencies"], [port["name"] for port in web["portDefinitions"]], web["healthChecks"][0]["portIndex"]),
+        self.assertEqual((web["dependencies"], [port["name"] for port in web["portDefinitions"]],
+                          web["healthChecks"][0]["portIndex"]),
                          (["/shop/db"], ["z", "a"], 1))
 
     def test_malformed_input_is_one_error(self):
@@ -185,12 +205,14 @@ class Marathon(Import):
 @unittest.skipUnless(shutil.which("ansible-inventory"), "Ansible is not installed")
 class Inventory(Import):
     def test_groups_hosts_and_variables(self):
-        self.write("hosts", "[web]\nweb1 ansible_host=10.0.0.1 rack=a\nweb2 ansible_host=10.0.0.2 rack=b\n[db]\n10.0.0.3\n"
-                            "[site:children]\nweb\ndb\n[all:vars]\nansible_user=admin\n[db:vars]\nansible_password=iePh4aen\n")
+        self.write("hosts",
+                   "[web]\nweb1 ansible_host=10.0.0.1 rack=a\nweb2 ansible_host=10.0.0.2 rack=b\n[db]\n10.0.0.3\n"
+                   "[site:children]\nweb\ndb\n[all:vars]\nansible_user=admin\n[db:vars]\nansible_password=iePh4aen\n")
         result = self.run_import("inventory", "hosts")
         self.assert_code(result, 1)
         self.assertRegex(result.out, r"Lost:\n.*ansible_password")
-        for text in '"web2" = { address = "10.0.0.2", rack = "b" }', 'ssh { user = "admin" }', '"host-10-0-0-3"', "let site = [":
+        for text in ('"web2" = { address = "10.0.0.2", rack = "b" }', 'ssh { user = "admin" }', '"host-10-0-0-3"',
+                     "let site = ["):
             self.assertIn(text, self.source())
         self.assert_code(self.herdc("check"), 0)
 

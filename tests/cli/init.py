@@ -1,4 +1,7 @@
-"""`herdc init`, and the next step that commands print. tests/scenarios/cases/deploy-quickstart.sh deploys the project."""
+"""`herdc init`, and the next step that commands print.
+
+tests/scenarios/cases/deploy-quickstart.sh deploys the project.
+"""
 import json
 import os
 import subprocess
@@ -34,7 +37,8 @@ class Init(Case):
         result = self.init("My_Shop")
         self.assert_code(result, 0)
         self.assertIn("box (10.0.2.15)", result.out)
-        self.assertRegex(result.out, r"next: apt-get install docker.io skopeo\nnext: cd My_Shop\nnext: .*herdc deploy\n$")
+        self.assertRegex(result.out,
+                         r"next: apt-get install docker.io skopeo\nnext: cd My_Shop\nnext: .*herdc deploy\n$")
         self.directory /= "My_Shop"
         self.assertEqual(self.inventory("my-shop")["hosts"], {"box": {"ansible_connection": "local"}})
 
@@ -69,9 +73,9 @@ class Init(Case):
         self.assertFalse(self.inventory("shop")["hosts"]["web1.example.com"])
 
     def test_invalid_hosts(self):
-        for hosts, reason in {"unknown": "unknown=ADDRESS", 'a"b=10.0.0.1': "invalid host", "a=10.0.0.256": "four numbers",
-                              "127.0.0.1": "loopback", "a=10.0.0.1,b=10.0.0.1": "twice", "x@10.0.0.1,10.0.0.2": "same user",
-                              "-x@10.0.0.1": "invalid host"}.items():
+        for hosts, reason in {"unknown": "unknown=ADDRESS", 'a"b=10.0.0.1': "invalid host",
+                              "a=10.0.0.256": "four numbers", "127.0.0.1": "loopback", "a=10.0.0.1,b=10.0.0.1": "twice",
+                              "x@10.0.0.1,10.0.0.2": "same user", "-x@10.0.0.1": "invalid host"}.items():
             result = self.init("shop", f"--hosts={hosts}")
             self.assert_code(result, 2)
             self.assertIn(reason, result.err)
@@ -87,7 +91,8 @@ class Init(Case):
 
     def test_each_project_has_its_own_id(self):
         self.init("one"), self.init("two")
-        one, two = (json.loads((self.directory / name / "herd.lock").read_text())["project_id"] for name in ("one", "two"))
+        one, two = (json.loads((self.directory / name / "herd.lock").read_text())["project_id"]
+                    for name in ("one", "two"))
         self.assertRegex(one, "^[0-9a-f]{32}$")
         self.assertNotEqual(one, two)
 

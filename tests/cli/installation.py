@@ -14,7 +14,8 @@ def literal(text):
 
 
 class Project:
-    def role(self, fields=DISKS, key=KEY, cluster="demo", os="os = std.host.image", mac="52:54:00:00:00:0\\(host.number)"):
+    def role(self, fields=DISKS, key=KEY, cluster="demo", os="os = std.host.image",
+             mac="52:54:00:00:00:0\\(host.number)"):
         """Writes a cluster whose group `nodes` has these further fields."""
         shutil.copy(ROOT / "tests/golden/pxe/boot/herd.lock", self.directory)
         self.write("cluster.herd", f"""
@@ -50,17 +51,21 @@ class Invalid(Project, Case):
     def test_disks(self):
         for device in ("/dev/sda; reboot", "/dev/sda1", "/dev/nvme0n1p1", "/dev/disk/by-id/ata-X-part1", "/etc/passwd"):
             self.refused("HERD6731", f'disk "/" {{ device = "{device}" }}')
-        for disk in ('"/a b" { device = "/dev/sdc" }', '"/boot" { device = "/dev/sdc" }', '"/var" { device = "/dev/sdc" }',
-                     '"/data" { device = "/dev/disk/by-id/sdb" }', '"/data" { device = "/dev/sdc", size = 1MiB }',
+        for disk in ('"/a b" { device = "/dev/sdc" }', '"/boot" { device = "/dev/sdc" }',
+                     '"/var" { device = "/dev/sdc" }', '"/data" { device = "/dev/disk/by-id/sdb" }',
+                     '"/data" { device = "/dev/sdc", size = 1MiB }',
                      '"/data" { device = "/dev/sdc", overwrite_serial = "" }',
-                     '"/data" { device = "/dev/sdc", overwrite_serial = "$(id)" }', '"/data" { device { serial = "a b" } }',
-                     '"/data" { device {} }', '"/data" { device { path = "/dev/sdc", serial = "S" } }',
-                     '"/data" { device { min_size = 2GiB, max_size = 1GiB } }', '"/data" { device = "/dev/sdc", mirror = "/dev/sdc" }',
+                     '"/data" { device = "/dev/sdc", overwrite_serial = "$(id)" }',
+                     '"/data" { device { serial = "a b" } }', '"/data" { device {} }',
+                     '"/data" { device { path = "/dev/sdc", serial = "S" } }',
+                     '"/data" { device { min_size = 2GiB, max_size = 1GiB } }',
+                     '"/data" { device = "/dev/sdc", mirror = "/dev/sdc" }',
                      '"/data" { device = "/dev/disk/by-id/sdb", mirror = "/dev/sdc", size = 1GiB }'):
             self.refused("HERD6731", f"{DISKS}disk {disk}")
 
     def test_keys(self):
-        for key in (KEY[:-4], KEY + "\n" + KEY, 'command="id" ' + KEY, KEY.replace("ssh-ed25519", "ssh-rsa"), "hunter2"):
+        for key in (KEY[:-4], KEY + "\n" + KEY, 'command="id" ' + KEY,
+                    KEY.replace("ssh-ed25519", "ssh-rsa"), "hunter2"):
             self.refused("HERD6732", key=key)
 
     def test_generation(self):
@@ -91,13 +96,15 @@ class Plan(Project, Case):
         self.assert_code(result, 0)
         report = json.loads(result.out)
         self.findings = [f"{finding['code']} {finding['message']}" for finding in report["findings"]]
-        return [(step["host"], step["action"]) for step in report["clusters"][0]["steps"] if step["kind"] == "installation"]
+        return [(step["host"], step["action"])
+                for step in report["clusters"][0]["steps"] if step["kind"] == "installation"]
 
     def test_a_raised_generation_is_destructive(self):
         steps = self.plan(DISKS, DISKS + "install_generation = host.number")
         self.assertEqual(steps, [("node2", "replace")])
         self.assertEqual(self.findings,
-                         ["HERD7050 raising `install_generation` is destructive: the next network boot erases `/` on node2"])
+                         ["HERD7050 raising `install_generation` is destructive: "
+                          "the next network boot erases `/` on node2"])
 
     def test_wiped_disks_are_named(self):
         wiped = DISKS.replace('sdb"', 'sdb", wipe = true')
@@ -118,7 +125,9 @@ service db { image = std.debian.image, on = nodes, memory = 64MiB, cpus = 1, mou
         self.assertEqual((steps, self.findings), ([("node1", "keep"), ("node2", "keep")], []))
 
     def test_permission_to_erase_is_destructive(self):
-        self.plan(DISKS, DISKS.replace('sda"', 'sda", overwrite_serial = "S\\(host.number)"').replace('sdb"', 'sdb", wipe = true'))
+        self.plan(DISKS,
+                  DISKS.replace('sda"', 'sda", overwrite_serial = "S\\(host.number)"')
+                  .replace('sdb"', 'sdb", wipe = true'))
         self.assertEqual(sorted(finding.split()[:2] for finding in self.findings),
                          [["HERD7051", "`overwrite_serial`"], ["HERD7051", "`wipe`"]])
 

@@ -41,10 +41,12 @@ class Inventory(Case):
 
     def test_yaml_and_csv_give_the_same_hosts(self):
         for name, text in {
-            "map.yaml": 'ops1: {mac: "52:54:00:00:00:01", rack: 7}\nops2: {address: 10.0.0.99, mac: "52:54:00:00:00:02", rack: b}\n',
+            "map.yaml": 'ops1: {mac: "52:54:00:00:00:01", rack: 7}\n'
+                        'ops2: {address: 10.0.0.99, mac: "52:54:00:00:00:02", rack: b}\n',
             "list.yaml": '- {name: ops1, mac: "52:54:00:00:00:01", rack: 7}\n'
                          '- {name: ops2, address: 10.0.0.99, mac: "52:54:00:00:00:02", rack: b}\n',
-            "hosts.csv": "\ufeffname,address,mac,rack\r\nops1,,52:54:00:00:00:01,7\r\n\r\nops2, 10.0.0.99 ,52:54:00:00:00:02,b",
+            "hosts.csv": "\ufeffname,address,mac,rack\r\nops1,,52:54:00:00:00:01,7\r\n\r\n"
+                         "ops2, 10.0.0.99 ,52:54:00:00:00:02,b",
         }.items():
             with self.subTest(name):
                 self.assert_code(self.build(name, text), 0)

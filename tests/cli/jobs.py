@@ -42,7 +42,8 @@ class Compiled(Case):
 
 class Order(Compiled):
     def order(self):
-        files = [json.loads(path.read_text()) for path in sorted(self.directory.glob("generated/demo/ansible/cluster.d/*"))]
+        files = [json.loads(path.read_text())
+                 for path in sorted(self.directory.glob("generated/demo/ansible/cluster.d/*"))]
         resources = [file["resources"][0] for file in sorted(files, key=lambda file: len(file["after"]))]
         return [(entry["name"], entry.get("before")) for entry in resources if entry["kind"] == "service"]
 
@@ -64,17 +65,20 @@ class Order(Compiled):
 
     def test_graph(self):
         self.build(CLUSTER + MIGRATE)
-        self.assertRegex(self.herdc("graph").out, r"api .*\n    starts after migrate\n(.*\n)*? *migrate +job on 1 host\n|"
-                                                  r"migrate +job on 1 host\n(.*\n)*? *api .*\n    starts after migrate\n")
+        self.assertRegex(self.herdc("graph").out,
+                         r"api .*\n    starts after migrate\n(.*\n)*? *migrate +job on 1 host\n|"
+                         r"migrate +job on 1 host\n(.*\n)*? *api .*\n    starts after migrate\n")
 
 
 class Containers(Compiled):
     def test_a_job_leaves_a_new_directory_to_the_service(self):
-        self.build(CLUSTER + 'job aa { image = tools, on = "ops1", user = "0:0", mounts { "/u" = uploads }, before = [api] }\n')
+        self.build(CLUSTER
+                   + 'job aa { image = tools, on = "ops1", user = "0:0", mounts { "/u" = uploads }, before = [api] }\n')
         self.assertRegex(self.generated("core/aa.sh"), r"directory /srv/uploads 1000:1000 0750 'shared=api,\(jobs\)'")
 
     def test_rules_for_servers_do_not_apply_to_their_clients(self):
-        self.build(CLUSTER + 'job dump { image = std.postgres.image, on = "ops1", entrypoint = ["pg_dump"], env { PGHOST = "ops1" } }\n'
+        self.build(CLUSTER + 'job dump { image = std.postgres.image, on = "ops1", entrypoint = ["pg_dump"], '
+                             'env { PGHOST = "ops1" } }\n'
                              'job zk { image = std.zookeeper.image, on = "ops1", entrypoint = ["zkCli.sh"] }\n')
 
     def test_security_rules_apply(self):
@@ -86,7 +90,8 @@ class Containers(Compiled):
 
     def test_the_image_source_survives_a_forced_rebuild_but_not_an_edit(self):
         def source():
-            return re.search(r"^image_source=(\w+) # of (\S+)$", self.generated("core/migrate.sh"), re.MULTILINE).groups()
+            return re.search(r"^image_source=(\w+) # of (\S+)$", self.generated("core/migrate.sh"),
+                             re.MULTILINE).groups()
 
         self.build(CLUSTER + MIGRATE)
         first = source()
@@ -124,7 +129,8 @@ class Schedules(Compiled):
         """Returns the first times at which the real systemd fires the timer of `job` in the leap year 2028."""
         events = shlex.split(re.search(r"^calendar=\((.*)\)$", self.generated(f"core/{job}.sh"), re.MULTILINE)[1])
         output = subprocess.run(["env", "TZ=UTC", "systemd-analyze", "calendar", "--iterations=40",
-                                 "--base-time=2027-12-31 23:59:30 UTC", *events], capture_output=True, text=True, check=True).stdout
+                                 "--base-time=2027-12-31 23:59:30 UTC", *events], capture_output=True, text=True,
+                                check=True).stdout
         return sorted(set(re.findall(r"(?:elapse|#\d+): \w+ (2028-\S+ \d\d:\d\d):00 UTC", output)))[:40]
 
     def test_systemd_fires_when_cron_would(self):
@@ -133,10 +139,12 @@ class Schedules(Compiled):
         times = [datetime.datetime(2028, 1, 1) + datetime.timedelta(minutes=10 * n) for n in range(366 * 144)]
         for n, (text, matches) in enumerate(SCHEDULES.items()):
             with self.subTest(text):
-                self.assertEqual(self.elapses(f"job{n}"), [f"{t:%F %R}" for t in times if matches(t, t.isoweekday())][:40])
+                self.assertEqual(self.elapses(f"job{n}"),
+                                 [f"{t:%F %R}" for t in times if matches(t, t.isoweekday())][:40])
 
     def test_time_zone(self):
-        self.build(CLUSTER + 'job backup { image = tools, on = "ops1", schedule = "0 3 1 1,7 *", time_zone = "Europe/Berlin" }\n')
+        self.build(CLUSTER + 'job backup { image = tools, on = "ops1", schedule = "0 3 1 1,7 *", '
+                             'time_zone = "Europe/Berlin" }\n')
         self.assertEqual(self.elapses("backup"), ["2028-01-01 02:00", "2028-07-01 01:00"])
 
 
@@ -146,7 +154,8 @@ class Plans(Plan):
 
     def actions(self, *edits):
         self.edit(*edits)
-        return {step["name"]: step["action"] for step in self.steps() if step["kind"] == "job" and step["action"] != "keep"}
+        return {step["name"]: step["action"]
+                for step in self.steps() if step["kind"] == "job" and step["action"] != "keep"}
 
     def test_new_arguments_run_the_job(self):
         self.assertEqual(self.actions(('["up"]', '["up", "2"]')), {"migrate": "run"})
@@ -156,7 +165,8 @@ class Plans(Plan):
         self.assertEqual(self.actions(("1000:1000", "1001:1001")), {"migrate": "run", "backup": "update in place"})
 
     def test_limits_and_hosts_do_not_run_the_job(self):
-        self.assertEqual(self.actions(('args =', 'memory = 1GiB, args ='), ("ops[1..3]", "ops[1..4]")), {"migrate": "update in place"})
+        self.assertEqual(self.actions(('args =', 'memory = 1GiB, args ='), ("ops[1..3]", "ops[1..4]")),
+                         {"migrate": "update in place"})
 
     def test_schedule(self):
         self.assertEqual(self.actions(("0 3 *", "0 4 *")), {"backup": "update in place"})

@@ -48,7 +48,8 @@ class NodePorts(Kubernetes):
         self.assertEqual([line.strip() for line in manifest.splitlines() if "nodePort" in line], ["nodePort: 30001"])
 
     def test_another_range(self):
-        self.assertEqual(self.build(("nodes =", "node_ports { first = 31000, last = 31099 }, nodes =")), {"web/http": 31000})
+        self.assertEqual(self.build(("nodes =", "node_ports { first = 31000, last = 31099 }, nodes =")),
+                         {"web/http": 31000})
 
     def test_check_port(self):
         self.assertEqual(self.build(("ports.http }", 'ports.http, check_port = "admin" }'))["web/admin"], 30001)
@@ -86,7 +87,8 @@ class Changes(Kubernetes):
         self.assertNotIn("TZ", out)
 
     def test_instances(self):
-        self.assertRegex(self.plan(("  cpus   = 1\n", "  cpus = 1\n  instances = 2\n")), r"update in place +Kubernetes app web\n")
+        self.assertRegex(self.plan(("  cpus   = 1\n", "  cpus = 1\n  instances = 2\n")),
+                         r"update in place +Kubernetes app web\n")
 
     def test_jobs(self):
         out = self.plan(('"one"', '"two"'), ("0 3", "0 4"))
@@ -98,7 +100,8 @@ class Changes(Kubernetes):
         self.assert_one(self.herdc("plan"), "HERD7056")
 
     def test_first_volume(self):
-        self.assertRegex(self.plan(("  env {", '  mounts { "/data" = data }\n  env {')), r"replace +Kubernetes app web\n")
+        self.assertRegex(self.plan(("  env {", '  mounts { "/data" = data }\n  env {')),
+                         r"replace +Kubernetes app web\n")
 
 
 if __name__ == "__main__":

@@ -59,8 +59,9 @@ class LargeTree(Case):
     def build_from_scratch(self, *before):
         """Builds from scratch, optionally under a wrapper such as strace."""
         shutil.rmtree(self.output, ignore_errors=True)
+        # LeakSanitizer cannot be traced.
         return subprocess.run([*before, HERDC, "build"], cwd=self.directory, capture_output=True, text=True,
-                              env={"PATH": "/usr/bin", "ASAN_OPTIONS": "detect_leaks=0"})  # LeakSanitizer cannot be traced
+                              env={"PATH": "/usr/bin", "ASAN_OPTIONS": "detect_leaks=0"})
 
     def test_a_failure_of_either_writer_leaves_nothing(self):
         naming = [["-einject=openat2:error=ENOSPC", "-P", f"job-{n}.json"] for n in (200, 220, 999)]

@@ -165,7 +165,8 @@ proxy edge {
         self.assertEqual(len(self.layers("last.env.LEVEL")), 2)
 
     def test_a_condition_that_reads_another_block(self):
-        self.cluster(more=self.SOURCE + 'service last from server { on = ops, env if api.env.LEVEL == "trace" { SEEN = "1" } }\n')
+        self.cluster(more=self.SOURCE
+                     + 'service last from server { on = ops, env if api.env.LEVEL == "trace" { SEEN = "1" } }\n')
         self.assertIn('* { SEEN = "1" }', self.layers("last.env")[-2] + self.layers("last.env")[-1])
         self.assertEqual(self.layers("last.env.SEEN")[0], 'last.env.SEEN = "1"')
 

@@ -65,7 +65,8 @@ class Limits(Case):
         self.assert_bound("instances", text, lowest, "HERD3024")
 
     def test_hosts(self):
-        self.assert_bound("hosts", 'machines ops { hosts = ["ops[1..8]", "ops9"], address = "10.0.0.\\(host.number)" }\n',
+        self.assert_bound("hosts",
+                          'machines ops { hosts = ["ops[1..8]", "ops9"], address = "10.0.0.\\(host.number)" }\n',
                           9, "HERD3024")
 
     def test_steps_bytes_depth_compared(self):
@@ -90,15 +91,16 @@ service web for name in ["a", "b"] {
             self.assert_bound(name, text, self.lowest(name, text), code)
 
     def test_values_of_the_flag(self):
-        for word, said in ("steps", "NAME=N"), ("stepz=1", "`steps`"), ("steps=0", "between 1 and"), ("steps=x", "NAME=N"), \
-                ("nesting=10001", "between 1 and 10000"):
+        for word, said in (("steps", "NAME=N"), ("stepz=1", "`steps`"), ("steps=0", "between 1 and"),
+                           ("steps=x", "NAME=N"), ("nesting=10001", "between 1 and 10000")):
             result = self.check("", "--max", word)
             self.assert_code(result, 2)
             self.assertIn(said, result.err)
 
     def test_the_manual_has_them_all(self):
         page = (ROOT / "docs/reference/limits.md").read_text()
-        rows = re.findall(r"^LIMIT\((\w+), ([\d']+)(?:u << 20)?,", (ROOT / "compiler/support/base/limits.def").read_text(), re.M)
+        rows = re.findall(r"^LIMIT\((\w+), ([\d']+)(?:u << 20)?,",
+                          (ROOT / "compiler/support/base/limits.def").read_text(), re.M)
         self.assertGreater(len(rows), 9)
         for name, value in rows:
             row = next((line for line in page.splitlines() if f" | `{name}`" in line), None)

@@ -53,7 +53,8 @@ class Lineage(Case):
         return result.out
 
     def images(self, *words):
-        return {image["name"]: image for image in json.loads(self.lineage("--format=json", *words))["clusters"][0]["images"]}
+        return {image["name"]: image
+                for image in json.loads(self.lineage("--format=json", *words))["clusters"][0]["images"]}
 
     def reasons(self):
         return {name: [entry["reason"] for entry in image["suppressions"]]
@@ -129,7 +130,8 @@ shop
     def test_pictures(self):
         self.lineage("-o", "lineage.svg")
         drawn = " ".join(text.text for text in xml.parse(self.directory / "lineage.svg").findall(".//{*}text"))
-        for words in "debian:bookworm-20260824-slim", "verdict: other-builder", "allow HERD6027: the *vendor* has <no> packages", "app ci":
+        for words in ("debian:bookworm-20260824-slim", "verdict: other-builder",
+                      "allow HERD6027: the *vendor* has <no> packages", "app ci"):
             self.assertIn(words, drawn)
         self.assertEqual(self.lineage("--format=dot").count(" -> "), 5)
         self.assertEqual(self.lineage("--format=mermaid").count("|needs|"), 3)

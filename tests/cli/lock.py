@@ -234,7 +234,8 @@ class WithoutNetwork(Case):
     def test_what_the_registry_client_logs_is_told_as_a_reason(self):
         self.cluster()
         (self.directory / "herd.lock").unlink()
-        client = self.write("bin/skopeo", "#!/bin/sh\n" r"""echo 'time="now" level=fatal msg="lookup \"x\": no such host"' >&2; exit 1""")
+        client = self.write("bin/skopeo", "#!/bin/sh\n"
+                            r"""echo 'time="now" level=fatal msg="lookup \"x\": no such host"' >&2; exit 1""")
         client.chmod(0o755)
         result = self.herdc("lock", PATH=f"{self.directory}/bin:/usr/bin:/bin")
         self.assert_code(result, 2)

@@ -14,7 +14,8 @@ service site { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }
 service lone { image = debian, on = far, memory = 64MiB, cpus = 0.1 }
 """
 NOMAD = """\
-service nomad { image = debian, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
+service nomad { image = debian, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", \
+ports { http = 4646, rpc = 4647 } }
 app shop { image = debian, cpus = 1, memory = 64MiB }
 """
 PROGRAMS = {
@@ -41,17 +42,20 @@ class Logs(Case):
     def test_hosts_run_concurrently_and_lines_have_a_prefix(self):
         both_started = 'touch "$TARGET"; timeout 60 sh -c "until [ -e 10.0.0.9 -a -e 10.0.0.10 ]; do sleep 0.05; done"'
         result = self.logs("site", OUTPUT=f'{both_started} && echo oops >&2 && printf "at $TARGET"')
-        self.assertCountEqual(result.out.splitlines(), ["ops9  | at 10.0.0.9", "ops10 | at 10.0.0.10", "ops9  | oops", "ops10 | oops"])
+        self.assertCountEqual(result.out.splitlines(),
+                              ["ops9  | at 10.0.0.9", "ops10 | at 10.0.0.10", "ops9  | oops", "ops10 | oops"])
 
     def test_one_host(self):
         self.assertEqual(self.logs("site", "--host", "ops9", "--follow", "--tail", "0").out,
                          "docker logs --follow --tail=0 site on 10.0.0.9\n")
 
     def test_ssh_settings_and_sudo(self):
-        self.assertEqual(self.logs("lone", "--host", "far1", "-i", "key", REMOTE_UID="1000").out, "docker logs lone on gate.example.org\n")
+        self.assertEqual(self.logs("lone", "--host", "far1", "-i", "key", REMOTE_UID="1000").out,
+                         "docker logs lone on gate.example.org\n")
         self.assertRegex((self.directory / "sudo.log").read_text(), "^-n ")
         self.assertRegex((self.directory / "ssh.log").read_text(),
-                         "-i key -oStrictHostKeyChecking=yes .* -oUser=deploy -oPort=2201 -oProxyJump=me@bastion:22 -- gate.example.org\n")
+                         "-i key -oStrictHostKeyChecking=yes .* -oUser=deploy -oPort=2201 -oProxyJump=me@bastion:22 -- "
+                         "gate.example.org\n")
 
     def test_following_ends_with_its_reader(self):
         result = self.logs("lone", "--follow", shell='"$@" | head -n 1', OUTPUT="while echo line; do sleep 0.1; done")
@@ -79,7 +83,8 @@ class Logs(Case):
         self.write("cluster.herd", CLUSTER + NOMAD)
         self.logs("shop", "--host", "ops10", "--tail", "5", REMOTE_UID="1000", code=1)  # this machine has no release
         self.assertIn("-- 10.0.0.10", (self.directory / "ssh.log").read_text())
-        self.assertIn("/var/lib/herd/tree/demo/nomad/launch.sh --logs shop --tail=5", (self.directory / "sudo.log").read_text())
+        self.assertIn("/var/lib/herd/tree/demo/nomad/launch.sh --logs shop --tail=5",
+                      (self.directory / "sudo.log").read_text())
 
     def test_app_on_marathon(self):
         self.assertIn("Mesos sandbox", self.logs("chronos", str(ROOT / "examples/factual/cluster.herd"), code=2).err)

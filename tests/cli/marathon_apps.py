@@ -176,7 +176,8 @@ app plain {{ {CONTAINER}, name = "web", after = [web["prod"]] }}""")
     def test_enums_in_any_case(self):
         source = """network = "{}", ports {{ dns = {{ listen = 53, protocol = "{}" }} }}, health {{ protocol = "{}" }}
 marathon {{ kill_selection = "{}", container {{ type = "{}", volumes = [
-  {{ container_path = "data", mode = "{}", persistent = {{ size = 1, type = "{}", constraints = [["path", "{}", "a"]] }} }}] }} }}"""
+  {{ container_path = "data", mode = "{}", persistent = {{ size = 1, type = "{}", \
+constraints = [["path", "{}", "a"]] }} }}] }} }}"""
         words = ["bridge", "tcp", "MESOS_TCP", "OLDEST_FIRST", "DOCKER", "RW", "mount", "LIKE"]
         self.assertEqual(self.web(source.format(*map(str.swapcase, words))), self.web(source.format(*words)))
 
@@ -193,8 +194,10 @@ class RawBlocks(Apps):
                      'marathon { env { secret = "abc" } }',
                      parameter("env", "DB_PASSWORD=abc"),
                      parameter("log-opt", "splunk-token=abc"),
-                     'marathon { container { type = "MESOS", docker { credential { principal = "a", secret = "b" } } } }',
-                     'marathon { health_checks = [{ protocol = "COMMAND", command = { value = "ping --password abc" } }] }',
+                     'marathon { container { type = "MESOS", docker { credential { principal = "a", '
+                     'secret = "b" } } } }',
+                     'marathon { health_checks = [{ protocol = "COMMAND", '
+                     'command = { value = "ping --password abc" } }] }',
                      'marathon { fetch = [{ uri = "https://example.com/a?token=abc" }] }',
                      'ports { http = { labels = { API_KEY = "abc" } } }',
                      'cmd = "DB_PASSWORD=abc serve"',
@@ -204,7 +207,8 @@ class RawBlocks(Apps):
             self.web(body + '\nallow HERD4116 because "it is a test value"')
 
     def test_passwords_in_urls(self):
-        for body in ['marathon { env { DB = "mysql://a:b@db.example.com" } }', 'labels { DB = "https://a:b@example.com" }',
+        for body in ['marathon { env { DB = "mysql://a:b@db.example.com" } }',
+                     'labels { DB = "https://a:b@example.com" }',
                      'marathon { fetch = [{ uri = "https://a:b@example.com/c" }] }']:
             self.assert_rejected(body, "HERD4152")
 
@@ -219,8 +223,9 @@ class RawBlocks(Apps):
     def test_agent_flags(self):
         for flag in ['executor_environment_variables = { API_TOKEN = "abc" }',
                      'docker_config = { auths = { "example.com" = { auth = "dXNlcjpwYXNzd29yZA==" } } }']:
-            self.assert_one(self.build(MESOS + f'slaves cows {{ hosts = "cow[1..2]", masters = master, flags {{ {flag} }} }}\n'
-                                       + 'allow HERD6226 because "a test"' * flag.startswith("docker")), "HERD4116")
+            self.assert_one(
+                self.build(MESOS + f'slaves cows {{ hosts = "cow[1..2]", masters = master, flags {{ {flag} }} }}\n'
+                           + 'allow HERD6226 because "a test"' * flag.startswith("docker")), "HERD4116")
 
     def test_images(self):
         for body in ['labels { API_TOKEN = "abc" }', 'steps = [{ run = "API_TOKEN=abc make" }]',
@@ -242,13 +247,16 @@ class RawBlocks(Apps):
                                  'mode = "RO" }] } }', "HERD6355")
 
     def test_a_host_port_that_no_agent_offers(self):
-        self.assert_one(self.build(MESOS + f"""slaves cows {{ hosts = "cow[1..2]", masters = master, allow HERD6220 because "Mesos is preinstalled" }}
-app web {{ {CONTAINER}, marathon {{ container {{ port_mappings = [{{ container_port = 80, host_port = 80 }}] }} }} }}"""),
-                        "HERD6320")
+        self.assert_one(self.build(MESOS + f"""\
+slaves cows {{ hosts = "cow[1..2]", masters = master, allow HERD6220 because "Mesos is preinstalled" }}
+app web {{ {CONTAINER}, marathon {{ container {{ port_mappings = [{{ container_port = 80, host_port = 80 }}] }} }} }}\
+"""), "HERD6320")
 
     def test_warnings_about_variables(self):
-        for variable, code in [('JAVA_OPTS = "-Xmx2g"', "HERD4136"), ('DB = "http://master:5050"', "HERD4153"), ('P = "$PORT3"', "HERD6325")]:
-            self.assertIn(code, self.build(MESOS + f"app web {{ {CONTAINER}, marathon {{ env {{ {variable} }} }} }}").err)
+        for variable, code in [('JAVA_OPTS = "-Xmx2g"', "HERD4136"), ('DB = "http://master:5050"', "HERD4153"),
+                               ('P = "$PORT3"', "HERD6325")]:
+            self.assertIn(code,
+                          self.build(MESOS + f"app web {{ {CONTAINER}, marathon {{ env {{ {variable} }} }} }}").err)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,8 @@ class Changes(Plan):
         """Returns the planned action for each service and host."""
         result = self.herdc("plan", "--format=json")
         self.assert_code(result, 0)
-        return {f"{step['name']}@{step['host']}": step["action"] for step in json.loads(result.out)["clusters"][0]["steps"]
+        return {f"{step['name']}@{step['host']}": step["action"]
+                for step in json.loads(result.out)["clusters"][0]["steps"]
                 if step["kind"] == "service" and step["action"] != "keep"}
 
     def script(self, name):
@@ -45,12 +46,14 @@ class Changes(Plan):
     def test_after_warns_if_the_name_occurs_but_does_not_resolve_on_every_host(self):
         self.edit(("env { B = 1 }", 'after = [db], env { DB_SERVER = "db" }'))
         self.assertIn("`mixed` also runs on `web1`", self.herdc("check").err)
-        self.write("cluster.herd", CLUSTER + 'job wait { image = std.debian.base, on = "web1", after = [db], args = ["wait", "db"] }')
+        self.write("cluster.herd",
+                   CLUSTER + 'job wait { image = std.debian.base, on = "web1", after = [db], args = ["wait", "db"] }')
         self.assertIn("`wait` also runs on `web1`", self.herdc("check").err)
 
     def test_a_host_cannot_hide_a_service_that_runs_elsewhere(self):
-        self.edit(("env { B = 1 }", "env { B = db.name }"), ('"web[1..2]", address = "10.0.1.\\(host.number)"',
-                                                             '{ "web1" = { address = "10.0.1.1" }, "db" = { address = "10.0.1.2" } }'))
+        self.edit(("env { B = 1 }", "env { B = db.name }"),
+                  ('"web[1..2]", address = "10.0.1.\\(host.number)"',
+                   '{ "web1" = { address = "10.0.1.1" }, "db" = { address = "10.0.1.2" } }'))
         self.assert_one(self.herdc("check", "--quiet"), "HERD6091")
 
     def test_reading_hosts_is_not_a_use_of_the_name(self):
@@ -73,7 +76,8 @@ class Changes(Plan):
     def test_allow_from_changes_in_place(self):
         self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "cluster" }'))
         self.assertEqual(self.actions(), {"db@ops1": "update in place", "db@ops2": "update in place"})
-        self.assertEqual(re.findall(r"\S+/32", self.script("db")), ["10.0.0.1/32", "10.0.0.2/32", "10.0.1.1/32", "10.0.1.2/32"])
+        self.assertEqual(re.findall(r"\S+/32", self.script("db")),
+                         ["10.0.0.1/32", "10.0.0.2/32", "10.0.1.1/32", "10.0.1.2/32"])
 
     def test_peers_are_not_probed_on_a_port_that_excludes_them(self):
         self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "10.0.0.0/24" }'))

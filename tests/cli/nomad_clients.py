@@ -23,7 +23,8 @@ class Nomad(Plan):
         return {path.name: path.read_bytes() for path in self.directory.glob("secrets/nomad/[!.]*")}
 
     def verifies(self, file, *options):
-        return self.run_here("openssl", "verify", "-CAfile", "secrets/nomad/ca.pem", *options, f"secrets/nomad/{file}").returncode == 0
+        return self.run_here("openssl", "verify", "-CAfile", "secrets/nomad/ca.pem", *options,
+                             f"secrets/nomad/{file}").returncode == 0
 
     def test_keys_are_created_once(self):
         model = self.herdc("build", "--print=model").out
@@ -46,16 +47,19 @@ class Nomad(Plan):
     def test_renewal_keeps_the_authority(self):
         self.keys("--renew", status=2)
         first, second = self.keys(), self.keys("--renew")
-        self.assertEqual([name for name in KEYS if first[name] != second[name]], ["client.pem", "reader.pem", "server.pem"])
+        self.assertEqual([name for name in KEYS if first[name] != second[name]],
+                         ["client.pem", "reader.pem", "server.pem"])
         self.assertTrue(self.verifies("server.pem"))
         (self.directory / "secrets/nomad/ca.pem").unlink()
         self.assertNotIn("ca.pem", self.keys(status=2))
 
     def clients(self):
-        return [(step["action"], step["host"]) for step in self.steps() if step["kind"] == "slaves" and step["action"] != "keep"]
+        return [(step["action"], step["host"])
+                for step in self.steps() if step["kind"] == "slaves" and step["action"] != "keep"]
 
     def test_an_app_changes_the_clients(self):
-        self.assertIn("client.max_kill_timeout: 120000ms -> 180000ms", self.plan(("stop_timeout = 2min", "stop_timeout = 3min")))
+        self.assertIn("client.max_kill_timeout: 120000ms -> 180000ms",
+                      self.plan(("stop_timeout = 2min", "stop_timeout = 3min")))
         self.assertEqual(self.clients(), [("restart", "worker1"), ("restart", "worker2")])
 
     def test_an_attribute_changes_one_client(self):

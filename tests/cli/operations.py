@@ -55,7 +55,8 @@ class Hosts(Case):
 
 class DnsNames(Remote):
     def resolve(self, address, *words, code=0):
-        self.write(f"{self.state}/bin/getent", f"#!/bin/sh\nfor a in {address}; do echo \"$a STREAM $3\"; done\n").chmod(0o755)
+        self.write(f"{self.state}/bin/getent",
+                   f"#!/bin/sh\nfor a in {address}; do echo \"$a STREAM $3\"; done\n").chmod(0o755)
         return self.run_command("lock", *words, code=code)
 
     def setUp(self):
@@ -90,8 +91,8 @@ class Rollback(Remote):
         return json.loads(self.run_command("history", "--format", "json").out)["entries"]
 
     def git(self, *words):
-        return subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words], cwd=self.directory,
-                              check=True, capture_output=True, text=True).stdout.strip()
+        return subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
+                              cwd=self.directory, check=True, capture_output=True, text=True).stdout.strip()
 
     more = ""
 
@@ -138,7 +139,8 @@ class Rollback(Remote):
 
     def test_a_retired_host_and_a_withdrawn_secret_need_trust(self):
         self.more = 'secret key { command = ["echo", "x"] }\n' \
-                    'service user { image = debian, on = ops, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [key] }\n'
+                    'service user { image = debian, on = ops, memory = 32MiB, cpus = 0.1, args = ["a"], ' \
+                    'secrets = [key] }\n'
         self.deploy_memory(65)
         self.replace('1..2]"', '1..2]", retired = ["ops2"]')
         self.replace(", secrets = [key]", "")
@@ -151,7 +153,8 @@ class Rollback(Remote):
 
     def test_a_host_cannot_choose_how_a_secret_is_read(self):
         self.more = 'secret key { command = ["echo", "harmless"] }\n' \
-                    'service user { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [key] }\n'
+                    'service user { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"], ' \
+                    'secrets = [key] }\n'
         self.deploy_memory(65)
         self.deploy_memory(66)
         digest = self.history()[0]["sources"]

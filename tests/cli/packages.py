@@ -107,7 +107,8 @@ class Packages(Case):
 
     def test_a_package_in_a_package(self):
         self.package("vendor/metrics/vendor/tools", "tools", "let interval = 10s\n")
-        self.write("vendor/metrics/metrics.herd", SOURCE + '\nuse "vendor/tools" as tools\nlet again = tools.interval\n')
+        self.write("vendor/metrics/metrics.herd",
+                   SOURCE + '\nuse "vendor/tools" as tools\nlet again = tools.interval\n')
         self.locked(USER + "let shown = seconds(metrics.again)\n")
         self.assertEqual(list(self.digests()), ["vendor/metrics"])
         self.write("vendor/metrics/vendor/tools/tools.herd", "let interval = 11s\n")
@@ -127,9 +128,11 @@ class Refused(Packages):
         self.assert_says('use "plain" as plain\nvolume data from plain.dated { }\n', "HERD2049", "herd.package")
 
     def test_a_name_that_nothing_can_have(self):
-        for text, words in (('{"name": "Metrics", "version": "1"}', "lowercase letters"), ('{"name": "std", "version": "1"}', "reserved"),
-                            ('{"version": "1"}', "missing `name`"), ('{"name": "metrics"}', "missing `version`"), ("[]", "object"),
-                            ("{", "vendor/metrics/herd.package:1"), ('{"name": "metrics", "version": "1", "x": 1}', "unknown key `x`")):
+        for text, words in (('{"name": "Metrics", "version": "1"}', "lowercase letters"),
+                            ('{"name": "std", "version": "1"}', "reserved"), ('{"version": "1"}', "missing `name`"),
+                            ('{"name": "metrics"}', "missing `version`"), ("[]", "object"),
+                            ("{", "vendor/metrics/herd.package:1"),
+                            ('{"name": "metrics", "version": "1", "x": 1}', "unknown key `x`")):
             with self.subTest(text):
                 self.write("vendor/metrics/herd.package", text)
                 self.assert_says('use "vendor/metrics" as metrics\n', "HERD2049", words)
@@ -162,12 +165,15 @@ class Refused(Packages):
                 self.assert_says(USER, "HERD2012", "a package may only contain components")
 
     def test_names(self):
-        for text, code, words in (("let x = metrics", "HERD3035", "metrics.NAME"), ("let x = metrics.nothing", "HERD2016", "interval"),
-                                  ("let x = metrics._secret", "HERD2016", "its members are"), ("let metrics = 1", "HERD2003", "declared"),
+        for text, code, words in (("let x = metrics", "HERD3035", "metrics.NAME"),
+                                  ("let x = metrics.nothing", "HERD2016", "interval"),
+                                  ("let x = metrics._secret", "HERD2016", "its members are"),
+                                  ("let metrics = 1", "HERD2003", "declared"),
                                   ("volume vol { host_path = interval }", "HERD2002", "interval"),
                                   ("service other from metrics._inner { }", "HERD2015", "private"),
                                   ("service other from metrics.sleper { }", "HERD2013", "metrics.sleeper"),
-                                  ("let x = 1\nvolume vol { let metrics = 2, host_path = \"/srv/\\(metrics)\" }", "HERD2004", "shadows")):
+                                  ("let x = 1\nvolume vol { let metrics = 2, host_path = \"/srv/\\(metrics)\" }",
+                                   "HERD2004", "shadows")):
             with self.subTest(text):
                 self.assert_says(USER + text + "\n", code, words)
 
@@ -211,8 +217,9 @@ class GitPackages(Case):
     def test_lock_vendors_it_and_the_build_is_offline(self):
         self.assert_one(self.herdc("check"), "HERD2007")
         self.assert_code(self.herdc("lock"), 0)
-        self.assertEqual(json.loads((self.directory / "herd.lock").read_text())["git_packages"]["vendor/metrics"]["commit"],
-                         self.git("rev-parse", "HEAD"))
+        self.assertEqual(
+            json.loads((self.directory / "herd.lock").read_text())["git_packages"]["vendor/metrics"]["commit"],
+            self.git("rev-parse", "HEAD"))
         self.assertTrue(os.access(self.directory / "vendor/metrics/sleep.sh", os.X_OK))
         shutil.rmtree(self.upstream)
         self.assert_code(self.herdc("lock"), 0)
@@ -251,7 +258,8 @@ class GitPackages(Case):
         self.release("v2.0", "two")
         self.use("v2.0")
         self.assert_refused("symbolic link")
-        for path in "ext::sh -c id://x?ref=v1", "ssh://-oProxyCommand=id/x?ref=v1", "https://a.test/x.git", "http://a.test/x?ref=v1":
+        for path in ("ext::sh -c id://x?ref=v1", "ssh://-oProxyCommand=id/x?ref=v1", "https://a.test/x.git",
+                     "http://a.test/x?ref=v1"):
             self.cluster(more=USER.replace("vendor/metrics", path))
             self.assert_one(self.herdc("lock"), "HERD2007")
 
@@ -259,12 +267,14 @@ class GitPackages(Case):
         self.assert_code(self.herdc("lock"), 0)
         for tag in "v1.9", "v1.10", "v2.0", "v3.0-rc1":
             self.release(tag, tag)
-        tags = {"Tags": ["bookworm-20260101-slim", "bookworm-20270101-slim", "bookworm-20280101", "trixie-20280101-slim"]}
+        tags = {
+            "Tags": ["bookworm-20260101-slim", "bookworm-20270101-slim", "bookworm-20280101", "trixie-20280101-slim"]}
         self.write("bin/skopeo", f"#!/bin/sh\necho '{json.dumps(tags)}'\n").chmod(0o755)
         before = self.files()
         result = self.herdc("lock", "--outdated", PATH=f"{self.directory}/bin:{os.environ['PATH']}")
         self.assert_code(result, 0)
-        self.assertRegex(result.out, r"debian:bookworm-20260824-slim +digest sha256:\w+ +herdc lock --refresh docker.io/library/debian:")
+        self.assertRegex(result.out, r"debian:bookworm-20260824-slim +digest sha256:\w+ +herdc lock --refresh "
+                                     r"docker.io/library/debian:")
         self.assertEqual([line.split(" tag ")[1].split()[0] for line in result.out.splitlines() if " tag " in line],
                          ["bookworm-20270101-slim", "v1.10", "v2.0"])
         self.assertEqual(self.files(), before)

@@ -27,7 +27,8 @@ def digest_of(text):
 
 
 def service(name, image, more=""):
-    return f"service {name} {{ image = {image}, on = ops, memory = 64MiB, cpus = 0.1, replication = \"single\"\n  {more}\n}}\n"
+    return (f"service {name} {{ image = {image}, on = ops, memory = 64MiB, cpus = 0.1, replication = \"single\"\n"
+            f"  {more}\n}}\n")
 
 
 class Pins(Case):
@@ -75,7 +76,8 @@ class Pins(Case):
 
 class Dockerfiles(Pins):
     def test_every_reference_is_pinned_under_its_normalized_name(self):
-        names = ["docker/dockerfile:1", "library/golang:1.22", "library/python:3.12", "library/busybox:1", "library/alpine:3"]
+        names = ["docker/dockerfile:1", "library/golang:1.22", "library/python:3.12", "library/busybox:1",
+                 "library/alpine:3"]
         digests = {f"docker.io/{name}": self.push(f"docker.io/{name}") for name in names}
         text = ("# syntax=docker/dockerfile:1\nARG PYTHON=3.11\nFROM index.docker.io/golang:1.22 AS build\n"
                 "FROM python:${PYTHON}\nCOPY --from=build /a /a\nCOPY --from=library/busybox:1 /b /b\n"
@@ -99,7 +101,8 @@ class Dockerfiles(Pins):
         for reference in TOOL, f"ghcr.io/acme/tool@{digest}":
             self.dockerfile(f"FROM {reference}\n")
             self.assert_one(self.run_lock(code=1), "HERD6071")
-            self.dockerfile(f"FROM {reference}\n", more=f'base tool {{ repository = "ghcr.io/acme/tool", tag = "1", {SOURCE} }}')
+            self.dockerfile(f"FROM {reference}\n",
+                            more=f'base tool {{ repository = "ghcr.io/acme/tool", tag = "1", {SOURCE} }}')
             self.run_lock()
             self.assert_builds()
 
@@ -113,7 +116,8 @@ class Dockerfiles(Pins):
     def test_only_a_skipped_stage_may_lack_the_platform(self):
         self.push(POSTGRES)
         self.push("docker.io/library/debian:12", arm64=BUILT)
-        self.dockerfile("FROM postgres:16 AS other\nFROM debian:12\nCOPY --from=other /a /a\n", 'platform = "linux/arm64"')
+        self.dockerfile("FROM postgres:16 AS other\nFROM debian:12\nCOPY --from=other /a /a\n",
+                        'platform = "linux/arm64"')
         self.assertIn("HERD6074", self.run_lock(code=1).err)
         self.dockerfile("FROM postgres:16 AS other\nFROM debian:12\n", 'platform = "linux/arm64"')
         self.run_lock()
@@ -121,17 +125,21 @@ class Dockerfiles(Pins):
 
 class Direct(Pins):
     def test_every_image_field_takes_a_reference(self):
-        digests = [self.push(f"docker.io/library/{name}:1") for name in ("run", "gate", "task", "parent", "edge", "vip")]
-        self.project(service("db", '"run:1"', 'ports { http = 8000 }\n  rolling_update { image = "gate:1", gate = ["true"] }')
-                     + 'app task { image = "task:1", cpus = 1, memory = 64MiB }\nimage child { base = "parent:1" }\n'
-                     'proxy edge { on = ops, image = "edge:1"\n  vip { address = "10.0.0.9", image = "vip:1" }\n'
-                     '  route "db.example.com" { to = db.ports.http }\n}')
+        digests = [self.push(f"docker.io/library/{name}:1")
+                   for name in ("run", "gate", "task", "parent", "edge", "vip")]
+        self.project(
+            service("db", '"run:1"', 'ports { http = 8000 }\n  rolling_update { image = "gate:1", gate = ["true"] }')
+            + 'app task { image = "task:1", cpus = 1, memory = 64MiB }\nimage child { base = "parent:1" }\n'
+            'proxy edge { on = ops, image = "edge:1"\n  vip { address = "10.0.0.9", image = "vip:1" }\n'
+            '  route "db.example.com" { to = db.ports.http }\n}')
         self.run_lock()
         self.assert_code(self.herdc("build"), 0)
-        files = ["core/db.sh", "core/db.sh", "marathon/task.json", "images/child/Dockerfile", "core/edge.sh", "core/edge-address.sh"]
+        files = ["core/db.sh", "core/db.sh", "marathon/task.json", "images/child/Dockerfile", "core/edge.sh",
+                 "core/edge-address.sh"]
         for digest, name in zip(digests, files):
             self.assertIn(f"@{digest}", self.generated(name))
-        for command in ["graph"], ["graph", "--format=svg"], ["blame", "generated/demo/core/db.sh"], ["build", "--print=model"]:
+        for command in (["graph"], ["graph", "--format=svg"], ["blame", "generated/demo/core/db.sh"],
+                        ["build", "--print=model"]):
             self.assert_code(self.herdc(*command), 0)
 
     def test_a_handcrafted_image_is_refused_even_by_digest_and_from_a_trusted_publisher(self):
@@ -165,7 +173,8 @@ class Direct(Pins):
     def test_a_deleted_verdict_is_a_missing_pin(self):
         self.push(TOOL, COMMITTED)
         self.project(f'base tool {{ repository = "ghcr.io/acme/tool", tag = "1", {SOURCE}\n'
-                     '  allow HERD6072 because "no history"\n  allow HERD4147 because "a test"\n}\n' + service("db", "tool"))
+                     '  allow HERD6072 because "no history"\n  allow HERD4147 because "a test"\n}\n'
+                     + service("db", "tool"))
         self.run_lock(code=1)
         self.write("herd.lock", json.dumps({**self.locked(), "verdicts": {}}))
         self.assert_one(self.herdc("build"), "HERD7001")
@@ -185,7 +194,8 @@ class Updates(Pins):
         self.assertIn("warning: cannot read the history", self.herdc("lock", PATH="/nonexistent").err)
         self.push(POSTGRES, edition="2")
         self.run_lock()
-        self.assertEqual(self.locked()["verdicts"][f"docker.io/library/postgres@{self.first}"]["linux/amd64"]["verdict"], "dockerfile")
+        verdicts = self.locked()["verdicts"][f"docker.io/library/postgres@{self.first}"]
+        self.assertEqual(verdicts["linux/amd64"]["verdict"], "dockerfile")
 
     def test_update_and_refresh_show_what_moved(self):
         self.run_lock()
@@ -206,7 +216,8 @@ class Updates(Pins):
     def test_pins_are_pruned_only_if_no_environment_or_entry_file_uses_them(self):
         both = [POSTGRES, "docker.io/library/postgres:17"]
         self.push(both[1])
-        self.project(service("db", '"postgres:16"') + 'environment live {}\nenvironment next { change db { image = "postgres:17" } }')
+        self.project(service("db", '"postgres:16"')
+                     + 'environment live {}\nenvironment next { change db { image = "postgres:17" } }')
         self.run_lock()
         self.run_lock("--env", "live")
         self.project(service("db", '"postgres:16"'))
@@ -219,7 +230,8 @@ class Updates(Pins):
 
     def test_each_cluster_has_its_own_pins_and_publishers(self):
         self.push(TOOL)
-        cluster = 'cluster %s {\n  domain = "example.com"\n  %s\n  machines ops { hosts = "%s1", address = "10.0.%d.1" }\n%s}\n'
+        cluster = ('cluster %s {\n  domain = "example.com"\n  %s\n'
+                   '  machines ops { hosts = "%s1", address = "10.0.%d.1" }\n%s}\n')
         east = cluster % ("east", 'trusted_publishers = ["ghcr.io"]', "east", 1, service("db", f'"{TOOL}"'))
         self.write("cluster.herd", east + cluster % ("west", "", "west", 2, service("db", '"postgres:16"')))
         self.run_lock()
@@ -255,7 +267,8 @@ class Missing(Pins):
                         + "app task { image = child, cpus = 1, memory = 64MiB }\n"
                         'app later { cmd = "sleep 1", after = [task], cpus = 1, memory = 64MiB }')
         self.assert_code(self.herdc("build"), 0)
-        for command in ["core/db.sh"], ["core/db.sh", "--plan"], ["marathon/launch.sh", "task"], ["marathon/launch.sh", "later"]:
+        for command in (["core/db.sh"], ["core/db.sh", "--plan"], ["marathon/launch.sh", "task"],
+                        ["marathon/launch.sh", "later"]):
             done = self.script(*command)
             self.assertEqual(done.returncode, 1, done)
             self.assertIn(f"does not pin image {POSTGRES}; run `herdc lock`", done.stderr)

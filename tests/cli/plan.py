@@ -161,7 +161,8 @@ class Changes(Plan):
     def test_an_argument_less(self):
         """The arguments after the removed one are unchanged."""
         args = '["--port", "80", "-v", "--quiet", "all"]'
-        self.write("cluster.herd", self.source() + f"service web {{ image = std.debian.image, on = ops, memory = 64MiB, "
+        self.write("cluster.herd",
+                   self.source() + f"service web {{ image = std.debian.image, on = ops, memory = 64MiB, "
                                                    f"cpus = 0.1, args = {args} }}\n")
         self.commit()
         self.edit(('"-v", ', ""), ('"all"', '"some", "more"'))
@@ -192,7 +193,8 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         steps = self.steps()
         self.assertEqual({(step["action"], step["kind"]) for step in steps}, {("keep", "service"), ("keep", "file")})
         self.assertIn("rolling_update.members", [change["name"] for change in steps[-1]["changes"]])
-        self.assertIn("only ansible/cluster.d/zookeeper.json and the scripts of service zookeeper change; ", self.herdc("plan").out)
+        self.assertIn("only ansible/cluster.d/zookeeper.json and the scripts of service zookeeper change; ",
+                      self.herdc("plan").out)
 
     def test_only_the_inventory(self):
         self.edit(('hosts = "ops[1..3]"', 'hosts = "ops[1..3]", ssh { user = "ann" }'))
@@ -200,7 +202,8 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         self.edit(('"ann"', '"bob"'))
         result = self.herdc("plan", "--exit-code")
         self.assert_code(result, 1)
-        self.assertTrue(result.out.startswith("only ansible/inventory.yml changes; unchanged: 6 containers, "), str(result))
+        self.assertTrue(result.out.startswith("only ansible/inventory.yml changes; unchanged: 6 containers, "),
+                        str(result))
         self.assertIn("keep (file)      file ansible/inventory.yml\n", result.out)
 
     def test_markdown_has_the_lines(self):
@@ -250,7 +253,8 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         line = f"cluster.herd:{text[:text.index('service master')].count(chr(10)) + 1}"
         self.assertEqual({(s["action"], s["name"], s["place"]) for s in self.steps() if s["kind"] == "service"},
                          {("remove", "master", f"{line} in old revision")})
-        self.assertIn(f"remove           service master on ops1, ops2 and ops3  ({line} in old revision)\n", self.herdc("plan").out)
+        self.assertIn(f"remove           service master on ops1, ops2 and ops3  ({line} in old revision)\n",
+                      self.herdc("plan").out)
         markdown = self.herdc("plan", "--format=markdown").out
         self.assertIn(f"| **remove** | `service master` | ops1, ops2 and ops3 | {line} in old revision |", markdown)
         self.assertIn(f"| **remove** | `image mesos` |  | {line} in old revision |", markdown)
@@ -287,7 +291,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assert_code(result, 1)
         self.assertNotIn("no changes", self.herdc("plan").out)
         self.write("cluster.herd", self.source())
-        return [(step["action"], step["name"], change["name"]) for step in json.loads(result.out)["clusters"][0]["steps"]
+        return [(step["action"], step["name"], change["name"])
+                for step in json.loads(result.out)["clusters"][0]["steps"]
                 for change in step["changes"]]
 
     def line_of(self, text):
@@ -313,9 +318,11 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
     def test_why_services_start_in_another_order(self):
         line = f"cluster.herd:{self.line_of('service late')}"
         for edit, because in (((", after = [web]", ""), f"late no longer starts after web, {line} in old revision"),
-                              (("service late", "service last"), f"last now runs on this host, {line}; "
-                                                                 f"late no longer runs on this host, {line} in old revision"),
-                              (("ready  = 5s", "after  = [master]"), f"web starts after master, cluster.herd:{self.line_of('ready  = 5s')}")):
+                              (("service late", "service last"),
+                               f"last now runs on this host, {line}; "
+                               f"late no longer runs on this host, {line} in old revision"),
+                              (("ready  = 5s", "after  = [master]"),
+                               f"web starts after master, cluster.herd:{self.line_of('ready  = 5s')}")):
             self.edit(edit)
             found = {change.get("because") for step in self.steps() for change in step["changes"]
                      if change["name"] == "start order"}
@@ -348,7 +355,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
             text = (source + secrets).replace(', reload = "SIGHUP"', reload).replace("ready  = 5s", "secrets = [one]")
             self.write("cluster.herd", text)
             self.commit()
-            for old, new, names in (("[one]", "[one, two]", ["secret two"]), ("[one]", "[two]", ["secret one", "secret two"]),
+            for old, new, names in (("[one]", "[one, two]", ["secret two"]),
+                                    ("[one]", "[two]", ["secret one", "secret two"]),
                                     ("/etc/one", "/etc/other", ["secret one"])):
                 self.edit((old, new))
                 steps = [step for step in self.steps() if step["name"] == "web"]
@@ -413,7 +421,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         """One environment keeps the previous hosts, and the other removes nothing from them."""
         self.write("cluster.herd", self.source() + """\
 environment production {}
-environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(host.number)" }, change cattle { hosts = "s-cow1" } }
+environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(host.number)" }, \
+change cattle { hosts = "s-cow1" } }
 """)
         staging = self.herdc("plan", "--env=staging")
         self.assert_code(staging, 0)
@@ -453,7 +462,8 @@ environment staging { change ops { hosts = "s-ops[1..3]", address = "10.0.9.\\(h
 
 class Refused(Plan):
     def source(self):
-        return CLUSTER.replace("from std.zookeeper.server {", "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n  env { ID = host.ordinal }").split(
+        return CLUSTER.replace("from std.zookeeper.server {",
+                               "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n  env { ID = host.ordinal }").split(
             "service master")[0] + "image tool { base = std.debian.base }\n"
 
     def find(self, code, *pairs):

@@ -55,7 +55,8 @@ class Ports(Plan):
         self.assertIn("HERD7044", self.plan([BY_NUMBER], IN_FRONT, ("$PORT0", "$PORT_ADMIN $PORT0")).err)
 
     def test_a_number_in_the_check(self):
-        self.assertIn("HERD7044", self.plan([('path = "/ping", port = "http"', 'command = "ask $PORT0"')], IN_FRONT).err)
+        self.assertIn("HERD7044",
+                      self.plan([('path = "/ping", port = "http"', 'command = "ask $PORT0"')], IN_FRONT).err)
 
     def test_once_for_all_apps_of_a_line(self):
         many = [UNNAMED_CHECK, ("app web", "app web for n in 1..3"), ("web.ports", "web[1].ports")]
@@ -71,7 +72,8 @@ class Ports(Plan):
         self.assertEqual(self.plan([UNNAMED_CHECK, BY_NUMBER], ("http = {}", "http = {}, admin = {}")).err, "")
 
     def test_reordered_ports(self):
-        plan = self.plan([UNNAMED_CHECK, ("http = {}", "http = {}, admin = {}")], ("http = {}, admin = {}", "admin = {}, http = {}"))
+        plan = self.plan([UNNAMED_CHECK, ("http = {}", "http = {}, admin = {}")],
+                         ("http = {}, admin = {}", "admin = {}, http = {}"))
         self.assertIn("health.port: http -> admin", plan.out)
         self.assertIn("because web.ports changed", plan.out)
         self.assertIn("HERD7044", plan.err)

@@ -26,7 +26,8 @@ class Apps(Plan):
 
     def apps(self):
         """Returns the action and name of each app that changes."""
-        return [(step["action"], step["name"]) for step in self.steps() if step["kind"] == "app" and step["action"] != "keep"]
+        return [(step["action"], step["name"])
+                for step in self.steps() if step["kind"] == "app" and step["action"] != "keep"]
 
     def test_to_another_marathon(self):
         self.edit(("app cron { on = marathon", "app cron { on = second"))
@@ -35,7 +36,8 @@ class Apps(Plan):
 
     def test_a_marathon_of_another_name(self):
         text = (self.directory / "cluster.herd").read_text()
-        self.write("cluster.herd", text.replace("on = marathon", "on = first").replace("service marathon", "service first"))
+        self.write("cluster.herd",
+                   text.replace("on = marathon", "on = first").replace("service marathon", "service first"))
         self.assertEqual(self.apps(), [])
 
     def test_what_marathon_takes_when_told_nothing(self):
@@ -55,7 +57,8 @@ class Apps(Plan):
                 ('health { path = "/ping" }', "", "healthChecks.0", "path /ping, protocol MESOS_HTTP", ""),
                 ('health { protocol = "HTTP" }', "", "healthChecks.0", "gracePeriodSeconds 300, intervalSeconds 60, "
                  "maxConsecutiveFailures 3, path /, portIndex 0, protocol HTTP, timeoutSeconds 20", ""),
-                ("{ http = 80 }", "{ admin = 81, http = 80 }", "container.portMappings.0", "", "containerPort 81, name admin")):
+                ("{ http = 80 }", "{ admin = 81, http = 80 }", "container.portMappings.0", "",
+                 "containerPort 81, name admin")):
             self.write("cluster.herd", self.source().replace("app cron {", app if old in app else f"{app} {old},"))
             self.commit()
             self.edit((old + ("" if old in app else ","), now))
@@ -69,8 +72,9 @@ class Apps(Plan):
         self.commit()
         self.edit(('domain = "example.com"', 'domain = "example.com", targets { marathon = "1.4" }'))
         self.assertEqual(self.apps(), [])
-        self.assertIn("\n\nkeep (script)    apps cron, shop and tool\n    targets.marathon: 1.11 -> 1.4  (cluster.herd:1)\n\n",
-                      self.herdc("plan").out)
+        self.assertIn(
+            "\n\nkeep (script)    apps cron, shop and tool\n    targets.marathon: 1.11 -> 1.4  (cluster.herd:1)\n\n",
+            self.herdc("plan").out)
 
     def test_another_order(self):
         """Apps are launched in the order of their Marathon names, not their declaration names."""
@@ -79,14 +83,16 @@ class Apps(Plan):
 
     def test_one_line_that_many_come_from(self):
         """Each app has its own value. The text output shows one row, and the JSON output shows all apps."""
-        job = 'app job for n in 1..9 { on = marathon, name = "job\\(n)", cmd = "sleep 1", cpus = 0.1, memory = 32MiB, labels { n = "\\(n)" } }\n'
+        job = ('app job for n in 1..9 { on = marathon, name = "job\\(n)", cmd = "sleep 1", cpus = 0.1, memory = 32MiB, '
+               'labels { n = "\\(n)" } }\n')
         self.write("cluster.herd", self.source() + job)
         self.commit()
         self.edit(('n = "\\(n)"', 'n = "no\\(n)"'))
         self.assertEqual(len(self.apps()), 9)
         text = self.herdc("plan").out
-        self.assertRegex(text, r"\n\nreplace          9 apps: job1, job2, job3, …\n    labels.n: 1 -> no1  \(cluster.herd:\d+\)\n"
-                               r"    \(values shown for job1; they differ per app\)\n\n")
+        self.assertRegex(
+            text, r"\n\nreplace          9 apps: job1, job2, job3, …\n    labels.n: 1 -> no1  \(cluster.herd:\d+\)\n"
+                  r"    \(values shown for job1; they differ per app\)\n\n")
         self.assertIn("<br>values shown for job1; they differ per app |", self.herdc("plan", "--format=markdown").out)
 
     def test_a_row_of_data(self):
@@ -99,8 +105,10 @@ class Apps(Plan):
         for name in "news", "weblog":  # "weblog" ends with the old name
             self.write("rows.yml", rows.replace("blog:", name + ":"))
             self.assertEqual(
-                [(step["action"], step["name"], step.get("because")) for step in self.steps() if step["action"] != "keep"],
-                [("remove", "site-blog", "a line was removed, rows.yml:2 in old revision"), ("add", "site-" + name, "rows.yml:2 changed")])
+                [(step["action"], step["name"], step.get("because"))
+                 for step in self.steps() if step["action"] != "keep"],
+                [("remove", "site-blog", "a line was removed, rows.yml:2 in old revision"),
+                 ("add", "site-" + name, "rows.yml:2 changed")])
 
     def test_what_is_new(self):
         """A new resource gets a short description, because it has no diff."""
@@ -145,10 +153,12 @@ image quiet { dockerfile = "quiet/Dockerfile" }
 image later { base = own, steps = [{ run = "true" }] }
 image declared { base = std.debian.base, health { command = ["ask", "me"] } }
 """ + "".join(service.format("a-" + image, image) for image in ("own", "quiet", "later", "declared")))
-        said = {step["name"]: step["contents"].partition("64MiB, ")[2] for step in self.steps() if step["kind"] == "service"
+        said = {step["name"]: step["contents"].partition("64MiB, ")[2]
+                for step in self.steps() if step["kind"] == "service"
                 and "contents" in step}
-        self.assertEqual(said, {"a-own": "health check curl --fail localhost", "a-later": "health check curl --fail localhost",
-                                "a-quiet": "no health check", "a-declared": "health check ask me"})
+        self.assertEqual(
+            said, {"a-own": "health check curl --fail localhost", "a-later": "health check curl --fail localhost",
+                   "a-quiet": "no health check", "a-declared": "health check ask me"})
 
     def test_another_id(self):
         self.edit(("app cron {", 'app cron { group = "/batch",'))

@@ -100,7 +100,8 @@ class Members(Plan):
         self.assert_code(result, 1)
         self.assertEqual(re.findall(r"error\[(\w+)\]", result.err), ["HERD7041", "HERD7042"])  # the masters too
         self.assertIn("`zookeeper` would start empty because no member is kept", result.err)
-        self.assertIn("add ops4, ops5 and ops6 in one deployment and remove ops1, ops2 and ops3 in the next", result.err)
+        self.assertIn("add ops4, ops5 and ops6 in one deployment and remove ops1, ops2 and ops3 in the next",
+                      result.err)
         self.assertIn("1 ensemble will be replaced\n", result.out)
         self.assertNotIn("manual step: core/zookeeper", result.out)
 
@@ -238,7 +239,8 @@ class Quorum(Plan):
         self.assert_lost('"ops[1..3]"', '"ops[3..5]"', "1 of its 3 members would have it", "add or remove one host")
 
     def test_a_master_alone(self):
-        self.assert_lost('"ops1"', '"ops[1..3]"', "1 of its 3 members would have it", "stop the member, delete its replicated log")
+        self.assert_lost('"ops1"', '"ops[1..3]"', "1 of its 3 members would have it",
+                         "stop the member, delete its replicated log")
 
     def test_a_master_alone_that_moves(self):
         """The data of a single master can be moved with it."""
@@ -259,7 +261,8 @@ class Quorum(Plan):
 class Renamed(Plan):
     """A service that is moved and renamed in one edit loses the same data as one that is only moved."""
     KEEPER = ("service zookeeper", "service keeper"), ("zookeeper = zookeeper", "zookeeper = keeper")
-    TWIN = 'service {} from std.zookeeper.server {{ on = "ops[4..6]", memory = 1GiB, cpus = 1, mounts {{ "/data" = data, "/data-log" = log }} }}\n'
+    TWIN = ('service {} from std.zookeeper.server {{ on = "ops[4..6]", memory = 1GiB, cpus = 1, '
+            'mounts {{ "/data" = data, "/data-log" = log }} }}\n')
 
     def source(self):
         return CLUSTER.replace("ops[1..3]", "ops[1..6]").replace("= ops\n", '= "ops[1..3]"\n')
@@ -275,12 +278,14 @@ class Renamed(Plan):
         self.assertIn("`keeper` replaces `zookeeper`: keep the old name while you change its hosts", words)
 
     def test_masters(self):
-        codes, words = self.found(("service master", "service lords"), ('on        = "ops[1..3]"', 'on        = "ops[4..6]"'))
+        codes, words = self.found(("service master", "service lords"),
+                                  ('on        = "ops[1..3]"', 'on        = "ops[4..6]"'))
         self.assertEqual(codes, ["HERD7042"])
         self.assertIn("`lords` replaces `master`", words)
 
     def test_both(self):
-        codes, _ = self.found(*self.KEEPER, ("service master", "service lords"), ('"ops[1..3]"', '"ops[4..6]"'), ('"ops[1..3]"', '"ops[4..6]"'))
+        codes, _ = self.found(*self.KEEPER, ("service master", "service lords"), ('"ops[1..3]"', '"ops[4..6]"'),
+                              ('"ops[1..3]"', '"ops[4..6]"'))
         self.assertEqual(codes, ["HERD7041", "HERD7042"])
 
     def test_on_the_same_machines(self):
@@ -291,7 +296,8 @@ class Renamed(Plan):
     def test_another_one_beside_it(self):
         """The dependents of a service identify its replacement."""
         self.write("cluster.herd", self.source() + self.TWIN.format("other"))
-        codes, words = self.found(*self.KEEPER, ('"ops[1..3]"', '"ops[4..6]"'), ('"ops[4..6]", memory', '"ops[1..3]", memory'))
+        codes, words = self.found(*self.KEEPER, ('"ops[1..3]"', '"ops[4..6]"'),
+                                  ('"ops[4..6]", memory', '"ops[1..3]", memory'))
         self.assertIn("HERD7041", codes)
         self.assertIn("`keeper` replaces `zookeeper`", words)
 
@@ -303,7 +309,10 @@ class Renamed(Plan):
         self.assertEqual(codes, ["HERD7036", "HERD7036"], "only its volumes, which are now on other hosts")
 
     def test_members_that_read_their_list_when_they_start(self):
-        self.write("cluster.herd", self.source().replace("from std.zookeeper.server {", "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n  env { ID = host.ordinal }").split(
+        self.write("cluster.herd",
+                   self.source().replace("from std.zookeeper.server {",
+                                         "{\n  image = tool\n  ensemble { id_env = \"ID\" }\n"
+                                         "  env { ID = host.ordinal }").split(
             "service master")[0] + "image tool { base = std.debian.base }\n")
         self.commit()
         codes, _ = self.found(("service zookeeper", "service keeper"), ('"ops[1..3]"', '"ops[4..6]"'))
@@ -322,7 +331,8 @@ class Left(Shop):
         """The old proxy holds the port until it is removed manually."""
         found = self.find("HERD7038", ("proxy edge", "proxy front"))
         self.assertIn("`front` cannot start while `edge` still uses port 80/tcp", found)
-        self.assertIn("keep the old name; or, on each of ops1, ops2 and ops3: `docker stop edge && docker rm edge`, then `core/front.sh`",
+        self.assertIn("keep the old name; or, on each of ops1, ops2 and ops3: `docker stop edge && docker rm edge`, "
+                      "then `core/front.sh`",
                       " ".join(found.split()))
 
     def test_another_port(self):
@@ -347,7 +357,8 @@ class Left(Shop):
 
     def test_a_number_outside_of_an_ensemble(self):
         """Without an ensemble, no peer can restore the data."""
-        self.write("cluster.herd", self.source() + 'service broker { image = std.debian.image, on = "ops3", memory = 64MiB, cpus = 0.1, '
+        self.write("cluster.herd", self.source()
+                   + 'service broker { image = std.debian.image, on = "ops3", memory = 64MiB, cpus = 0.1, '
                    'env { ID = "\\(host.ordinal)" } }\n')
         self.commit()
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3"]'), ('on = "ops3"', 'on = "core3"'))
@@ -379,7 +390,8 @@ class Ports(Plan):
     SERVICE = "service {} {{ image = std.debian.image, on = {}, memory = 64MiB, cpus = 0.1, ports {{ http = {} }} }}\n"
 
     def services(self, hosts, ports):
-        return CLUSTER + "".join(self.SERVICE.format(name, on, port) for name, on, port in zip(("aa", "bb", "cc"), hosts, ports))
+        return CLUSTER + "".join(self.SERVICE.format(name, on, port)
+                                 for name, on, port in zip(("aa", "bb", "cc"), hosts, ports))
 
     def found(self, old, new, hosts=("ops", "ops", "ops"), new_hosts=None):
         self.write("cluster.herd", self.services(hosts, old))
@@ -447,7 +459,8 @@ class Slaves(Plan):
         return CLUSTER + 'slaves cattle { hosts = "cow[1..9]", address = "10.0.1.\\(host.number)", masters = master }\n'
 
     def todo(self, host):
-        return next(step.get("by_hand", []) for step in self.steps() if step["kind"] == "slaves" and step["host"] == host)
+        return next(step.get("by_hand", [])
+                    for step in self.steps() if step["kind"] == "slaves" and step["host"] == host)
 
     def test_removed_slaves(self):
         """provision.sh covers only the hosts in its pool."""

@@ -74,8 +74,9 @@ class Submodule(Checkout):
     def commit(self):
         """Makes a commit in which `shared` is a separate repository."""
         def git(*words):
-            subprocess.run(["git", "-C", self.directory / "shared", "-c", "user.name=t", "-c", "user.email=t@example.com",
-                            *words], check=True, capture_output=True)
+            subprocess.run(
+                ["git", "-C", self.directory / "shared", "-c", "user.name=t", "-c", "user.email=t@example.com",
+                 *words], check=True, capture_output=True)
         git("init", "--quiet")
         git("add", "--all")
         git("commit", "--quiet", "--message=x")

@@ -1,4 +1,7 @@
-"""Tests `herdc plan` for DHCP: reservations are readable, and changes that could lease an address twice are reported."""
+"""Tests `herdc plan` for DHCP.
+
+Reservations are readable, and changes that could lease an address twice are reported.
+"""
 from herdc import main
 from plan import Plan
 
@@ -45,7 +48,8 @@ class Dhcp(Plan):
     def test_a_new_server_takes_leased_addresses(self):
         errors = self.plan(THIRD_SERVER).err
         self.assertEqual(errors.count("warning[HERD7048]"), 1)
-        self.assertIn("10.0.0.120 to 10.0.0.129 could be in use twice after moving from the pool of `ops1` to the pool of `ops2`", errors)
+        self.assertIn("10.0.0.120 to 10.0.0.129 could be in use twice after moving from the pool of `ops1` to the pool "
+                      "of `ops2`", errors)
 
     def test_a_new_server_with_a_new_range_is_safe(self):
         self.assertEqual(self.plan(THIRD_SERVER, (".159", ".250"), (".100", ".160")).err, "")
@@ -54,13 +58,15 @@ class Dhcp(Plan):
         self.assertEqual(self.plan((".100", ".90"), (".159", ".169")).err, "")
 
     def test_a_host_takes_a_leased_address(self):
-        self.assertIn("from the pool of `ops1` to host `web`", self.plan((".100", ".101"), (".159", ".158"), ("0.20", "0.100")).err)
+        self.assertIn("from the pool of `ops1` to host `web`",
+                      self.plan((".100", ".101"), (".159", ".158"), ("0.20", "0.100")).err)
 
     def test_a_replaced_server_loses_its_leases(self):
         self.assertIn("warning[HERD7049]: `ops1`", self.plan(("00:00:0\\", "00:01:0\\")).err)
 
     def test_a_reinstalled_server_loses_its_leases(self):
-        self.assertIn("warning[HERD7049]: `ops2`", self.plan(("machines ops {", "machines ops { install_generation = 2,")).err)
+        self.assertIn("warning[HERD7049]: `ops2`",
+                      self.plan(("machines ops {", "machines ops { install_generation = 2,")).err)
 
 
 if __name__ == "__main__":

@@ -24,7 +24,8 @@ class Examples(Case):
         self.assertRegex(plan.out, r"remove +app blog .*\s+because apps.yml:3 changed")
 
     def test_a_row_that_loses_a_key_is_not_gone(self):
-        plan = self.plan("apps", ("search, cpus: 1, memory: 1GiB", "search, cpus: 1"), file="apps.yml", env="production")
+        plan = self.plan("apps", ("search, cpus: 1, memory: 1GiB", "search, cpus: 1"), file="apps.yml",
+                         env="production")
         self.assertIn("because apps.yml:5 changed", plan.out)
 
     def test_removals_that_are_new(self):
@@ -59,7 +60,8 @@ class Examples(Case):
         self.assertIn("press -> 'none'", plan.out)
 
     def test_a_change_with_another_target(self):
-        plan = self.plan("apps", ('change site["shop"] { instances = 2,', 'change site["cart"] { instances = 2,'), env="staging")
+        plan = self.plan("apps", ('change site["shop"] { instances = 2,', 'change site["cart"] { instances = 2,'),
+                         env="staging")
         self.assertIn('because change site["cart"] was added, cluster.herd:', plan.out)
         self.assertIn('because change site["shop"] was deleted, cluster.herd:', plan.out)
 
@@ -89,7 +91,8 @@ class Examples(Case):
         self.assertEqual(plan.out.count(f"because {reason}\n"), plan.out.count(" -> "), str(plan))
 
     def test_another_component(self):
-        self.assert_each_because(('"cron" from singleton', '"cron" from common'), "task now derives from common, cluster.herd:97")
+        self.assert_each_because(('"cron" from singleton', '"cron" from common'),
+                                 "task now derives from common, cluster.herd:97")
 
     def test_a_layer_that_hides_another_one(self):
         self.assert_each_because(("  constraints = []\n", ""), "a line was removed, cluster.herd:58 in old revision")

@@ -44,7 +44,8 @@ class Layers(Plan):
 
     def test_each_kind_of_remove_comes_and_goes(self):
         for owner, what in (("cattle", "flags.work_dir"), ("cattle", "flags.gc_delay"), ("cattle", "directories"),
-                            ("edge", "memory"), ("edge", "vip"), ("edge", "tls.redirect"), ("edge", 'route["b.example.com"]')):
+                            ("edge", "memory"), ("edge", "vip"), ("edge", "tls.redirect"),
+                            ("edge", 'route["b.example.com"]')):
             edit = "# changes", f"change {owner} {{ remove {what} }}"
             self.assertRegex(self.plan(edit), f"because .*{self.line('# changes')}")
             self.commit()
@@ -61,7 +62,8 @@ class Layers(Plan):
         self.assertIn("--memory=256m", self.herdc("blame", "--impact", self.line("# changes")).out)
 
     def test_a_field_that_is_deleted(self):
-        self.assertIn(f"because edge.tls changed, {self.line('redirect')} in old revision", self.plan(("redirect     = false", "")))
+        self.assertIn(f"because edge.tls changed, {self.line('redirect')} in old revision",
+                      self.plan(("redirect     = false", "")))
 
     def test_what_is_left_behind(self):
         self.assertIn("because with_directory changed", self.plan(("with_directory = true", "with_directory = false")))
@@ -77,7 +79,8 @@ class Layers(Plan):
         self.assertIn('because use "more.herd" was deleted, cluster.herd:3 in old revision', self.plan(edit[::-1]))
 
     def test_the_address_of_a_slave_is_a_flag_that_nobody_writes(self):
-        self.assertRegex(self.plan(("10.0.1.", "10.0.2.")), r"restart +slaves cattle on cow1 and cow2\s+ip: 10.0.1.1 -> 10.0.2.1")
+        self.assertRegex(self.plan(("10.0.1.", "10.0.2.")),
+                         r"restart +slaves cattle on cow1 and cow2\s+ip: 10.0.1.1 -> 10.0.2.1")
 
 
 if __name__ == "__main__":

@@ -21,7 +21,8 @@ def others(literal):
 
 class Literals(Case):
     def look_at(self, example, least, *choices):
-        shutil.copytree(ROOT / "examples" / example, self.directory / "before", ignore=shutil.ignore_patterns("generated"))
+        shutil.copytree(ROOT / "examples" / example, self.directory / "before",
+                        ignore=shutil.ignore_patterns("generated"))
         shutil.copytree(self.directory / "before", self.directory / "now")
         text = (self.directory / "before/cluster.herd").read_text()
         self.herd_lock = (self.directory / "before/herd.lock").read_text()

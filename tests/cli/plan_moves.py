@@ -5,8 +5,10 @@ from plan import Plan
 CLUSTER = """\
 cluster demo { domain = "example.com" }
 machines ops { hosts = "ops1", address = "10.0.0.1", memory = 8GiB, cpus = 4 }
-service nomad { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", ports { http = 4646, rpc = 4647 } }
-service marathon { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "marathon", ports { http = 8080 } }
+service nomad { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "nomad", \
+ports { http = 4646, rpc = 4647 } }
+service marathon { image = std.debian.base, on = ops, memory = 1GiB, cpus = 1, provides = "marathon", \
+ports { http = 8080 } }
 kubernetes k8s { context = "prod", namespace = "shop", nodes = ["10.0.2.1"] }
 app shop { on = nomad, image = std.debian.base, cpus = 1, memory = 64MiB, ports { http = 8080 } }
 app blog { on = marathon, image = std.debian.base, cpus = 1, memory = 64MiB }
@@ -40,7 +42,8 @@ class Moves(Plan):
 
     def test_the_last_app_can_leave_marathon(self):
         self.edit(("blog { on = marathon", "blog { on = k8s"))
-        self.assertEqual(self.workloads(), [("move", "blog", ["start on k8s", "wait until healthy on k8s", "stop on marathon"])])
+        self.assertEqual(self.workloads(),
+                         [("move", "blog", ["start on k8s", "wait until healthy on k8s", "stop on marathon"])])
         self.commit()
         self.assertTrue((self.directory / "generated/demo/marathon/launch.sh").exists())
 
@@ -53,7 +56,9 @@ class Moves(Plan):
         self.assertEqual(self.workloads(), [("add", "shop", None)])
         self.commit()
         self.edit(("[nomad, k8s]", "k8s"))
-        self.assertEqual(self.workloads(), [("move", "shop", ["wait until healthy on k8s", "shift the traffic of proxy edge", "stop on nomad"])])
+        self.assertEqual(self.workloads(),
+                         [("move", "shop",
+                           ["wait until healthy on k8s", "shift the traffic of proxy edge", "stop on nomad"])])
 
     def test_an_undeclared_scheduler_cannot_stop_the_app(self):
         self.edit(("blog { on = marathon", "blog { on = k8s"), ("service marathon", "# service marathon"))
@@ -66,13 +71,17 @@ class Moves(Plan):
 
     def test_data_stays_behind(self):
         volumes = 'volume files { host_path = "/srv/files" }\nvolume fonts { host_path = "/srv/fonts" }\n'
-        self.start_from(("app shop { on = nomad,", volumes + 'app shop { on = nomad, mounts { "/files" = files, "/fonts" = { volume = fonts, read_only = true } },'))
+        self.start_from(("app shop { on = nomad,",
+                         volumes + 'app shop { on = nomad, mounts { "/files" = files, '
+                                   '"/fonts" = { volume = fonts, read_only = true } },'))
         self.edit(TO_KUBERNETES)
-        self.assertIn("error[HERD7052]: `shop` moves without its data in `/files`, which stays on nomad", self.herdc("plan").err)
+        self.assertIn("error[HERD7052]: `shop` moves without its data in `/files`, which stays on nomad",
+                      self.herdc("plan").err)
         self.assertEqual(self.workloads()[0][2][-1], "stop on nomad")
 
     def test_a_persistent_volume_is_not_deleted(self):
-        self.start_from(("app shop { on = nomad,", 'volume files { size = 1GiB }\napp shop { on = nomad, mounts { "/files" = files },'))
+        self.start_from(("app shop { on = nomad,",
+                         'volume files { size = 1GiB }\napp shop { on = nomad, mounts { "/files" = files },'))
         self.edit(TO_KUBERNETES)
         self.assertIn("HERD7052", self.herdc("plan").err)
         self.assertIn("--destroy", self.workloads()[0][2][-1])

@@ -42,7 +42,8 @@ class Names(Plan):
         self.assertEqual(result.err.count("[HERD7034]"), 1, "once for all hosts")
 
     def test_what_shares_or_only_reads_the_data(self):
-        for edits in ([("mounts {", "mounts { ")], [("service shop", "service store"), ("= data", "= { volume = data, read_only = true }")]):
+        for edits in ([("mounts {", "mounts { ")],
+                      [("service shop", "service store"), ("= data", "= { volume = data, read_only = true }")]):
             self.edit(*edits)
             self.assertNotIn("HERD7034", self.plan().err)
             self.write("cluster.herd", SHOP)
@@ -50,13 +51,15 @@ class Names(Plan):
     def test_a_volume_elsewhere(self):
         self.edit(("/srv/data", "/srv/shop"))
         result = self.plan(code=1)
-        self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/shop`, and its data remains in `/srv/data`", result.err)
+        self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/shop`, "
+                      "and its data remains in `/srv/data`", result.err)
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_volume_that_is_not_mounted_any_more(self):
         self.edit(('  mounts { "/data" = data }\n', ""))
         result = self.plan(code=1)
-        self.assertIn("error[HERD7036]: `shop` will start with an empty `/data`, and its data remains in `/srv/data`", result.err)
+        self.assertIn("error[HERD7036]: `shop` will start with an empty `/data`, and its data remains in `/srv/data`",
+                      result.err)
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_service_that_goes_to_another_machine(self):
@@ -65,7 +68,8 @@ class Names(Plan):
         self.commit()
         self.edit(('"web1"', '"web2"'))
         result = self.plan(code=1)
-        self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
+        self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/data` on web2, "
+                      "and its data remains on web1", result.err)
         self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2", result.err)
         self.edit(('"web2"', '["web1", "web2"]'))
         self.assertNotIn("HERD7036", self.plan().err, "one more, which the source asks for")
@@ -83,12 +87,14 @@ class Names(Plan):
         self.commit()
         self.edit(('"web1"', '"web2"'), ("service shop", "service store"))
         result = self.plan(code=1)
-        self.assertIn("error[HERD7036]: `store` will start with an empty `/srv/data` on web2, and its data remains on web1", result.err)
+        self.assertIn("error[HERD7036]: `store` will start with an empty `/srv/data` on web2, "
+                      "and its data remains on web1", result.err)
         self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2", result.err)
 
     def test_a_proxy_that_goes_to_another_machine(self):
         """A proxy can rebuild the state in its directory."""
-        self.write("cluster.herd", SHOP + 'proxy edge { on = "web1", route "example.com" { servers = ["10.0.9.1:80"] } }\n')
+        self.write("cluster.herd",
+                   SHOP + 'proxy edge { on = "web1", route "example.com" { servers = ["10.0.9.1:80"] } }\n')
         self.commit()
         self.edit(('on = "web1"', 'on = "web2"'))
         result = self.plan()
@@ -134,14 +140,16 @@ class Names(Plan):
     def test_directories_stay(self):
         self.edit((', directories = ["/srv"]', ""))
         result = self.plan("--exit-code", code=1)
-        self.assertIn("leave behind     machines web on web1, web2, web3 and web4\n    directory /srv: set -> left behind", result.out)
+        self.assertIn("leave behind     machines web on web1, web2, web3 and web4\n"
+                      "    directory /srv: set -> left behind", result.out)
 
     def test_units_stay(self):
         """The boot unit is not disabled on a host that moved to another group."""
         self.edit(("machines web", "machines shops"), ("on     = web", "on     = shops"))
         text = self.herdc("plan").out
         self.assertIn("boot unit of web: set -> left behind  (cluster.herd:2 in old revision)\n"
-                      "    manual step: systemctl disable herd-demo-web on each host: it otherwise runs at every boot\n", text)
+                      "    manual step: systemctl disable herd-demo-web on each host: "
+                      "it otherwise runs at every boot\n", text)
 
     def test_the_unit_of_machines_without_services(self):
         """The unit is not removed automatically, so the plan shows a manual step."""
@@ -151,12 +159,15 @@ class Names(Plan):
         self.write("cluster.herd", source + SPARE.partition("service")[0])
         line = len(source.splitlines()) + 1
         self.assertIn(f"leave behind     machines spare on far1\n"
-                      f"    boot unit of spare: set -> left behind  (cluster.herd:{line} in old revision)\n", self.herdc("plan").out)
+                      f"    boot unit of spare: set -> left behind  (cluster.herd:{line} in old revision)\n",
+                      self.herdc("plan").out)
 
     def test_a_machine_that_moves_is_counted_where_it_was(self):
         self.edit(("web[1..4]", "web[1..3]"),
-                  ("volume data", 'machines spare { hosts = "web[4..5]", address = "10.0.0.\\(host.number)" }\nvolume data'))
-        self.assertTrue(self.plan("--allow-data-change=data").out.startswith("shop will be removed on 1 of 4 web hosts; "))
+                  ("volume data",
+                   'machines spare { hosts = "web[4..5]", address = "10.0.0.\\(host.number)" }\nvolume data'))
+        self.assertTrue(
+            self.plan("--allow-data-change=data").out.startswith("shop will be removed on 1 of 4 web hosts; "))
 
     def test_one_service_for_several_reasons(self):
         self.edit(('"info"', '"debug"'), ('== 1 then "first"', '<= 2 then "main"'))

@@ -110,7 +110,8 @@ class Reasons(Plan):
         """A line that moves to another section is not a reordering: one route is now unrestricted."""
         allowed = ', allow_from = ["10.0.0.0/8"]'
         route = 'route "old.example.com" { servers = ["10.0.9.8:80"] }'
-        self.edit(('  route "web', f'  {route}\n  route "web'), ("to = web.ports.http", "to = web.ports.http" + allowed))
+        self.edit(('  route "web', f'  {route}\n  route "web'),
+                  ("to = web.ports.http", "to = web.ports.http" + allowed))
         self.commit()
         self.edit((allowed, ""), ('"10.0.9.8:80"]', '"10.0.9.8:80"]' + allowed))
         old, web = self.line("old.example.com"), self.line("web.example.com")
@@ -196,7 +197,8 @@ class Reasons(Plan):
         self.edit(("  env { NAME = host.name }", "  env { NAME = environment.name }"))
         self.commit()
         self.edit(("environment production", "environment live"))
-        changes = json.loads(self.herdc("plan", "--env", "live", "--format", "json").out)["clusters"][0]["steps"][0]["changes"]
+        changes = json.loads(self.herdc("plan", "--env", "live", "--format", "json").out)["clusters"][0][
+            "steps"][0]["changes"]
         self.assertEqual([(change["name"], change["because"]) for change in changes],
                          [("env NAME", f"environment live changed, {self.line('environment live')}")])
 
@@ -219,7 +221,8 @@ class Reasons(Plan):
         lock = (self.directory / "herd.lock").read_text()
 
         def record(*rows):
-            self.write("herd.lock", lock.replace('"bases": {', '"bases": {\n' + "".join(row % one + ",\n" for one in rows), 1))
+            self.write("herd.lock",
+                       lock.replace('"bases": {', '"bases": {\n' + "".join(row % one + ",\n" for one in rows), 1))
 
         record(("1", "1" * 64))
         self.edit(("let heap", f"{base}\nimage tools {{ base = deb }}\nlet heap"), ("std.debian.base", "tools"))
@@ -239,7 +242,8 @@ class Reasons(Plan):
 
     def test_two_causes(self):
         """Both causes are named, and a third, unrelated edit is not."""
-        self.edit(("heap = 512MiB", "heap = 768MiB"), ("= heap * 2", "= heap * times"), ("cpus   = 0.5", "cpus   = 0.7"))
+        self.edit(("heap = 512MiB", "heap = 768MiB"), ("= heap * 2", "= heap * times"),
+                  ("cpus   = 0.5", "cpus   = 0.7"))
         self.write("cluster.herd", (self.directory / "cluster.herd").read_text() + "let times = 2\n")
         self.commit()
         self.edit(("heap = 768MiB", "heap = 512MiB"), ("times = 2", "times = 4"), ("cpus   = 0.7", "cpus   = 0.5"))
@@ -318,13 +322,15 @@ class Behind(Plan):
 
     def test_hosts_of_another_service(self):
         """The cause is the change to the other service's hosts."""
-        source = self.source().replace("on        = ops\n  memory    = 1GiB", "on        = web.hosts\n  memory    = 1GiB")
+        source = self.source().replace("on        = ops\n  memory    = 1GiB",
+                                       "on        = web.hosts\n  memory    = 1GiB")
         self.write("cluster.herd", source)
         self.commit()
         self.edit(("on      = homes", "on      = ops"))
         step = next(step for step in self.steps() if (step["action"], step["name"]) == ("add", "master"))
         self.assertEqual((step["host"], step["because"]),
-                         ("ops1", f"web gained ops1, ops2 and ops3 and lost box1 and box2, {self.line('on      = homes')}"))
+                         ("ops1",
+                          f"web gained ops1, ops2 and ops3 and lost box1 and box2, {self.line('on      = homes')}"))
 
     def test_of_machines(self):
         self.assertEqual(self.because("zk", "cattle", "ops[1..3]", "ops[1..4]"),
@@ -385,7 +391,8 @@ class Behind(Plan):
         mount = next(change for step in self.steps() for change in step["changes"] if change["name"] == "mount")
         line = int(self.line("config {").partition(":")[2])
         self.assertEqual((mount["place"], mount["because"]),
-                         (f"cluster.herd:{line} in old revision", f"web.config changed, cluster.herd:{line + 1} in old revision"))
+                         (f"cluster.herd:{line} in old revision",
+                          f"web.config changed, cluster.herd:{line + 1} in old revision"))
 
     def test_a_volume_that_is_gone(self):
         """The volume was removed rather than edited, so the locations are in the old revision."""
@@ -396,7 +403,8 @@ class Behind(Plan):
         self.assertEqual(changes["mount"]["place"], f"{mounts} in old revision")
         self.assertEqual(changes["mount"]["because"], f"files was removed, {volume} in old revision")
         self.assertIn(f"directory /srv/files: set -> left behind  ({volume} in old revision)", self.herdc("plan").out)
-        self.assertIn(f"`directory /srv/files: set -> left behind` {volume} in old revision, because `web.mounts changed, {mounts} in old revision`<br>",
+        self.assertIn(f"`directory /srv/files: set -> left behind` {volume} in old revision, "
+                      f"because `web.mounts changed, {mounts} in old revision`<br>",
                       self.herdc("plan", "--format=markdown").out)
 
     def test_lines_that_say_nothing(self):
@@ -472,8 +480,9 @@ class Images(Plan):
     def test_a_file_in_the_checkout(self):
         self.write("own/main.js", "")
         changes = {(step["kind"], step["name"], change["name"]) for step in self.steps() for change in step["changes"]}
-        self.assertEqual(changes, {("image", "own", "context"), ("image", "web", "context"), ("image", "shop", "context"),
-                                   ("service", "shop-1", "image context")})
+        self.assertEqual(changes,
+                         {("image", "own", "context"), ("image", "web", "context"), ("image", "shop", "context"),
+                          ("service", "shop-1", "image context")})
 
     def test_a_file_that_git_ignores(self):
         """An ignored file is not in other clones, so the difference is local."""
@@ -481,7 +490,8 @@ class Images(Plan):
         self.write("web/new.conf", "")
         self.assertNotIn("git ignores", self.herdc("plan").err)
         self.write("web/debug.log", "")
-        self.assertIn("note: git ignores web/debug.log, so other checkouts will build differently\n", self.herdc("plan").err)
+        self.assertIn("note: git ignores web/debug.log, so other checkouts will build differently\n",
+                      self.herdc("plan").err)
 
     def test_a_line_that_is_gone(self):
         self.write("own/Dockerfile", 'FROM std.debian.base\nCMD ["sleep", "infinity"]\n')

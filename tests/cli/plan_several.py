@@ -59,7 +59,8 @@ class Several(Plan):
         self.assertIn(f"because web.memory changed, {self.line('128MiB')}\n", plan)
 
     def test_a_text_is_no_path(self):
-        self.plan(("let canary", 'let url = "tcp://cache:1"\nlet n = 1\nlet canary'), ("mib(self.memory / 2)", '"\\(url)/\\(n)"'))
+        self.plan(("let canary", 'let url = "tcp://cache:1"\nlet n = 1\nlet canary'),
+                  ("mib(self.memory / 2)", '"\\(url)/\\(n)"'))
         self.commit()
         plan = self.plan(("service cache {", 'service store { name = "cache",'), ("[cache,", "[store,"),
                          ("//cache", "//store"), ("n = 1\n", "n = 2\n"))
@@ -74,18 +75,21 @@ class Several(Plan):
 
     def test_the_marathon_of_an_app_is_known_by_its_name(self):
         second = ("service second from std.marathon.server { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper\n"
-                  'masters = master, ports { http = 8090, libprocess = 15102 }, env { MARATHON_ZK = "zk://ops1:2181/2" } }\n')
+                  'masters = master, ports { http = 8090, libprocess = 15102 }, '
+                  'env { MARATHON_ZK = "zk://ops1:2181/2" } }\n')
         self.plan(("app cron {", second + "app cron { on = marathon,"), ("app shop {", "app shop { on = marathon,"))
         self.commit()
-        plan = self.plan(("service marathon from std.marathon.server {", 'service aa from std.marathon.server { name = "marathon",'),
-                         ("service second from std.marathon.server {", 'service bb from std.marathon.server { name = "second",'),
-                         ("on = marathon", "on = bb"), ("on = marathon", "on = aa"))
+        plan = self.plan(
+            ("service marathon from std.marathon.server {", 'service aa from std.marathon.server { name = "marathon",'),
+            ("service second from std.marathon.server {", 'service bb from std.marathon.server { name = "second",'),
+            ("on = marathon", "on = bb"), ("on = marathon", "on = aa"))
         self.assertIn("1 app will be moved to second", plan)
         self.assertIn("app cron from marathon to second", plan)
 
     def test_a_dockerfile_means_a_path_before_a_name(self):
         self.write("own/Dockerfile", "FROM late\n")
-        images = ['image early { name = "late", base = std.debian.base }\n', 'image late { name = "other", base = std.debian.base }\n']
+        images = ['image early { name = "late", base = std.debian.base }\n',
+                  'image late { name = "other", base = std.debian.base }\n']
         for order in images, images[::-1]:
             self.write("cluster.herd", self.source() + "".join(order) + 'image own { dockerfile = "own/Dockerfile" }\n')
             self.assert_code(self.herdc("build", "--quiet"), 0)
@@ -104,7 +108,8 @@ class Several(Plan):
         self.assertIn(f"because api.memory changed, {self.line('128MiB')}; {self.line('HEAP')} changed\n", plan)
 
     def test_what_a_changed_line_reads_for_the_first_time_has_not_changed(self):
-        self.assertNotIn("because", self.plan(("let canary", "let more = 96\nlet canary"), ("mib(self.memory / 2)", "more")))
+        self.assertNotIn("because",
+                         self.plan(("let canary", "let more = 96\nlet canary"), ("mib(self.memory / 2)", "more")))
 
     def test_hosts_that_change_in_opposite_ways(self):
         plan = self.plan(('canary = "ops2"', 'canary = "ops3"'))
@@ -122,7 +127,8 @@ class Several(Plan):
         self.assertNotIn("because", plan)
 
     def test_comments_of_our_own_files_are_left_out(self):
-        self.plan(("let canary", 'proxy edge { on = ops\nroute "a.example.com" { servers = ["10.0.9.1:80"] } }\nlet canary'))
+        self.plan(
+            ("let canary", 'proxy edge { on = ops\nroute "a.example.com" { servers = ["10.0.9.1:80"] } }\nlet canary'))
         self.commit()
         file = self.directory / "generated/demo/haproxy/edge.cfg"
         before = file.read_text().splitlines()
@@ -131,7 +137,8 @@ class Several(Plan):
         self.commit()
         self.assertGreater(file.read_text().splitlines().count(""), before.count(""))
         self.assertTrue(any("b.example.com" in line for line in shown))
-        self.assertEqual([line for line in shown if line[1:].strip().startswith(("# ", "(")) or not line[1:].strip()], [])
+        self.assertEqual(
+            [line for line in shown if line[1:].strip().startswith(("# ", "(")) or not line[1:].strip()], [])
 
     def test_instances_need_no_manual_step(self):
         self.assertNotIn("manual step", self.plan(("instances = 2", "instances = 3")))

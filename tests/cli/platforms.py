@@ -1,4 +1,7 @@
-"""Tests Debian releases, architectures and registry logins. scenarios/deploy-registry uses real engines and a registry."""
+"""Tests Debian releases, architectures and registry logins.
+
+scenarios/deploy-registry uses real engines and a registry.
+"""
 import base64
 import json
 import subprocess
@@ -50,13 +53,16 @@ class Architectures(Pins):
         self.assert_builds()
         self.assertIn("architectures=(amd64 arm64)", self.generated("images/build.d/web.conf"))
         reference = self.generated("core/site.sh").split("\nimage=")[1].split()[0]
-        builds = {key: {"reference": reference, "id": "sha256:" + digit * 64} for key, digit in (("web", "a"), ("web@arm64", "b"))}
+        builds = {key: {"reference": reference, "id": "sha256:" + digit * 64}
+                  for key, digit in (("web", "a"), ("web@arm64", "b"))}
         self.write("herd.lock", json.dumps({**self.locked(), "images": {"demo": builds}}))
         self.assert_builds()
         self.assertEqual(self.locked()["images"]["demo"], builds)
-        self.write("generated/demo/core/show.sh", self.generated("core/site.sh").replace('service_main "$@"', 'echo "$recorded_id"'))
+        self.write("generated/demo/core/show.sh",
+                   self.generated("core/site.sh").replace('service_main "$@"', 'echo "$recorded_id"'))
         for machine, key in ("x86_64", "web"), ("aarch64", "web@arm64"):
-            shown = subprocess.check_output(["env", "HOSTTYPE=" + machine, "bash", "generated/demo/core/show.sh"], cwd=self.directory)
+            shown = subprocess.check_output(["env", "HOSTTYPE=" + machine, "bash", "generated/demo/core/show.sh"],
+                                            cwd=self.directory)
             self.assertEqual(shown.decode().strip(), builds[key]["id"])
 
     def test_an_image_that_lacks_the_architecture_is_an_error(self):
@@ -106,7 +112,8 @@ class Logins(Pins):
 files = [open(word[11:]).read() for word in sys.argv if word.startswith("--authfile=")]
 print(json.dumps([sys.argv, files]), file=open("calls", "a"))
 arch =""", 1))
-        self.project(TOKEN + IMAGE + service("tool", '"ghcr.io/acme/tool:1"'), LOGIN + ', trusted_publishers = ["ghcr.io"]')
+        self.project(TOKEN + IMAGE + service("tool", '"ghcr.io/acme/tool:1"'),
+                     LOGIN + ', trusted_publishers = ["ghcr.io"]')
         self.assert_code(self.herdc("lock", PATH=f"{self.directory}/bin:/usr/bin:/bin", TOKEN="hunter2"), 0)
         for words, files in map(json.loads, (self.directory / "calls").read_text().splitlines()):
             self.assertNotIn("hunter2", " ".join(words))

@@ -20,7 +20,8 @@ class Reads(Case):
         looked_at = 0
         for module in sorted((ROOT / "stdlib").iterdir()):
             source = module / f"{module.name}.herd"
-            lists = re.findall(r"^(?:  reads|let _reads|let _\w+_variables) +=(.*?)\]", source.read_text(), re.DOTALL | re.MULTILINE) if source.exists() else []
+            lists = re.findall(r"^(?:  reads|let _reads|let _\w+_variables) +=(.*?)\]", source.read_text(),
+                               re.DOTALL | re.MULTILINE) if source.exists() else []
             if not lists:  # the image declares no list, so its variables are not checked
                 continue
             looked_at += 1

@@ -25,7 +25,8 @@ def exchanges(engine):
 
 
 def recorded(case, path=""):
-    return next(one["response"] for one in exchanges("marathon") if one["case"] == case and one["path"].startswith(path))
+    return next(one["response"]
+                for one in exchanges("marathon") if one["case"] == case and one["path"].startswith(path))
 
 
 def accepted_definitions():
@@ -39,8 +40,9 @@ def accepted_definitions():
 
 class Fakes(Case):
     # The fake predicts neither these definitions nor their fields. It answers them by replaying the recordings.
-    REPLAYED = re.compile(r"after-five|check-.*|constraints|executor-resources|health-raw.*|linux|network-.*|ready.*|residency|settings"
-                          r"|unreachable-part|uris|vol-(ext.*|mount|path|size.*)")
+    REPLAYED = re.compile(
+        r"after-five|check-.*|constraints|executor-resources|health-raw.*|linux|network-.*|ready.*|residency|settings"
+        r"|unreachable-part|uris|vol-(ext.*|mount|path|size.*)")
 
     def test_marathon_stores_definitions_alike(self):
         def comparable(app):
@@ -58,15 +60,17 @@ class Fakes(Case):
         volatile = ("schedule", "successCount", "errorCount", "lastSuccess", "lastError", "errorsSinceLastSuccess")
         fake = load_fake("chronos").Chronos()
         for one in exchanges("chronos"):
-            if one["case"].startswith(("ping", "leader", "zone")):  # the launcher uses none of these, and checks zones itself
+            # The launcher uses none of these, and checks zones itself.
+            if one["case"].startswith(("ping", "leader", "zone")):
                 continue
             with self.subTest(one["case"], path=one["path"]):
                 status, response = fake.respond(one["method"], one["path"], one["request"])
                 fake.main_loop()
                 self.assertEqual(status, one["status"])
                 if status == 200 and "/job/" in one["path"]:
-                    self.assertEqual(*({k: sorted(v) if k == "parents" else v for k, v in job.items() if k not in volatile}
-                                       for job in (response, one["response"])))
+                    self.assertEqual(
+                        *({k: sorted(v) if k == "parents" else v for k, v in job.items() if k not in volatile}
+                          for job in (response, one["response"])))
 
 
 class Launcher(Case):
@@ -80,7 +84,8 @@ class Launcher(Case):
         """Compiles apps with these names, and returns the files of their definitions."""
         head = CLUSTER.format(version="1.11", port=self.fixture.port, db="", web="", more="").partition("\napp ")[0]
         shutil.rmtree(self.directory / "generated")  # the tests edit its files
-        self.fixture.compile(source=head + "".join(f'\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB }}' for name in names))
+        self.fixture.compile(
+            source=head + "".join(f'\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB }}' for name in names))
         return [self.fixture.script.with_name(f"{name}.json") for name in names]
 
     def replay(self, app, **changes):
@@ -88,16 +93,19 @@ class Launcher(Case):
         app["labels"]["org.herdc.cluster"] = "demo"
         [file] = self.declare(app["id"][1:])
         file.write_text(json.dumps(app | changes))
-        self.fixture.control(replay={f"/v2/apps{app['id']}": {"app": app}, "/v2/queue": recorded("never-scheduled", "/v2/queue")})
+        self.fixture.control(
+            replay={f"/v2/apps{app['id']}": {"app": app}, "/v2/queue": recorded("never-scheduled", "/v2/queue")})
 
     def test_normalization_is_not_drift(self):
         cases = list(accepted_definitions())
         names = [f"t{number}" for number in range(len(cases))]
         for file, name, (_, request, _) in zip(self.declare(*names), names, cases):
             file.write_text(json.dumps(request | {"id": f"/{name}"}))
-        self.fixture.control(replay={f"/v2/apps/{name}": {"app": stored | {"id": f"/{name}"}} for name, (_, _, stored) in zip(names, cases)})
+        self.fixture.control(replay={f"/v2/apps/{name}": {"app": stored | {"id": f"/{name}"}}
+                                     for name, (_, _, stored) in zip(names, cases)})
         report = self.fixture.report("--status")
-        self.assertEqual({case: report[name].get("changes") for name, (case, _, _) in zip(names, cases) if report[name]["action"] != "keep"}, {})
+        self.assertEqual({case: report[name].get("changes")
+                          for name, (case, _, _) in zip(names, cases) if report[name]["action"] != "keep"}, {})
 
     def test_a_crash_loop_is_unhealthy(self):
         app = recorded("crash-loop")["app"]
@@ -120,7 +128,8 @@ class Launcher(Case):
     def test_an_update_does_not_choose_among_volumes(self):
         self.replay(recorded("resident-scaled-down")["app"], cmd="other")
         output = self.fixture.launch(code=1)
-        self.assertIn("--destroy=84ee516b-01d1-11f2-ad1d-8ad5793e3bc2 --destroy=84ee516c-01d1-11f2-ad1d-8ad5793e3bc2`", output)
+        self.assertIn(
+            "--destroy=84ee516b-01d1-11f2-ad1d-8ad5793e3bc2 --destroy=84ee516c-01d1-11f2-ad1d-8ad5793e3bc2`", output)
         self.assertEqual(self.fixture.changes(), [])
         self.fixture.launch("--plan", "--allow-data-change=data")
 
@@ -135,13 +144,15 @@ class Proxy(Case):
     def ready_ports(self, apps, tasks, name):
         """Returns the ports of the tasks that tasks.jq adds to the proxy."""
         output = subprocess.run(
-            ["jq", "-rn", "--arg", "marathon", "m", "--arg", "table", f"app group m {name} @0 4", "--argjson", "versions", "[]",
-             "--argjson", "apps", json.dumps([apps]), "--argjson", "tasks", json.dumps([{"tasks": tasks}]),
+            ["jq", "-rn", "--arg", "marathon", "m", "--arg", "table", f"app group m {name} @0 4", "--argjson",
+             "versions", "[]", "--argjson", "apps", json.dumps([apps]), "--argjson", "tasks",
+             json.dumps([{"tasks": tasks}]),
              "-f", ROOT / "stdlib/haproxy/tasks.jq"], capture_output=True, text=True, check=True).stdout
         return [int(line.split()[3]) for line in output.splitlines() if line.endswith(" ready")]
 
     def test_a_repaired_task_is_added(self):
-        self.assertEqual(self.ready_ports(recorded("stale-health", "/v2/apps"), recorded("stale-health", "/v2/tasks")["tasks"], "/postgis"), [31643])
+        self.assertEqual(self.ready_ports(recorded("stale-health", "/v2/apps"),
+                                          recorded("stale-health", "/v2/tasks")["tasks"], "/postgis"), [31643])
 
     def test_a_task_is_added_only_when_it_is_ready(self):
         apps = recorded("not-ready", "/v2/apps?id=r-web&embed")

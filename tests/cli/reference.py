@@ -19,7 +19,8 @@ class Reference(Case):
         if os.environ.get("HERDC_UPDATE") == "1":
             page.write_text(result.out)
         self.assertEqual(page.read_text(), result.out, "HERDC_UPDATE=1 updates docs/reference/library.md")
-        self.assertNotRegex(result.out, r"(?m)\|  \|$|\*$", "a component, an image, an input or an output has no comment")
+        self.assertNotRegex(result.out, r"(?m)\|  \|$|\*$",
+                            "a component, an image, an input or an output has no comment")
 
     def test_a_component(self):
         result = self.herdc("reference", "std.postgres.server")

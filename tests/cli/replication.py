@@ -29,7 +29,8 @@ class Replication(Case):
         self.assertEqual(self.codes(REGISTRY.format("ops", "")), ["HERD4108"])
 
     def batched(self, size, more=""):
-        return self.findings(f"service one {{ image = debian, on = ops, memory = 64MiB, cpus = 0.1, upgrade {{ batch_size = {size} }}, {more} }}")
+        return self.findings(f"service one {{ image = debian, on = ops, memory = 64MiB, cpus = 0.1, "
+                             f"upgrade {{ batch_size = {size} }}, {more} }}")
 
     def test_values_of_batch_size(self):
         for size in 1, 50, '"1%"', '"100%"':
@@ -47,14 +48,19 @@ class Replication(Case):
         for size, healthy in (1, 2), ('"70%"', 1), (9, 0):
             strategy = self.definition(f"upgrade {{ batch_size = {size} }}")["upgradeStrategy"]
             self.assertEqual(math.ceil(3 * strategy["minimumHealthCapacity"]), healthy)
-        self.assertIn("`batch_size`", self.findings(APP.format("upgrade { batch_size = 1, minimum_health_capacity = 0 }"))[0]["message"])
+        self.assertIn("`batch_size`",
+                      self.findings(APP.format("upgrade { batch_size = 1, minimum_health_capacity = 0 }"))[0][
+                          "message"])
 
     def test_both_kinds_accept_both_forms_of_a_health_command(self):
         for command, line in ('"test -e $A"', "test -e $A"), ('["test", "-e", "a b"]', "test -e 'a b'"):
-            self.assertEqual(self.definition(f"health {{ command = {command} }}")["healthChecks"][0]["command"]["value"], line)
-        self.cluster(more='service two { image = debian, on = ops, memory = 64MiB, cpus = 0.1, health { command = "a || b" } }')
+            self.assertEqual(
+                self.definition(f"health {{ command = {command} }}")["healthChecks"][0]["command"]["value"], line)
+        self.cluster(
+            more='service two { image = debian, on = ops, memory = 64MiB, cpus = 0.1, health { command = "a || b" } }')
         self.assert_code(self.herdc("build"), 0)
-        self.assertRegex((self.directory / "generated/demo/core/two.sh").read_text(), r'"CMD", ?"/bin/sh", ?"-c", ?"a \|\| b"')
+        self.assertRegex((self.directory / "generated/demo/core/two.sh").read_text(),
+                         r'"CMD", ?"/bin/sh", ?"-c", ?"a \|\| b"')
 
     def test_only_a_stateless_service_has_a_batch_size(self):
         mount = 'volume data { host_path = "/srv/data" }, mounts { "/data" = { volume = data, read_only = %s } }'
@@ -65,7 +71,8 @@ class Replication(Case):
                              "ensemble {}" + stateless: "ensemble",
                              'ports { http = 80 }, rolling_update { gate = ["true"] }' + stateless: "gate"}.items():
             findings = self.batched(2, more)
-            self.assertTrue(any(each["code"] == "HERD4173" and reason in each["message"] for each in findings), findings)
+            self.assertTrue(any(each["code"] == "HERD4173" and reason in each["message"] for each in findings),
+                            findings)
 
     def test_override_and_suppression(self):
         self.assertEqual(self.codes(REGISTRY.format("ops", 'replication = "stateless"')), [])
@@ -83,11 +90,13 @@ class Replication(Case):
         self.write("own/Dockerfile", "FROM single AS first\nFROM first AS db\nFROM debian\nCOPY --from=single /a /a\n")
         source = 'image single { base = debian, replication = "single" }\n' + SERVICE.format("ops")
         for target, codes in ('"db"', ["HERD4108"]), ("none", []):
-            self.assertEqual(self.codes(source + f'image own {{ dockerfile = "own/Dockerfile", target = {target} }}\n'), codes)
+            self.assertEqual(
+                self.codes(source + f'image own {{ dockerfile = "own/Dockerfile", target = {target} }}\n'), codes)
 
     def test_advice_for_one_host(self):
         for value, advice in ('"stateless"', "a second host"), ('"replicated"', "three"), ("none", "set `replication`"):
-            [finding] = self.findings(f"image own {{ base = debian, replication = {value} }}\n" + SERVICE.format('"ops1"'))
+            [finding] = self.findings(f"image own {{ base = debian, replication = {value} }}\n"
+                                      + SERVICE.format('"ops1"'))
             self.assertEqual(finding["code"], "HERD4101")
             self.assertIn(advice, finding["help"][0])
 

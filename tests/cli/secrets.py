@@ -28,7 +28,8 @@ BLOCKS = {
     "app": "app xx {{ " + APP + ", {field} }}",
     "proxy": 'proxy xx {{ on = ops, {field}\nroute "a.example.com" {{ servers = ["10.0.9.9:80"] }} }}',
     "network": 'network lan {{ subnet = "10.0.0.0/16", {field} }}',
-    **{kind: kind + ' xx {{ on = ops, {field} }}\nnetwork lan {{ subnet = "10.0.0.0/16" }}' for kind in ("dns", "dhcp", "pxe")},
+    **{kind: kind + ' xx {{ on = ops, {field} }}\nnetwork lan {{ subnet = "10.0.0.0/16" }}'
+       for kind in ("dns", "dhcp", "pxe")},
     "kubernetes": 'kubernetes kk {{ context = "c", namespace = "n", {field} }}',
     "secret": 'secret tt {{ file = "/etc/t", {field} }}',
     "policy": None,
@@ -101,12 +102,14 @@ TAKEN_FROM_MARATHON = {("app", "env")}
 
 EXPRESSIONS = [
     'sec == sec', 'sec != sec', 'sec < sec', 'sec in [sec]', '[sec] == [sec]', '{ a = sec } == { a = sec }',
-    'sec + 1', '-sec', 'not sec', 'sec and true', 'if sec then 1 else 2', 'upper("\\(sec)")', 'sec["file"]', 'count(sec)',
-    'split(join([sec], ""), "")', 'split(sec, "")', 'upper(sec)', 'contains(sec, "a")', 'distinct([sec])', 'sort([sec])',
-    'sum([sec])', 'min([sec])', 'max(sec, sec)', 'floor(sec)', 'any([sec])', 'all([sec])', 'keys(sec)', 'values(sec)',
-    'get(sec, "a", 1)', 'merge(sec, sec)', 'flatten([sec])', 'quorum(sec)', 'mib(sec)', 'seconds(sec)', 'yaml(sec)', 'csv(sec)',
-    'json(sec)', 'cidr_host(sec, 1)', 'replace(sec, "a", "b")', 'pad(sec, 3)', 'starts_with(sec, "a")',
-    'template(sec)', 'count(to_yaml([sec]))', 'to_json({ a = sec }) == ""', 'url_encode(sec) < "a"', 'concat(sec, sec)', '[for e in sec: e]', '[for e in [sec] if e == sec: 1]', '{ for e in [sec]: e = 1 }',
+    'sec + 1', '-sec', 'not sec', 'sec and true', 'if sec then 1 else 2', 'upper("\\(sec)")',
+    'sec["file"]', 'count(sec)', 'split(join([sec], ""), "")', 'split(sec, "")', 'upper(sec)', 'contains(sec, "a")',
+    'distinct([sec])', 'sort([sec])', 'sum([sec])', 'min([sec])', 'max(sec, sec)', 'floor(sec)', 'any([sec])',
+    'all([sec])', 'keys(sec)', 'values(sec)', 'get(sec, "a", 1)', 'merge(sec, sec)', 'flatten([sec])', 'quorum(sec)',
+    'mib(sec)', 'seconds(sec)', 'yaml(sec)', 'csv(sec)', 'json(sec)', 'cidr_host(sec, 1)', 'replace(sec, "a", "b")',
+    'pad(sec, 3)', 'starts_with(sec, "a")', 'template(sec)', 'count(to_yaml([sec]))', 'to_json({ a = sec }) == ""',
+    'url_encode(sec) < "a"', 'concat(sec, sec)', '[for e in sec: e]', '[for e in [sec] if e == sec: 1]',
+    '{ for e in [sec]: e = 1 }',
 ]
 
 
@@ -119,7 +122,8 @@ def fields():
 
 def written(name, kind, value):
     if kind.startswith("map("):
-        key = {"path": '"/x"', "domain": '"x.example.com"', "string": "x", "sysctl_name": '"kernel.sem"'}.get(kind[4:].split(",")[0], "X")
+        key = {"path": '"/x"', "domain": '"x.example.com"', "string": "x",
+               "sysctl_name": '"kernel.sem"'}.get(kind[4:].split(",")[0], "X")
         return f"{name} {{ {key} = {value} }}" if "route" not in kind else f"route {key} {{ to = {value} }}"
     return f"{name} = [{value}]" if kind.startswith("list(") else f"{name} = {value}"
 
@@ -233,7 +237,8 @@ proxy edge {{
         self.lock()
         self.assert_code(self.herdc("build"), 0)
         generated = self.directory / "generated"
-        self.assertFalse([path for path in generated.rglob("*") if path.is_file() and b"6231336539666234" in path.read_bytes()])
+        self.assertFalse(
+            [path for path in generated.rglob("*") if path.is_file() and b"6231336539666234" in path.read_bytes()])
         # Replace the last line, which runs the script.
         script = (generated / "demo/core/xx.sh").read_text().replace('service_main "$@"', """
 for name in "${hosts[@]}"; do at_host "$name"; definition; echo "${secret_env[*]} ${secret_env_files[0]}"; done""")
@@ -246,7 +251,8 @@ for name in "${hosts[@]}"; do at_host "$name"; definition; echo "${secret_env[*]
 
     def test_the_file_is_not_opened(self):
         holder = self.write("holder/value", "x")
-        self.write("cluster.herd", HEAD.replace("/FILE", str(holder)) + f"service xx {{ {SERVICE}, secrets = [sec] }}\n")
+        self.write("cluster.herd",
+                   HEAD.replace("/FILE", str(holder)) + f"service xx {{ {SERVICE}, secrets = [sec] }}\n")
         self.lock()
         trace = self.directory / "trace"
         strace = f'strace -f -e trace=%file -o {trace} "$@"'

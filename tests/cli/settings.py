@@ -39,8 +39,9 @@ class Settings(Case):
                               ("zookeeper", '--env=SETTING_ssl.alias="$env_2"\n'), ("zookeeper", "env_2=ops2"),
                               ("master", "--env=MESOS_OFFER_TIMEOUT=5mins\n"),
                               ("marathon", "--env=MARATHON_FRAMEWORK_NAME=apps\n"),
-                              ("registry", "--env=REGISTRY_LOG_LEVEL=warn\n"), ("registry", "REGISTRY_HTTP_SECRET=token"),
-                              ("db", "--env=SETTING_max_connections=20\n"), ("maps", "--env=SETTING_jit=false\n")):
+                              ("registry", "--env=REGISTRY_LOG_LEVEL=warn\n"),
+                              ("registry", "REGISTRY_HTTP_SECRET=token"), ("db", "--env=SETTING_max_connections=20\n"),
+                              ("maps", "--env=SETTING_jit=false\n")):
             self.assertIn(text, self.generated(f"core/{service}.sh"))
         self.assertEqual(json.loads(self.generated("marathon/chronos.json"))["env"]["SETTING_mesos_role"], "batch")
 
@@ -57,8 +58,10 @@ class Settings(Case):
                 self.assertIn(f"error[{code}]", result.err)
 
     def test_third_party_image(self):
-        image = 'image own { base = "debian:bookworm-20260824-slim", settings_env { prefix = "GF_", names = "upper" } }\n'
-        job = 'job once {{ image = {}, on = "ops1", memory = 1GiB, cpus = 1, settings {{ "server.root_url" = "/" }} }}\n'
+        image = (
+            'image own { base = "debian:bookworm-20260824-slim", settings_env { prefix = "GF_", names = "upper" } }\n')
+        job = ('job once {{ image = {}, on = "ops1", memory = 1GiB, cpus = 1, '
+               'settings {{ "server.root_url" = "/" }} }}\n')
         self.cluster(more=job.format('"debian:bookworm-20260824-slim"'))
         self.assert_one(self.herdc("build"), "HERD3049")
         self.cluster(more=image + job.format("own"))

@@ -14,7 +14,8 @@ environment {env} {{
   }}
 }}
 """
-LIVE = dict(env="live", host="ops1", address="10.0.0.1", group="", path="/srv/web", name="web", port=80, read_only="false")
+LIVE = dict(env="live", host="ops1", address="10.0.0.1", group="", path="/srv/web", name="web", port=80,
+            read_only="false")
 TRIAL = dict(LIVE, env="trial", path="/srv/web2", name="web2", port=81)
 HEAD = 'cluster demo { domain = "example.com" }\n'
 
@@ -42,7 +43,8 @@ class SharedHosts(Case):
 
     def test_conflicts(self):
         for reason, trial in {"container named `web`": dict(name="web"), "port 80/tcp": dict(port="79, last = 82"),
-                              "write to `/srv/web/a`": dict(path="/srv/web/a"), "`ops1` and `try1`": dict(host="try1")}.items():
+                              "write to `/srv/web/a`": dict(path="/srv/web/a"),
+                              "`ops1` and `try1`": dict(host="try1")}.items():
             self.project(**trial)
             for options in [], ["--env=live"], ["--env=trial"]:
                 self.assert_conflict(reason, *options)
@@ -56,7 +58,8 @@ class SharedHosts(Case):
                 (True, ("10.0.0.1", "10.0.1.1"), ('host = "box"', 'host = "box", port = 22')),
                 (False, ("10.0.0.1", "10.0.1.1"), ('host = "box"', 'host = "box", port = 2222'))):
             with self.subTest(addresses=addresses, settings=settings):
-                live, trial = (dict(address=address, group=f"ssh {{ {ssh} }}") for address, ssh in zip(addresses, settings))
+                live, trial = (dict(address=address, group=f"ssh {{ {ssh} }}")
+                               for address, ssh in zip(addresses, settings))
                 self.project(live, name="web", **trial)
                 self.assert_conflict("`web`") if is_same else self.assert_clean()
 
@@ -77,7 +80,8 @@ class SharedHosts(Case):
         self.assert_clean("check", "--env=live")
 
     def test_the_page(self):
-        source, bad, fixed = re.findall(r"```herd\n(.*?)```", (ROOT / "docs/diagnostics/HERD4208.md").read_text(), re.DOTALL)
+        source, bad, fixed = re.findall(r"```herd\n(.*?)```",
+                                        (ROOT / "docs/diagnostics/HERD4208.md").read_text(), re.DOTALL)
         self.lock()
         self.write("cluster.herd", source + bad)
         self.assert_one(self.herdc("check"), "HERD4208")

@@ -45,7 +45,8 @@ class SameFindings(Case):
 class LimitedOutput(Case):
     def test_many_errors(self):
         self.cluster(more="".join(f"service s{i} {{}}\n" for i in range(3000)) + "let x = 1 + true\n")
-        for words in ["check"], ["build"], ["check", "--short"], ["check", "--format=json"], ["check", "--format=sarif"]:
+        for words in (["check"], ["build"], ["check", "--short"], ["check", "--format=json"],
+                      ["check", "--format=sarif"]):
             with self.subTest(words):
                 result = self.herdc(*words)
                 self.assert_code(result, 1)
@@ -56,7 +57,8 @@ class LimitedOutput(Case):
         self.assertNotIn("not shown", self.herdc("check", "--max=errors=3000").err)
 
     def test_a_long_cycle(self):
-        self.cluster(more="".join(f"service s{i} {{ {SMALL}, on = ops, after = [s{(i + 1) % 500}] }}\n" for i in range(500)))
+        self.cluster(
+            more="".join(f"service s{i} {{ {SMALL}, on = ops, after = [s{(i + 1) % 500}] }}\n" for i in range(500)))
         result = self.herdc("check")
         self.assert_one(result, "HERD4001")
         self.assertLess(len(result.err), 20_000)
@@ -91,7 +93,8 @@ class LimitedMemory(Case):
     def test_output(self):
         self.write("large.txt", "x" * (2 << 20))
         for source in ('image copy for i in 1..300 { base = debian, steps = [{ copy = "large.txt", to = "/x" }] }\n',
-                       f'service copy for i in 1..300 {{ {SMALL}, on = ops, config {{ files = ["large.txt"], to = "/x" }} }}\n'):
+                       f'service copy for i in 1..300 {{ {SMALL}, on = ops, config {{ files = ["large.txt"], '
+                       f'to = "/x" }} }}\n'):
             self.assert_stops_early(source, "output=10000000", "HERD5002")
 
 

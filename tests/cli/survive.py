@@ -121,7 +121,8 @@ class Survive(Case):
     def test_three_hundred_machines(self):
         self.cluster(more="""
 machines node { hosts = "node[1..300]", address = "10.1.\\(div(host.number, 100)).\\(mod(host.number, 100) + 1)" }
-service store for n in 1..100 { name = "store\\(n)", image = debian, on = ["node\\(n)", "node\\(n + 100)", "node\\(n + 200)"],
+service store for n in 1..100 { name = "store\\(n)", image = debian, \
+on = ["node\\(n)", "node\\(n + 100)", "node\\(n + 200)"],
                                 memory = 1GiB, cpus = 1, ensemble {} }
 """)
         began = time.monotonic()
@@ -148,7 +149,8 @@ Larger combinations with no additional effect are omitted.
         self.cluster(more="""
 machines bare { hosts = "bare[1..2]", address = "10.0.3.\\(host.number)" }
 service cache { image = debian, on = bare, memory = 64MiB, cpus = 0.1, ports { redis = 6379 } }
-service site  { image = debian, on = bare, memory = 64MiB, cpus = 0.1, args = ["--db", web.hosts[0], "--advertise", "\\(host.name):80"],
+service site  { image = debian, on = bare, memory = 64MiB, cpus = 0.1, \
+args = ["--db", web.hosts[0], "--advertise", "\\(host.name):80"],
                 env { CACHE = join(cache.ports.redis.endpoints, ",") } }
 """)
         losses = json.loads(self.herdc("check", "--survive", "1", "--format", "json").out)["clusters"][0]["losses"]

@@ -121,7 +121,8 @@ service broken { image = debian, on = ops, memory = 64MiB, cpus = nobody }
         result = self.herdc("test")
         self.assert_code(result, 1)
         self.assertEqual(result.out.count("error[HERD2002]"), 1, result.out)
-        self.assertTrue(result.out.endswith("1 passed, 0 failed, 2 could not run: the project has errors\n"), result.out)
+        self.assertTrue(result.out.endswith("1 passed, 0 failed, 2 could not run: the project has errors\n"),
+                        result.out)
         root = xml.fromstring(self.herdc("test", "--format=junit").out)
         self.assertEqual((root.get("tests"), root.get("failures"), root.get("errors")), ("3", "0", "2"))
 
@@ -148,7 +149,8 @@ service broken { image = debian, on = ops, memory = 64MiB, cpus = nobody }
             result = self.herdc("test")
             self.assert_code(result, code)
             self.assertIn(said, result.out, codes)
-        self.cluster(more=wrong + 'test "t" { diagnostics = ["HERD3005"], require artifact("core/web.sh").mode == "" }\n')
+        self.cluster(more=wrong
+                     + 'test "t" { diagnostics = ["HERD3005"], require artifact("core/web.sh").mode == "" }\n')
         result = self.herdc("test")
         self.assert_code(result, 1)
         self.assertIn("no files were generated", result.out)

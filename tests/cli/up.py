@@ -52,8 +52,9 @@ class Up(Case):
         self.assertEqual(list(services), ["db", "edge", "migrate", "web.server1", "web.server2", "web.server3"])
         self.assertEqual(services["edge"]["ports"], ["127.0.0.1:8123:80/tcp"])
         self.assertEqual(services["db"]["ports"], ["127.0.0.1::5432/tcp"])
-        self.assertEqual(services["web.server2"]["depends_on"], {"db": {"condition": "service_healthy"},
-                                                                 "migrate": {"condition": "service_completed_successfully"}})
+        self.assertEqual(services["web.server2"]["depends_on"],
+                         {"db": {"condition": "service_healthy"},
+                          "migrate": {"condition": "service_completed_successfully"}})
         self.assertNotIn("/srv", self.result.out)
         self.assertIn("scheduled or manual job: backup, restore\n", self.result.err)
 
@@ -69,14 +70,16 @@ class Up(Case):
         self.cluster(more=SCHEDULERS + """
             job migrate { on = nomad, image = debian, entrypoint = ["sh", "-c"], args = ["echo $A"], env { A = 1 } }
             job report { on = k8s, image = debian, schedule = "0 3 * * *" }
-            app shop { on = [nomad, k8s], image = debian, instances = 9, memory = 64MiB, cpus = 0.1, ports { http = 8000 } }
+            app shop { on = [nomad, k8s], image = debian, instances = 9, memory = 64MiB, cpus = 0.1, \
+ports { http = 8000 } }
             app next { on = k8s, image = debian, memory = 64MiB, cpus = 0.1, ports { http = 8000 } }
             proxy edge {
               on = ops
               route "shop.example.com" { targets = [{ to = shop.ports.http, weight = 9 }, { to = next.ports.http }] }
             }""")
         services = self.printed()
-        self.assertEqual(list(services)[:6], ["edge", "migrate.job", "next.task1", "shop.task1", "shop.task2", "shop.task3"])
+        self.assertEqual(list(services)[:6],
+                         ["edge", "migrate.job", "next.task1", "shop.task1", "shop.task2", "shop.task3"])
         job = services["migrate.job"]
         self.assertEqual((job["entrypoint"], job["command"], job.get("restart")), (["sh"], ["-c", "echo $$A"], None))
         self.assertNotIn("MARATHON_APP_ID", services["shop.task1"]["environment"])
@@ -115,7 +118,8 @@ class Up(Case):
         self.cluster(more=SCHEDULERS + """
             network lan { subnet = "10.0.0.0/24", upstream_dns = ["192.0.2.53"] }
             dns names { on = ops }
-            app cache { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, ports { redis = { listen = 6379, service = 10001 } } }
+            app cache { on = nomad, image = debian, memory = 64MiB, cpus = 0.1, \
+ports { redis = { listen = 6379, service = 10001 } } }
             proxy edge { on = ops, service_ports {} }""")
         source = self.directory / "cluster.herd"
         source.write_text(source.read_text().replace("registry.example.com", "10.0.0.9"))
@@ -128,7 +132,8 @@ class Up(Case):
         self.assertIn("route of the production proxy: api (URL)\n", self.result.err)
 
     def test_strings_are_not_interpolated(self):
-        self.cluster(more=service("api", r"""env { A = "${X:-y} it's", B = "\(host.number)$ 'é'\n\t\\\u{1b}" }""", "ops"))
+        self.cluster(
+            more=service("api", r"""env { A = "${X:-y} it's", B = "\(host.number)$ 'é'\n\t\\\u{1b}" }""", "ops"))
         self.assertEqual(self.printed()["api.ops2"]["environment"], {"A": "$${X:-y} it's", "B": "2$$ 'é'\n\t\\\x1b"})
 
     def test_hosts_become_containers(self):
@@ -161,7 +166,8 @@ class Up(Case):
             self.assertIn(f"Ignores `{field}`: api\n", self.result.err)
 
     def test_secrets_are_only_in_a_private_directory_until_down(self):
-        self.cluster(more='secret token { from_env = "TOKEN" }' + service("api", "secrets = [token]\nenv { T = token }"))
+        self.cluster(more='secret token { from_env = "TOKEN" }'
+                     + service("api", "secrets = [token]\nenv { T = token }"))
         missing = self.without_docker("up")
         self.assert_code(missing, 2)
         self.assertIn("TOKEN is not set", missing.err)

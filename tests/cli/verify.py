@@ -24,7 +24,8 @@ class Verify(Tree):
         result = self.herdc("verify")
         self.assert_code(result, 1)
         self.assertEqual(self.lines(result)[:len(lines)], list(lines))
-        self.assertEqual(self.lines(result)[len(lines)], f"generated/demo: {len(lines)} difference{'s' * (len(lines) > 1)} from the manifest")
+        self.assertEqual(self.lines(result)[len(lines)],
+                         f"generated/demo: {len(lines)} difference{'s' * (len(lines) > 1)} from the manifest")
 
     def test_all_is_well(self):
         """Verification needs no sources, works after a move, and accepts the directory or its parent."""

@@ -30,13 +30,14 @@ import zoneinfo
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 # utils/JobDeserializer.scala (7eff5e0): the defaults. Other fields are ignored.
-DEFAULTS = {"name": "", "command": "", "shell": True, "executor": "", "executorFlags": "", "taskInfoData": "", "retries": 2,
-            "owner": "", "ownerName": "", "description": "", "successCount": 0, "errorCount": 0, "lastSuccess": "",
-            "lastError": "", "cpus": 0.1, "disk": 256, "mem": 128, "disabled": False, "softError": False,
-            "dataProcessingJobType": False, "errorsSinceLastSuccess": 0, "fetch": [], "uris": [], "constraints": [],
-            "environmentVariables": [], "arguments": [], "highPriority": False, "runAsUser": "root", "concurrent": False}
-CONTAINER = {"type": "DOCKER", "image": "", "network": "HOST", "networkInfos": [], "volumes": [], "forcePullImage": False,
-             "parameters": []}
+DEFAULTS = {"name": "", "command": "", "shell": True, "executor": "", "executorFlags": "",
+            "taskInfoData": "", "retries": 2, "owner": "", "ownerName": "", "description": "", "successCount": 0,
+            "errorCount": 0, "lastSuccess": "", "lastError": "", "cpus": 0.1, "disk": 256, "mem": 128,
+            "disabled": False, "softError": False, "dataProcessingJobType": False, "errorsSinceLastSuccess": 0,
+            "fetch": [], "uris": [], "constraints": [], "environmentVariables": [], "arguments": [],
+            "highPriority": False, "runAsUser": "root", "concurrent": False}
+CONTAINER = {"type": "DOCKER", "image": "", "network": "HOST", "networkInfos": [], "volumes": [],
+             "forcePullImage": False, "parameters": []}
 UTC = datetime.timezone.utc
 
 
@@ -65,7 +66,8 @@ def plus(start, period):
     """Joda-Time adds days and months to the clock fields, and hours and minutes to the instant."""
     of_time, count, unit = re.fullmatch(r"P(T?)(\d+)([DHM])", period).groups()
     if of_time:
-        return (start.astimezone(UTC) + datetime.timedelta(minutes=int(count) * (60 if unit == "H" else 1))).astimezone(start.tzinfo)
+        return (start.astimezone(UTC)
+                + datetime.timedelta(minutes=int(count) * (60 if unit == "H" else 1))).astimezone(start.tzinfo)
     if unit == "D":
         return start + datetime.timedelta(days=int(count))
     years, month = divmod(start.month - 1 + int(count), 12)
@@ -113,7 +115,8 @@ class Chronos:
         # scheduler/jobs/JobScheduler.scala (7eff5e0), `handleFailedTask` and `handleFinishedTask`
         stamp = now.astimezone(UTC).strftime("%FT%T.000Z")
         if job["name"] in self.control["fail"]:
-            job.update(errorCount=job["errorCount"] + 1, errorsSinceLastSuccess=job["errorsSinceLastSuccess"] + 1, lastError=stamp)
+            job.update(errorCount=job["errorCount"] + 1, errorsSinceLastSuccess=job["errorsSinceLastSuccess"] + 1,
+                       lastError=stamp)
             return
         job.update(successCount=job["successCount"] + 1, errorsSinceLastSuccess=0, lastSuccess=stamp)
         for child in self.children(job["name"]):  # scheduler/graph/JobGraph.scala (7eff5e0), `getExecutableChildren`
@@ -153,7 +156,8 @@ class Chronos:
                 self.replace({**child, "parents": sorted({*child["parents"], *job["parents"]} - {job["name"]})})
             else:
                 kept = {key: child[key] for key in ("name", "command", "retries", "cpus", "mem", "disk", "disabled")}
-                self.replace(deserialize({**kept, "runAsUser": "", "schedule": job["schedule"], "scheduleTimeZone": job["scheduleTimeZone"]}))
+                self.replace(deserialize({**kept, "runAsUser": "", "schedule": job["schedule"],
+                                          "scheduleTimeZone": job["scheduleTimeZone"]}))
         del self.store[job["name"]], self.graph[job["name"]]
 
     def consume(self, counter):
@@ -176,7 +180,8 @@ class Chronos:
         if self.consume("electing"):
             return 500, "<html>\n<head>\n<title>Error 500 </title>\n</head>\n<body>\n<h2>HTTP ERROR: 500</h2>"
         if (method, resource, name) == ("GET", "jobs", "summary"):
-            return 200, {"jobs": [{"name": name, "state": "queued" if name in self.control["queued"] else "idle"} for name in self.graph]}
+            return 200, {"jobs": [{"name": name, "state": "queued" if name in self.control["queued"] else "idle"}
+                                  for name in self.graph]}
         if (method, resource) == ("GET", "jobs"):
             return 200, [] if self.consume("loading") else list(self.graph.values())
         if method == "POST" and resource in ("iso8601", "dependency"):
@@ -200,7 +205,8 @@ class Handler(BaseHTTPRequestHandler):
         is_api = not self.path.startswith("/_")
         with chronos.lock:
             user = chronos.control["user"]
-            if is_api and user and self.headers.get("Authorization") != "Basic " + base64.b64encode(user.encode()).decode():
+            if is_api and user and self.headers.get("Authorization") != "Basic " + base64.b64encode(
+                    user.encode()).decode():
                 status, response = 401, {"message": "Unauthorized"}
             else:
                 status, response = chronos.respond(self.command, self.path, body)

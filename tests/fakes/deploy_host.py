@@ -1,8 +1,8 @@
 #!/usr/bin/python3 -S
 """A fake ssh whose hosts imitate machines/deploy.sh, as docs/reference/host-reports.md describes it, and can misbehave.
 
-Each call is appended to $STATE/calls. A host's state is in $STATE/hosts/ADDRESS, where OPERATION.json adds to the answer
-of an operation. A service is up to date if its script has not changed since its last update.
+Each call is appended to $STATE/calls. A host's state is in $STATE/hosts/ADDRESS, where OPERATION.json adds to the
+answer of an operation. A service is up to date if its script has not changed since its last update.
 """
 import hashlib
 import io
@@ -53,7 +53,8 @@ def probe():
 
 
 with open(state / "calls", "a") as calls:
-    secrets = {name.removeprefix("secrets/"): value.hex() for name, value in files.items() if name.startswith("secrets/") and value}
+    secrets = {name.removeprefix("secrets/"): value.hex()
+               for name, value in files.items() if name.startswith("secrets/") and value}
     calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
                             "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
 extra = json.loads(read(f"{operation}.json") or "{}")

@@ -333,7 +333,8 @@ class Handler(BaseHTTPRequestHandler):
             return self.container_call(method, engine.find(match[1]), match[2], query, body)
         match = re.fullmatch(r"/exec/\w+/(start|json)", path)
         if match:  # every exec succeeds
-            return (101, None, json_kind) if match[1] == "start" else (200, {"Running": False, "ExitCode": 0}, json_kind)
+            return ((101, None, json_kind) if match[1] == "start"
+                    else (200, {"Running": False, "ExitCode": 0}, json_kind))
         if path == "/networks/create" and method == "POST":
             engine.networks[body["Name"]] = {**body, "Id": os.urandom(32).hex()}
             return 201, {"Id": engine.networks[body["Name"]]["Id"]}, json_kind

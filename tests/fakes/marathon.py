@@ -5,8 +5,9 @@ soon as its deployment ends.
   marathon.py PORT ADDRESS… [--version 1.11|1.4|1.3]     Listens on PORT of each address until killed
 
 Comments name the source of each behaviour, in mesosphere/marathon below src/main/scala/mesosphere/marathon. The
-endpoints were compared at 4dd9529 (0.8.2), 8893796 (0.15.3), d5acc5c (1.1.1), b1b5e1b (1.3.14), 8d31177 (1.4.13), 8a92920
-(1.5.15), 86475dd (1.8.222), 0513cdd (1.10.26) and 9ee9f3c (1.11.24). A comment without a commit refers to 9ee9f3c.
+endpoints were compared at 4dd9529 (0.8.2), 8893796 (0.15.3), d5acc5c (1.1.1), b1b5e1b (1.3.14), 8d31177 (1.4.13),
+8a92920 (1.5.15), 86475dd (1.8.222), 0513cdd (1.10.26) and 9ee9f3c (1.11.24). A comment without a commit refers to
+9ee9f3c.
 "Observed" marks the behaviour of a running Marathon 1.11.24. marathon_recordings.jsonl holds exchanges with it, and a
 definition from that file is stored or rejected as it was there.
 
@@ -114,7 +115,8 @@ class Marathon:
         self.normal_ports(app, earlier or {})
         if app["maxLaunchDelaySeconds"] is None:
             del app["maxLaunchDelaySeconds"]
-        return app if self.old else {k: v for k, v in app.items() if v not in ([], {}) or k in ("portDefinitions", "labels")}
+        return app if self.old else {k: v
+                                     for k, v in app.items() if v not in ([], {}) or k in ("portDefinitions", "labels")}
 
     def normal_container(self, app):
         container = app["container"]
@@ -180,9 +182,9 @@ class Marathon:
                       "stuck": self.control["hang"] and not restores, "fails": self.control["fail"] and not restores}
         self.deployments.append(deployment)
         if deployment["fails"]:
-            self.failures[identity] = {"appId": identity, "host": "cow00001", "state": "TASK_FAILED", "version": version,
-                                       "message": "Command exited with status 137", "timestamp": version,
-                                       "taskId": "t1", "slaveId": "s1"}
+            self.failures[identity] = {"appId": identity, "host": "cow00001", "state": "TASK_FAILED",
+                                       "version": version, "message": "Command exited with status 137",
+                                       "timestamp": version, "taskId": "t1", "slaveId": "s1"}
         return deployment
 
     def tick(self):
@@ -202,8 +204,10 @@ class Marathon:
         app["deployments"] = self.locked(identity)
         result = {"alive": False, "consecutiveFailures": 4, "lastFailureCause": "connection refused"}
         failing = any(d["fails"] and identity in d["affectedApps"] for d in self.deployments)
-        app["tasks"] = [{"id": f"t{number}", "host": f"cow{number}", "state": "TASK_RUNNING", "ports": [], "version": app["version"],
-                         "healthCheckResults": [result if failing else {"alive": True} for _ in app.get("healthChecks", [])]}
+        app["tasks"] = [{"id": f"t{number}", "host": f"cow{number}", "state": "TASK_RUNNING", "ports": [],
+                         "version": app["version"],
+                         "healthCheckResults": [result if failing else {"alive": True}
+                                                for _ in app.get("healthChecks", [])]}
                         for number in range(self.running.get(identity, 0))]
         app["tasks"] += self.control.get("tasks", [])
         if identity in self.failures:

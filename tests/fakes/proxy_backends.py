@@ -57,10 +57,11 @@ class Handler(BaseHTTPRequestHandler):
 def answer_as_master(handler, leader, is_leader, version=(1, 11)):
     """Answers a request for the state of a Mesos master. Returns False for any other path. `leader` is HOST:PORT.
 
-    Source: apache/mesos, src/master/master.cpp for the routes, and src/master/http.cpp (readonly_handler.cpp at 1.8) for
-    the responses. ClusterD abc0162 has the routes and responses of 1.11 (04bc7ee).
+    Source: apache/mesos, src/master/master.cpp for the routes, and src/master/http.cpp (readonly_handler.cpp at 1.8)
+    for the responses. ClusterD abc0162 has the routes and responses of 1.11 (04bc7ee).
     """
-    # /state was added in 0.25 (2dd7f7e). /state.json is there from 0.20 (f421ffd) to 1.7 (8419b87), not in 1.8 (acefa90).
+    # /state was added in 0.25 (2dd7f7e). /state.json is there from 0.20 (f421ffd) to 1.7 (8419b87), not in 1.8
+    # (acefa90).
     exists = {"/master/state": version >= (0, 25), "/master/state.json": version < (1, 8)}.get(handler.path)
     state = {"version": "%d.%d.0" % version}
     if exists is None:

@@ -17,9 +17,13 @@ has_argument_in() { [[ -s $STATE/$1 ]] && grep -qxFf "$STATE/$1" <<<"$(tr '\0' '
 # The fields are those of `SlaveWriter` in m3scluster/clusterd abc0162, src/master/readonly_handler.cpp.
 list_agents() {
   if [[ -e $STATE/leaderless ]]; then printf '\n503' && return; fi
-  if ! compgen -G "$STATE/active/mesos-[sa]*" >/dev/null || has_argument_in rejected; then printf '{"slaves":[]}\n200' && return; fi
-  jq --raw-input --slurp --compact-output '[split("\u0000")[] | capture("^--(?<key>[a-z_]+)=(?<value>.*)")] | from_entries
-    | {slaves: [{id: "S0", pid: "slave(1)@\(.advertise_ip // .ip):\(.advertise_port // .port // 5051)", active: true}]}' "$STATE/agent"
+  if ! compgen -G "$STATE/active/mesos-[sa]*" >/dev/null || has_argument_in rejected; then
+    printf '{"slaves":[]}\n200' && return
+  fi
+  jq --raw-input --slurp --compact-output \
+    '[split("\u0000")[] | capture("^--(?<key>[a-z_]+)=(?<value>.*)")] | from_entries
+    | {slaves: [{id: "S0", pid: "slave(1)@\(.advertise_ip // .ip):\(.advertise_port // .port // 5051)",
+          active: true}]}' "$STATE/agent"
   printf 200
 }
 
@@ -28,7 +32,8 @@ start() {
   case $1 in
     mesos-slave | mesos-agent)
       "$here/mesos_init_wrapper.sh" '' "$1" >"$STATE/agent"
-      if [[ -n $(tr '\0' '\n' <"$STATE/agent" | sed 's/=.*//; s/^--no-/--/' | sort | uniq -d) ]] || has_argument_in dies; then
+      if [[ -n $(tr '\0' '\n' <"$STATE/agent" | sed 's/=.*//; s/^--no-/--/' | sort | uniq -d) ]] ||
+        has_argument_in dies; then
         rm -f "$STATE/active/$1"
         return 0
       fi

@@ -1,6 +1,7 @@
 # Each fuzz target is a function in targets.h. The preset `fuzz` links it to libFuzzer; the others replay its corpus.
 set(targets archive compilation dockerfile formatter host_report ignore_file import language_server)
-set(libraries herdc_oci herdc_pipeline herdc_dockerfile herdc_format herdc_planner herdc_dockerfile herdc_import herdc_lsp)
+set(libraries herdc_oci herdc_pipeline herdc_dockerfile herdc_format herdc_planner herdc_dockerfile
+              herdc_import herdc_lsp)
 set_source_files_properties(compilation.cpp PROPERTIES COMPILE_DEFINITIONS
                             HERDC_FUZZ_LOCK="${CMAKE_SOURCE_DIR}/examples/factual/herd.lock")
 

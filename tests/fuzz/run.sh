@@ -28,7 +28,8 @@ fuzz() {
   printf '%s: running for %d s; the log is %s\n' "$target" "$seconds" "$work/$target.log"
   if "$work/tests/fuzz/fuzz_$target" "${options[@]}" -artifact_prefix="$work/failures/$target-" \
     "$work/corpus/$target" "tests/fuzz/corpus/$target" "$work/seeds/$target" >"$work/$target.log" 2>&1; then
-    printf '%s: no failures in %s executions\n' "$target" "$(sed -n 's/^stat::number_of_executed_units: *//p' "$work/$target.log")"
+    printf '%s: no failures in %s executions\n' "$target" \
+      "$(sed -n 's/^stat::number_of_executed_units: *//p' "$work/$target.log")"
   else
     grep -E 'internal error|runtime error|^SUMMARY|Test unit written' "$work/$target.log" || true
     printf '%s: failed; after the fix, add the input to tests/fuzz/corpus/%s/\n' "$target" "$target"

@@ -54,7 +54,8 @@ def image_archives():
         yield image.config
         for members in (archives.docker_files(image, "a:1"), archives.docker25_files(image, "a:1"),
                         archives.oci_files(image, "a:1"), layout.finish(layout.index(layout.manifest(image)))):
-            yield from (archives.tar(members), archives.tar(members, tarfile.GNU_FORMAT), archives.gzipped(archives.tar(members)))
+            yield from (archives.tar(members), archives.tar(members, tarfile.GNU_FORMAT),
+                        archives.gzipped(archives.tar(members)))
 
 
 def dictionary(patterns):
@@ -68,19 +69,22 @@ def dictionary(patterns):
 
 def main(directory):
     sources, programs = files("*.herd"), list(language_programs())
-    # With the sanitizers, the compiler handles only a few inputs per second. All seeds would leave no time for mutations.
+    # With the sanitizers, the compiler handles only a few inputs per second. All seeds would leave no time for
+    # mutations.
     seeds = {
         "formatter": [path.read_bytes() for path in sources] + programs,
         "compilation": ([project(path) for path in sources] + programs)[::6],
-        "dockerfile": [path.read_bytes() for path in files("*Dockerfile")] + literals("tests/unit/*dockerfile*.cpp", " "),
-        "ignore_file": literals("tests/unit/*ignore_file_test.cpp"),
+        "dockerfile": [path.read_bytes() for path in files("*Dockerfile")]
+        + literals("tests/unit/*dockerfile*.cpp", " "), "ignore_file": literals("tests/unit/*ignore_file_test.cpp"),
         "archive": list(image_archives()),
         "import": [path.read_bytes() for path in files("*.json") if "/marathon/" in str(path)],
         "host_report": [],
-        "language_server": [text.replace(b"= ", b"= @", 1) for text in programs[::16]] + [path.read_bytes() for path in sources[::32]],
+        "language_server": [text.replace(b"= ", b"= @", 1) for text in programs[::16]]
+        + [path.read_bytes() for path in sources[::32]],
     }
     words = {"formatter": ["frontend/syntax/tokens.def"], "dockerfile": ["formats/dockerfile/*.cpp"],
-             "archive": ["formats/oci/*.cpp"], "host_report": ["deploy/planner/*.cpp"], "import": ["tools/import/*.cpp"],
+             "archive": ["formats/oci/*.cpp"], "host_report": ["deploy/planner/*.cpp"],
+             "import": ["tools/import/*.cpp"],
              "language_server": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "tools/lsp/server.cpp"],
              "compilation": ["frontend/syntax/tokens.def", "model/schema/blocks.def", "frontend/eval/builtins/*.cpp"]}
     shutil.rmtree(directory, ignore_errors=True)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks the playbooks of the examples with ansible-lint, that Ansible reads their inventories without a warning, and how
-# it shares SSH connections.
+# Checks the playbooks of the examples with ansible-lint, that Ansible reads their inventories without a warning, and
+# how it shares SSH connections.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -18,7 +18,8 @@ for playbook in "${playbooks[@]}"; do
   cd "${playbook%/*}"
   log "${PWD#"$WORK"/}"
   if [[ $playbook == "${playbooks[0]}" ]]; then # the role is the same for every cluster
-    ansible-lint --offline --strict --profile production </dev/null >"$WORK/lint.log" 2>&1 || fail "$(<"$WORK/lint.log")"
+    ansible-lint --offline --strict --profile production </dev/null >"$WORK/lint.log" 2>&1 ||
+      fail "$(<"$WORK/lint.log")"
   fi
   ansible-inventory --list </dev/null >"$WORK/inventory.json" 2>"$WORK/warnings" || fail "$(<"$WORK/warnings")"
   [[ ! -s $WORK/warnings ]] || fail "$(<"$WORK/warnings")"
@@ -33,5 +34,6 @@ machines east { hosts = "east1", address = "10.1.0.1", ssh { host = "10.0.0.1", 
 machines west { hosts = "west1", address = "10.2.0.1", ssh { host = "10.0.0.1", jump_host = "west.example.com" } }
 END
 "$HERDC" build --quiet
-ANSIBLE_SSH_EXECUTABLE=/bin/echo ansible all --inventory generated/sites/ansible/inventory.yml -m raw -a true </dev/null >calls 2>&1
+ANSIBLE_SSH_EXECUTABLE=/bin/echo ansible all --inventory generated/sites/ansible/inventory.yml -m raw \
+  -a true </dev/null >calls 2>&1
 [[ $(grep -o 'ControlPath=[^ ]*' calls | sort -u | wc -l) == 2 ]] || fail "$(<calls)"

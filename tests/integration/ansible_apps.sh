@@ -17,7 +17,8 @@ cat >"$WORK/bin/ssh" <<END
 #!/bin/bash
 host=\${*: -2:1}
 [[ -e $WORK/\$host/pid ]] || exit 255
-exec nsenter --target "\$(<$WORK/\$host/pid)" --all env -i PATH=$WORK/tools:/usr/sbin:/usr/bin:/sbin:/bin STATE=$WORK/\$host sh -c "\${*: -1}"
+exec nsenter --target "\$(<$WORK/\$host/pid)" --all env -i \
+  PATH=$WORK/tools:/usr/sbin:/usr/bin:/sbin:/bin STATE=$WORK/\$host sh -c "\${*: -1}"
 END
 chmod +x "$WORK/bin/ssh"
 export PATH=$WORK/bin:$PATH HOME=$WORK
@@ -26,8 +27,9 @@ for number in 1 2 3; do
   host=cow$number
   mkdir "$WORK/$host"
   echo 'chrony 4.3' >"$WORK/$host/installed"
+  # The tmpfs hides cgroup v2, which this Mesos cannot use.
   "$here/machine.sh" --name "$host" --address "10.66.0.1$number/24" --work "$WORK" -- \
-    sh -c "mount -t tmpfs tmpfs /sys/fs/cgroup && exec sleep 200$number" & # hides cgroup v2, which this Mesos cannot use
+    sh -c "mount -t tmpfs tmpfs /sys/fs/cgroup && exec sleep 200$number" &
   until pgrep -xf "sleep 200$number" >"$WORK/$host/pid"; do kill -0 $! && sleep 0.1; done
 done
 "$WORK/bin/ssh" cow1 "$fakes/marathon.py 8080 127.0.0.1" &
@@ -45,11 +47,16 @@ END
 echo password >password
 export ANSIBLE_CONFIG=generated/farm/ansible/ansible.cfg ANSIBLE_VAULT_PASSWORD_FILE=password
 
-set_token() { { echo herd_secrets: && ansible-vault encrypt_string --name token "$1" </dev/null 2>/dev/null | sed 's/^/  /'; } >secrets.yml; }
+set_token() {
+  {
+    echo herd_secrets: && ansible-vault encrypt_string --name token "$1" </dev/null 2>/dev/null | sed 's/^/  /'
+  } >secrets.yml
+}
 play() { # STATUS OPTION...
   local status=0
   "$HERDC" build >"$WORK/out" 2>&1 || fail "$(<"$WORK/out")"
-  ansible-playbook generated/farm/ansible/site.yml --limit cattle -e @variables.yml -e @secrets.yml "${@:2}" >"$WORK/out" 2>&1 </dev/null || status=$?
+  ansible-playbook generated/farm/ansible/site.yml --limit cattle -e @variables.yml -e @secrets.yml \
+    "${@:2}" >"$WORK/out" 2>&1 </dev/null || status=$?
   [[ $status == "$1" ]] || fail "exit status $status, expected $1: $(<"$WORK/out")"
 }
 equals() { [[ $2 == "$3" ]] || fail "$1: \"$3\", expected \"$2\": $(<"$WORK/out")"; } # LABEL EXPECTED FOUND
@@ -64,7 +71,8 @@ play 0
 equals "the agents" "0.1 0.1 0.1" "$(headrooms)"
 equals "the apps" "2 2 1" "$(instances)"
 equals "the secret" '{{ 6 * 7 }}' "$(token_on cow2)"
-equals "the hosts that received secrets" "cow2 cow3" "$(sed -n '/Send the secrets/,/^$/p' "$WORK/out" | grep -o 'cow.' | sort -u | xargs)"
+equals "the hosts that received secrets" "cow2 cow3" \
+  "$(sed -n '/Send the secrets/,/^$/p' "$WORK/out" | grep -o 'cow.' | sort -u | xargs)"
 
 log "the second one changes nothing"
 play 0
@@ -74,7 +82,8 @@ log "a new secret restarts only its app"
 marathon _requests . >/dev/null
 set_token second
 play 0
-equals "the requests" '/v2/apps/vault/restart?force=false' "$(marathon _requests '.[] | select(.method == "POST") | .path')"
+equals "the requests" '/v2/apps/vault/restart?force=false' \
+  "$(marathon _requests '.[] | select(.method == "POST") | .path')"
 
 log "a failing agent stops the later ones and the apps"
 sed -i 's/gc_disk_headroom = 0.1/gc_disk_headroom = 0.2/; s/instances = 2/instances = 3/' cluster.herd

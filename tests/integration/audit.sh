@@ -14,7 +14,8 @@ registry "$WORK/registry"
 mirror_for_skopeo "$HOME"
 printf '[[registry]]\nlocation = "%s"\ninsecure = true\n' "$registry" >>"$HOME/.config/containers/registries.conf"
 [[ ! -d /etc/docker ]] || mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
-start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" --host "$DOCKER_HOST" \
+start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" \
+  --pidfile "$WORK/dockerd.pid" --host "$DOCKER_HOST" \
   --bridge=none --iptables=false --ip-forward=false --ip-masq=false --registry-mirror "http://$registry" \
   --cgroup-parent "/${WORK##*/}"
 dockerd=$started
@@ -85,12 +86,14 @@ log "a committed container is reported with its layer and files, and so is a con
 "$docker" run --interactive --network none --user 0 --name edited "$web" sh <<<'echo edited >/web'
 "$docker" commit edited pet >/dev/null
 "$docker" run --detach --stop-timeout 0 --network none --name stray pet sleep 1000 >/dev/null
-audit 1 '[.findings[].code] == ["HERD8003", "HERD8007"] and [.containers[] | [.name, .recorded]] == [["site", true], ["stray", false]]
+audit 1 '[.findings[].code] == ["HERD8003", "HERD8007"]
+  and [.containers[] | [.name, .recorded]] == [["site", true], ["stray", false]]
   and (.images[] | select(.names == ["pet:latest"]) | .evidence | .layer == 4 and .files == ["/web"])
   and ([.images[] | select(.level == "recorded")] | length == 3)' --docker
 
 log "lock --built refuses the committed image"
-sed -i "s/$("$docker" inspect --format '{{.Id}}' "$web")/$("$docker" inspect --format '{{.Id}}' pet)/" "$images/built.json"
+sed -i \
+  "s/$("$docker" inspect --format '{{.Id}}' "$web")/$("$docker" inspect --format '{{.Id}}' pet)/" "$images/built.json"
 record 1
 grep -q HERD8003 "$WORK/out" || fail "$(cat "$WORK/out")"
 cmp herd.lock "$WORK/unrecorded.lock"

@@ -23,13 +23,15 @@ install_stubs() {
   local machine=$1 tree=$1/var/lib/herd/tree service
   mkdir -p "$tree"
   cp -r "$WORK/generated/factual-mesosphere" "$tree/"
-  cat "$tree/factual-mesosphere/machines/ops"/{"$unit",boot.d/*.conf} >"$machine/etc/systemd/system/$unit" # as prepare.sh does
+  # Installs the unit as prepare.sh does.
+  cat "$tree/factual-mesosphere/machines/ops"/{"$unit",boot.d/*.conf} >"$machine/etc/systemd/system/$unit"
   for service in "$tree/factual-mesosphere/core/ops-up.d"/*.conf; do
     echo '#!/bin/sh' >"$tree/factual-mesosphere/core/$(basename "$service" .conf).sh"
   done
   for service in edge zookeeper mesos-master marathon; do
     # shellcheck disable=SC2016 # expanded in the booted system
-    printf '#!/bin/sh\nmountpoint -q /disk/ssd && disk=" with its disk"\necho "%s$disk" >>/var/log/order\nexit 3\n' "$service" |
+    printf '#!/bin/sh\nmountpoint -q /disk/ssd && disk=" with its disk"\necho "%s$disk" >>/var/log/order\nexit 3\n' \
+      "$service" |
       install -m 0755 /dev/stdin "$tree/factual-mesosphere/core/$service.sh"
   done
   ln -s true "$machine/usr/bin/docker"
@@ -44,7 +46,8 @@ END
 After=$unit
 [Service]
 Type=oneshot
-ExecStart=/bin/sh -c 'systemctl show $unit -p Result -p ExecMainStatus >/var/log/result; systemctl show $unit -p SubState >/var/log/state; systemctl poweroff --force'
+ExecStart=/bin/sh -c 'systemctl show $unit -p Result -p ExecMainStatus >/var/log/result; \
+  systemctl show $unit -p SubState >/var/log/state; systemctl poweroff --force'
 [Install]
 WantedBy=multi-user.target
 END
@@ -60,14 +63,15 @@ boot='
   hostname ops110
   ip link set lo up && ip address add 10.0.0.110/24 dev lo
   pivot_root . mnt && umount --lazy /mnt
-  exec env -i container=other PATH=/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=null --show-status=no'
+  exec env -i container=other PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+    /lib/systemd/systemd --log-target=null --show-status=no'
 
 # boots ROOT FSTAB_LINE: boots the system with this entry for the data disk.
 boots() {
   printf '%s\n' "$2" >"$1/etc/fstab"
   rm -f "$1"/var/log/{order,result}
-  timeout --kill-after=5 120 unshare --mount --pid --uts --ipc --net --cgroup --fork --kill-child --propagation private \
-    sh -ec "$boot" sh "$1" >"$WORK/boot.log" 2>&1 || true
+  timeout --kill-after=5 120 unshare --mount --pid --uts --ipc --net --cgroup --fork \
+    --kill-child --propagation private sh -ec "$boot" sh "$1" >"$WORK/boot.log" 2>&1 || true
   [[ -s $1/var/log/result ]] || fail "the machine did not boot: $(tail -n 20 "$WORK/boot.log")"
 }
 
@@ -81,7 +85,8 @@ install_stubs "$machine"
 boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
 expected=$'docker\nedge with its disk\nzookeeper with its disk\nmesos-master with its disk\nmarathon with its disk'
 [[ $(<"$machine/var/log/order") == "$expected" ]] || fail "started in this order: $(<"$machine/var/log/order")"
-[[ $(<"$machine/var/log/result") == $'Result=success\nExecMainStatus=3' ]] || fail "unexpected result of the unit: $(<"$machine/var/log/result")"
+[[ $(<"$machine/var/log/result") == $'Result=success\nExecMainStatus=3' ]] ||
+  fail "unexpected result of the unit: $(<"$machine/var/log/result")"
 log "started after docker and the disk, in order"
 
 # The address is added only after the first attempt has failed.
@@ -99,7 +104,8 @@ END
 chmod +x "$machine/usr/local/bin/late-address"
 echo $'[Service]\nExecStartPre=/usr/local/bin/late-address' >>"$machine/etc/systemd/system/last.service"
 boot=${boot/ && ip address add 10.0.0.110\/24 dev lo/} boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
-[[ $(<"$machine/var/log/order") == "$expected" ]] || fail "with a late address, these started: $(<"$machine/var/log/order")"
+[[ $(<"$machine/var/log/order") == "$expected" ]] ||
+  fail "with a late address, these started: $(<"$machine/var/log/order")"
 cp "$WORK/last.service" "$machine/etc/systemd/system/last.service"
 log "the unit retries until the address is there"
 

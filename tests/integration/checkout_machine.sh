@@ -24,8 +24,10 @@ wait_for 60 dockerd docker version
 # buildah's defaults need systemd, overlayfs and higher resource limits than a test may have.
 export CONTAINERS_STORAGE_CONF=$WORK/storage.conf CONTAINERS_CONF=$WORK/containers.conf BUILDAH_RUNTIME=runc
 export CONTAINERS_REGISTRIES_CONF=$HOME/.config/containers/registries.conf
-printf '[storage]\ndriver = "vfs"\ngraphroot = "%s/buildah"\nrunroot = "/run/buildah"\n' "$WORK" >"$CONTAINERS_STORAGE_CONF"
-printf '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\n[engine]\ncgroup_manager = "cgroupfs"\n' \
+printf '[storage]\ndriver = "vfs"\ngraphroot = "%s/buildah"\nrunroot = "/run/buildah"\n' "$WORK" \
+  >"$CONTAINERS_STORAGE_CONF"
+printf \
+  '[containers]\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\n[engine]\ncgroup_manager = "cgroupfs"\n' \
   >"$CONTAINERS_CONF"
 
 refute_output() { ! grep -qF -- "$1" "$WORK/out" || fail "unexpected \"$1\" in: $(cat "$WORK/out")"; }
@@ -60,7 +62,8 @@ image shop {
   platform   = "linux/$(docker version --format '{{.Server.Arch}}')"
   build_args { GREETING = "it's \$HOME" }
 }
-image derived { base = shop, hermetic = true, steps = [{ run = "while read -r line; do echo \$line; done </proc/net/dev >/network" }] }
+image derived { base = shop, hermetic = true, \
+  steps = [{ run = "while read -r line; do echo \$line; done </proc/net/dev >/network" }] }
 service work {
   image   = derived
   on      = core
@@ -76,7 +79,8 @@ cat >deploy/shop.Dockerfile <<'DOCKERFILE'
 FROM tiny:1 AS release
 ARG GREETING
 COPY . /app
-RUN --mount=type=cache,target=/cache echo "$GREETING" >/greeting && while read -r line; do echo $line; done </proc/net/dev >/online
+RUN --mount=type=cache,target=/cache echo "$GREETING" >/greeting && \
+  while read -r line; do echo $line; done </proc/net/dev >/online
 FROM release
 RUN exit 1
 DOCKERFILE
@@ -92,7 +96,8 @@ roll_out one
 first=$(docker container inspect --format '{{.Image}}' work) first_tag=$(marathon_image)
 check_contents() {
   # shellcheck disable=SC2016 # the container's shell expands these
-  inside 'read -r text </greeting && echo "$text" && test -L /app/src/link && test -f /app/src/link && echo /app/* /app/.[a-z]*'
+  inside 'read -r text </greeting && echo "$text" && test -L /app/src/link && test -f /app/src/link &&
+    echo /app/* /app/.[a-z]*'
   assert_output "it's \$HOME"
   assert_output '/app/cluster.herd /app/deploy /app/src /app/.[a-z]*'
   docker cp work:/online - | grep -aq herd0 || fail "--network host had no effect"

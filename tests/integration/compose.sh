@@ -42,7 +42,8 @@ printf '%s\n%s' '${X:-y} $HOME %{x} {{ x }} $(X) $$ '\''a'\'' "b" \n #c é' $'se
 echo password >vault-password
 cp lab/token local/placed
 cat >environment <<'END'
-export DB_PASSWORD=secret TOKEN=$(<"$WORK/lab/token") HERD_SECRETS=$WORK/local ANSIBLE_VAULT_PASSWORD_FILE=$WORK/vault-password
+export DB_PASSWORD=secret TOKEN=$(<"$WORK/lab/token") HERD_SECRETS=$WORK/local \
+  ANSIBLE_VAULT_PASSWORD_FILE=$WORK/vault-password
 END
 # shellcheck source=/dev/null
 source environment

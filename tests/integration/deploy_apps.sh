@@ -17,7 +17,8 @@ cat >"$WORK/bin/ssh" <<END
 #!/bin/bash
 host=\${*: -2:1}
 [[ -e $WORK/\$host/pid ]] || exit 255
-exec nsenter --target "\$(<$WORK/\$host/pid)" --all env -i PATH=$WORK/tools:/usr/sbin:/usr/bin:/sbin:/bin STATE=$WORK/\$host sh -c "\${*: -1}"
+exec nsenter --target "\$(<$WORK/\$host/pid)" --all env -i \
+  PATH=$WORK/tools:/usr/sbin:/usr/bin:/sbin:/bin STATE=$WORK/\$host sh -c "\${*: -1}"
 END
 chmod +x "$WORK/bin/ssh"
 export PATH=$WORK/bin:$PATH HOME=$WORK
@@ -26,15 +27,18 @@ for number in 1 2 3; do
   host=cow$number
   mkdir "$WORK/$host"
   echo 'chrony 4.3' >"$WORK/$host/installed"
+  # The tmpfs hides cgroup v2, which this Mesos cannot use.
   "$here/machine.sh" --name "$host" --address "10.66.0.1$number/24" --work "$WORK" -- \
-    sh -c "mount -t tmpfs tmpfs /sys/fs/cgroup && exec sleep 100$number" & # hides cgroup v2, which this Mesos cannot use
+    sh -c "mount -t tmpfs tmpfs /sys/fs/cgroup && exec sleep 100$number" &
   until pgrep -xf "sleep 100$number" >"$WORK/$host/pid"; do kill -0 $! && sleep 0.1; done
 done
 "$WORK/bin/ssh" cow1 "$fakes/marathon.py 8080 127.0.0.1" &
 
 cd "$WORK/project"
 cp "$here/deploy_apps/cluster.herd" "$root/examples/factual/herd.lock" .
-options=(--launch-host cow1 --launch-option={marathon,chronos}'=--marathon=http://127.0.0.1:8080' --provision-option={--wait,0})
+options=(
+  --launch-host cow1 --launch-option={marathon,chronos}'=--marathon=http://127.0.0.1:8080' --provision-option={--wait,0}
+)
 
 keys=''   # typed at the confirmation prompt
 herdc() { # STATUS WORD...
@@ -47,7 +51,8 @@ herdc() { # STATUS WORD...
 shows() { grep -qE -e "$1" "$WORK/out" || fail "the output lacks $1: $(<"$WORK/out")"; }
 marathon_runs() { # COMMANDS
   local found
-  found=$(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps' | jq -r '[.apps[] | select(.instances != 0).cmd] | sort | join(", ")')
+  found=$(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps' |
+    jq -r '[.apps[] | select(.instances != 0).cmd] | sort | join(", ")')
   [[ $found == "$1" ]] || fail "Marathon runs \"$found\", expected \"$1\": $(<"$WORK/out")"
 }
 has_flag() { grep -qzxF -e "$2" "$WORK/$1/agent"; } # HOST FLAG
@@ -56,7 +61,9 @@ log "the first deployment provisions the agents and launches the apps"
 herdc 1 status
 shows '^cow1 +one +unknown +- +not launched'
 keys=$'y\r' herdc 0 deploy
-for host in cow{1..3}; do has_flag "$host" --gc_disk_headroom=0.1 || fail "$host was not provisioned: $(<"$WORK/out")"; done
+for host in cow{1..3}; do
+  has_flag "$host" --gc_disk_headroom=0.1 || fail "$host was not provisioned: $(<"$WORK/out")"
+done
 marathon_runs 'sleep 1001, sleep 2001'
 
 log "the second one changes nothing"
@@ -69,7 +76,8 @@ shows '^cow1 +/two +2 of 2 running +- +none'
 log "a new number of instances is applied"
 sed -i '/^app two/s/instances = 2/instances = 5/' cluster.herd
 herdc 0 deploy --yes
-[[ $(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps/two' | jq .app.instances) == 5 ]] || fail "the app was not scaled: $(<"$WORK/out")"
+[[ $(ssh cow1 'curl -s 127.0.0.1:8080/v2/apps/two' | jq .app.instances) == 5 ]] ||
+  fail "the app was not scaled: $(<"$WORK/out")"
 
 log "a declined or interrupted deployment changes nothing, and --only selects an app"
 sed -i 's/sleep \(.\)001/sleep \1002/' cluster.herd
@@ -102,7 +110,9 @@ marathon_runs 'sleep 1002'
 
 log "secrets reach the agents that need them, and no other"
 readonly private=/var/lib/herd/agent
-holds() { [[ $(ssh "$1" "cat $private/$2 2>/dev/null") == "$3" ]] || fail "$2 on $1 is not \"$3\": $(<"$WORK/out")"; } # HOST PATH TEXT
+holds() { # HOST PATH TEXT
+  [[ $(ssh "$1" "cat $private/$2 2>/dev/null") == "$3" ]] || fail "$2 on $1 is not \"$3\": $(<"$WORK/out")"
+}
 restarts() { grep -c '^start mesos-' "$WORK/cow1/calls"; }
 cp cluster.herd without-secrets
 sed -i 's/^  ssh {.*/&\n  secrets = [login]\n  env { ULIMIT = "-n 1024", LOGIN = login }/' cluster.herd
@@ -110,7 +120,8 @@ cat "$here/deploy_apps/secrets.herd" >>cluster.herd
 export LOGIN=$'agent \'$(id)\nlogin' TOKEN='first "token"'
 herdc 0 deploy --yes
 for host in cow{1..3}; do holds "$host" secrets/login "$LOGIN"; done
-[[ $(ssh cow1 'bash -c ". /etc/default/mesos-slave && printenv LOGIN ULIMIT"') == "$LOGIN"$'\n-n 1024' ]] || fail "the agent lacks its variables"
+[[ $(ssh cow1 'bash -c ". /etc/default/mesos-slave && printenv LOGIN ULIMIT"') == "$LOGIN"$'\n-n 1024' ]] ||
+  fail "the agent lacks its variables"
 holds cow2 apps/vault/secrets/token "$TOKEN"
 holds cow2 apps/vault/environment "TOKEN=$TOKEN"
 holds cow1 apps/vault/secrets/token ''
@@ -122,8 +133,9 @@ before=$(restarts)
 ssh cow1 'curl -s 127.0.0.1:8080/_requests' >/dev/null
 TOKEN=second LOGIN='' herdc 0 deploy --yes --only vault
 holds cow2 apps/vault/environment TOKEN=second
-[[ $(ssh cow1 'curl -s 127.0.0.1:8080/_requests' | jq -r '.[] | select(.method != "GET").path | select(contains("herdc-records") | not)') == '/v2/apps/vault/restart?force=false' ]] ||
-  fail "the app was not restarted: $(<"$WORK/out")"
+changes=$(ssh cow1 'curl -s 127.0.0.1:8080/_requests' |
+  jq -r '.[] | select(.method != "GET").path | select(contains("herdc-records") | not)') || true
+[[ $changes == '/v2/apps/vault/restart?force=false' ]] || fail "the app was not restarted: $(<"$WORK/out")"
 export TOKEN=second
 herdc 0 deploy --yes
 shows '^No changes'
@@ -159,7 +171,10 @@ herdc 0 deploy --yes --prune
 log "jobs are deployed to Chronos after the apps, and removed only with --prune"
 ssh cow1 "$fakes/chronos.py 4400" >/dev/null &
 ssh cow1 'curl -s 127.0.0.1:8080/_control -d @-' <<<'{"tasks": [{"host": "127.0.0.1", "ports": [4400]}]}' >/dev/null
-chronos_saw() { [[ $(ssh cow1 'curl -s 127.0.0.1:4400/_log' | jq -r 'join(", ")') == "$1" ]] || fail "Chronos did not see \"$1\": $(<"$WORK/out")"; }
+chronos_saw() {
+  [[ $(ssh cow1 'curl -s 127.0.0.1:4400/_log' | jq -r 'join(", ")') == "$1" ]] ||
+    fail "Chronos did not see \"$1\": $(<"$WORK/out")"
+}
 cat "$here/deploy_apps/jobs.herd" >>cluster.herd
 herdc 0 deploy --yes
 chronos_saw 'POST report, POST mail'
@@ -179,6 +194,8 @@ echo --gc_disk_headroom=0.2 >"$WORK/cow2/dies"
 herdc 1 deploy --yes
 shows 'cow2: cattle: provision failed'
 has_flag cow1 --gc_disk_headroom=0.2 || fail "cow1 was not updated: $(<"$WORK/out")"
-for host in cow2 cow3; do has_flag "$host" --gc_disk_headroom=0.1 || fail "$host has the new flags: $(<"$WORK/out")"; done
+for host in cow2 cow3; do
+  has_flag "$host" --gc_disk_headroom=0.1 || fail "$host has the new flags: $(<"$WORK/out")"
+done
 marathon_runs 'exec chronos, sleep 1002'
 log passed

@@ -27,7 +27,8 @@ herdc() { # STATUS WORD...
 shows() { grep -qE -e "$1" "$WORK/out" || fail "the output lacks $1: $(<"$WORK/out")"; }
 runs() { # OBJECTS
   local found
-  found=$(on_node kubectl get deployments,cronjobs --all-namespaces --output json | jq -r '[.items[].metadata | "\(.namespace)/\(.name)"] | join(" ")')
+  found=$(on_node kubectl get deployments,cronjobs --all-namespaces --output json |
+    jq -r '[.items[].metadata | "\(.namespace)/\(.name)"] | join(" ")')
   [[ $found == "$1" ]] || fail "Kubernetes has \"$found\", expected \"$1\": $(<"$WORK/out")"
 }
 logs_token() { on_node "$HERDC" logs web | grep -qF "$(printf %s "$1" | base64)"; }
@@ -66,7 +67,9 @@ shows '^all is well again'
 herdc 0 exec web -- hostname
 pod=$(<"$WORK/out")
 herdc 0 restart web
-runs_in_other_pod() { [[ $(on_node "$HERDC" exec web -- hostname) == web-* && $(on_node "$HERDC" exec web -- hostname) != "$pod" ]]; }
+runs_in_other_pod() {
+  [[ $(on_node "$HERDC" exec web -- hostname) == web-* && $(on_node "$HERDC" exec web -- hostname) != "$pod" ]]
+}
 wait_for 60 "a new pod" runs_in_other_pod
 wait_for 120 "the secret in the new pod" logs_token "$token"
 
@@ -101,7 +104,8 @@ play() { # SECRET
 play third || fail "$(<"$WORK/out")"
 wait_for 120 "the playbook's secret" logs_token third
 # shellcheck disable=SC2016 # the pod's shell expands it
-sed -i 's|^  secrets  *= .*|&\n  health { command = "echo leaked $(cat /run/secrets/token); exit 1", interval = 2s, timeout = 1s }|' cluster.herd
+health='health { command = "echo leaked $(cat /run/secrets/token); exit 1", interval = 2s, timeout = 1s }'
+sed -i "s|^  secrets  *= .*|&\n  $health|" cluster.herd
 ! play fourth || fail "a pod that fails was accepted"
 shows 'leaked \*{8}'
 ! grep -qF fourth "$WORK/out" || fail "the secret was printed: $(<"$WORK/out")"

@@ -21,7 +21,8 @@ variant() {
   cp "$project/cluster.herd" "$project/herd.lock" "$directory/"
   chmod u+w "$directory"/*
   (cd "$directory" && "$@") >"$WORK/out" 2>&1 || fail "$what: $(cat "$WORK/out")"
-  (cd "$directory/generated" && find . -printf '%y %m %p\n' -type f -exec sha256sum {} + | LC_ALL=C sort) >"$WORK/$number.tree"
+  (cd "$directory/generated" &&
+    find . -printf '%y %m %p\n' -type f -exec sha256sum {} + | LC_ALL=C sort) >"$WORK/$number.tree"
   (cd "$directory" && sha256sum herd.lock) >>"$WORK/$number.tree"
   cmp -s "$WORK/1.tree" "$WORK/$number.tree" ||
     fail "$what changes the output: $(diff "$WORK/1.tree" "$WORK/$number.tree" | head -n 10)"
@@ -39,8 +40,10 @@ variant "another home" env HOME=/nonexistent USER=somebody LOGNAME=somebody "${b
 variant "standard input closed" bash -c '"$@" <&-' - "${build[@]}"
 variant "a small stack" bash -c 'ulimit -s 1024; exec "$@"' - "${build[@]}"
 variant "an absolute path" bash -c 'exec "$0" build "$PWD/cluster.herd"' "$HERDC"
-variant "a build from the parent directory" bash -c 'd=$(basename "$PWD"); cd ..; exec "$0" build "$d/cluster.herd"' "$HERDC"
-variant "a build through a symlink" bash -c 'ln -s "$PWD" ../link; cd ../link; "$0" build cluster.herd && rm ../link' "$HERDC"
+variant "a build from the parent directory" bash -c \
+  'd=$(basename "$PWD"); cd ..; exec "$0" build "$d/cluster.herd"' "$HERDC"
+variant "a build through a symlink" bash -c \
+  'ln -s "$PWD" ../link; cd ../link; "$0" build cluster.herd && rm ../link' "$HERDC"
 variant "a single CPU" taskset -c 0 "${build[@]}"
 variant "another modification time" bash -c 'touch -d 1999-12-31 cluster.herd; exec "$@"' - "${build[@]}"
 if command -v setarch >/dev/null; then

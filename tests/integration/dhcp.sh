@@ -27,7 +27,8 @@ attach() { # NAMESPACE ADDRESS
 
 # Replaces the shell with herd-pull on the server ops$1.
 herd_pull() { # NUMBER COMMAND
-  exec ip netns exec "ops$1" env HOST_NAME="ops$1" HOST_ADDRESS="10.79.0.$1" PULL_FOLDER=dhcp PULL_HOOK="$root/stdlib/kea/hook.sh" \
+  exec ip netns exec "ops$1" env HOST_NAME="ops$1" HOST_ADDRESS="10.79.0.$1" PULL_FOLDER=dhcp \
+    PULL_HOOK="$root/stdlib/kea/hook.sh" \
     PULL_DELIVERED="$WORK/delivered" PULL_STATE="$WORK/state$1" "$root/stdlib/pull/pull.sh" "$2"
 }
 on() { (herd_pull "$@"); }
@@ -80,7 +81,8 @@ attach client 10.79.0.254
 
 log "Kea accepts the shared file of each golden case"
 for file in "$root"/tests/golden/*/*/expected/{,*/}dhcp/kea-dhcp4.json; do
-  [[ ! -e $file ]] || ip netns exec ops1 kea-dhcp4 -t "$file" >"$WORK/check.out" 2>&1 || fail "$file: $(cat "$WORK/check.out")"
+  [[ ! -e $file ]] || ip netns exec ops1 kea-dhcp4 -t "$file" >"$WORK/check.out" 2>&1 ||
+    fail "$file: $(cat "$WORK/check.out")"
 done
 
 log "a declared host gets its address and options, and hostile data arrives unchanged"
@@ -150,7 +152,8 @@ lease 52:54:00:cc:00:12
 assert_fields ip=10.79.0.12
 
 log "a server that is removed from \`on\` stops leasing dynamic addresses"
-deliver 's/"no-such-option"/"root-path"/; s/10.79.0.105/10.79.0.200/; s/^dhcp kea { on = ops/dhcp kea { on = ["ops2", "ops3"]/'
+deliver 's/"no-such-option"/"root-path"/; s/10.79.0.105/10.79.0.200/
+  s/^dhcp kea { on = ops/dhcp kea { on = ["ops2", "ops3"]/'
 reload 1
 ! tries=1 lease 52:54:00:ff:00:08 || fail "$(field ip) was leased"
 log passed

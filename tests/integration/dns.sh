@@ -17,7 +17,9 @@ ip link add lan type bridge
 ip link set lan up
 ip route add default dev lan
 # Clients in the cluster's networks, the forwarder, a container and two strangers.
-for address in 10.53.1.200 10.0.0.250 192.0.2.53 172.17.0.2 172.20.0.2 198.51.100.7; do ip address add "$address/32" dev lan; done
+for address in 10.53.1.200 10.0.0.250 192.0.2.53 172.17.0.2 172.20.0.2 198.51.100.7; do
+  ip address add "$address/32" dev lan
+done
 
 # server NAME ADDRESS FOLDER: starts a server on a host of its own, and sets $started.
 server() {

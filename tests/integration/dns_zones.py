@@ -1,4 +1,7 @@
-"""dns_zones.py DIRECTORY: compiles hostile and large clusters there, and reads their zones with BIND. See dns_zones.sh."""
+"""dns_zones.py DIRECTORY: compiles hostile and large clusters there, and reads their zones with BIND.
+
+See dns_zones.sh.
+"""
 import os
 import re
 import subprocess
@@ -7,8 +10,8 @@ from pathlib import Path
 
 WORK = Path(sys.argv[1])
 FOLDER = WORK / "generated/demo/dns"
-TEXTS = ["", "a\\b;c\\\\d\"", "\" A 6.6.6.6 ; (", "x\n@ IN A 6.6.6.6", "\n$INCLUDE /etc/shadow", "\\065", "\t\r\x01\x7f",
-         "ü€😀", " spaces ", "x" * 255, "x" * 256, "x" * 254 + "\\\"ü" * 200]
+TEXTS = ["", "a\\b;c\\\\d\"", "\" A 6.6.6.6 ; (", "x\n@ IN A 6.6.6.6", "\n$INCLUDE /etc/shadow", "\\065",
+         "\t\r\x01\x7f", "ü€😀", " spaces ", "x" * 255, "x" * 256, "x" * 254 + "\\\"ü" * 200]
 NAMES = ["a_b", "@ IN A 6.6.6.6\nx", "$INCLUDE /etc/shadow", "a;b", "a b", "a\\.b", "a..b", "-a", "a.*", "ü", "x" * 64,
          ".".join(["x" * 63] * 4), ""]
 
@@ -35,7 +38,8 @@ def records(body, rest=""):
     result = build(body, rest)
     assert result.returncode == 0, result.stderr
     subprocess.run(["named-checkconf", "-z", "named.conf"], cwd=FOLDER, check=True, stdout=subprocess.DEVNULL)
-    dump = subprocess.check_output(["named-checkzone", "-qD", "example.com", FOLDER / "zones/db.example.com"], text=True)
+    dump = subprocess.check_output(["named-checkzone", "-qD", "example.com", FOLDER / "zones/db.example.com"],
+                                   text=True)
     rows = (line.split(None, 4) for line in dump.splitlines())
     return [(name.removesuffix(".example.com."), kind, data) for name, _, _, kind, data in rows]
 
@@ -56,7 +60,8 @@ for template in ('record %s { a = ["10.0.0.9"] }', 'record "r" { mx = [%s] }', '
     assert result.returncode == 1 and len(rejected) == len(NAMES), result.stderr
 
 # By default, BIND refuses a zone with more than 100 records of one name.
-LARGE = """machines many { hosts = "m[1..%d]", address = "10.0.\\(1 + floor(host.number / 250)).\\(1 + mod(host.number, 250))" }
+LARGE = """machines many { hosts = "m[1..%d]", \
+address = "10.0.\\(1 + floor(host.number / 250)).\\(1 + mod(host.number, 250))" }
 service probe { image = std.debian.image, on = many, memory = 64MiB, cpus = 1, ports { http = 9100 } }
 """
 assert sum(name == "_http._tcp.probe" for name, _, _ in records("", LARGE % 1500)) == 1500

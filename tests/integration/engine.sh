@@ -36,10 +36,12 @@ HOME=$WORK/home "$HERDC" lock "$cluster/cluster.herd"
 tree=$cluster/generated/engine
 
 log "images/build.sh builds the images"
-"$tree/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
+"$tree/images/build.sh" --network host >"$WORK/build.log" 2>&1 ||
+  fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
 images=$("$docker" image ls --quiet --no-trunc | sort)
 log "a second images/build.sh changes nothing"
-"$tree/images/build.sh" --network host >"$WORK/build2.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build2.log")"
+"$tree/images/build.sh" --network host >"$WORK/build2.log" 2>&1 ||
+  fail "images/build.sh: $(tail -n 30 "$WORK/build2.log")"
 [[ $("$docker" image ls --quiet --no-trunc | sort) == "$images" ]] || fail "a second images/build.sh built new images"
 stop "$dockerd"
 stop "$registry_pid"

@@ -37,11 +37,13 @@ run_service "first run"
 client srvr >"$WORK/srvr.out" || fail "ZooKeeper does not respond: $(cat "$WORK/srvr.out")"
 grep -q '^Mode: leader' "$WORK/srvr.out" || fail "a single server must lead an ensemble of one: $(cat "$WORK/srvr.out")"
 client create /kept "written before the container went away"
-[[ $(client get /kept) == "written before the container went away" ]] || fail "ZooKeeper did not return the stored value"
+[[ $(client get /kept) == "written before the container went away" ]] ||
+  fail "ZooKeeper did not return the stored value"
 [[ $(cat "$data/myid") == 1 ]] || fail "the data volume has no myid of 1"
 
 log "the settings take effect in the container"
-[[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}} {{.HostConfig.NanoCpus}}' zookeeper) == "536870912 536870912 1000000000" ]] || fail "the limits differ from the declared ones"
+[[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}} {{.HostConfig.NanoCpus}}' \
+  zookeeper) == "536870912 536870912 1000000000" ]] || fail "the limits differ from the declared ones"
 pid=$("$docker" inspect --format '{{.State.Pid}}' zookeeper)
 grep -q '^NoNewPrivs:[[:space:]]*1' "/proc/$pid/status" || fail "the process may gain privileges"
 grep -qx -- '-Xmx256m' <<<"$(tr '\0' '\n' <"/proc/$pid/cmdline")" || fail "the heap size differs from ZK_HEAP_MIB"
@@ -50,7 +52,8 @@ log "the gate in --quorum mode: growing from one member to two, and back"
 # gate STATUS TEXT OPERATION HOST DEFINITION MEMBERS: zookeeper-roll must exit with STATUS and print TEXT.
 gate() {
   local code=0 said
-  said=$("$docker" exec --env HERD_IS_LEADER zookeeper zookeeper-roll --quorum zk7:2181 "$3" "$service" "$4" "$5" 0 "$6") || code=$?
+  said=$("$docker" exec --env HERD_IS_LEADER zookeeper zookeeper-roll --quorum zk7:2181 "$3" "$service" \
+    "$4" "$5" 0 "$6") || code=$?
   [[ $code == "$1" && $said == *"$2"* ]] || fail "$3 $4 $5: exit status $code: $said"
 }
 service=masters
@@ -147,7 +150,8 @@ events=$("$docker" events --since "$since" --until "$(date +%s)" --filter type=c
 log "after an upgrade from older scripts, the host reports its definition again and keeps its container"
 echo "definition of earlier scripts" >/var/lib/herd/roll/zookeeper
 run_service "run after earlier scripts"
-[[ $(client get /herd/zookeeper@zk7) == "$(</var/lib/herd/roll/zookeeper) quorum 1" ]] || fail "the definition was not recorded in ZooKeeper"
+[[ $(client get /herd/zookeeper@zk7) == "$(</var/lib/herd/roll/zookeeper) quorum 1" ]] ||
+  fail "the definition was not recorded in ZooKeeper"
 [[ $(container) == "$before" ]] || fail "the run after older scripts changed the container: $before, now $(container)"
 
 log "the container is removed and recreated on its data volume"

@@ -32,7 +32,8 @@ is('ZooKeeper 3.4, all up', '');
 is('a standalone server', '');
 
 open_session('127.0.0.1:2182');
-$config = join "\n", map { "server.$_->[0]=$_->[1]:2888:3888:participant;$_->[2]" } [1, 'a', 2182], [2, 'b', '0.0.0.0:2182'], [3, 'c', 2182];
+$config = join "\n", map { "server.$_->[0]=$_->[1]:2888:3888:participant;$_->[2]" }
+    [1, 'a', 2182], [2, 'b', '0.0.0.0:2182'], [3, 'c', 2182];
 %state = ('a:2182' => 'leader', 'b:2182' => 'follower', 'c:2182' => 'follower');
 is('clients on another port', '');
 delete $state{'b:2182'};

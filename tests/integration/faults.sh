@@ -41,7 +41,8 @@ machines=()
 for half in 0 1; do
   names=()
   for ((i = half; i < ${#cases[@]}; i += 2)); do names+=("${cases[i]}"); done
-  "$here/machine.sh" --name ops1 --address 10.81.0.1/24 --work "$WORK" -- "$here/faults/machine.sh" "$WORK" "${names[@]}" &
+  "$here/machine.sh" --name ops1 --address 10.81.0.1/24 --work "$WORK" -- \
+    "$here/faults/machine.sh" "$WORK" "${names[@]}" &
   machines+=($!)
 done
 for machine in "${machines[@]}"; do wait "$machine"; done

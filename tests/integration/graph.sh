@@ -11,8 +11,10 @@ export HERDC
 for herd in "$root"/examples/*/cluster.herd; do
   flags=$(sed -n '1s/^# herdc //p' "$herd")
   read -ra words <<<"$flags"
-  "$HERDC" graph --quiet --all "${words[@]}" -o "$WORK/example.dot" "$herd" 2>"$WORK/said" || fail "$herd: $(cat "$WORK/said")"
-  "$HERDC" lineage --quiet "${words[@]}" --format dot "$herd" >>"$WORK/example.dot" 2>"$WORK/said" || fail "$herd: $(cat "$WORK/said")"
+  "$HERDC" graph --quiet --all "${words[@]}" -o "$WORK/example.dot" "$herd" 2>"$WORK/said" ||
+    fail "$herd: $(cat "$WORK/said")"
+  "$HERDC" lineage --quiet "${words[@]}" --format dot "$herd" >>"$WORK/example.dot" 2>"$WORK/said" ||
+    fail "$herd: $(cat "$WORK/said")"
   dot -Tsvg -o "$WORK/example.svg" "$WORK/example.dot" 2>"$WORK/said" || fail "dot rejects $herd: $(cat "$WORK/said")"
   [[ ! -s $WORK/said ]] || fail "dot warns about $herd: $(cat "$WORK/said")"
 done

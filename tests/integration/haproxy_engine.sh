@@ -31,7 +31,8 @@ tree() {
 tree first ''
 tree route 's|^  route "wiki.*|&\n  route "second.test.example.com" { servers = ["10.78.0.7:9002"] }|'
 tree larger 's|128MiB|160MiB|'
-tree acme 's|certificates = \[certificate\]|acme = { email = "ops@example.com", account_key = account, directory = "https://10.78.0.7:14000/dir", ca = pebble }|
+acme='{ email = "ops@example.com", account_key = account, directory = "https://10.78.0.7:14000/dir", ca = pebble }'
+tree acme 's|certificates = \[certificate\]|acme = '"$acme"'|
   /^machines/a secret account { from_env = "ACCOUNT_KEY" }\nsecret pebble { file = "/etc/herd/pebble.pem" }'
 grep -q second "$WORK/route/haproxy/edge.cfg" || fail "the route was not added"
 

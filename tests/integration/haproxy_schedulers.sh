@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a real HAProxy, with the image's scripts, in front of a fake Nomad with mutual TLS, fake tasks and fake Kubernetes
-# nodes. The fakes fail on demand; the conformance scenarios use the real schedulers.
+# Runs a real HAProxy, with the image's scripts, in front of a fake Nomad with mutual TLS, fake tasks and fake
+# Kubernetes nodes. The fakes fail on demand; the conformance scenarios use the real schedulers.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -16,7 +16,9 @@ build() { # NAME SED-SCRIPT
   "$HERDC" build "$WORK/project/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"
   cp -r "$WORK/project/generated/schedulers" "$WORK/$1"
 }
-weights() { printf 's/to = shop.ports.http/targets = [{ &, on = nomad, weight = %s }, { &, on = k8s, weight = %s }]/' "$@"; }
+weights() {
+  printf 's/to = shop.ports.http/targets = [{ &, on = nomad, weight = %s }, { &, on = k8s, weight = %s }]/' "$@"
+}
 build tree 's/\[nomad, k8s\]/nomad/'
 build kubernetes 's/\[nomad, k8s\]/k8s/'
 build both ''

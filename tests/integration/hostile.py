@@ -160,8 +160,8 @@ def write(table, directory):
     project.mkdir()
     joined = [b",\n    ".join(part) for part in (env, labels, args)]
     (project / "cluster.herd").write_bytes(
-        source(env=b"\n    " + joined[0] + b"\n  ", labels=b"\n    " + joined[1] + b"\n  ", args=joined[2], volumes=volumes,
-               mounts=mounts))
+        source(env=b"\n    " + joined[0] + b"\n  ", labels=b"\n    " + joined[1] + b"\n  ", args=joined[2],
+               volumes=volumes, mounts=mounts))
     # The same source without hostile values must compile, or a rejection would prove nothing.
     (directory / "plain").mkdir()
     (directory / "plain" / "cluster.herd").write_bytes(source())
@@ -233,8 +233,9 @@ def same(table, directory):
     for path in sorted((directory / "machine/generated").rglob("*")):
         if path.is_file() and re.search(rb"[\x00-\x08\x0b-\x1f\x7f]", path.read_bytes()):
             problems.append(f"{path.name} contains raw control characters")
-    return problems, (f"{len(expected)} hostile strings arrived as env value, label and argument, and {len(mounts) - 1} "
-                      "paths as mounts, byte for byte")
+    return problems, (
+        f"{len(expected)} hostile strings arrived as env value, label and argument, and {len(mounts) - 1} "
+        "paths as mounts, byte for byte")
 
 
 def main(what, table, directory):

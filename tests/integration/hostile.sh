@@ -26,6 +26,7 @@ mkdir "$WORK/machine"
 cp -r "$WORK/same/generated" "$WORK/machine/"
 script=$WORK/machine/generated/hostile/core/web.sh
 "$here/machine.sh" --name box1 --address 10.66.0.1/24 --work "$WORK/machine" -- \
-  "$here/record.sh" "$WORK/machine" "mkdir -p /disk; mount -t tmpfs disk /disk; $script" "$script" "ls -d /tmp/pwned 2>/dev/null"
+  "$here/record.sh" "$WORK/machine" "mkdir -p /disk; mount -t tmpfs disk /disk; $script" "$script" \
+  "ls -d /tmp/pwned 2>/dev/null"
 hostile same || status=1
 exit "$status"

@@ -95,7 +95,8 @@ def check_project(project, values):
         if env.get(f"E{number}") != text:
             problems.append(f"env of {name}: {env.get(f'E{number}')!r:.200}, expected {text!r:.200}")
         if config["Labels"].get(f"hostile.{name}") != text:
-            problems.append(f"label of {name}: {config['Labels'].get(f'hostile.{name}')!r:.200}, expected {text!r:.200}")
+            problems.append(
+                f"label of {name}: {config['Labels'].get(f'hostile.{name}')!r:.200}, expected {text!r:.200}")
     if re.search(rb"[\x00-\x08\x0b-\x1f\x7f]", dockerfile):
         problems.append("the Dockerfile contains raw control characters")
     return problems

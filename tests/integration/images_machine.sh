@@ -16,7 +16,8 @@ mkdir -p "$project" "$DOCKER_CONFIG" "$HOME"
 
 # engine NAME DATA: starts a dockerd that `NAME COMMAND…` connects to.
 engine() {
-  start "dockerd-$1" dockerd --data-root "$2" --exec-root "/run/$1" --pidfile "/run/$1.pid" --host "unix:///run/$1.sock" \
+  start "dockerd-$1" dockerd --data-root "$2" --exec-root "/run/$1" --pidfile "/run/$1.pid" \
+    --host "unix:///run/$1.sock" \
     --bridge=none --iptables=false --ip-forward=false --ip-masq=false --registry-mirror "http://$registry" \
     --cgroup-parent "/${WORK##*/}-$1"
   engines+=("$started")
@@ -137,7 +138,8 @@ log "after a commit between the build and \`herdc lock --built\`, the tag is res
 here commit_onto_tag >/dev/null
 expect 0 here "$tree/images/build.sh" --push
 assert_output "tool: already built"
-[[ $(built_id) == "$genuine" && $(pushed_id) == "$genuine" ]] || fail "the commit was recorded or pushed: $(cat "$WORK/out")"
+[[ $(built_id) == "$genuine" && $(pushed_id) == "$genuine" ]] ||
+  fail "the commit was recorded or pushed: $(cat "$WORK/out")"
 
 log "the image is built, pushed and started by tag"
 expect 0 here "$tree/images/build.sh" --push
@@ -210,7 +212,8 @@ for end in tar tar.sha256; do cp "$bundles/other.$end" "$bundles/tool.$end"; don
 refused "another image" "contains a different image"
 [[ -z $(there images) ]] || fail "one of them was loaded"
 cp "$bundles/other.tar" "$bundles/tool.tar"
-printf '# %s %s\n%s  tool.tar\n' "$first" "$(reference)" "$(sha256sum <"$bundles/tool.tar" | cut -d ' ' -f 1)" >"$bundles/tool.tar.sha256"
+printf '# %s %s\n%s  tool.tar\n' "$first" "$(reference)" "$(sha256sum <"$bundles/tool.tar" | cut -d ' ' -f 1)" \
+  >"$bundles/tool.tar.sha256"
 refused "a mislabelled one" "did not produce image"
 there without_image
 expect 0 there "$service"
@@ -225,7 +228,8 @@ wait_for 20 "the registry" bash -c ": </dev/tcp/127.0.0.1/${registry#*:}"
 base second
 herdc lock --refresh docker.io/library/tiny:1 "$project/cluster.herd"
 compile
-! grep -rqF "$first" "$tree" --include='*.sh' --include='*.conf' "$project/herd.lock" || fail "the ID of the previous image is still referenced"
+! grep -rqF "$first" "$tree" --include='*.sh' --include='*.conf' "$project/herd.lock" ||
+  fail "the ID of the previous image is still referenced"
 expect 0 here "$tree/images/build.sh" --push
 record_builds
 compile

@@ -1,6 +1,7 @@
 """Tests the decision about disks, with the generated install.sh and real partition tables and file systems.
 
-The script runs in BusyBox, as in the installer. Only udevadm is a fake. Arrays need a kernel of their own: see deploy-rack.
+The script runs in BusyBox, as in the installer. Only udevadm is a fake. Arrays need a kernel of their own:
+see deploy-rack.
 """
 import hashlib
 import os
@@ -76,7 +77,7 @@ class Disk:
                     digest.update(b"%d%s" % (offset, block) if block.strip(b"\0") else b"")
 
     def markers(self):
-        """Returns the names of the partitions, with DATA for the ID of a mount point, and without the owner and the machine."""
+        """Returns the partition names, with DATA for the ID of a mount point, and without the owner and the machine."""
         names = re.findall(r'name="herd:[0-9a-f]{8}:(.*)"', run("sfdisk", "--dump", self.path))
         return [re.sub(r":[0-9a-f]{8}", ":DATA", re.sub("@[0-9a-f]{6}", "", name)) for name in names]
 
@@ -109,8 +110,10 @@ class Disks(Project, Case):
         self.write("settings.sh", settings.replace("/dev/sda", self.system.path).replace("/dev/sdb", self.data.path))
 
     def script(self, *words, host="node1", **variables):
-        variables = {"PATH": str(TOOLS), "herd_host": host, "HERD_DISKS": f"{self.system.path} {self.data.path}", **variables}
-        return subprocess.run(["sh", self.directory / "install.sh", *words], env=variables, capture_output=True, text=True)
+        variables = {"PATH": str(TOOLS), "herd_host": host,
+                     "HERD_DISKS": f"{self.system.path} {self.data.path}", **variables}
+        return subprocess.run(["sh", self.directory / "install.sh", *words], env=variables,
+                              capture_output=True, text=True)
 
     def partition(self):
         result = self.script("partition")
@@ -139,7 +142,8 @@ class Disks(Project, Case):
         self.partition()
         self.assertEqual(self.system.markers(), ["1:system", "1:system", "1:root:new"])
         self.assertEqual(self.data.markers(), ["1:DATA"])
-        types = run("blkid", "-p", "-s", "TYPE", "-o", "value", f"{self.system.path}p2", f"{self.system.path}p3", f"{self.data.path}p1")
+        types = run("blkid", "-p", "-s", "TYPE", "-o", "value", f"{self.system.path}p2", f"{self.system.path}p3",
+                    f"{self.data.path}p1")
         self.assertEqual(types.split(), ["vfat", "ext4", "ext4"])
 
     def test_an_unknown_host_a_missing_disk_and_a_small_disk_are_refused(self):
@@ -168,7 +172,8 @@ class Disks(Project, Case):
 
     def test_only_its_own_serial_number_releases_a_disk(self):
         run("mkfs.ext4", "-q", self.data.path)
-        self.source(system=f'overwrite_serial = "{self.data.serial}"', data='overwrite_serial = "SN", wipe = true', generation=9)
+        self.source(system=f'overwrite_serial = "{self.data.serial}"',
+                    data='overwrite_serial = "SN", wipe = true', generation=9)
         self.assert_untouched("has content")
         self.source(data=f'overwrite_serial = "{self.data.serial}"')
         self.partition()
@@ -204,7 +209,8 @@ class Disks(Project, Case):
         self.install()
         old, self.data = self.data, Disk(self, "spare", "400M")
         self.source(generation=2)
-        self.assert_untouched(f"the data of /disk/ssd is on {old.path}", HERD_DISKS=f"{self.system.path} {self.data.path} {old.path}")
+        self.assert_untouched(f"the data of /disk/ssd is on {old.path}",
+                              HERD_DISKS=f"{self.system.path} {self.data.path} {old.path}")
 
     def test_wipe_needs_a_higher_generation(self):
         self.install(data="wipe = true")

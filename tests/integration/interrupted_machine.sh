@@ -76,7 +76,8 @@ for after in old new; do
     ((++killed))
     script=${!after}
     left=$(containers | tr '\n' ' ')
-    run_until 0 "$script" || fail "killed after call $at (left: $left), then the $after script: exit status $?: $(cat /tmp/out)"
+    run_until 0 "$script" ||
+      fail "killed after call $at (left: $left), then the $after script: exit status $?: $(cat /tmp/out)"
     one_container "killed after call $at (left: $left), then the $after script" "${!memory}"
   done
 done
@@ -97,7 +98,9 @@ for signal in TERM INT HUP; do
       1) one_container "SIG$signal after call $at, exit status 1" "$old_memory" ;;
       *) fail "SIG$signal after call $at: exit status $code: $(cat /tmp/out)" ;;
     esac
-    if grep -q 'IS NOT RUNNING' /tmp/out; then fail "SIG$signal after call $at: the script reports that nothing is running: $(cat /tmp/out)"; fi
+    if grep -q 'IS NOT RUNNING' /tmp/out; then
+      fail "SIG$signal after call $at: the script reports that nothing is running: $(cat /tmp/out)"
+    fi
   done
 done
 
@@ -336,7 +339,8 @@ printf '#!/bin/bash\nexec /usr/bin/timeout 1 docker version --format x\n' >/tmp/
 chmod +x /tmp/bin/timeout
 code=0
 run_until 0 "$old" --status || code=$?
-[[ $code == 2 && $(</tmp/out) == *'Docker is not responding: the request timed out'* ]] || fail "a docker that hangs: exit status $code: $(cat /tmp/out)"
+[[ $code == 2 && $(</tmp/out) == *'Docker is not responding: the request timed out'* ]] ||
+  fail "a docker that hangs: exit status $code: $(cat /tmp/out)"
 stop "$hanging"
 ((killed >= 8)) || fail "only $killed runs were killed: the wrapper did not see the calls"
 log "$killed runs killed and run again, $ended ended by a signal"

@@ -11,7 +11,8 @@ require_herdc
 isolate_with_kubernetes "$@"
 
 cd "$root"
-mapfile -t projects < <(grep -l '^ *kubernetes [a-z]' examples/*/*.herd tests/golden/*/*/cluster.herd | xargs dirname | sort -u)
+mapfile -t projects \
+  < <(grep -l '^ *kubernetes [a-z]' examples/*/*.herd tests/golden/*/*/cluster.herd | xargs dirname | sort -u)
 build_projects "$WORK/output" "${projects[@]}"
 start_kubernetes api 10.81.0.5/24
 

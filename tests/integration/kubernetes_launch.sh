@@ -28,7 +28,8 @@ declare_only() {
 
 build() {
   output=$("$HERDC" build 2>&1) || fail "$output"
-  { grep -rhoP 'image: \K.*' generated/demo/kubernetes/k8s || true; } | sort -u | while read -r image; do import_busybox "$image"; done
+  { grep -rhoP 'image: \K.*' generated/demo/kubernetes/k8s || true; } | sort -u |
+    while read -r image; do import_busybox "$image"; done
 }
 
 # edit OLD NEW: replaces a string in the source, and builds it.
@@ -51,7 +52,8 @@ same() { [[ $1 == "$2" ]] || fail "$3: expected \`$2\`, found \`$1\`"; }
 
 # inside APP COMMAND…: runs a command in the newest pod of an app.
 inside() {
-  kube exec "$(kube get pods --selector "app.kubernetes.io/instance=$1" --sort-by .metadata.creationTimestamp --output name | tail -n 1)" -- "${@:2}"
+  kube exec "$(kube get pods --selector "app.kubernetes.io/instance=$1" --sort-by .metadata.creationTimestamp \
+    --output name | tail -n 1)" -- "${@:2}"
 }
 
 # shellcheck source=tests/integration/kubernetes/strings.sh

@@ -87,7 +87,8 @@ def case_variables_are_not_shown(fixture):
     fixture.launch()
     app = fixture.app("web")
     app["env"]["PASSWORD"] = "sesame"
-    fixture.control(apps={"/web": {k: v for k, v in app.items() if k not in ("version", "versionInfo", "deployments", "tasks")}})
+    fixture.control(
+        apps={"/web": {k: v for k, v in app.items() if k not in ("version", "versionInfo", "deployments", "tasks")}})
     output = fixture.launch("--plan")
     check("env.PASSWORD changed" in output and "sesame" not in output, output)
     fixture.launch()
@@ -148,14 +149,16 @@ def case_never_healthy(fixture):
     check("BROKEN" in fixture.app("web")["env"], "--plan rolled back")
     fixture.launch("--rollback", "web")
     app = fixture.app("web")
-    check("BROKEN" not in app["env"] and app["instances"] == 5, "the previous version or the instance count was not kept")
+    check("BROKEN" not in app["env"] and app["instances"] == 5,
+          "the previous version or the instance count was not kept")
     check("which" not in fixture.launch("--rollback", code=2), "--rollback without names")
 
 
 def case_stops_before_dependents(fixture):
     fixture.control(fail=True)
     fixture.launch("--wait", "1", code=1)
-    check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/db"], "an app was deployed before its dependency")
+    check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/db"],
+          "an app was deployed before its dependency")
 
 
 def case_rolled_back(fixture):
@@ -163,14 +166,16 @@ def case_rolled_back(fixture):
     fixture.compile(more='app old { cmd = "sleep 1", cpus = 1, memory = 64MiB }')
     fixture.launch()
     fixture.control(fail=True)
-    fixture.compile(db="env { BROKEN = 1 }", web="labels { new = 1 }", more='app zebra { cmd = "sleep 1", cpus = 1, memory = 64MiB }')
+    fixture.compile(db="env { BROKEN = 1 }", web="labels { new = 1 }",
+                    more='app zebra { cmd = "sleep 1", cpus = 1, memory = 64MiB }')
     output = fixture.launch("--wait=1", "--prune", code=1)
     check("env" not in fixture.app("db") and "/db was rolled back" in output, output)
     check("new" not in fixture.app("web")["labels"] and "because it depends on db" in output, output)
     check({"/zebra", "/old"} <= fixture.ids(), output)
     fixture.control(fail=False)
     fixture.compile(web="labels { new = 1 }")
-    check("/db: keep" in fixture.launch() and "new" in fixture.app("web")["labels"], "the dependent app is still held up")
+    check("/db: keep" in fixture.launch() and "new" in fixture.app("web")["labels"],
+          "the dependent app is still held up")
 
 
 def case_unchanged_app_is_waited_for_last(fixture):
@@ -192,7 +197,8 @@ def case_undeclared(fixture):
     fixture.requests()
     output = fixture.launch()
     check("/old: remove: no longer declared (--prune removes it)" in output and not fixture.changes(), output)
-    check("/old: remove" in fixture.launch("--plan", "--prune") and not fixture.changes(), "--plan --prune removed something")
+    check("/old: remove" in fixture.launch("--plan", "--prune") and not fixture.changes(),
+          "--plan --prune removed something")
     fixture.launch("--prune")
     check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/old"], "the wrong apps were removed")
     check(fixture.ids() == {"/db", "/web", "/stranger", "/other"}, "others")
@@ -204,7 +210,8 @@ def case_undeclared_with_data(fixture):
     volume = {"containerPath": "data", "mode": "RW", "persistent": {"size": 100}}
     fixture.launch()
     fixture.control(apps={f"/{name}": {"id": f"/{name}", "cmd": "sleep 1", "labels": {"org.herdc.cluster": "demo"},
-                                       "container": {"type": "MESOS", "volumes": [volume]}} for name in ("old", "older")})
+                                       "container": {"type": "MESOS", "volumes": [volume]}}
+                          for name in ("old", "older")})
     fixture.requests()
     for options in (["--plan"], ["--prune"]):
         output = fixture.launch(*options)
@@ -303,7 +310,8 @@ def case_not_marathon(fixture):
                 output = fixture.start(*words, "--marathon", other.url).communicate(timeout=60)[0]
                 strange = "not managed by this script" in output and '"/db"}' in body
                 told = any(words in output for words in ("which may not be Marathon", " rejected ", "with a redirect"))
-                check((told or strange) and "jq:" not in output and "\x1b" not in output, f"{status} {body[:40]}: {output}")
+                check((told or strange) and "jq:" not in output and "\x1b" not in output,
+                      f"{status} {body[:40]}: {output}")
     check(fixture.changes() == [], "something was sent")
 
 
@@ -323,7 +331,8 @@ def case_given_address(fixture):
     check("--marathon" in fixture.launch(code=2), "the error has no hint")
     fixture.launch("--marathon", fixture.base)
     check("keep" in fixture.launch(HERD_MARATHON=fixture.base), "HERD_MARATHON is not read")
-    check("--credentials" in fixture.launch("--marathon", "http://me:secret@localhost:1", code=2), "a password in an argument")
+    check("--credentials" in fixture.launch("--marathon", "http://me:secret@localhost:1", code=2),
+          "a password in an argument")
 
 
 def case_given_address_of_one(fixture):

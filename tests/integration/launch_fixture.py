@@ -89,14 +89,15 @@ class Fixture:
         text = source or CLUSTER.format(version=self.version, port=self.port, db=db, web=web, more=more)
         (self.work / "cluster.herd").write_text(text)
         options = ["--env", environment] if environment else []
-        run = subprocess.run([os.environ["HERDC"], "build", "cluster.herd", *options], cwd=self.work, capture_output=True,
-                             text=True, check=False)
+        run = subprocess.run([os.environ["HERDC"], "build", "cluster.herd", *options], cwd=self.work,
+                             capture_output=True, text=True, check=False)
         check(run.returncode == 0, run.stderr)
-        self.script = self.work / "generated" / (f"demo-{environment}" if environment else "demo") / "marathon/launch.sh"
+        self.script = self.work / "generated" / (f"demo-{environment}" if environment
+                                                 else "demo") / "marathon/launch.sh"
 
     def start(self, *words, **env):
-        return subprocess.Popen([self.script, "--monitor=0", *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                env={**os.environ, **env}, start_new_session=True)
+        return subprocess.Popen([self.script, "--monitor=0", *words], stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT, text=True, env={**os.environ, **env}, start_new_session=True)
 
     def launch(self, *words, code=0, **env):
         process = self.start(*words, **env)
@@ -124,7 +125,8 @@ class Fixture:
 
     def report(self, *words, code=0):
         """Runs the launcher with --json, and returns its lines by resource."""
-        run = subprocess.run([self.script, "--monitor=0", "--json", *words], capture_output=True, text=True, check=False, timeout=600)
+        run = subprocess.run([self.script, "--monitor=0", "--json", *words], capture_output=True, text=True,
+                             check=False, timeout=600)
         lines = [json.loads(line) for line in run.stdout.splitlines()]
         check(run.returncode == code and lines[-1]["kind"] == "launcher", run)
         return {line["resource"]: line for line in lines}

@@ -7,7 +7,8 @@ from launch_fixture import check
 def declare(fixture, fields="", name="one", environment=None):
     """Compiles the cluster with one app."""
     head = (fixture.work / "cluster.herd").read_text().partition("\napp ")[0]
-    fixture.compile(source=f'{head}\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB, {fields} }}\n', environment=environment)
+    fixture.compile(source=f'{head}\napp {name} {{ cmd = "sleep 1", cpus = 1, memory = 64MiB, {fields} }}\n',
+                    environment=environment)
 
 
 def started(fixture):

@@ -168,11 +168,12 @@ CONFIG
   wait_for 20 "the registry on loopback" bash -c ": </dev/tcp/127.0.0.1/$port"
 }
 
-# private_registry ADDRESS DATA PASSWORD [HTTP_SETTINGS]: writes the configuration of a docker-registry that admits only the
-# user `ci`, and prints its path.
+# private_registry ADDRESS DATA PASSWORD [HTTP_SETTINGS]: writes the configuration of a docker-registry that admits only
+# the user `ci`, and prints its path.
 private_registry() {
   perl -e 'print "ci:", crypt(<STDIN> =~ s/\n//r, q($2b$04$abcdefghijklmnopqrstuu)), "\n"' <<<"$3" >"$WORK/htpasswd"
-  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $2 } }, auth: { htpasswd: { realm: test, path: $WORK/htpasswd } },
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $2 } }," \
+    "auth: { htpasswd: { realm: test, path: $WORK/htpasswd } },
     http: { addr: '$1', ${4-} } }" >"$WORK/private-registry.yml"
   echo "$WORK/private-registry.yml"
 }

@@ -53,16 +53,19 @@ cmp herd.lock first.lock || fail "a second lock changed herd.lock"
 
 log "herdc build uses the pinned digest, without network access"
 # The leak checker of a sanitizer build cannot work under strace.
-ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -o calls "$HERDC" build cluster.herd >out 2>&1 || fail "$(cat out)"
+ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -o calls "$HERDC" build cluster.herd >out 2>&1 ||
+  fail "$(cat out)"
 [[ ! -s calls ]] || fail "herdc build used the network: $(head -n 3 calls)"
 grep -qx "FROM docker.io/library/tiny@$digest" generated/lock/images/small/Dockerfile ||
   fail "no pinned FROM: $(cat generated/lock/images/small/Dockerfile)"
 cp -p herd.lock first.lock
 
 log "the other compile-time commands open no socket"
-for command in check 'build --check' 'plan --from .' test graph lineage verify 'fmt --diff' 'blame images/small/Dockerfile'; do
+for command in check 'build --check' 'plan --from .' test graph lineage verify \
+  'fmt --diff' 'blame images/small/Dockerfile'; do
   # shellcheck disable=SC2086 # the command has several words
-  ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -e signal=none -o calls "$HERDC" $command >out 2>&1 ||
+  ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -e signal=none -o calls \
+    "$HERDC" $command >out 2>&1 ||
     (($? == 1)) || fail "herdc $command: $(cat out)"
   [[ ! -s calls ]] || fail "herdc $command used the network: $(head -n 3 calls)"
 done

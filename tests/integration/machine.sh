@@ -52,7 +52,8 @@ network() {
   ip link set lo up
   if [[ -n $switch ]]; then
     # The MAC address must survive a reboot, because the other hosts have cached it.
-    ip link add herd0 address "02$(md5sum <<<"$name" | cut -c -10 | sed 's/../:&/g')" type veth peer name "$name" netns "$switch"
+    ip link add herd0 address "02$(md5sum <<<"$name" | cut -c -10 | sed 's/../:&/g')" \
+      type veth peer name "$name" netns "$switch"
     nsenter --net="$switch" ip link set "$name" master switch up
   elif ! ip link add herd0 type dummy 2>/dev/null; then
     ip link add herd0 type veth peer name herd1

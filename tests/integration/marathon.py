@@ -99,7 +99,8 @@ def read_model(path):
                 block[name] = Values(value).value()
         else:
             words = line.split()
-            block = blocks.setdefault((words[0], words[1]), {}) if words[0] in ("app", "volume", "cluster", "secret") else None
+            block = (blocks.setdefault((words[0], words[1]), {})
+                     if words[0] in ("app", "volume", "cluster", "secret") else None)
             if block is not None and words[0] == "app" and "#" in words:
                 blocks["path", words[words.index("#") + 1]] = words[1]
     return blocks
@@ -195,7 +196,8 @@ def expected(blocks, name):
         container["type"] = "DOCKER"
         if not host:
             container["portMappings"] = [
-                {"name": key, "protocol": port["protocol"], "containerPort": port.get("listen", 0), "hostPort": port.get(
+                {"name": key, "protocol": port["protocol"], "containerPort": port.get("listen", 0),
+                 "hostPort": port.get(
                     "host_port", 0), **({"servicePort": port["service"]} if "service" in port else {})}
                 for key, port in ports]
     if "mounts" in app:

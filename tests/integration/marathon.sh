@@ -7,13 +7,15 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
 require jq python3
-/usr/bin/python3 -c 'import jsonschema' 2>/dev/null || skip "python3-jsonschema is not installed (tests/packages.sh integration)"
+/usr/bin/python3 -c 'import jsonschema' 2>/dev/null ||
+  skip "python3-jsonschema is not installed (tests/packages.sh integration)"
 work_directory
 export HERDC
 status=0
 cd "$root"
 build_projects "$WORK" examples/*/
-mapfile -t documents < <(find "$WORK/examples" tests/golden/*/*/expected -regex '.*/marathon/[^/]*\.json' | LC_ALL=C sort)
+mapfile -t documents \
+  < <(find "$WORK/examples" tests/golden/*/*/expected -regex '.*/marathon/[^/]*\.json' | LC_ALL=C sort)
 ((${#documents[@]})) || fail "no app was found"
 for document in "${documents[@]}"; do
   # herdc must format JSON like jq: two spaces, sorted keys and a final newline.
@@ -23,11 +25,13 @@ for document in "${documents[@]}"; do
   }
 done
 "$here/marathon.py" schema "${documents[@]}" || status=1
-for project in tests/golden/marathon/wild tests/golden/marathon/options tests/golden/stdlib/chronos tests/golden/marathon/several; do
+for project in tests/golden/marathon/wild tests/golden/marathon/options tests/golden/stdlib/chronos \
+  tests/golden/marathon/several; do
   "$HERDC" build --print=model "$project/cluster.herd" >"$WORK/model"
   "$here/marathon.py" model "$WORK/model" "$project"/expected/*/marathon/*.json || status=1
   "$HERDC" build --print=artifacts "$project/cluster.herd" >"$WORK/artifacts"
   "$here/marathon.py" lines "$WORK/artifacts" "$project"/expected/*/marathon/*.json || status=1
 done
-"$here/marathon.py" hostile "$here/marathon_hostile.tsv" "$WORK" "$root/tests/golden/marathon/wild/herd.lock" || status=1
+"$here/marathon.py" hostile "$here/marathon_hostile.tsv" "$WORK" "$root/tests/golden/marathon/wild/herd.lock" ||
+  status=1
 exit "$status"

@@ -23,8 +23,10 @@ variant bare '/^  package {/,/^  }/d'
 variant secret '1i secret token { from_env = "TOKEN" }
 1i app shop { image = std.debian.base, args = ["shop"], cpus = 1, memory = 64MiB, env { TOKEN = token } }'
 mkdir "$WORK/nomad"
-sed 's/worker\[/cow[/; s/10\.0\.0\./10.66.0./; s/10\.0\.1\./10.66.0.1/' "$root/tests/golden/nomad/clients/cluster.herd" >"$WORK/nomad/cluster.herd"
-jq '.debs["https://apt.releases.hashicorp.com bookworm nomad=1.11.3-1"] = first(.debs[])' "$root/tests/support/herd.lock" >"$WORK/nomad/herd.lock"
+sed 's/worker\[/cow[/; s/10\.0\.0\./10.66.0./; s/10\.0\.1\./10.66.0.1/' \
+  "$root/tests/golden/nomad/clients/cluster.herd" >"$WORK/nomad/cluster.herd"
+jq '.debs["https://apt.releases.hashicorp.com bookworm nomad=1.11.3-1"] = first(.debs[])' \
+  "$root/tests/support/herd.lock" >"$WORK/nomad/herd.lock"
 "$HERDC" build --quiet "$WORK/nomad/cluster.herd"
 
 # ClusterD: the agents take the package and the layout from their masters.
@@ -47,7 +49,8 @@ variant unpinned "$inherit; 1i allow HERD7001 because \"offline\"" 's/bookworm a
 compare shared "$WORK/first/model" cow1 "$WORK/shared"
 compare hostile "$here/mesos_slave/hostile.tsv" "$WORK"
 
-for step in lifecycle upstart first_run packages statuses power_failure defaults unmanaged corrupt_state clusterd cgroup_v2 \
+for step in lifecycle upstart first_run packages statuses power_failure defaults unmanaged \
+  corrupt_state clusterd cgroup_v2 \
   cgroup_v1 registration reports nomad_reports; do
   "$here/machine.sh" --name cow1 --address 10.66.0.11/24 --work "$WORK" -- \
     "$here/mesos_slave/machine.sh" "$step" "$WORK"

@@ -12,7 +12,8 @@ UNITS = {"B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40,
 
 def text_of(token):
     """Decodes a string token, whose Unicode escapes have a variable number of digits."""
-    return json.loads(re.sub(r"(\\\\)|\\u\{([0-9a-f]+)\}", lambda m: m[1] or json.dumps(chr(int(m[2], 16)))[1:-1], token))
+    return json.loads(
+        re.sub(r"(\\\\)|\\u\{([0-9a-f]+)\}", lambda m: m[1] or json.dumps(chr(int(m[2], 16)))[1:-1], token))
 
 
 class PerHost(dict):

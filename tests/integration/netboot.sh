@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Boots virtual machines from the generated DHCP, TFTP and HTTP services, with BIOS and with UEFI. A machine that cannot start
-# an installer must boot from its disk. The scenario deploy-rack covers the installation.
+# Boots virtual machines from the generated DHCP, TFTP and HTTP services, with BIOS and with UEFI. A machine that cannot
+# start an installer must boot from its disk. The scenario deploy-rack covers the installation.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

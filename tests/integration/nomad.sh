@@ -17,7 +17,8 @@ cluster demo { domain = "example.com" }
 machines ops { hosts = "box1", address = "10.82.0.5" }
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
 image box { base = debian, steps = [{ run = "true" }] }
-service nomad { image = box, on = ops, memory = 1GiB, cpus = 1, replication = "single", provides = "nomad", ports { http = 4646 } }
+service nomad { image = box, on = ops, memory = 1GiB, cpus = 1, replication = "single", provides = "nomad",
+  ports { http = 4646 } }
 
 # Nomad can lose the last output of a task that exits at once.
 job greet { image = box, args = ["sh", "-c", "echo \"$0\"; sleep 5", "hello, ${X:-y}"] }

@@ -52,9 +52,15 @@ declare_only() {
   compile
 }
 same() { [[ $1 == "$2" ]] || fail "$3: got '$1', expected '$2'"; }
-tasks() { api "/v1/job/$1/allocations" '[.[] | select(.ClientStatus == "running" and .DesiredStatus == "run").ID] | sort | .[]'; }
-inside() { docker exec "$(docker ps -q --filter "label=com.hashicorp.nomad.alloc_id=$(tasks "$1" | head -n 1)")" "${@:2}"; }
-pages() { api /v1/service/web-http '.[] | "http://\(.Address):\(.Port)/"' | xargs curl --silent --max-time 20 | paste -sd ,; }
+tasks() {
+  api "/v1/job/$1/allocations" '[.[] | select(.ClientStatus == "running" and .DesiredStatus == "run").ID] | sort | .[]'
+}
+inside() {
+  docker exec "$(docker ps -q --filter "label=com.hashicorp.nomad.alloc_id=$(tasks "$1" | head -n 1)")" "${@:2}"
+}
+pages() {
+  api /v1/service/web-http '.[] | "http://\(.Address):\(.Port)/"' | xargs curl --silent --max-time 20 | paste -sd ,
+}
 serves() { [[ $(pages) == "$1" ]]; }
 
 for part in strings updates jobs pruning; do

@@ -17,11 +17,14 @@ engine building
 HERDC_DEBIAN=bookworm base debian:bookworm
 
 log "build the image"
-docker build --network host --build-arg BASE=debian:bookworm --file "$root/cmake/Dockerfile" --tag herdc "$root" >"$WORK/out" 2>&1 ||
+docker build --network host --build-arg BASE=debian:bookworm --file "$root/cmake/Dockerfile" --tag herdc \
+  "$root" >"$WORK/out" 2>&1 ||
   fail "$(tail -n 30 "$WORK/out")"
 
 log "run the hooks"
-commit() { git -C "$1" add --all && git -C "$1" -c user.name=t -c user.email=t@example.com commit --quiet --message first; }
+commit() {
+  git -C "$1" add --all && git -C "$1" -c user.name=t -c user.email=t@example.com commit --quiet --message first
+}
 mkdir "$WORK/hooks"
 cp "$root/.pre-commit-hooks.yaml" "$WORK/hooks/"
 git init --quiet "$WORK/hooks" && commit "$WORK/hooks"

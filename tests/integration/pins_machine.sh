@@ -59,7 +59,8 @@ printf 'FROM scratch\nCOPY root /\n' >"$WORK/honest/Dockerfile"
 "$docker" export pet | "$docker" import - imported >/dev/null
 # This image declares arm64, but its programs run on this host.
 "$docker" build --quiet --no-cache --platform linux/arm64 --tag foreign "$WORK/honest" >/dev/null
-"$docker" run --interactive --name foreign-pet --platform linux/arm64 --network none foreign /bin/sh <<<'echo tuned >/tuned'
+"$docker" run --interactive --name foreign-pet --platform linux/arm64 --network none foreign \
+  /bin/sh <<<'echo tuned >/tuned'
 "$docker" commit foreign-pet committed-arm64 >/dev/null
 push honest library/honest:1
 push committed library/committed:1
@@ -103,8 +104,10 @@ project "${declarations[@]}"
 expect 0 "$HERDC" lock
 assert_output "removed docker.io/library/mixed:1"
 offline='allow HERD7001 because "the registry is unreachable"'
-project "${declarations[@]}" "image early { dockerfile = \"web/Dockerfile\", $offline }" 'image derived { base = early }' \
-  "$(service built derived)" "$(service direct '"mixed:1"' "$offline")" 'app task { image = derived, cpus = 1, memory = 64MiB }'
+project "${declarations[@]}" "image early { dockerfile = \"web/Dockerfile\", $offline }" \
+  'image derived { base = early }' \
+  "$(service built derived)" "$(service direct '"mixed:1"' "$offline")" \
+  'app task { image = derived, cpus = 1, memory = 64MiB }'
 expect 0 "$HERDC" build
 expect 1 "$tree/images/build.sh" --network none
 assert_output "derived is skipped: herd.lock does not pin image docker.io/library/mixed:1; run \`herdc lock\`"

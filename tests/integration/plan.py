@@ -32,16 +32,21 @@ EDITS = [
     (SOURCE, "image tool {", 'image tool {\n  labels { purpose = "test" }\n '),
     (SOURCE, "host_path = \"/srv/pages\"", "host_path = \"/srv/more-pages\""),
     (SOURCE, "let heap = 96MiB", "let small = 96MiB\nlet heap = small"),
-    (SOURCE, "  cpus   = 0.5\n  ready  = 0s\n  args   = [\"serve\"]", "  cpus   = 0.25\n  ready  = 0s\n  args   = [\"serve\"]"),
-    (SOURCE, "  ready  = 0s\n  args   = [\"serve\"]", "  ready  = 0s\n  restart = \"unless-stopped\"\n  args   = [\"serve\"]"),
+    (SOURCE, "  cpus   = 0.5\n  ready  = 0s\n  args   = [\"serve\"]",
+     "  cpus   = 0.25\n  ready  = 0s\n  args   = [\"serve\"]"),
+    (SOURCE, "  ready  = 0s\n  args   = [\"serve\"]",
+     "  ready  = 0s\n  restart = \"unless-stopped\"\n  args   = [\"serve\"]"),
     (SOURCE, "reload = \"SIGHUP\"", "reload = \"SIGUSR1\""),
     (CONFIGURATION, "workers=8", "workers=8\nlog=yes"),
     (SOURCE, "volume pages", "volume unused { host_path = \"/srv/unused\" }\nvolume pages"),
     (SOURCE, "rolling_update { gate = [\"true\"] }", "rolling_update { gate = [\"true\", \"always\"] }"),
-    (SOURCE, "service web {\n  image  = tool\n  on     = ops", "service web {\n  image  = tool\n  on     = [\"ops1\", \"ops3\"]"),
+    (SOURCE, "service web {\n  image  = tool\n  on     = ops",
+     "service web {\n  image  = tool\n  on     = [\"ops1\", \"ops3\"]"),
     (SOURCE, "on     = [\"ops1\", \"ops3\"]", "on     = [\"ops2\", \"ops3\"]"),
     (SOURCE, "10.80.0.\\(host.number)\"", "10.80.0.\\(host.number)\"\n  directories = [\"/srv/more\"]"),
-    (SOURCE, "service web {", "service extra {\n  image = tool\n  on = [\"ops2\"]\n  memory = 16MiB\n  cpus = 0.1\n  ready = 0s\n  args = [\"x\"]\n}\n\nservice web {"),
+    (SOURCE, "service web {",
+     "service extra {\n  image = tool\n  on = [\"ops2\"]\n  memory = 16MiB\n  cpus = 0.1\n  ready = 0s\n"
+     "  args = [\"x\"]\n}\n\nservice web {"),
     (SOURCE, "args = [\"x\"]", "args = [\"it's $HOME\"]"),
     (SOURCE, "memory = 16MiB", "memory = 16MiB\n  labels { team = \"a\" }"),
     (SOURCE, "domain = \"test.example.com\"", "domain = \"other.example.com\""),
@@ -71,8 +76,9 @@ def make(directory):
             sys.exit(f"edit {number}: {file} has no {old!r}")
         (now / file).write_text(text.replace(old, new, 1))
         herdc("build", str(now / SOURCE))
-        (now / "plan.json").write_text(herdc("plan", "--from", str(before), "--format=json", "--allow-data-change=pages",
-                                             str(now / SOURCE)))
+        (now / "plan.json").write_text(
+            herdc("plan", "--from", str(before), "--format=json", "--allow-data-change=pages",
+                  str(now / SOURCE)))
 
 
 def planned(directory, number, host):
@@ -93,7 +99,8 @@ def done(recorded):
     created, gone, modified = set(), set(), set()
     for request in writing(recorded):
         name = (request["query"].get("name") or request["path"].split("/")[2]).split(".")[0]
-        if name == "create" or request["path"].startswith(("/exec/", "/images/", "/networks/")):  # gates, execs and tags
+        # These requests are for gates, execs and tags.
+        if name == "create" or request["path"].startswith(("/exec/", "/images/", "/networks/")):
             continue
         if request["path"] == "/containers/create":
             created.add(name)

@@ -23,7 +23,8 @@ before=$(state)
 expect 0 "$script" --plan
 [[ $(state) == "$before" ]] || fail "--plan changed something"
 said='update in place: remove the names of hosts from the loopback entries of /etc/hosts'
-grep -q 'the hosts of factual-mesosphere in /etc/hosts' /tmp/out || fail "--plan does not mention /etc/hosts: $(cat /tmp/out)"
+grep -q 'the hosts of factual-mesosphere in /etc/hosts' /tmp/out ||
+  fail "--plan does not mention /etc/hosts: $(cat /tmp/out)"
 grep -qF "$said" /tmp/out || fail "--plan does not list the removed names: $(cat /tmp/out)"
 
 # Status 3 means that the kernel needs a reboot for swap accounting.
@@ -44,7 +45,8 @@ expected="127.0.0.1 localhost # herd: was 127.0.0.1	localhost OPS110
 ::1 localhost ip6-localhost ip6-loopback # herd: was ::1 localhost ip6-localhost ip6-loopback ops110
 # 127.0.1.1 ops100
 10.9.9.9 ops110.elsewhere.example.com backup"
-[[ $(sed '1,/^# herd end/d' /etc/hosts) == "$expected" ]] || fail "unexpected lines outside the managed block: $(cat /etc/hosts)"
+[[ $(sed '1,/^# herd end/d' /etc/hosts) == "$expected" ]] ||
+  fail "unexpected lines outside the managed block: $(cat /etc/hosts)"
 for name in localhost printer; do
   grep -q '^\(127\.\|::1\)' <<<"$(getent ahosts "$name")" || fail "$name does not resolve to loopback any more"
 done
@@ -97,7 +99,8 @@ expect "0 3" "$script"
 python3 -c 'import json; assert json.load(open("/etc/docker/daemon.json"))["log-opts"]["max-size"] == "10m"'
 # dockerd applies log limits only at startup, so the script reports a manual step until then.
 expect 3 "$script"
-grep -q 'manual step: run systemctl restart docker' /tmp/out || fail "the pending restart is not reported: $(cat /tmp/out)"
+grep -q 'manual step: run systemctl restart docker' /tmp/out ||
+  fail "the pending restart is not reported: $(cat /tmp/out)"
 stop_dockerd
 start_dockerd
 expect "0 3" "$script"
@@ -108,7 +111,8 @@ printf '%s\n' "$theirs" >"$daemon"
 chmod 0600 "$daemon"
 start_dockerd # dockerd refuses to start if a flag duplicates a setting
 expect "0 3" "$script"
-[[ $(live_restore) == true && $(<"$daemon") == *"${theirs#?}" ]] || fail "the existing content was changed: $(cat "$daemon" /tmp/out)"
+[[ $(live_restore) == true && $(<"$daemon") == *"${theirs#?}" ]] ||
+  fail "the existing content was changed: $(cat "$daemon" /tmp/out)"
 [[ $(stat -c %a "$daemon") == 600 ]] || fail "the mode of $daemon changed"
 before=$(sha256sum "$daemon")
 expect "0 3" "$script"
@@ -131,7 +135,8 @@ stop_dockerd
 rm "$daemon"
 printf '{ "data-root": "/tmp/docker" }' >"$daemon"
 expect "0 3" "$script"
-[[ $(<"$daemon") == *log-opts* && $(<"$daemon") != *live-restore* ]] || fail "in a swarm, without dockerd: $(cat "$daemon")"
+[[ $(<"$daemon") == *log-opts* && $(<"$daemon") != *live-restore* ]] ||
+  fail "in a swarm, without dockerd: $(cat "$daemon")"
 for text in '{ "live-restore": false, "log-opts": {} }' '{ "live-restore": ' '[]'; do
   printf '%s' "$text" >"$daemon"
   expect 3 "$script"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the scripts of std.nginx.git and std.pull with real git, nginx and curl, but without containers. Two mirrors follow
-# a local repository, and one server with a fake daemon pulls from both.
+# Runs the scripts of std.nginx.git and std.pull with real git, nginx and curl, but without containers. Two mirrors
+# follow a local repository, and one server with a fake daemon pulls from both.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -40,7 +40,8 @@ mirror() { # NUMBER [SIGNERS]
 }
 
 server() { # [URLS]
-  export PULL_SIGNERS=${server_signers-$signers} PULL_DIRECTORY=generated/demo PULL_URLS=${1-http://127.0.0.1:8181 http://127.0.0.1:8182}
+  export PULL_SIGNERS=${server_signers-$signers} PULL_DIRECTORY=generated/demo \
+    PULL_URLS=${1-http://127.0.0.1:8181 http://127.0.0.1:8182}
   rm -f answer
   start server "$pull"
   pid[server]=$started
@@ -49,7 +50,8 @@ server() { # [URLS]
 
 write_manifest() {
   (cd "$tree" && find dns -type f -print0 | xargs -0 sha256sum) |
-    jq -Rn '{files: {"dns bind": [inputs | {key: .[66:], value: {sha256: .[:64]}}] | from_entries}}' >"$tree/herd.manifest.json"
+    jq -Rn '{files: {"dns bind": [inputs | {key: .[66:], value: {sha256: .[:64]}}] | from_entries}}' \
+      >"$tree/herd.manifest.json"
 }
 
 # commit OPTION…: commits everything, and sets $commit to the abbreviated ID.
@@ -146,7 +148,8 @@ logs mirror2 "serving commit $commit"
 sed -i s/altered/tampered/ data?/trees/*/dns/zone
 server
 refuses server "dns/zone is missing or does not match" two
-sed -i "s/$(sha256sum <"$tree/dns/zone" | cut -c -64)/$(echo tampered | sha256sum | cut -c -64)/" data?/trees/*/herd.manifest.json
+sed -i "s/$(sha256sum <"$tree/dns/zone" | cut -c -64)/$(echo tampered | sha256sum | cut -c -64)/" \
+  data?/trees/*/herd.manifest.json
 refuses server "the mirror's files are not those of the signed commit" two
 stop "${pid[server]}"
 sed -i 's|dns/zone|dns/../../escape|' data?/trees/*/herd.manifest.json
@@ -178,7 +181,10 @@ git init --quiet --bare remote3
 mirror 3 "$signers"$'\n'"$(<mallory.pub)"
 stop "${pid[server]}"
 server http://127.0.0.1:8183
-forge() { echo forged >"$tree/dns/zone" && write_manifest && commit "$@" && git -C clone push --quiet --force "$WORK/remote3" HEAD:main; }
+forge() {
+  echo forged >"$tree/dns/zone" && write_manifest && commit "$@" &&
+    git -C clone push --quiet --force "$WORK/remote3" HEAD:main
+}
 forge --gpg-sign="$WORK/mallory"
 refuses server "rejected commit $commit: it is not signed" three
 stop "${pid[3]}"

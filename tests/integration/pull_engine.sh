@@ -19,7 +19,10 @@ declare -A machine
 mkdir -p "$project" "$WORK/shared"/{server,secrets}
 cd "$project"
 
-on() { nsenter --target "${machine[$1]}" --mount --uts --ipc --net --pid -- /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"; }
+on() {
+  nsenter --target "${machine[$1]}" --mount --uts --ipc --net --pid -- \
+    /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"
+}
 at_switch() { nsenter --net="$switch" "$@"; }
 
 boot() { # HOST
@@ -39,7 +42,8 @@ deploy() {
   local host status
   for host in "${hosts[@]}"; do
     status=0
-    on "$host" HERD_SECRETS="$WORK/shared/secrets" "$project/generated/demo/core/$1.sh" --wait 180 >"$WORK/$host.out" 2>&1 || status=$?
+    on "$host" HERD_SECRETS="$WORK/shared/secrets" "$project/generated/demo/core/$1.sh" \
+      --wait 180 >"$WORK/$host.out" 2>&1 || status=$?
     ((status == 0)) || fail "core/$1.sh exits with status $status on $host: $(<"$WORK/$host.out")"
   done
 }
@@ -66,13 +70,17 @@ resolves() { [[ $(at_switch dig -r "@10.78.0.${1#ops}" +short +time=2 "${@:3}" |
 logged() { on "$1" docker logs "$2" 2>&1 | grep -F -- "$3"; }
 
 # all_answer ANSWER QUERY…, all_log CONTAINER TEXT: wait for the answer, or for the log line, on each host.
-all_answer() { for host in "${hosts[@]}"; do wait_for 120 "$host to answer \`$1\` to ${*:2}" resolves "$host" "$@"; done; }
+all_answer() {
+  for host in "${hosts[@]}"; do wait_for 120 "$host to answer \`$1\` to ${*:2}" resolves "$host" "$@"; done
+}
 all_log() { for host in "${hosts[@]}"; do wait_for 120 "\`$2\` in the log of $1 on $host" logged "$host" "$@"; done; }
 
 mail_is() { all_answer "$1" mail.test.example.com; }
 mail_stays() {
   sleep 6 # longer than `refresh`
-  for host in "${hosts[@]}"; do resolves "$host" "$1" mail.test.example.com || fail "the answer of $host has changed"; done
+  for host in "${hosts[@]}"; do
+    resolves "$host" "$1" mail.test.example.com || fail "the answer of $host has changed"
+  done
 }
 
 show_logs() {
@@ -84,9 +92,12 @@ show_logs() {
 trap '(($? == 0)) || show_logs >&2' EXIT
 
 log "create the keys and the repository"
-for name in server impostor deploy signer other; do ssh-keygen -q -t ed25519 -N '' -C '' -f "$WORK/shared/server/$name"; done
+for name in server impostor deploy signer other; do
+  ssh-keygen -q -t ed25519 -N '' -C '' -f "$WORK/shared/server/$name"
+done
 printf %s "$(<"$WORK/shared/server/deploy")" >"$WORK/shared/secrets/deploy-key" # as from an environment variable
-(cd "$WORK/shared/server" && jq -n --arg server "$(<server.pub)" --arg signer "$(<signer.pub)" --arg other "$(<other.pub)" '$ARGS.named') >keys.json
+(cd "$WORK/shared/server" && jq -n --arg server "$(<server.pub)" --arg signer "$(<signer.pub)" \
+  --arg other "$(<other.pub)" '$ARGS.named') >keys.json
 cp "$here/pull_engine/source.herd" cluster.herd
 git init --quiet --bare --initial-branch=main "$WORK/shared/server/cluster.git"
 git init --quiet --initial-branch=main
@@ -118,7 +129,8 @@ for number in 1 2 3; do
   all_answer "ops$number.test.example.com." -x "10.78.0.$number"
 done
 all_answer '10.78.0.1 10.78.0.2 10.78.0.3' git.test.example.com
-! at_switch curl --silent --noproxy '*' --max-time 2 http://10.78.0.1:8180/ || fail "a host outside the cluster can connect to nginx"
+! at_switch curl --silent --noproxy '*' --max-time 2 http://10.78.0.1:8180/ ||
+  fail "a host outside the cluster can connect to nginx"
 
 log "a git server with another host key is refused, and a push to the right one arrives"
 edit 's/192.0.2.1/192.0.2.2/'

@@ -45,7 +45,8 @@ grep -q 'image: load' "$WORK/out" || fail "the image did not come from the bundl
 [[ $(curl --silent --show-error "http://$address/v2/") == '{}' ]] || fail "no registry responds at $address"
 
 log "the settings are in effect"
-grep -qi '^served: box7' <<<"$(curl --silent --include "http://$address/v2/")" || fail "the configured header is missing"
+grep -qi '^served: box7' <<<"$(curl --silent --include "http://$address/v2/")" ||
+  fail "the configured header is missing"
 grep -q '^{.*"msg":"listening on' <<<"$(on box7 "$docker" logs registry 2>&1)" || fail "the log is not JSON"
 
 log "the registry accepts a push, and herd.lock records the digests"
@@ -62,11 +63,15 @@ run_on other "$tree/core/tool.sh"
 grep -q "image: pull $address/debian@sha256:" "$WORK/out" || fail "the image did not come from the registry"
 
 log "deleted images are garbage-collected at startup, and untagged ones are kept"
-delete() { curl --silent --output /dev/null --write-out '%{http_code}' --request DELETE "http://$address/v2/registry/manifests/$1"; }
+delete() {
+  curl --silent --output /dev/null --write-out '%{http_code}' --request DELETE \
+    "http://$address/v2/registry/manifests/$1"
+}
 digest=$(sed -n 's/^recorded_digest=//p' "$tree/core/registry.sh")
 [[ $(delete "$digest") == 405 ]] || fail "deletion is allowed by default"
 before=$(du -s /disk/registry | cut -f 1)
-sed -i 's|  mounts { "/data" = registry-data }|&\n  env { ALLOW_DELETE = "yes", COLLECT_GARBAGE = "yes" }|' "$project/cluster.herd"
+sed -i 's|  mounts { "/data" = registry-data }|&\n  env { ALLOW_DELETE = "yes", COLLECT_GARBAGE = "yes" }|' \
+  "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
 run_on box7 "$tree/core/registry.sh"
 [[ $(delete "$digest") == 202 ]] || fail "ALLOW_DELETE does not allow it"
@@ -82,8 +87,10 @@ log "TLS, with the certificate and key as secrets"
 mkdir -p /disk/tls
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=box7 -addext 'subjectAltName=IP:10.77.0.7' \
   -keyout /disk/tls/key -out /disk/tls/certificate 2>/dev/null
-sed -i 's|^service registry .*|secret registry-key { file = "/disk/tls/key" }\nsecret registry-certificate { file = "/disk/tls/certificate" }\n&\n  secrets = [registry-key, registry-certificate]|' \
-  "$project/cluster.herd"
+tls_secrets='secret registry-key { file = "/disk/tls/key" }\n'
+tls_secrets+='secret registry-certificate { file = "/disk/tls/certificate" }\n'
+sed -i "s|^service registry .*|$tls_secrets&\n  secrets = [registry-key, registry-certificate]|" "$project/cluster.herd"
 "$HERDC" build "$project/cluster.herd" >/dev/null
 run_on box7 "$tree/core/registry.sh"
-[[ $(curl --silent --show-error --cacert /disk/tls/certificate "https://$address/v2/") == '{}' ]] || fail "no TLS at $address"
+[[ $(curl --silent --show-error --cacert /disk/tls/certificate "https://$address/v2/") == '{}' ]] ||
+  fail "no TLS at $address"

@@ -29,7 +29,8 @@ base proxy {
   tag        = "2.4"
 }
 base queue { tag = "3.13-alpine", repository = "docker.io/library/rabbitmq" }
-image tools { base = "registry.example.com:5000/acme/tools:1.0@$digest", steps = [{ package = { repository = "https://apt.example.com" } }] }
+image tools { base = "registry.example.com:5000/acme/tools:1.0@$digest", \
+  steps = [{ package = { repository = "https://apt.example.com" } }] }
 service db { image = "postgres:16.4", env { ADDRESS = "db:5432" } }
 service web { image = "acme/web:\\(version)" }
 END
@@ -41,7 +42,8 @@ git init --quiet && git add --all
 export RENOVATE_BASE_DIR=$WORK/.renovate RENOVATE_X_IGNORE_RE2=true
 renovate-config-validator --strict
 LOG_FORMAT=json LOG_LEVEL=info renovate --platform=local --dry-run=extract >log || fail "$(tail -n 5 log)"
-diff - <(jq --raw-output '.packageFiles // empty | .[][].deps[] | "\(.datasource) \(.depName) \(.currentValue) \(.currentDigest // "-")"' log | LC_ALL=C sort) <<END
+dependency='"\(.datasource) \(.depName) \(.currentValue) \(.currentDigest // "-")"'
+diff - <(jq --raw-output ".packageFiles // empty | .[][].deps[] | $dependency" log | LC_ALL=C sort) <<END
 docker docker.io/library/debian trixie-20261123-slim -
 docker docker.io/library/rabbitmq 3.13-alpine -
 docker ghcr.io/acme/proxy 2.4 -

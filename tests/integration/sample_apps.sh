@@ -27,7 +27,8 @@ cached_images "$WORK/project"
 cp -a "$images/docker" "$data"
 
 log "unpack sshd, Rack and WEBrick from Debian, so that the test needs no rubygems.org"
-(cd "$WORK/debs" && apt-get download -qq libwrap0 openssh-server ruby-rack ruby-webrick 2>/dev/null) || fail "cannot download the packages"
+(cd "$WORK/debs" && apt-get download -qq libwrap0 openssh-server ruby-rack ruby-webrick 2>/dev/null) ||
+  fail "cannot download the packages"
 for package in "$WORK"/debs/*.deb; do dpkg-deb --extract "$package" "$WORK/debs"; done
 
 "$here/machine.sh" --name cow00001 --address 10.0.0.1/24 --work "$WORK" --bind "$data:/var/lib/docker" -- \

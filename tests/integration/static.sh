@@ -11,7 +11,8 @@ isolate "$@"
 version=$("$HERDC" --version | cut -d ' ' -f 2)
 bare=$WORK/root
 mkdir -p "$bare" "$WORK/dynamic"
-tar --extract --directory "$bare" --strip-components=1 --file "$(dirname "$HERDC")/herdc-$version-linux-$(uname -m).tar.gz"
+tar --extract --directory "$bare" --strip-components=1 \
+  --file "$(dirname "$HERDC")/herdc-$version-linux-$(uname -m).tar.gz"
 for file in man/man1/herdc.1 bash-completion/completions/herdc doc/herdc/LICENSE doc/herdc/third-party/libc6; do
   [[ -s $bare/share/$file ]] || fail "share/$file is missing"
 done

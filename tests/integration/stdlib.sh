@@ -29,7 +29,8 @@ HOME=$WORK/home "$HERDC" lock "$cluster/cluster.herd"
 tree=$cluster/generated/stdlib
 
 log "images/build.sh builds the images"
-"$tree/images/build.sh" --network host >"$WORK/build.log" 2>&1 || fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
+"$tree/images/build.sh" --network host >"$WORK/build.log" 2>&1 ||
+  fail "images/build.sh: $(tail -n 30 "$WORK/build.log")"
 stop "$dockerd"
 stop "$registry_pid"
 

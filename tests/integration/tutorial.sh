@@ -20,12 +20,14 @@ if [[ ${1-} == --on-host ]]; then
   PATH=$WORK/bin:$PATH
   while read -r command <&3; do
     log "$command"
-    [[ $command != 'herdc deploy'* ]] || sed -i 's/^  on    = web/&, memory = 256MiB, cpus = 0.5/' cluster.herd # the tutorial's diffs
+    # Applies the tutorial's diffs.
+    [[ $command != 'herdc deploy'* ]] || sed -i 's/^  on    = web/&, memory = 256MiB, cpus = 0.5/' cluster.herd
     # As the tutorial explains, prepare.sh exits with status 3 when it leaves a manual step.
     bash -c "$command" || [[ $? == 3 && $command == */prepare.sh ]] || fail "$command failed"
   done 3<"$WORK/commands" | tee "$WORK/output"
   grep -qF -f index.html "$WORK/output" || fail "curl did not print the page"
-  [[ $("$docker" inspect --format '{{.HostConfig.Memory}}' site) == $((256 << 20)) ]] || fail "herdc deploy did not apply the limit"
+  [[ $("$docker" inspect --format '{{.HostConfig.Memory}}' site) == $((256 << 20)) ]] ||
+    fail "herdc deploy did not apply the limit"
   curl --silent http://10.0.0.1:8080/ | grep -qF -f index.html || fail "the page is gone after herdc deploy"
   exit
 fi
@@ -35,7 +37,9 @@ require "$docker" dockerd docker-registry skopeo debootstrap ip iptables curl
 isolate "$@"
 
 # Prints the contents of the tutorial's code blocks that have the tags $1.
-blocks() { awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$root/docs/tutorial/first-service.md"; }
+blocks() {
+  awk -v fence="\`\`\`$1" '/^```/ { inside = $0 == fence; next } inside' "$root/docs/tutorial/first-service.md"
+}
 
 data=$WORK/docker-data
 mkdir -p "$WORK/shop" "$WORK/bin"

@@ -34,7 +34,8 @@ def read_1_2(text):
 
 class RoundTrip(unittest.TestCase):
     def check(self, data):
-        text = subprocess.run([PRINTER], input=json.dumps(data).encode(), capture_output=True, check=True).stdout.decode()
+        text = subprocess.run([PRINTER], input=json.dumps(data).encode(), capture_output=True,
+                              check=True).stdout.decode()
         # Compare as JSON, because Python considers True equal to 1.
         for version, read in (("1.1", yaml.safe_load), ("1.2", read_1_2)):
             with self.subTest(version=version):

@@ -29,7 +29,8 @@ class Session:
     def __init__(self, host, port, timeout=10):
         self.connection = socket.create_connection((host, port), timeout)
         self.transaction = 0
-        # protocol version, last transaction seen, session timeout in ms, no session yet, an empty password, not read-only
+        # protocol version, last transaction seen, session timeout in ms, no session yet, an empty password, not
+        # read-only
         self.send(struct.pack(">iqiq", 0, 0, 10000, 0) + text("\0" * 16) + b"\0")
         answer = self.receive()
         if struct.unpack(">i", answer[4:8])[0] <= 0:

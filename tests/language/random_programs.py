@@ -86,7 +86,8 @@ class Draw:
             pairs = self.pairs()
             if kind == "service" and self.maybe(0.3):
                 pairs.append("HERE = host.name")
-            items.append("env { " + ", ".join(pairs) + " }" if self.maybe(0.7) else "env = { " + ", ".join(pairs) + " }")
+            items.append("env { " + ", ".join(pairs) + " }" if self.maybe(0.7)
+                         else "env = { " + ", ".join(pairs) + " }")
         if self.maybe():
             items.append("labels { " + ", ".join(self.pairs()).lower() + " }" if self.maybe()
                          else "labels = { " + ", ".join(self.pairs()).lower() + " }")
@@ -244,7 +245,8 @@ def grouped(layers, rng):
 def written(layer):
     for name, (how, value) in layer.items():
         if isinstance(value, dict):
-            pairs = ", ".join(f'{key} = {v if isinstance(v, int) else chr(34) + v + chr(34)}' for key, v in value.items())
+            pairs = ", ".join(f'{key} = {v if isinstance(v, int) else chr(34) + v + chr(34)}'
+                              for key, v in value.items())
             yield f"{name} {'= ' if how == 'set' else ''}{{ {pairs} }}"
         elif isinstance(value, list):
             yield f"{name} {'=' if how == 'set' else '+='} [{', '.join(chr(34) + v + chr(34) for v in value)}]"

@@ -85,7 +85,8 @@ def run(herdc, case):
         done = subprocess.run(words, cwd=directory, capture_output=True, text=True, timeout=120)
         if done.returncode not in (0, 1):
             return [f"exit code {done.returncode}", done.stderr]
-        whole = subprocess.run([herdc, "build", "--check"] + words[3:], cwd=directory, capture_output=True, text=True, timeout=120)
+        whole = subprocess.run([herdc, "build", "--check"] + words[3:], cwd=directory, capture_output=True,
+                               text=True, timeout=120)
     errors = sorted(f"{code} {int(line) - (offset if name == 'cluster.herd' else 0)}"
                     for name, line, code in ERROR.findall(whole.stderr))
     errors += [f"{code} 0" for code in NOWHERE.findall(whole.stderr)]

@@ -35,8 +35,9 @@ def path_of(uri):
 
 
 def apply_edits(text, edits):
-    for begin, end, new in sorted(((offset_of(text, edit["range"]["start"]), offset_of(text, edit["range"]["end"]), edit["newText"])
-                                   for edit in edits), reverse=True):
+    for begin, end, new in sorted(
+        ((offset_of(text, edit["range"]["start"]), offset_of(text, edit["range"]["end"]), edit["newText"])
+         for edit in edits), reverse=True):
         text = text[:begin] + new + text[end:]
     return text
 
@@ -98,8 +99,10 @@ class Client:
         document, known = {"uri": path.as_uri(), "version": self.count}, path in self.texts
         self.texts[path] = text
         if known:
-            return self.frame({"method": "textDocument/didChange", "params": {"textDocument": document, "contentChanges": [{"text": text}]}})
-        return self.frame({"method": "textDocument/didOpen", "params": {"textDocument": {**document, "languageId": "herd", "text": text}}})
+            return self.frame({"method": "textDocument/didChange",
+                               "params": {"textDocument": document, "contentChanges": [{"text": text}]}})
+        return self.frame({"method": "textDocument/didOpen",
+                           "params": {"textDocument": {**document, "languageId": "herd", "text": text}}})
 
     def check(self, path, text):
         """Sets the text of a buffer, and returns its diagnostics."""
@@ -113,7 +116,8 @@ class Client:
         """Sends a request about a position, after an edit if `text` is given."""
         before = b"" if text is None else self.edit(path, text)
         return self.request("textDocument/" + method, {"textDocument": {"uri": path.as_uri()},
-                                                       "position": position_of(self.texts[path], offset), **params}, before)
+                                                       "position": position_of(self.texts[path], offset), **params},
+                            before)
 
     def edited(self, workspace_edit):
         """Returns the new text of each file of an edit."""

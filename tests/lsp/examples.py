@@ -45,18 +45,20 @@ class Examples(ServerCase):
 
     def test_renaming(self):
         for path, text in self.sources():
-            project = path if path.name == "as-posted.herd" else self.directory / "examples" / path.relative_to(self.directory).parts[1]
+            project = path if path.name == "as-posted.herd" else self.directory / "examples" / path.relative_to(
+                self.directory).parts[1]
             known = self.errors(project)  # the post's own mistakes, and images that cannot be pinned offline
             symbols = self.client.ask("documentSymbol", path, 0, text)
             for symbol in list(declarations(symbols))[::max(1, STRIDE // 4)]:
                 with self.subTest(path=path, name=symbol["name"]):
-                    self.rename(path, offset_of(text, symbol["selectionRange"]["start"]), symbol["name"], project, known,
-                                [one["name"] for one in symbols])
+                    self.rename(path, offset_of(text, symbol["selectionRange"]["start"]), symbol["name"],
+                                project, known, [one["name"] for one in symbols])
 
     def rename(self, path, offset, old, project, known, top_level):
         uses = self.client.ask("references", path, offset, context={"includeDeclaration": True})
         if any("/std/" in use["uri"] for use in uses):  # an output that a standard component reads
-            return self.assertRaisesRegex(Failed, "cannot be changed", self.client.ask, "rename", path, offset, newName=old + "x")
+            return self.assertRaisesRegex(Failed, "cannot be changed", self.client.ask, "rename", path, offset,
+                                          newName=old + "x")
         edit = self.client.ask("rename", path, offset, newName=old + "x")
         self.assertEqual(sum(map(len, edit["changes"].values())), len(uses))
         changed = self.client.edited(edit)
@@ -67,7 +69,8 @@ class Examples(ServerCase):
             self.assertEqual(self.errors(project), known)
             declared = self.client.ask("documentSymbol", path, 0, changed[path])
             line = originals[path][:offset].count("\n")
-            self.assertNotIn((old, line), [(one["name"], one["range"]["start"]["line"]) for one in declarations(declared)])
+            self.assertNotIn((old, line),
+                             [(one["name"], one["range"]["start"]["line"]) for one in declarations(declared)])
             if old in top_level:
                 found = self.client.check(path, changed[path] + f"\nlet probe = {old}\n")
                 self.assertIn(f"cannot find `{old}` in this scope", [one["message"].split("\n")[0] for one in found])

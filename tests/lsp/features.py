@@ -76,7 +76,8 @@ class Project(ServerCase):
         return self.ask(method, text.replace(marked.replace("‸", ""), marked, 1), path, **params)
 
     def lines(self, locations):
-        return [(path_of(one["uri"]).name, path_of(one["uri"]).read_text().splitlines()[one["range"]["start"]["line"]].strip())
+        return [(path_of(one["uri"]).name,
+                 path_of(one["uri"]).read_text().splitlines()[one["range"]["start"]["line"]].strip())
                 for one in locations]
 
 
@@ -93,13 +94,17 @@ class Diagnostics(Project):
     def test_positions_are_utf16_with_any_line_ending(self):
         for ending in "\n", "\r\n":
             found, = self.client.check(self.main, PROJECT.replace("\\(db.name)", "\\(bd.name)").replace("\n", ending))
-            self.assertEqual(found["range"], {"start": {"line": 25, "character": 19}, "end": {"line": 25, "character": 21}})
+            self.assertEqual(found["range"],
+                             {"start": {"line": 25, "character": 19}, "end": {"line": 25, "character": 21}})
 
     def test_incremental_changes(self):
         self.client.check(self.main, PROJECT)
         word = {"start": {"line": 25, "character": 19}, "end": {"line": 25, "character": 21}}
-        self.client.notify("textDocument/didChange", {"textDocument": {"uri": self.main.as_uri()}, "contentChanges": [{"range": word, "text": "ops"}]})
-        self.assertEqual(self.lines(self.client.ask("definition", self.main, PROJECT.index("db.name")))[0][1][:12], "machines ops")
+        self.client.notify("textDocument/didChange",
+                           {"textDocument": {"uri": self.main.as_uri()},
+                            "contentChanges": [{"range": word, "text": "ops"}]})
+        self.assertEqual(self.lines(self.client.ask("definition", self.main, PROJECT.index("db.name")))[0][1][:12],
+                         "machines ops")
 
     def test_a_file_that_no_project_imports_has_only_syntax_errors(self):
         other = self.directory / "new.herd"
@@ -112,7 +117,8 @@ class Diagnostics(Project):
 
     def apply_action(self, text, title):
         found, = self.client.check(self.main, text)
-        action, = (one for one in self.client.ask("codeAction", self.main, range=found["range"], context={"diagnostics": []}) if title in one["title"])
+        action, = (one for one in self.client.ask("codeAction", self.main, range=found["range"],
+                                                  context={"diagnostics": []}) if title in one["title"])
         return self.client.edited(action["edit"])[self.main]
 
     def test_fix(self):
@@ -177,13 +183,17 @@ class Completion(Project):
             self.assertEqual(self.items(marked), {})
 
     def test_required_fields_come_as_a_snippet(self):
-        self.assertRegex(self.items("ser‸")["service"]["textEdit"]["newText"], r"^service \$\{1:name\} \{\n  image += \$2\n")
-        self.assertEqual(self.items("service other from ‸")["site"]["textEdit"]["newText"], "site {\n  greeting = $1\n}")
-        self.assertEqual(self.items("service other from site {\n  ‸\n}\n")["required fields"]["textEdit"]["newText"], "greeting = $1")
+        self.assertRegex(self.items("ser‸")["service"]["textEdit"]["newText"],
+                         r"^service \$\{1:name\} \{\n  image += \$2\n")
+        self.assertEqual(self.items("service other from ‸")["site"]["textEdit"]["newText"],
+                         "site {\n  greeting = $1\n}")
+        self.assertEqual(self.items("service other from site {\n  ‸\n}\n")["required fields"]["textEdit"]["newText"],
+                         "greeting = $1")
 
     def test_an_input_has_its_documentation(self):
         item = self.items("service other from site {\n  ‸\n}\n")["greeting"]
-        self.assertEqual((item["detail"], item["documentation"]["value"]), ("string (required)", "Shown on the first page."))
+        self.assertEqual((item["detail"], item["documentation"]["value"]),
+                         ("string (required)", "Shown on the first page."))
 
     def test_signature_help(self):
         found = self.ask("signatureHelp", 'let a = join(split("a,b", ","), ‸')
@@ -207,7 +217,8 @@ class Hover(Project):
     def test_values_by_environment(self):
         text = self.hover("= si‸ze", PROJECT + ENVIRONMENTS)
         self.assertIn("size : bytes = 1GiB\n```\n\nThe size of the database.", text)
-        self.assertRegex(text, r"(?s)In `staging`:.*size = 2GiB.*\* 2GiB .* environment `staging`.*In `production`:.*size = 1GiB")
+        self.assertRegex(
+            text, r"(?s)In `staging`:.*size = 2GiB.*\* 2GiB .* environment `staging`.*In `production`:.*size = 1GiB")
 
     def test_each_step_of_an_access(self):
         self.assertIn("\n5432\n", self.hover("sql.lis‸ten"))
@@ -222,23 +233,30 @@ class Hover(Project):
 
 class Navigation(Project):
     def test_definitions(self):
-        for marked, file, line in (("= si‸ze", "cluster.herd", "param size"), ("from si‸te", "parts.herd", "component service site"),
-                                   ("greet‸ing", "parts.herd", "param greeting"), ("ports.s‸ql", "cluster.herd", "ports { sql"),
-                                   ('"par‸ts.herd"', "parts.herd", "component"), ("postgres.ser‸ver", ".herd", "component service server")):
+        for marked, file, line in (("= si‸ze", "cluster.herd", "param size"),
+                                   ("from si‸te", "parts.herd", "component service site"),
+                                   ("greet‸ing", "parts.herd", "param greeting"),
+                                   ("ports.s‸ql", "cluster.herd", "ports { sql"),
+                                   ('"par‸ts.herd"', "parts.herd", "component"),
+                                   ("postgres.ser‸ver", ".herd", "component service server")):
             with self.subTest(marked=marked):
                 (name, text), = self.lines(self.at("definition", marked))
                 self.assertTrue(name.endswith(file) and text.startswith(line), (name, text))
 
     def test_navigation_continues_in_the_standard_library(self):
         path = path_of(self.at("definition", "postgres.ser‸ver")[0]["uri"])
-        self.assertTrue(self.lines(self.at("definition", "= std.debian.ba‸se", path.read_text(), path))[0][1].startswith("base base"))
+        self.assertTrue(self.lines(self.at("definition", "= std.debian.ba‸se", path.read_text(),
+                                           path))[0][1].startswith("base base"))
 
     def test_references_across_files(self):
-        self.assertEqual([name for name, _ in self.lines(self.at("references", "machines o‸ps", context={"includeDeclaration": False}))], ["parts.herd"])
+        self.assertEqual([name
+                          for name, _ in self.lines(self.at("references", "machines o‸ps",
+                                                            context={"includeDeclaration": False}))], ["parts.herd"])
 
     def test_symbols(self):
         symbols = self.at("documentSymbol", "‸component", PARTS, self.parts)
-        self.assertEqual([(one["name"], [child["name"] for child in one["children"]]) for one in symbols], [("site", ["greeting", "url"])])
+        self.assertEqual([(one["name"], [child["name"] for child in one["children"]]) for one in symbols],
+                         [("site", ["greeting", "url"])])
 
     def test_formatting(self):
         text = PROJECT.replace("memory   = size", "memory=size")
@@ -248,12 +266,14 @@ class Navigation(Project):
     def test_generated_lines(self):
         self.assertEqual(self.lines(self.at("implementation", "mem‸ory")), [("db.sh", "--memory=1g")])
         self.assert_code(self.herdc("build"), 0)
-        self.assertIn(self.directory / "generated/shop/core/db.sh", [path_of(one["uri"]) for one in self.at("implementation", "mem‸ory")])
+        self.assertIn(self.directory / "generated/shop/core/db.sh",
+                      [path_of(one["uri"]) for one in self.at("implementation", "mem‸ory")])
 
 
 class Rename(Project):
     def rename(self, marked, name, text=PROJECT, path=None):
-        return {path.name: text for path, text in self.client.edited(self.at("rename", marked, text, path, newName=name)).items()}
+        return {path.name: text
+                for path, text in self.client.edited(self.at("rename", marked, text, path, newName=name)).items()}
 
     def test_a_param_changes_no_deployment(self):
         self.assertEqual(self.rename("greet‸ing", "title"), {"cluster.herd": PROJECT.replace("greeting", "title"),
@@ -269,7 +289,8 @@ class Rename(Project):
 
     def test_an_environment(self):
         text = PROJECT + ENVIRONMENTS
-        self.assertEqual(self.rename("environment pro‸duction", "live", text)["cluster.herd"], text.replace("production", "live"))
+        self.assertEqual(self.rename("environment pro‸duction", "live", text)["cluster.herd"],
+                         text.replace("production", "live"))
 
     def test_a_service_warns(self):
         self.rename("service d‸b", "pg")
@@ -277,8 +298,10 @@ class Rename(Project):
 
     def test_an_editor_that_can_asks_for_confirmation(self):
         self.client.close()
-        self.client = Client(capabilities={"workspace": {"workspaceEdit": {"documentChanges": True, "changeAnnotationSupport": {}}}})
-        self.assertTrue(self.at("rename", "service d‸b", newName="pg")["changeAnnotations"]["deployment"]["needsConfirmation"])
+        self.client = Client(
+            capabilities={"workspace": {"workspaceEdit": {"documentChanges": True, "changeAnnotationSupport": {}}}})
+        self.assertTrue(
+            self.at("rename", "service d‸b", newName="pg")["changeAnnotations"]["deployment"]["needsConfirmation"])
 
     def test_a_byte_order_mark_has_no_column(self):
         self.write("parts.herd", "\ufeff" + PARTS)
@@ -291,8 +314,10 @@ class Rename(Project):
             self.rename("from si‸te", "page")
 
     def test_refusals(self):
-        for marked, name, text, reason in (("service d‸b", "web", PROJECT, "would cause an error"), ("service d‸b", "a b", PROJECT, "consists of"),
-                                           ("postgres.ser‸ver", "xx", PROJECT, "library"), ("mem‸ory", "xx", PROJECT, "no declared name"),
+        for marked, name, text, reason in (("service d‸b", "web", PROJECT, "would cause an error"),
+                                           ("service d‸b", "a b", PROJECT, "consists of"),
+                                           ("postgres.ser‸ver", "xx", PROJECT, "library"),
+                                           ("mem‸ory", "xx", PROJECT, "no declared name"),
                                            ("service d‸b", "pg", PROJECT + "let a = db.\n", "syntax error")):
             with self.subTest(reason=reason), self.assertRaisesRegex(Failed, reason):
                 self.rename(marked, name, text)
@@ -305,11 +330,13 @@ class Lenses(Project):
 
     def test_effects(self):
         self.assertEqual(self.lenses(PROJECT), {})
-        for words in ["init"], ["add", "."], ["-c", "user.name=t", "-c", "user.email=t@example.com", "commit", "--message=first"]:
+        for words in ["init"], ["add", "."], ["-c", "user.name=t", "-c", "user.email=t@example.com", "commit",
+                                              "--message=first"]:
             subprocess.run(["git", *words], cwd=self.directory, check=True, capture_output=True)
         self.assertEqual(self.lenses(PROJECT), {})
         self.assertEqual(self.lenses(PROJECT.replace("😀", "hello")), {"service web from site": "replaces 3 containers"})
-        self.assertEqual(self.lenses(PROJECT.replace("1GiB", "1024MiB")), {"param size : bytes = 1024MiB": "changes nothing on the hosts"})
+        self.assertEqual(self.lenses(PROJECT.replace("1GiB", "1024MiB")),
+                         {"param size : bytes = 1024MiB": "changes nothing on the hosts"})
         self.assertIn("1 container", self.lenses(PROJECT.replace("1GiB", "2GiB"))["param size : bytes = 2GiB"])
         self.assertIn("HERD70", str(self.lenses(PROJECT.replace("/srv/data", "/srv/other"))))
 

@@ -15,13 +15,15 @@ class Neovim(Case):
         self.lock()
         self.write("cluster.herd", PROJECT)
         self.write("parts.herd", PARTS)
-        for words in ["init"], ["add", "."], ["-c", "user.name=t", "-c", "user.email=t@example.com", "commit", "--message=first"]:
+        for words in ["init"], ["add", "."], ["-c", "user.name=t", "-c", "user.email=t@example.com", "commit",
+                                              "--message=first"]:
             subprocess.run(["git", *words], cwd=self.directory, check=True, capture_output=True)
         environment = {**os.environ, "PATH": f"{Path(HERDC).parent}:{os.environ['PATH']}", "HOME": str(self.directory),
                        "XDG_CACHE_HOME": str(self.directory / ".cache")}
-        done = subprocess.run(["nvim", "--headless", "--clean", "-n", "--cmd", f"set runtimepath^={ROOT}/editors/vim", "cluster.herd",
-                               "-c", f"luafile {Path(__file__).with_suffix('.lua')}", "-c", "cquit"],
-                              cwd=self.directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(
+            ["nvim", "--headless", "--clean", "-n", "--cmd", f"set runtimepath^={ROOT}/editors/vim", "cluster.herd",
+             "-c", f"luafile {Path(__file__).with_suffix('.lua')}", "-c", "cquit"],
+            cwd=self.directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 

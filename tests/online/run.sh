@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Locks, builds and starts the real ClusterD, Marathon and Chronos on this machine, and runs an app and a job through the
-# proxy. It needs internet access, so it is not part of the test suite.
+# Locks, builds and starts the real ClusterD, Marathon and Chronos on this machine, and runs an app and a job through
+# the proxy. It needs internet access, so it is not part of the test suite.
 #
 #   sudo HERDC=build/release/herdc tests/online/run.sh --disposable-machine
 #
@@ -10,7 +10,8 @@ set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../integration/lib.sh"
 
-[[ ${1-} == --disposable-machine ]] || fail "this script changes the machine; read its header, then pass --disposable-machine"
+[[ ${1-} == --disposable-machine ]] ||
+  fail "this script changes the machine; read its header, then pass --disposable-machine"
 ((EUID == 0)) || fail "run this script as root"
 require_herdc
 HERDC=$(realpath "$HERDC")
@@ -26,7 +27,8 @@ trap '(($? == 0)) || diagnose >&2' EXIT
 
 log "install the tools"
 apt-get update
-DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends apparmor ca-certificates curl docker.io iproute2 jq skopeo
+DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends apparmor ca-certificates curl \
+  docker.io iproute2 jq skopeo
 address=$(ip -json route get 192.0.2.1 | jq -r '.[0].prefsrc')
 
 log "pin and build the images"
@@ -45,8 +47,12 @@ HERD_HOST=core1 "$tree/machines/core/prepare.sh" || (($? == 3))
 HERD_HOST=core1 "$tree/core/core-up.sh"
 HERD_HOST=cow1 "$tree/slaves/cattle/provision.sh"
 
-through_proxy() { curl --silent --fail --max-time 10 --header "Host: $1.online.test" "${@:3}" "http://$address$2"; } # NAME PATH
-answers() { through_proxy "$1" "$2" | jq --exit-status --slurp "length == 1 and (.[0] | $3)"; }                      # NAME PATH CONDITION
+through_proxy() { # NAME PATH
+  curl --silent --fail --max-time 10 --header "Host: $1.online.test" "${@:3}" "http://$address$2"
+}
+answers() { # NAME PATH CONDITION
+  through_proxy "$1" "$2" | jq --exit-status --slurp "length == 1 and (.[0] | $3)"
+}
 wait_for 120 "the agent to register" answers mesos /master/state '.activated_slaves == 1'
 
 log "run an app"

@@ -15,4 +15,5 @@ herdc_test(output/interrupted SET extended NEEDS write_tree COMMAND ${here}/inte
 herdc_test(output/killed SET sweep TIMEOUT 1800 NEEDS write_tree COMMAND ${here}/faults.py ${writer} kill)
 herdc_test(output/errors SET sweep TIMEOUT 1800 NEEDS write_tree COMMAND ${here}/faults.py ${writer} error)
 # These trace Linux's system calls.
-set_tests_properties(output/trace output/interrupted output/killed output/errors PROPERTIES ENVIRONMENT_MODIFICATION HERDC_POSIX=unset:)
+set_tests_properties(output/trace output/interrupted output/killed output/errors
+                     PROPERTIES ENVIRONMENT_MODIFICATION HERDC_POSIX=unset:)

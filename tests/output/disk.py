@@ -219,7 +219,8 @@ def somebody_at_work(checks, program, scratch):
 def main():
     program, short_program = sys.argv[1:3]
     if len(sys.argv) == 3:
-        probe = subprocess.run([*NEW_NAMESPACE, "mount", "-t", "tmpfs", "tmpfs", "/mnt"], capture_output=True, text=True)
+        probe = subprocess.run([*NEW_NAMESPACE, "mount", "-t", "tmpfs", "tmpfs", "/mnt"],
+                               capture_output=True, text=True)
         if probe.returncode != 0:
             skip("no mount namespace can be made here: " + probe.stderr.strip())
         os.execvp(NEW_NAMESPACE[0], [*NEW_NAMESPACE, sys.executable, *sys.argv, "inside"])

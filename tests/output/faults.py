@@ -158,7 +158,8 @@ def failing_close(checks, scenario):
     run(scenario.program, scenario.output, "two", before=["strace", "-y", "-o", log, "-e", "trace=close"])
     with open(log) as file:
         closed = [line for line in file if line.startswith("close(")]
-    written = [k for k, line in enumerate(closed, 1) if re.search(r"\.herdc-\w+/(.*zookeeper\.sh|journal\.draft)>", line)]
+    written = [k for k, line in enumerate(closed, 1)
+               if re.search(r"\.herdc-\w+/(.*zookeeper\.sh|journal\.draft)>", line)]
     checks.that(bool(written), f"{scenario.name}: the close of a written file is found", "".join(closed))
     for k in written[:1]:
         result = scenario.inject("close", "error=EIO", k)

@@ -114,7 +114,8 @@ def main():
         skip("strace is not installed")
     checks = Checks()
     with Scratch() as scratch:
-        for test in (restored_meanwhile, another_tree_built_next, edited_before_the_journal_is_finished, planted_journals):
+        for test in (restored_meanwhile, another_tree_built_next, edited_before_the_journal_is_finished,
+                     planted_journals):
             test(checks, program, scratch)
     checks.end()
 

@@ -75,7 +75,8 @@ def main():
         skip("strace is not installed")
     checks = Checks()
     with Scratch() as scratch:
-        for what, lines in ("first build", trace(program, scratch, "first")), ("update", trace(program, scratch, "second", "one")):
+        for what, lines in (("first build", trace(program, scratch, "first")),
+                            ("update", trace(program, scratch, "second", "one"))):
             journal_order(checks, lines)
             confined(checks, lines, what)
         untouched(checks, trace(program, scratch, "current", "two"))

@@ -1,5 +1,5 @@
-# Multi-machine scenarios with real Docker engines, one test for each file in cases/. Each has its own namespaces, so they
-# can run in parallel. Three of them saturate two CPUs.
+# Multi-machine scenarios with real Docker engines, one test for each file in cases/. Each has its own namespaces, so
+# they can run in parallel. Three of them saturate two CPUs.
 set(heavy deploy-conformance-marathon deploy-mesos deploy-mesos-vm deploy-rack)
 set(soak chaos resize-ensemble stale-port)
 

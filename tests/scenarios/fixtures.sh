@@ -80,8 +80,8 @@ make_machine_tree() {
   rm -rf "$1/usr/sbin/policy-rc.d" "$1/etc/resolv.conf" "$1/var/lib/apt/lists"/*
 }
 
-# Creates a registry that contains the base image, and a herd.lock with its digest. If `has_both_releases` is set, each tag
-# names an image of its own release.
+# Creates a registry that contains the base image, and a herd.lock with its digest. If `has_both_releases` is set, each
+# tag names an image of its own release.
 make_base() {
   local tag
   builder "$1/registry"

@@ -20,8 +20,9 @@ keep_logs() {
   local logs=$root/build/scenarios/$scenario
   rm -rf "$logs"
   mkdir -p "$logs"
-  (cd "$1" && find . -xdev -type f -size -20M \( -name '*.log' -o -name output -o -path './monitor/*' -o -path './cluster/*' \) \
-    -exec cp --parents {} "$logs" \;)
+  (cd "$1" &&
+    find . -xdev -type f -size -20M \( -name '*.log' -o -name output -o -path './monitor/*' -o -path './cluster/*' \) \
+      -exec cp --parents {} "$logs" \;)
   printf 'logs: %s\n' "$logs"
 }
 
@@ -45,7 +46,8 @@ copy_example() {
   tar -C "$root/examples/$scenario" --exclude=./generated -c . | tar -C "$source" -x
   sed -Ei 's/^cluster [a-z-]+/cluster e2e/
     s/"node11", "node12"/"ops100", "ops110"/
-    /^machines /s/hosts = "[^"]*", address = "[0-9.]*/hosts = "ops[100..120 step 10]", address = "'"$network./" "$source/cluster.herd"
+    /^machines /s/hosts = "[^"]*", address = "[0-9.]*/hosts = "ops[100..120 step 10]", address = "'"$network./" \
+    "$source/cluster.herd"
 }
 
 set_up() {

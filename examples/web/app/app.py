@@ -14,7 +14,8 @@ def query(statement):
 def application(environ, start_response):
     status, text = "404 Not Found", "Not found"
     if environ["PATH_INFO"] == "/health":
-        status, text = "200 OK", query("SELECT 'OK' WHERE NOT EXISTS (SELECT FROM visits LIMIT 0)")  # needs the password and the table
+        # This query needs the password and the table.
+        status, text = "200 OK", query("SELECT 'OK' WHERE NOT EXISTS (SELECT FROM visits LIMIT 0)")
     elif environ["PATH_INFO"] == "/":
         visits = query("INSERT INTO visits DEFAULT VALUES; SELECT count(*) FROM visits")
         status, text = "200 OK", f"Hello from herdc! This is visit number {visits}."

@@ -34,7 +34,8 @@ source_address() {
   socket=$(readlink /proc/self/fd/3)
   while read -r _ local_address _ _ _ _ _ _ _ inode _; do
     [[ $socket != "socket:[$inode]" ]] ||
-      printf '%d.%d.%d.%d\n' "0x${local_address:6:2}" "0x${local_address:4:2}" "0x${local_address:2:2}" "0x${local_address:0:2}"
+      printf '%d.%d.%d.%d\n' "0x${local_address:6:2}" "0x${local_address:4:2}" "0x${local_address:2:2}" \
+        "0x${local_address:0:2}"
   done </proc/net/udp
 }
 
@@ -60,7 +61,8 @@ if [[ -n ${CHRONOS_CLUSTER_NAME-} ]]; then flags+=(--cluster_name "$CHRONOS_CLUS
 [[ -z ${SETTING_http_credentials-} ]] || export MESOSPHERE_HTTP_CREDENTIALS=$SETTING_http_credentials
 [[ -z ${SETTING_ssl_keystore_password-} ]] || export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
 unset SETTING_http_credentials SETTING_ssl_keystore_password
-# A new leader knows no running task until it reconciles, and would start a second run. Chronos's default is 600 seconds.
+# A new leader knows no running task until it reconciles, and would start a second run. Chronos's default is 600
+# seconds.
 : "${SETTING_reconciliation_interval:=1}"
 for name in "${!SETTING_@}"; do
   case ${!name} in

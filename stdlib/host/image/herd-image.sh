@@ -23,7 +23,9 @@ readonly excluded=(
 
 log() { printf 'herd-image: %s\n' "$*" >&2; }
 
-newest_kernel() { find /boot -maxdepth 1 -name 'vmlinuz-*' -printf '%f\n' | cut -d - -f 2- | sort --version-sort | tail -n 1; }
+newest_kernel() {
+  find /boot -maxdepth 1 -name 'vmlinuz-*' -printf '%f\n' | cut -d - -f 2- | sort --version-sort | tail -n 1
+}
 
 require() { [[ -s $2 ]] || echo "it has no $1 ($2)"; } # NOUN PATH
 
@@ -37,9 +39,13 @@ list_problems() {
       echo "it has no initramfs with the installer (/boot/initrd.img-$version)"
   fi
   require init /sbin/init
-  for file in /usr/sbin/grub-install /usr/lib/grub/{i386-pc/boot.img,x86_64-efi/kernel.img}; do require 'boot loader' "$file"; done
+  for file in /usr/sbin/grub-install /usr/lib/grub/{i386-pc/boot.img,x86_64-efi/kernel.img}; do
+    require 'boot loader' "$file"
+  done
   require 'SSH server' /usr/sbin/sshd
-  for file in /etc/ssh/ssh_host_*key; do echo "it contains an SSH host key, which all hosts would share; delete $file"; done
+  for file in /etc/ssh/ssh_host_*key; do
+    echo "it contains an SSH host key, which all hosts would share; delete $file"
+  done
   for file in /etc/machine-id /var/lib/dbus/machine-id; do
     ! grep -qsE '^[0-9a-f]{32}$' "$file" || echo "it contains a machine ID, which all hosts would share; empty $file"
   done
@@ -53,7 +59,10 @@ check() {
 
 describe_files() { echo "$IMAGE_ID" && stat --format '%n %s %y' "$volume"/current/*; }
 
-health() { [[ $(describe_files 2>&1) == "$(cat "$volume/verified" 2>/dev/null)" ]] || { log "the image is not published" && return 1; }; }
+health() {
+  [[ $(describe_files 2>&1) == "$(cat "$volume/verified" 2>/dev/null)" ]] ||
+    { log "the image is not published" && return 1; }
+}
 
 verify() {
   [[ $(head -n 1 "$volume/current/SHA256SUMS") == "# $IMAGE_NAME $IMAGE_ID" ]] &&
@@ -66,11 +75,15 @@ publish() {
   check >&2 && remove_unused && new=$(mktemp -d "$volume/files.XXXXXX") && chmod 0755 "$new" || return
   log "packing the image"
   version=$(newest_kernel)
-  install -m 0644 "/boot/vmlinuz-$version" "$new/vmlinuz" && install -m 0644 "/boot/initrd.img-$version" "$new/initrd.img" &&
-    tar --create --directory / --one-file-system --numeric-owner --xattrs --xattrs-include='*' --xattrs-exclude=security.selinux \
-      --warning=no-xdev --no-check-device --anchored "${excluded[@]/#/--exclude=./}" . | zstd --quiet -o "$new/root.tar.zst" &&
+  install -m 0644 "/boot/vmlinuz-$version" "$new/vmlinuz" &&
+    install -m 0644 "/boot/initrd.img-$version" "$new/initrd.img" &&
+    tar --create --directory / --one-file-system --numeric-owner --xattrs --xattrs-include='*' \
+      --xattrs-exclude=security.selinux \
+      --warning=no-xdev --no-check-device --anchored "${excluded[@]/#/--exclude=./}" . |
+    zstd --quiet -o "$new/root.tar.zst" &&
     (cd "$new" && echo "# $IMAGE_NAME $IMAGE_ID" && sha256sum vmlinuz initrd.img root.tar.zst) >"$new/SHA256SUMS" &&
-    ln -sfn "${new##*/}" "$volume/next" && mv -T "$volume/next" "$volume/current" && verify && log "serving $IMAGE_NAME $IMAGE_ID"
+    ln -sfn "${new##*/}" "$volume/next" && mv -T "$volume/next" "$volume/current" && verify &&
+    log "serving $IMAGE_NAME $IMAGE_ID"
 }
 
 remove_unused() {

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Health check: succeeds if Marathon's API names a leader, and prints the response. /ping would respond even while the API
-# hangs. A follower proxies the request.
+# Health check: succeeds if Marathon's API names a leader, and prints the response. /ping would respond even while the
+# API hangs. A follower proxies the request.
 set -euo pipefail
 
 # With credentials, every path requires a login. Source: mesosphere/marathon 9ee9f3c, api/HttpModule.scala.

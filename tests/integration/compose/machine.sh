@@ -19,7 +19,9 @@ herdc() {
 }
 url() { awk -v label="$1" '$1 " " $2 == label { print $3 }' output; }
 get() { curl --silent --show-error --fail --max-time 10 "$1"; }
-containers() { "$docker" ps --all --quiet | xargs "$docker" inspect --format '{{.Name}} {{.Id}} {{.State.StartedAt}}' | sort; }
+containers() {
+  "$docker" ps --all --quiet | xargs "$docker" inspect --format '{{.Name}} {{.Id}} {{.State.StartedAt}}' | sort
+}
 # receives URL FILE: the response must have the bytes of the file.
 receives() { get "$1" | cmp - "$2" || fail "$1 returned $(get "$1")"; }
 

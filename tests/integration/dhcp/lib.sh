@@ -5,7 +5,8 @@
 # lease MAC UDHCPC_OPTION…: obtains a lease, and saves its fields in $WORK/lease. Fails if no server offers one.
 lease() {
   ip -n client link set eth0 address "$1"
-  ip netns exec client udhcpc -i eth0 -fnq -t "${tries:-5}" -T 1 -s "$here/dhcp/lease.sh" "${@:2}" >"$WORK/lease" 2>"$WORK/udhcpc.log"
+  ip netns exec client udhcpc -i eth0 -fnq -t "${tries:-5}" -T 1 -s "$here/dhcp/lease.sh" \
+    "${@:2}" >"$WORK/lease" 2>"$WORK/udhcpc.log"
 }
 
 field() { sed -n "s/^$1=//p" "$WORK/lease"; }

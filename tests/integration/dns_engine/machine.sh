@@ -27,7 +27,8 @@ expect_script 0 first bind
 mail_is 192.0.2.1
 before=$(container)
 expect_script 0 first ': keep'
-"$docker" exec bind bash -c "grep -q \"^Uid:.\$(id -u bind)\" /proc/\$(</var/lib/herd/named.pid)/status" || fail "named runs as root"
+"$docker" exec bind bash -c "grep -q \"^Uid:.\$(id -u bind)\" /proc/\$(</var/lib/herd/named.pid)/status" ||
+  fail "named runs as root"
 
 log "a changed record is a reload, and an invalid zone changes nothing"
 expect_script 0 changed ': reload'
@@ -37,7 +38,8 @@ mail_is 192.0.2.2
 [[ $(container) == "$before" ]] || fail "the container was replaced"
 
 log "a container on the same host may recurse"
-answer=$("$docker" run --rm --entrypoint=dig "$("$docker" inspect --format '{{.Image}}' bind)" @10.78.0.7 mail.test.example.com)
+answer=$("$docker" run --rm --entrypoint=dig "$("$docker" inspect --format '{{.Image}}' bind)" \
+  @10.78.0.7 mail.test.example.com)
 grep -q 'flags:.* ra;' <<<"$answer" || fail "recursion is not available: $answer"
 
 log "the server survives a restart"

@@ -14,7 +14,8 @@ private_etc='
 engine() {
   local name=$1
   shift
-  start "$name" unshare --mount --propagation private sh -ec "$private_etc" "$WORK/etc" dockerd --data-root "$data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
+  start "$name" unshare --mount --propagation private sh -ec "$private_etc" "$WORK/etc" dockerd --data-root "$data" \
+    --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
     --host "unix://$WORK/docker.sock" --bridge=none --iptables=false --ip-forward=false --ip-masq=false \
     --registry-mirror "http://$registry" --cgroup-parent "/${WORK##*/}" "$@"
   dockerd=$started

@@ -34,7 +34,8 @@ inject() {
 # process group, so `kill -KILL 0` in a hook simulates a power failure.
 run_variant() {
   code=0
-  { PATH=/tmp/bin:$PATH setsid --wait env --default-signal=INT "$trees/$1/generated/faults/core/$2.sh" "${@:3}" >/tmp/out 2>&1; } 2>/dev/null || code=$?
+  { PATH=/tmp/bin:$PATH setsid --wait env --default-signal=INT "$trees/$1/generated/faults/core/$2.sh" \
+    "${@:3}" >/tmp/out 2>&1; } 2>/dev/null || code=$?
 }
 
 assert_status() { ((code == $1)) || fail "$description: exit status $code, expected $1: $(cat /tmp/out)"; }
@@ -45,7 +46,10 @@ containers() {
   "$docker" ps --all --quiet | xargs --no-run-if-empty "$docker" inspect --format "$format" |
     sed -E 's/^\/([^ ]+ [^ ]+ [^ ]+).* LEVEL=([^ ]+).*/\1 \2/; s/^\///; s/ PATH=.*//' | LC_ALL=C sort | paste -sd ,
 }
-assert_containers() { [[ $(containers) == "$1" ]] || fail "$description: the containers are \`$(containers)\`, expected \`$1\`: $(cat /tmp/out)"; }
+assert_containers() {
+  [[ $(containers) == "$1" ]] ||
+    fail "$description: the containers are \`$(containers)\`, expected \`$1\`: $(cat /tmp/out)"
+}
 
 assert_output() { grep -qF -- "$1" /tmp/out || fail "$description: the output lacks \"$1\": $(cat /tmp/out)"; }
 
@@ -60,7 +64,10 @@ edited() {
 }
 
 # Prints a hook that filters the output of `docker inspect` through SED.
-filter_inspect() { printf '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' "$1"; }
+filter_inspect() {
+  printf '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' \
+    "$1"
+}
 
 # Restores the engine's socket two seconds after a hook has moved it away.
 docker_restarts() {
@@ -77,12 +84,14 @@ gate_refuses='[[ $* != run*" take keeper "* ]] || { echo "ops2 is down"; exit 3;
 # --- Test cases ---
 
 test_power_cut_then_full_disk() {
-  description="power fails between stopping the old and starting the new container, then the disk is full: the old one runs"
+  description="power fails between stopping the old and starting the new container, "
+  description+="then the disk is full: the old one runs"
   power_cut_then_full_disk "rename web.next web" "web.next created no new,web.prev exited no old"
 }
 
 test_earlier_power_cut_then_full_disk() {
-  description="power fails after the old container is stopped but before it is renamed, then the disk is full: the old one runs"
+  description="power fails after the old container is stopped but before it is renamed, "
+  description+="then the disk is full: the old one runs"
   power_cut_then_full_disk "rename web web.prev" "web exited no old,web.next created no new"
 }
 
@@ -95,13 +104,15 @@ power_cut_then_full_disk() { # CALL WHAT-IS-LEFT
   run_variant new web
   assert_status 1
   assert_containers "web running always old"
-  cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf || fail "$description: the new configuration is still installed"
+  cmp "$trees/old/conf/.web.conf" /var/lib/herd/config/web/.web.conf ||
+    fail "$description: the new configuration is still installed"
 }
 
 test_docker_restarts_at_stop() {
   description="Docker restarts while the old container is stopping: the old one is restored"
   run_variant old web
-  inject '[[ $* != "stop web" || -e /tmp/out.once ]] || { touch /tmp/out.once; /usr/bin/docker "$@"; mv /run/docker.sock /run/away.sock; exit 1; }'
+  inject '[[ $* != "stop web" || -e /tmp/out.once ]] ||
+    { touch /tmp/out.once; /usr/bin/docker "$@"; mv /run/docker.sock /run/away.sock; exit 1; }'
   docker_restarts
   run_variant new web
   assert_status 1
@@ -111,7 +122,8 @@ test_docker_restarts_at_stop() {
 test_docker_restarts_at_start() {
   description="Docker restarts while the new container is starting: the old one is restored"
   run_variant old web
-  inject '[[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; mv /run/docker.sock /run/away.sock; exit 1; }'
+  inject '[[ $* != "start web" || -e /tmp/out.once ]] ||
+    { touch /tmp/out.once; mv /run/docker.sock /run/away.sock; exit 1; }'
   docker_restarts
   run_variant new web
   assert_status 1
@@ -135,14 +147,16 @@ test_crashes_after_a_power_cut() {
 
 test_two_first_runs() {
   description="two concurrent first runs, with a secret: the second does not restart the container"
-  inject '[[ $1 != create ]] || timeout 20 bash -c "until pgrep -x flock; do sleep 0.1; done" >/dev/null # until the second waits'
+  inject '[[ $1 != create ]] ||
+    timeout 20 bash -c "until pgrep -x flock; do sleep 0.1; done" >/dev/null # until the second waits'
   (run_variant old web && assert_status 0) &
   local first=$!
   wait_for 20 "the first run" test -e /run/herd/faults-web.lock
   run_variant old web
   assert_status 0
   wait "$first"
-  [[ $(grep -cE '"path": "/containers/[^/]*/(re)?start"' /tmp/requests) == 1 ]] || fail "$description: started more than once: $(cat /tmp/out)"
+  [[ $(grep -cE '"path": "/containers/[^/]*/(re)?start"' /tmp/requests) == 1 ]] ||
+    fail "$description: started more than once: $(cat /tmp/out)"
 }
 
 test_long_definition() {
@@ -164,9 +178,11 @@ time.sleep(600)'
 }
 
 test_adopted_and_unhealthy() {
-  description="an adopting container is unhealthy while other hosts are down: the rollback is deferred until they are reachable"
+  description="an adopting container is unhealthy while other hosts are down: "
+  description+="the rollback is deferred until they are reachable"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
-  inject '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "2s/.*/unhealthy/"; exit; }'
+  inject '[[ $* != "container inspect --format {{.State.Status}}"* ]] ||
+    { /usr/bin/docker "$@" | sed "2s/.*/unhealthy/"; exit; }'
   run_variant old keeper --adopt --wait 1
   assert_status 3
   assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
@@ -178,7 +194,8 @@ test_adopted_and_unhealthy() {
 }
 
 test_adopted_then_edited() {
-  description="power fails during an adoption, then the source changes: the new container is stopped only if the gate allows it"
+  description="power fails during an adoption, then the source changes: "
+  description+="the new container is stopped only if the gate allows it"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
   inject '[[ $* != "start keeper" ]] || { /usr/bin/docker "$@"; kill -KILL 0; }'
   run_variant old keeper --adopt
@@ -220,7 +237,8 @@ test_member_that_has_to_stay() {
   run_variant new keeper
   assert_status 3
   assert_containers "keeper running always old"
-  [[ $(grep ' ops[23]$' "$names") == $'10.81.0.2 ops2\n10.81.0.3 ops3' ]] || fail "$description: its /etc/hosts is $(<"$names")"
+  [[ $(grep ' ops[23]$' "$names") == $'10.81.0.2 ops2\n10.81.0.3 ops3' ]] ||
+    fail "$description: its /etc/hosts is $(<"$names")"
 }
 
 test_gate_unavailable() {
@@ -246,7 +264,8 @@ test_interrupted_first_start() {
   inject '[[ $1 != create ]] || { /usr/bin/docker "$@"; kill -INT 0; }'
   run_variant old keeper
   assert_status 1
-  [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member: $(</var/lib/herd/roll/keeper)"
+  [[ ! -e /var/lib/herd/roll/keeper ]] ||
+    fail "$description: the host is recorded as a member: $(</var/lib/herd/roll/keeper)"
 }
 
 test_left_while_stopped() {
@@ -335,7 +354,8 @@ test_full_disk_after_it_works() {
   assert_status 0
   assert_output "cannot write to /var/lib/herd/state"
   assert_containers "keeper running always new"
-  [[ $(</var/lib/herd/roll/keeper) =~ ^[0-9a-f]{64}$ ]] || fail "$description: the recorded state is $(</var/lib/herd/roll/keeper)"
+  [[ $(</var/lib/herd/roll/keeper) =~ ^[0-9a-f]{64}$ ]] ||
+    fail "$description: the recorded state is $(</var/lib/herd/roll/keeper)"
 }
 
 test_docker_dies() {
@@ -374,7 +394,8 @@ test_other_image_store() {
   assert_status 0
   run_variant recorded web
   assert_status 0
-  [[ $(</tmp/out) == *"ops1 web: keep"* && $(wc -l </tmp/out.pulled) == 1 ]] || fail "$description: $(cat /tmp/out /tmp/out.pulled)"
+  [[ $(</tmp/out) == *"ops1 web: keep"* && $(wc -l </tmp/out.pulled) == 1 ]] ||
+    fail "$description: $(cat /tmp/out /tmp/out.pulled)"
 }
 
 test_broken_while_another_is_down() {

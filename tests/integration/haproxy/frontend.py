@@ -46,10 +46,10 @@ def status_over_http2(host):
 
 def test_invalid_hosts(origin, **_):
     origin.seen.clear()
-    hosts = [f"{ADMIN}:80,{SHOP}", f"{ADMIN}, {SHOP}", f"{SHOP},", f",{SHOP}", f"{SHOP}:80,{ADMIN}", f"{SHOP}:80@{ADMIN}",
-             f"{SHOP}:{ADMIN}", f"{SHOP}:80:80", f"{SHOP}:65536", f"{SHOP}:80/x", f"{SHOP}..", f".{SHOP}",
-             f"{SHOP} {ADMIN}", f"{SHOP}\t{ADMIN}", f'"{SHOP}"', "shop%2eexample.com", "sh\u00f6p.example.com",
-             "a" * 64 + ".com", "a." * 127 + "com", ""]
+    hosts = [f"{ADMIN}:80,{SHOP}", f"{ADMIN}, {SHOP}", f"{SHOP},", f",{SHOP}", f"{SHOP}:80,{ADMIN}",
+             f"{SHOP}:80@{ADMIN}", f"{SHOP}:{ADMIN}", f"{SHOP}:80:80", f"{SHOP}:65536", f"{SHOP}:80/x",
+             f"{SHOP}..", f".{SHOP}", f"{SHOP} {ADMIN}", f"{SHOP}\t{ADMIN}", f'"{SHOP}"', "shop%2eexample.com",
+             "sh\u00f6p.example.com", "a" * 64 + ".com", "a." * 127 + "com", ""]
     heads = [f"GET / HTTP/1.1\r\nHost: {host}" for host in hosts] + [
         "GET / HTTP/1.0",
         f"GET / HTTP/1.1\r\nHost: {ADMIN}\r\nHost: {SHOP}",
@@ -105,7 +105,8 @@ def test_trusted_forwarding_headers(origin, **_):
     sent = {"X-Forwarded-For": "10.89.0.7", "X-Forwarded-Proto": "https", "X-Forwarded-Host": "www.example.com"}
     check(get(SHOP, port=HTTP, source=TRUSTED, headers=sent).status == 200, "a redirect loop behind a load balancer")
     headers = origin.seen[-1][2]
-    check([headers[name.lower()] for name in sent] == [f"10.89.0.7, {TRUSTED}", "https", "www.example.com"], f"{headers}")
+    check([headers[name.lower()] for name in sent] == [f"10.89.0.7, {TRUSTED}", "https", "www.example.com"],
+          f"{headers}")
     check(get(SHOP, port=HTTP, source=TRUSTED).status == 308, "plain HTTP is not redirected")
     get(SHOP, port=HTTPS, source=TRUSTED, tls=SHOP)
     check(origin.seen[-1][2]["x-forwarded-proto"] == "https", f"{origin.seen[-1]}")

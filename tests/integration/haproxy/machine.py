@@ -63,7 +63,8 @@ def main():
             print(f"ok   {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}", flush=True)
         except Exception as error:  # any error fails the test
             failed += 1
-            print(f"FAIL {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}: {type(error).__name__} {error}", flush=True)
+            print(f"FAIL {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}: "
+                  f"{type(error).__name__} {error}", flush=True)
     for name in ("edge", "plain", "guarded"):
         if context[name].process.poll() is None:
             context[name].process.terminate()

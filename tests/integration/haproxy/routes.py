@@ -100,8 +100,10 @@ def test_refused_files(edge, work, **_):
     """The start script rejects invalid files."""
     people = edge.secrets / "people"
     good = people.read_text()
-    for line, word in (("x:$apr1$abcdefgh$0123456789012345678901", "openssl passwd"), ("x:{SHA}0DPiKuNIrrVmD8IUCuw1hQxNqZc=",
-                       "line 1"), ("a b:$6$x$y", "user name may contain only"), ("x:$6$a$b\n  insecure", "line 2"), ("plain:secret", "line 1")):
+    for line, word in (("x:$apr1$abcdefgh$0123456789012345678901", "openssl passwd"),
+                       ("x:{SHA}0DPiKuNIrrVmD8IUCuw1hQxNqZc=",
+                       "line 1"), ("a b:$6$x$y", "user name may contain only"), ("x:$6$a$b\n  insecure", "line 2"),
+                       ("plain:secret", "line 1")):
         people.write_text(line + "\n")
         code, output = edge.command("check")
         check(code != 0 and word in output, f"{line!r}: {code} {output}")

@@ -50,8 +50,9 @@ def test_filled(plain, marathons, **_):
 
 def test_strange_tasks(plain, marathons, **_):
     """Tasks with an invalid host or port are ignored, and do not affect the valid ones."""
-    hosts = ["127.0.3.3\n", "127.0.3.3 18200 ready\n" + BACKEND + " task 127.0.3.3", "127.0.3.3;disable frontend routes",
-             "$(reboot)", "127.0.3.3/../x", "-x", "", None, 7, ["127.0.3.3"], "a" * 300, "caf\u00e9", "\x1b[31m"]
+    hosts = ["127.0.3.3\n", "127.0.3.3 18200 ready\n" + BACKEND + " task 127.0.3.3",
+             "127.0.3.3;disable frontend routes", "$(reboot)", "127.0.3.3/../x", "-x", "", None, 7, ["127.0.3.3"],
+             "a" * 300, "caf\u00e9", "\x1b[31m"]
     ports = [[1, "18200"], [1, 70000], [1, -1], [1, 1.5], [1, [18200]], [1], [], None, "18200", [1, None]]
     for marathon in marathons:
         marathon.app(APP, 2)

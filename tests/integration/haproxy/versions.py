@@ -48,7 +48,8 @@ def test_unavailable_version(plain, marathons, **_):
     gone = "2024-02-01T00:00:00.000Z"
     deploy(marathons, host_ports("http", "admin"), [task("cow1", [HTTP, ADMIN])])
     until(10, "one task", serving(plain, ONE))
-    deploy(marathons, host_ports("admin", "http"), [task("cow1", [HTTP, ADMIN], gone), task("cow2", [HTTP, ADMIN], gone)])
+    deploy(marathons, host_ports("admin", "http"),
+           [task("cow1", [HTTP, ADMIN], gone), task("cow2", [HTTP, ADMIN], gone)])
     stay(plain, "the version is not available", ONE)
 
 

@@ -25,8 +25,8 @@ class Authority:
         self.work, self.pebble, self.forwarder = work, None, None
         self.log = work / "pebble.log"
         self.trust = ssl.create_default_context()  # the roots of all runs of pebble
-        self.spawn("pebble-challtestsrv", "-defaultIPv4", "127.0.0.1", "-defaultIPv6", "", "-http01", "", "-https01", "",
-                   "-tlsalpn01", "")
+        self.spawn("pebble-challtestsrv", "-defaultIPv4", "127.0.0.1", "-defaultIPv6", "", "-http01", "",
+                   "-https01", "", "-tlsalpn01", "")
 
     def spawn(self, *words):
         environment = {**os.environ, "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0", "PEBBLE_AUTHZREUSE": "0"}
@@ -42,7 +42,8 @@ class Authority:
         self.pebble = self.spawn("pebble", "-config", str(self.work / "pebble.json"), "-dnsserver", "127.0.0.1:8053")
 
         def trust_root():
-            root = urllib.request.urlopen("https://localhost:15000/roots/0", context=ssl.create_default_context(cafile=own))
+            root = urllib.request.urlopen("https://localhost:15000/roots/0",
+                                          context=ssl.create_default_context(cafile=own))
             self.trust.load_verify_locations(cadata=root.read().decode())
             return True
         until(60, "pebble starts", trust_root)
@@ -61,7 +62,8 @@ class Authority:
     def connect(self, proxy, name):
         """Returns a connection whose certificate has been verified."""
         connection = http.client.HTTPConnection(name)
-        connection.sock = self.trust.wrap_socket(socket.create_connection((PROXY, HTTPS[proxy.name]), 10), server_hostname=name)
+        connection.sock = self.trust.wrap_socket(socket.create_connection((PROXY, HTTPS[proxy.name]), 10),
+                                                 server_hostname=name)
         return connection
 
     def serial(self, proxy, name):
@@ -144,7 +146,8 @@ def another_host_answers_the_challenge(one, two, authority, **_):
     until(10, "the certificate is loaded", lambda: authority.serial(two, "a.test") != authority.serial(one, "a.test"))
     check(authority.issued() == 3, "a name with a supplied certificate was ordered too")
     served = get("www.example.com", port=HTTPS["two"], tls="www.example.com").certificate
-    check(ssl.DER_cert_to_PEM_cert(served) in (SECRETS / "supplied").read_text(), "the supplied certificate is not served")
+    check(ssl.DER_cert_to_PEM_cert(served) in (SECRETS / "supplied").read_text(),
+          "the supplied certificate is not served")
 
 
 def certificates_outlast_reloads_restarts_and_outages(one, two, authority, **_):

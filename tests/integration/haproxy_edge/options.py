@@ -73,7 +73,8 @@ def version_1(client):
 
 
 def version_2(client):
-    return b"\r\n\r\n\0\r\nQUIT\n\x21\x11" + struct.pack("!H4s4sHH", 12, socket.inet_aton(client), socket.inet_aton(PROXY), 4000, 80)
+    return b"\r\n\r\n\0\r\nQUIT\n\x21\x11" + struct.pack("!H4s4sHH", 12, socket.inet_aton(client),
+                                                         socket.inet_aton(PROXY), 4000, 80)
 
 
 def last_header(origin, name):
@@ -93,13 +94,16 @@ def header_size_is_limited(**_):
 
 def proxy_protocol_supplies_the_address(origin, **_):
     for header in (version_1, version_2):
-        for connection in (connect(BALANCER, header("203.0.113.9")), secure(connect(BALANCER, header("203.0.113.9"), HTTPS))):
+        for connection in (connect(BALANCER, header("203.0.113.9")),
+                           secure(connect(BALANCER, header("203.0.113.9"), HTTPS))):
             check(status(connection, "inside.example.com") == 200, "allow_from did not see the client's address")
             check(last_header(origin, "x-forwarded-for") == "203.0.113.9", origin.seen[-1])
             connection.close()
-    check(status(connect(BALANCER, version_1("198.51.100.1")), "inside.example.com") == 403, "another client was allowed")
+    check(status(connect(BALANCER, version_1("198.51.100.1")), "inside.example.com") == 403,
+          "another client was allowed")
     check(status(connect(BALANCER)) is None, "a load balancer was accepted without the header")
-    check(status(connect(OUTSIDER, version_1("203.0.113.9")), "inside.example.com") == 400, "an outsider chose its address")
+    check(status(connect(OUTSIDER, version_1("203.0.113.9")), "inside.example.com") == 400,
+          "an outsider chose its address")
 
 
 def client_connections_are_limited(**_):
@@ -132,7 +136,8 @@ def ipv6_clients_keep_their_address(origin, **_):
 def statistics_are_restricted(**_):
     page, metrics = get("any", port=STATS), get("any", "/metrics", port=STATS)
     check("Statistics Report" in page.body and "www.example.com" in page.body, page.body)
-    check('haproxy_backend_http_responses_total{proxy="www.example.com",code="2xx"}' in metrics.body, metrics.body[:500])
+    check('haproxy_backend_http_responses_total{proxy="www.example.com",code="2xx"}' in metrics.body,
+          metrics.body[:500])
     check('name="action"' not in page.body, "the page can change servers")
     for arguments in ({"source": OUTSIDER}, {"source": "::1", "address": "::1"}):
         try:
@@ -161,7 +166,8 @@ def marathon_receives_the_credentials(proxy, marathon, **_):
 
 
 def raw_lines_take_effect(origin, **_):
-    many = get("www.example.com", port=HTTP, headers={f"X-{n}": "1" for n in range(90)} | {f"Forwarded-{n}": "1" for n in range(60)})
+    many = get("www.example.com", port=HTTP,
+               headers={f"X-{n}": "1" for n in range(90)} | {f"Forwarded-{n}": "1" for n in range(60)})
     check(many.status == 200, f"global: {many.status}")
     check(last_header(origin, "x-frontend") == "http", f"frontend: {origin.seen[-1]}")
     check(get("down.example.com", port=HTTP).body == "Back soon", "defaults")

@@ -19,7 +19,9 @@ expect_script() {
 
 # Prints a fingerprint that changes when the container is replaced or restarted.
 container() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}} {{.RestartCount}}' "${1-edge}"; }
-same_container() { [[ $(container "${2-edge}") == "$1" ]] || fail "the container changed: $1, now $(container "${2-edge}")"; }
+same_container() {
+  [[ $(container "${2-edge}") == "$1" ]] || fail "the container changed: $1, now $(container "${2-edge}")"
+}
 
 page() { curl --silent --max-time 5 --header "Host: $1.test.example.com" "http://$address/"; }
 is_served() { [[ $(page "$1") == "$1" ]]; }
@@ -149,7 +151,8 @@ assert_output ': restart'
 
 log "no secret is exposed"
 if grep -q 'BEGIN\|two$' <<<"$("$docker" inspect edge reader)"; then fail "docker inspect shows a secret"; fi
-[[ $(stat -c %a "$copies/secrets") == 700 && $(stat -c %a "$copies/state") == 700 ]] || fail "other users can read the copies"
+[[ $(stat -c %a "$copies/secrets") == 700 && $(stat -c %a "$copies/state") == 700 ]] ||
+  fail "other users can read the copies"
 
 # shellcheck source=tests/integration/haproxy_engine/certificates.sh
 source "$here/haproxy_engine/certificates.sh"

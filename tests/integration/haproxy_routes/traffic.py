@@ -55,7 +55,8 @@ def test_access(*_):
                   ";x/", "/;x%2fy/", "%00/")
     cases = (("a.example.com", 80, ("admin", "ADMIN", "%61dmin", "%2561dmin"), ("open", "OPEN", "x"),
               lambda path: is_below(path, "/admin") and not is_below(path, "/admin/open")),
-             ("b.example.com", 443, ("public", "PUBLIC", "%70ublic"), ("x",), lambda path: not is_below(path, "/public")))
+             ("b.example.com", 443, ("public", "PUBLIC", "%70ublic"), ("x",),
+              lambda path: not is_below(path, "/public")))
     for host, port, firsts, seconds, is_protected in cases:
         forwarded = 0
         for parts in itertools.product([s for s in separators if s[0] == "/"], firsts, separators, seconds):
@@ -94,7 +95,8 @@ def test_balancing(proxy, marathon):
         edit(proxy, "weight 0", "weight 1")
         check(set(count("sticky.example.com", 6, "address", headers=cookie)) == {address}, "a reload lost the session")
         check(count("standby.example.com", 8, "server") == {"blue": 6, "green": 2}, "a reload kept the old weights")
-        edit(proxy, "blue.http.task 1-8 task.invalid:9 check disabled", "new.http.task 1-8 task.invalid:9 check disabled")
+        edit(proxy, "blue.http.task 1-8 task.invalid:9 check disabled",
+             "new.http.task 1-8 task.invalid:9 check disabled")
         check(len(count("sticky.example.com", 6, "address")) == 3, "a route to another app lost its servers")
     finally:
         marathon.raw = None
@@ -103,7 +105,8 @@ def test_balancing(proxy, marathon):
 def test_drain(proxy, _):
     """The drain script of `herdc deploy` takes a weighted server out of service, also for sticky clients."""
     tree = proxy.tree.parent
-    prefix = next(entry["prefix"] for entry in json.loads((tree / "ansible/cluster.d/web.json").read_text())["resources"]
+    prefix = next(entry["prefix"]
+                  for entry in json.loads((tree / "ansible/cluster.d/web.json").read_text())["resources"]
                   if entry.get("prefix", "").startswith("drain/") and entry["name"] == "web")
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)

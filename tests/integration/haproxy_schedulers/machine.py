@@ -54,9 +54,10 @@ class Nomad:
 
 
 def certificate(name, subject):
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                    f"/CN={subject}", "-addext", f"subjectAltName=DNS:{subject}", "-keyout", WORK / "key",
-                    "-out", WORK / "crt"], check=True, capture_output=True)
+    subprocess.run(
+        ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
+         f"/CN={subject}", "-addext", f"subjectAltName=DNS:{subject}", "-keyout", WORK / "key",
+         "-out", WORK / "crt"], check=True, capture_output=True)
     (WORK / name).write_text((WORK / "crt").read_text() + (WORK / "key").read_text())
     (WORK / name).chmod(0o600)
     return WORK / name
@@ -125,7 +126,8 @@ def errors_of_nomad_change_nothing():
 
 def a_route_moves_between_the_schedulers():
     with no_failed_request():
-        for tree in "kubernetes", "tree", "both", "only-kubernetes", "only-nomad", "kubernetes", "only-nomad", "kubernetes":
+        for tree in ("kubernetes", "tree", "both", "only-kubernetes", "only-nomad", "kubernetes", "only-nomad",
+                     "kubernetes"):
             reload(tree)
             check(edge.command("handover", str(PATIENCE))[0] == 0, f"the handover to {tree} did not finish")
             expected = {"node"} if "kubernetes" in tree else {"node", "task"} if tree == "both" else {"task"}

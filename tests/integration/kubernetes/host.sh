@@ -73,10 +73,12 @@ start_node() {
     evictionHard: {"nodefs.available": "0%", "imagefs.available": "0%"}, authorization: {mode: "AlwaysAllow"},
     authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}}' >kubelet.json
   start kube-controller-manager kube-controller-manager "${client[@]}" "${only[@]}" \
-    --service-account-private-key-file accounts.key --root-ca-file certificates/apiserver.crt --node-monitor-grace-period 10m
+    --service-account-private-key-file accounts.key --root-ca-file certificates/apiserver.crt \
+    --node-monitor-grace-period 10m
   start kube-scheduler kube-scheduler "${client[@]}" "${only[@]}"
   start kubelet kubelet "${client[@]}" --config kubelet.json --node-ip "$address" --node-labels rack=a
-  start kube-proxy kube-proxy "${client[@]}" --proxy-mode iptables --cluster-cidr 10.244.0.0/24 --conntrack-max-per-core 0
+  start kube-proxy kube-proxy "${client[@]}" --proxy-mode iptables --cluster-cidr 10.244.0.0/24 \
+    --conntrack-max-per-core 0
   wait_for 400 "the node" kubectl wait --for condition=Ready node/kube1
   wait_for 400 "the controllers" kubectl get serviceaccount default
 }

@@ -59,10 +59,13 @@ import_busybox() {
     cp "$(command -v busybox)" "$image/root/bin/"
     for applet in $(busybox --list); do [[ $applet == busybox ]] || ln -s busybox "$image/root/bin/$applet"; done
     tar -C "$image/root" -cf "$image/layer.tar" .
-    jq -n --arg layer "sha256:$(sha256sum <"$image/layer.tar" | cut -d ' ' -f 1)" --arg architecture "$(dpkg --print-architecture)" \
+    jq -n --arg layer "sha256:$(sha256sum <"$image/layer.tar" | cut -d ' ' -f 1)" \
+      --arg architecture "$(dpkg --print-architecture)" \
       '{$architecture, os: "linux", rootfs: {type: "layers", diff_ids: [$layer]},
-        config: {Env: ["PATH=/bin"], Cmd: ["sh", "-c", "trap \"exit 0\" TERM INT; sleep 2147483647 & wait"]}}' >"$image/config.json"
-    jq -n --arg name "$name" '[{Config: "config.json", RepoTags: [$name], Layers: ["layer.tar"]}]' >"$image/manifest.json"
+        config: {Env: ["PATH=/bin"], Cmd: ["sh", "-c", "trap \"exit 0\" TERM INT; sleep 2147483647 & wait"]}}' \
+      >"$image/config.json"
+    jq -n --arg name "$name" \
+      '[{Config: "config.json", RepoTags: [$name], Layers: ["layer.tar"]}]' >"$image/manifest.json"
     tar -C "$image" -c manifest.json config.json layer.tar | "${ctr[@]}" import - >/dev/null
   fi
   "${ctr[@]}" tag --force "$name" "$@" >/dev/null

@@ -8,7 +8,8 @@ tar -C "$WORK/kubernetes/busybox" -cf "$WORK/busybox.tar" manifest.json config.j
 wait_for 30 "the push" on_node skopeo copy --dest-tls-verify=false --dest-creds ci:hunter2 --digestfile "$WORK/digest" \
   "docker-archive:$WORK/busybox.tar" "docker://$private/box:1"
 declare_only <<<'app private from small { force_pull = true }'
-sed -i "s|^cluster demo {|& trusted_publishers = [\"$private\"], login \"$private\" { username = \"ci\", password = word },|
+sed -i \
+  "s|^cluster demo {|& trusted_publishers = [\"$private\"], login \"$private\" { username = \"ci\", password = word },|
   s|force_pull|image = \"$private/box@$(<"$WORK/digest")\", &|" cluster.herd
 "$HERDC" build --quiet
 echo wrong >"$HERD_SECRETS/word"

@@ -27,12 +27,15 @@ same "$(<"$WORK/disk/starts")" $'one\ntwo\none' "the data"
 
 log "pruning removes only this cluster's objects, and data only with --destroy"
 declare_only </dev/null
-remaining() { kube get deployments,statefulsets,cronjobs,jobs,pods,services,configmaps,secrets,persistentvolumeclaims --output name; }
+remaining() {
+  kube get deployments,statefulsets,cronjobs,jobs,pods,services,configmaps,secrets,persistentvolumeclaims --output name
+}
 launch 0 --plan --prune
 launch 0 --remove k8s/web
 same "$output" 'k8s/web: remove' "the output"
 launch 0 --prune
-assert_output 'k8s/lab_echo.v1: remove' 'k8s/tick: remove' 'k8s/db: keep: no longer declared, but has persistent volumes'
+assert_output 'k8s/lab_echo.v1: remove' 'k8s/tick: remove' \
+  'k8s/db: keep: no longer declared, but has persistent volumes'
 remaining | grep -x pod/db-0 >/dev/null || fail "the app with a volume was removed"
 launch 0 --prune --destroy k8s/db
 same "$(remaining)" $'configmap/kube-root-ca.crt\nconfigmap/other' "the remaining objects"

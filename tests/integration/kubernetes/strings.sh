@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2016,SC2154 # a part of ../kubernetes_launch.sh; each `$` in quotes is literal
 log "hostile strings and container options reach a running container"
 
-strings=('${X:-y}' '%{x}' '{{ x }}' '$(X)' '$(HOST)' '$$(HOST)' '$$' '$$$HOST' '$é' '$' '$(' '$HOST' 'yes' '0755' '1e3' '~' '- a: b'
+strings=('${X:-y}' '%{x}' '{{ x }}' '$(X)' '$(HOST)' '$$(HOST)' '$$' '$$$HOST' '$é' '$' '$(' '$HOST' 'yes'
+  '0755' '1e3' '~' '- a: b'
   $'\'a\' "b" \\n \\ #c é 😀 <&>' $'one\n---\ntwo\r\n\tthree\n' ' ' '')
 mapfile -t quoted < <(jq -n '$ARGS.positional[]' --args -- "${strings[@]}" | sed 's/\\r/\\u{d}/')
 printf '%s\n' "${strings[@]}" 'hidden' >"$HERD_SECRETS/word"
@@ -14,7 +15,8 @@ app echo from small {
   read_only = true
   shm_size  = 8MiB
   secrets   = [word, blob]
-  env { WORD = word, URL = "db://\$(HOST):\(url_encode(word))@db", LINE = "{{ \(word) }}"$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
+  env { WORD = word, URL = "db://\$(HOST):\(url_encode(word))@db", LINE = "{{ \(word) }}"\
+$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
   ports { http = 80, admin-api = {} }
   tmpfs { "/scratch" = 1MiB }
   health { command = "test '\$(HOST) \$\$' = \"\$V4 \$V6\"", interval = 2s, timeout = 10s }
@@ -26,21 +28,26 @@ assert_output 'k8s/lab_echo.v1: add'
 ! kube get namespace lab 2>/dev/null || fail "--plan has created the namespace"
 launch 0
 assert_output 'k8s/lab_echo.v1: healthy (1 of 1 running)'
-same "$(kube label namespace lab pod-security.kubernetes.io/enforce=restricted 2>&1)" 'namespace/lab labeled' "Pod Security"
+same "$(kube label namespace lab pod-security.kubernetes.io/enforce=restricted 2>&1)" \
+  'namespace/lab labeled' "Pod Security"
 
 app=lab-echo-v1
 inside $app cat /proc/1/cmdline | cmp - <(printf '%s\0' sh -c 'httpd -f -p 80; :' name "${strings[@]}") ||
   fail "the arguments differ: $(inside $app cat /proc/1/cmdline | tr '\0' '|')"
-inside $app sh -c "printf '%s\\0'$(printf ' "$V%s"' "${!strings[@]}")" | cmp - <(printf '%s\0' "${strings[@]}") || fail "the variables differ"
+inside $app sh -c "printf '%s\\0'$(printf ' "$V%s"' "${!strings[@]}")" | cmp - <(printf '%s\0' "${strings[@]}") ||
+  fail "the variables differ"
 inside $app sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 word=$(<"$HERD_SECRETS/word")
-same "$(inside $app sh -c 'printf %s "$URL"')" "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" "the URL"
+same "$(inside $app sh -c 'printf %s "$URL"')" \
+  "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" \
+  "the URL"
 same "$(inside $app sh -c 'printf %s "$LINE"')" "{{ $word }}" "the assembled variable"
 for secret in word blob; do
   inside $app cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
 done
 address=$(kube get pods --output 'jsonpath={.items[0].status.podIP}')
-same "$(inside $app sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP $PORTS $(id -u) $(cat /proc/sys/net/ipv4/ip_unprivileged_port_start)
+same "$(inside $app sh -c \
+  'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP $PORTS $(id -u) $(cat /proc/sys/net/ipv4/ip_unprivileged_port_start)
   touch /scratch/new && ! touch /tmp/new 2>/dev/null && echo read-only')" \
   "$address 80 8080 80 80 80,8080 1000 0"$'\nread-only' "the container"
 
@@ -63,4 +70,5 @@ echo rotated >"$HERD_SECRETS/word"
 launch 0
 assert_output 'k8s/lab_echo.v1: replace' "secret/$app: changed"
 same "$(inside $app sh -c 'echo $WORD; cat /run/secrets/word')" $'rotated\nrotated' "the secret"
-! { echo "$output" && kube get deployments --output json; } | grep -e rotated -e "$(printf rotated | base64)" || fail "the secret is shown"
+! { echo "$output" && kube get deployments --output json; } | grep -e rotated -e "$(printf rotated | base64)" ||
+  fail "the secret is shown"

@@ -177,8 +177,9 @@ def source(where, text):
 
 
 def arrived(where, project):
-    run = subprocess.run([HERE.parents[1] / "fakes/mesos_init_wrapper.sh", project / "generated/farm/slaves/cattle", "mesos-slave"],
-                         capture_output=True, check=True)
+    run = subprocess.run(
+        [HERE.parents[1] / "fakes/mesos_init_wrapper.sh", project / "generated/farm/slaves/cattle", "mesos-slave"],
+        capture_output=True, check=True)
     (project / "args").write_bytes(run.stdout)
     found = arguments(project / "args")
     if where == "zk":

@@ -1,4 +1,5 @@
-# shellcheck shell=bash disable=SC2154,SC2016  # $WORK, $STATE, $fakes and the helpers come from machine.sh; a quoted $ is literal
+# $WORK, $STATE, $fakes and the helpers come from machine.sh. A quoted $ is literal.
+# shellcheck shell=bash disable=SC2154,SC2016
 # Failure cases for provision.sh. Each function without arguments is a step that machine.sh can run.
 
 # stub TOOL [BASH]: replaces a tool with this script. Without BASH, restores the default fake.

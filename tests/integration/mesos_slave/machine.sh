@@ -18,7 +18,8 @@ mount -t tmpfs tmpfs /sys/fs/cgroup
 
 # Resets the host to a fresh installation.
 new_machine() {
-  rm -rf "$STATE" /etc/mesos* /etc/herd /etc/default/mesos* /etc/apt/*/herd-* /etc/systemd/system/mesos-agent.service.d "/disk/ssd/mesos slave" /run/systemd
+  rm -rf "$STATE" /etc/mesos* /etc/herd /etc/default/mesos* /etc/apt/*/herd-* \
+    /etc/systemd/system/mesos-agent.service.d "/disk/ssd/mesos slave" /run/systemd
   rm -f /etc/systemd/system/{zookeeper,mesos-master}.service /etc/init/*.override
   mkdir -p "$STATE" /tmp/bin
   local tool
@@ -78,10 +79,12 @@ start mesos-slave"
   [[ -d "/disk/ssd/mesos slave" ]] || fail "no work_dir"
   [[ $(readlink /etc/systemd/system/zookeeper.service) == /dev/null ]] || fail "zookeeper is not disabled"
   grep -qx 'Pin: version 1.11.0-2.0.1' /etc/apt/preferences.d/herd-mesos-slave || fail "not pinned"
-  grep -qx 'deb \[signed-by=/etc/apt/keyrings/herd-mesos-slave.asc\] https://repos.example.com/debian bookworm main extra' \
+  grep -qx \
+    'deb \[signed-by=/etc/apt/keyrings/herd-mesos-slave.asc\] https://repos.example.com/debian bookworm main extra' \
     /etc/apt/sources.list.d/herd-mesos-slave.list || fail "no source"
   cmp /etc/apt/keyrings/herd-mesos-slave.asc "$WORK/first/mesos.asc"
-  [[ $(cat /etc/herd/mesos-slave/previous/mesos-slave/attributes/rack) == r0 ]] || fail "the original configuration was not kept"
+  [[ $(cat /etc/herd/mesos-slave/previous/mesos-slave/attributes/rack) == r0 ]] ||
+    fail "the original configuration was not kept"
 
   before=$(state)
   provision 0 first
@@ -244,7 +247,8 @@ END
       if [[ $tool == fewer ]]; then provision 0 first; fi
       comparable >/tmp/before
       echo "$left" >/tmp/left
-      PATH=/tmp/killing:$PATH setsid -w "$WORK/$tool/generated/farm/slaves/cattle/provision.sh" --wait 0 >/tmp/out 2>&1 || true
+      PATH=/tmp/killing:$PATH setsid -w "$WORK/$tool/generated/farm/slaves/cattle/provision.sh" \
+        --wait 0 >/tmp/out 2>&1 || true
       if (($(cat /tmp/left) > 0)); then break; fi
       count=$((count + 1))
       comparable >"$views.now"
@@ -257,8 +261,10 @@ END
         if [[ -s $views.now ]]; then cp "$views.now" "$views.$tool"; fi
       fi
       provision 0 "$tool"
-      [[ $(tr '\0' '\n' <"$STATE/agent") == "$(agent_flags)" ]] || fail "killed after $left commands: the agent runs with other flags"
-      [[ -z $(find /etc/mesos-slave/ -name '*herd-new*') ]] || fail "killed after $left commands: a temporary name in /etc/mesos-slave"
+      [[ $(tr '\0' '\n' <"$STATE/agent") == "$(agent_flags)" ]] ||
+        fail "killed after $left commands: the agent runs with other flags"
+      [[ -z $(find /etc/mesos-slave/ -name '*herd-new*') ]] ||
+        fail "killed after $left commands: a temporary name in /etc/mesos-slave"
       if [[ $tool == fewer ]]; then assert_no_flag '--gc_delay'; fi
       assert_flag '--ip=10.66.0.11'
       provision 0 "$tool"

@@ -39,7 +39,8 @@ link set lan up
 COMMANDS
 }
 
-# start_server FOLDER MODULE TREE HOST [NAME=VALUE…]: runs one server on a folder of a generated directory. Sets $started.
+# start_server FOLDER MODULE TREE HOST [NAME=VALUE…]: runs one server on a folder of a generated directory. Sets
+# $started.
 start_server() {
   local -a pull=("${inside[@]}" env PULL_FOLDER="$1" PULL_HOOK="$root/stdlib/$2/hook.sh" PULL_DELIVERED="$3/$1"
     PULL_STATE="$WORK/$1-state" HOST_NAME="$4" HOST_ADDRESS="$server_address" HTTP_PORT="$server_port" "${@:5}"
@@ -61,22 +62,23 @@ start_servers() {
 # a raw image, which is /dev/vda with the serial number "disk0"; OPTIONs are for QEMU. Sets $vm_pid. The serial console
 # goes to $WORK/console.log. UEFI variables persist in DISK.vars.
 #
-# KVM is not used, because it hangs on some nested hosts. Under UEFI, the firmware's own PXE client loads snponly.efi over
-# TFTP. Under BIOS, QEMU's boot ROM already is iPXE and skips TFTP, unless the options include "${plain_pxe[@]}".
+# KVM is not used, because it hangs on some nested hosts. Under UEFI, the firmware's own PXE client loads snponly.efi
+# over TFTP. Under BIOS, QEMU's boot ROM already is iPXE and skips TFTP, unless the options include "${plain_pxe[@]}".
 boot_vm() {
   local firmware=$1 mac=$2 disk=$3 rom=''
   shift 3
   if [[ $firmware == uefi ]]; then
     [[ -e $disk.vars ]] || cp "${ovmf}_VARS_4M.fd" "$disk.vars"
-    set -- -drive "if=pflash,format=raw,readonly=on,file=${ovmf}_CODE_4M.fd" -drive "if=pflash,format=raw,file=$disk.vars" \
-      -fw_cfg name=opt/org.tianocore/IPv6PXESupport,string=n "$@"
+    set -- -drive "if=pflash,format=raw,readonly=on,file=${ovmf}_CODE_4M.fd" \
+      -drive "if=pflash,format=raw,file=$disk.vars" -fw_cfg name=opt/org.tianocore/IPv6PXESupport,string=n "$@"
     rom=,romfile=
   fi
   : >"$WORK/console.log"
   start qemu "${inside[@]}" qemu-system-x86_64 -accel tcg -machine q35,graphics=off -m 1536 -nodefaults -display none \
     -serial "file:$WORK/console.log" -device virtio-rng-pci \
     -netdev tap,id=lan,ifname=vm,script=no,downscript=no -device "virtio-net-pci,netdev=lan,mac=$mac,bootindex=1$rom" \
-    -drive "if=none,id=disk,format=raw,cache=unsafe,file=$disk" -device virtio-blk-pci,drive=disk,serial=disk0,bootindex=2 "$@"
+    -drive "if=none,id=disk,format=raw,cache=unsafe,file=$disk" \
+    -device virtio-blk-pci,drive=disk,serial=disk0,bootindex=2 "$@"
   vm_pid=$started
 }
 

@@ -73,7 +73,8 @@ check_isolation() {
   reaches web db 5432 db
   blocked stranger 10.80.0.1 5432
   blocked box2 "$(address_of db herd-net)" 5432
-  ! "$docker" run --rm --entrypoint timeout "$(sed -n 's/^image=//p' "$core/web.sh")" 1 bash -c ": </dev/tcp/$(address_of db herd-net)/5432" ||
+  ! "$docker" run --rm --entrypoint timeout "$(sed -n 's/^image=//p' "$core/web.sh")" 1 bash \
+    -c ": </dev/tcp/$(address_of db herd-net)/5432" ||
     fail "a container outside the cluster can connect to a private port"
   reaches stranger 10.80.0.1 3000 web
   reaches box2 10.80.0.1 80 api
@@ -128,12 +129,14 @@ edit 'host_port = 80,' 'host_port = 81,'
 mkdir "$WORK/racing"
 cat >"$WORK/racing/docker" <<END
 #!/bin/bash
-[[ \$* != "update --restart=no api" || \$($docker inspect --format '{{.State.Running}} {{.Args}}' api) != true*crash* ]] || exit 1
+[[ \$* != "update --restart=no api" ||
+  \$($docker inspect --format '{{.State.Running}} {{.Args}}' api) != true*crash* ]] || exit 1
 exec $docker "\$@"
 END
 chmod +x "$WORK/racing/docker"
 PATH=$WORK/racing:$PATH expect_script 1 "the previous container is running again" api
-[[ $("$docker" inspect --format '{{.HostConfig.RestartPolicy.Name}}' api.failed) == no ]] || fail "the failed container would restart"
+[[ $("$docker" inspect --format '{{.HostConfig.RestartPolicy.Name}}' api.failed) == no ]] ||
+  fail "the failed container would restart"
 wait_for 10 "the previous container" "$docker" exec api bash -c ': </dev/tcp/127.0.0.1/8080'
 reaches box2 10.80.0.1 80 api
 blocked stranger 10.80.0.1 80
@@ -159,7 +162,8 @@ stop "$dockerd"
 for command in iptables ip6tables; do "$command" -F && "$command" -X; done
 /etc/herd/firewall/load
 start_docker
-wait_for 30 "the containers" "$docker" exec web bash -c ': </dev/tcp/db/5432 </dev/tcp/10.80.0.1/9100 </dev/tcp/10.80.0.1/80'
+wait_for 30 "the containers" "$docker" exec web bash -c \
+  ': </dev/tcp/db/5432 </dev/tcp/10.80.0.1/9100 </dev/tcp/10.80.0.1/80'
 check_isolation
 expect_script 0 "up to date" box-up --status
 

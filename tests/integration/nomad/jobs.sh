@@ -4,13 +4,16 @@
 batch() {
   declare_only <<END
 volume results { host_path = "/srv/results" }
-component job step { image = box, memory = 32MiB, cpus = 0.1, entrypoint = ["sh", "-c"], mounts { "/results" = results } }
+component job step { image = box, memory = 32MiB, cpus = 0.1, entrypoint = ["sh", "-c"], \
+  mounts { "/results" = results } }
 job migrate from step { args = ["$1"], after = [prepare], ${2-} }
 job prepare from step { args = ["echo prepare >>/results/once"] }
-job report from step { schedule = "* * * * *", time_zone = "Europe/Berlin", args = ["echo \$WORD >/results/report"], env { WORD = word } }
+job report from step { schedule = "* * * * *", time_zone = "Europe/Berlin", \
+  args = ["echo \$WORD >/results/report"], env { WORD = word } }
 job restore from step {
   schedule = "manual"
-  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file /conf/word) \$0; sleep 5", "as \(word)"]
+  args     = ["echo restored in \$PWD on \$(hostname) with \$(cat /conf/empty /conf/file /conf/word) \$0; sleep 5", \
+    "as \(word)"]
   workdir  = "/bin"
   hostname = "worker"
   config { to = "/conf", content { file = "{{{ x }}} \${HOST}", empty = "", word = " {{ in \(word) }}" } }

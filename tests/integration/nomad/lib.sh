@@ -59,7 +59,8 @@ has_docker_client() { nomad node status -self -json | jq -e '.Status == "ready" 
 compile() {
   local image
   expect 0 herdc build
-  for image in $(find generated/demo/nomad -name '*.json' -exec jq -r '.Job.TaskGroups[0].Tasks[0].Config.image // empty' {} + | sort -u); do
+  for image in $(find generated/demo/nomad -name '*.json' -exec jq -r \
+    '.Job.TaskGroups[0].Tasks[0].Config.image // empty' {} + | sort -u); do
     docker tag busybox "$image"
   done
 }

@@ -5,7 +5,8 @@ store() {
   declare_only <<END
 volume data { size = 1GiB }
 volume journal { size = 1GiB }
-app store from quick { cmd = "echo $1 >>/data/file && exec sleep 86400", user = "1000:1000", mounts { "/data" = data, "/journal" = journal } }
+app store from quick { cmd = "echo $1 >>/data/file && exec sleep 86400", user = "1000:1000", \
+  mounts { "/data" = data, "/journal" = journal } }
 app plain { cmd = "echo \${UNSET:-on} \$HOST; exec sleep 86400", cpus = 0.1, memory = 32MiB }
 END
 }
@@ -20,7 +21,8 @@ launch 0 --adopt --force plain
 launch 0 --logs plain
 assert_output 'on 10.82.0.5'
 for owner in '' other; do
-  jq --arg owner "$owner" '.Job |= (.ID = "foreign" + $owner | .Meta["org.herdc.cluster"] = $owner | .TaskGroups[0].Count = 0)' \
+  jq --arg owner "$owner" \
+    '.Job |= (.ID = "foreign" + $owner | .Meta["org.herdc.cluster"] = $owner | .TaskGroups[0].Count = 0)' \
     generated/demo/nomad/plain.json | nomad job run -json -detach - >/dev/null
 done
 

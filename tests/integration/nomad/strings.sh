@@ -1,8 +1,10 @@
 # shellcheck shell=bash disable=SC2016,SC2154 # a part of ../nomad_launch.sh; each `$` in quotes is literal
 log "hostile strings and container options reach a running container"
 
-strings=('${X:-y}' '%{x}' '{{ x }}' '$(X)' '$$' '$${HOST}' '$$${HOST}' '%%{x}' '${HOST}' '${NOMAD_ALLOC_ID}' '${meta.disk}'
-  '{{{{ ${x} }}' $'\'a\' "b" \\n \\ #c é 😀 <&> ${x}' $'one\ntwo ${x}\r\n\tthree\n' $'plain\n"line" #x' ' ' '' '$' '${' '%')
+strings=('${X:-y}' '%{x}' '{{ x }}' '$(X)' '$$' '$${HOST}' '$$${HOST}' '%%{x}' '${HOST}'
+  '${NOMAD_ALLOC_ID}' '${meta.disk}'
+  '{{{{ ${x} }}' $'\'a\' "b" \\n \\ #c é 😀 <&> ${x}' $'one\ntwo ${x}\r\n\tthree\n'
+  $'plain\n"line" #x' ' ' '' '$' '${' '%')
 mapfile -t quoted < <(jq -n '$ARGS.positional[]' --args "${strings[@]}" | sed 's/\\r/\\u{d}/')
 printf '%s\n' "${strings[@]}" 'last' >"$HERD_SECRETS/word"
 printf '\0\377\376binary\n\n' >"$HERD_SECRETS/blob"
@@ -19,7 +21,8 @@ app echo from quick {
   pids      = 100
   shm_size  = 8MiB
   secrets   = [word, blob]
-  env { WORD = word, URL = "db://\$(HOST):\(url_encode(word))@db", LINE = "{{ \(word) }}"$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
+  env { WORD = word, URL = "db://\$(HOST):\(url_encode(word))@db", LINE = "{{ \(word) }}"\
+$(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
   ports { http = 8080, admin-api = {} }
   mounts { "/shared" = { volume = shared, read_only = true } }
   tmpfs { "/scratch" = 1MiB }
@@ -33,21 +36,27 @@ app echo from quick {
 END
 launch 0
 id='lab_echo~v1'
-inside "$id" cat /proc/1/cmdline | cmp - <(printf '%s\0' /sbin/docker-init -- sh -c 'sleep 86400; :' name "${strings[@]}") ||
+inside "$id" cat /proc/1/cmdline |
+  cmp - <(printf '%s\0' /sbin/docker-init -- sh -c 'sleep 86400; :' name "${strings[@]}") ||
   fail "the arguments differ: $(inside "$id" cat /proc/1/cmdline | tr '\0' '|')"
 mapfile -d '' variables < <(inside "$id" sh -c "printf '%s\\0' $(printf '"$V%s" ' "${!strings[@]}")")
 for i in "${!strings[@]}"; do same "${variables[i]}" "${strings[i]}" "the variable V$i"; done
 inside "$id" sh -c 'printf "%s\n" "$WORD"' | cmp - "$HERD_SECRETS/word" || fail "the secret in a variable differs"
 word=$(<"$HERD_SECRETS/word")
-same "$(inside "$id" sh -c 'printf %s "$URL"')" "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" "the URL"
+same "$(inside "$id" sh -c 'printf %s "$URL"')" \
+  "db://\$(HOST):$(python3 -c 'import sys, urllib.parse as p; print(p.quote(sys.argv[1], safe=""))' "$word")@db" \
+  "the URL"
 same "$(inside "$id" sh -c 'printf %s "$LINE"')" "{{ $word }}" "the assembled variable"
 for secret in word blob; do
   inside "$id" cat "/run/secrets/$secret" | cmp - "$HERD_SECRETS/$secret" || fail "the secret file $secret differs"
 done
 ! nomad job inspect "$id" | grep -F -e last -e "$(base64 <"$HERD_SECRETS/blob")" || fail "the job contains a secret"
-ports=$(api "/v1/allocation/$(tasks "$id")" '.AllocatedResources.Shared.Ports | map({(.Label): .Value}) | add | "\(.http) \(.admin_api)"')
-same "$(inside "$id" sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP')" "10.82.0.5 $ports ${ports% *} ${ports% *}" "the address"
-same "$(inside "$id" sh -c 'echo $(id -u) $(grep "open files" /proc/1/limits | grep -o "[0-9][0-9]*") $(cat /proc/sys/net/core/somaxconn /shared/file)
+ports=$(api "/v1/allocation/$(tasks "$id")" \
+  '.AllocatedResources.Shared.Ports | map({(.Label): .Value}) | add | "\(.http) \(.admin_api)"')
+same "$(inside "$id" sh -c 'echo $HOST $PORT0 $PORT1 $PORT $PORT_HTTP')" \
+  "10.82.0.5 $ports ${ports% *} ${ports% *}" "the address"
+same "$(inside "$id" sh -c 'echo $(id -u) $(grep "open files" /proc/1/limits | grep -o "[0-9][0-9]*") \
+  $(cat /proc/sys/net/core/somaxconn /shared/file)
   touch /scratch/new && ! touch /new /shared/new 2>/dev/null && echo read-only')" \
   $'1000 500 600 777 shared\nread-only' "the container options"
 

@@ -65,7 +65,8 @@ nomad job scale -detach web 1 >/dev/null
 launch 0
 assert_output 'instances: 1 live, 2 declared'
 launch 0 --plan --json
-same "$(jq -c 'select(.resource == "web") | [.kind, .action, .health, (.drift | length)]' "$WORK/out")" '["app","keep","healthy",1]' "the report"
+same "$(jq -c 'select(.resource == "web") | [.kind, .action, .health, (.drift | length)]' "$WORK/out")" \
+  '["app","keep","healthy",1]' "the report"
 before=$(tasks web)
 launch 0 --restart web
 [[ $(tasks web) != "$before" ]] || fail "--restart kept the task"
@@ -83,7 +84,9 @@ assert_output 'nomad/web: healthy (1 of 1 running, 1 healthy)'
 
 log "a job of an earlier launcher or of another project is claimed without replacing its tasks"
 before=$(tasks web)
-describe_web() { nomad job inspect web | jq --arg text "$1" '.Job.UI.Description = $text' | nomad job run -json -detach - >/dev/null; }
+describe_web() {
+  nomad job inspect web | jq --arg text "$1" '.Job.UI.Description = $text' | nomad job run -json -detach - >/dev/null
+}
 describe_web 'Declared instances: 1'
 launch 0 --force
 assert_output 'nomad/web: update in place'

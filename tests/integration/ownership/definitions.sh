@@ -61,7 +61,8 @@ for label in current unnumbered; do
   expect 0 "$core/db.sh"
   compile production 's|"sleep", "9999"|"false"|'
   expect 1 "$core/db.sh" --wait 3
-  [[ $("$docker" container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' db) == 'running always' ]] ||
+  [[ $("$docker" container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}' \
+    db) == 'running always' ]] ||
     fail "the previous container would not restart after a crash"
   logged "argument 1: $([[ $label == current ]] && echo sh || echo none) -> false"
 done

@@ -20,17 +20,20 @@ expect 0 "$core/db.sh"
 in_db 'echo row >/anonymous/table'
 settings() {
   inspect '{{json .}}' | jq --sort-keys '{Config, HostConfig, networks: .NetworkSettings.Networks | keys}
-    | del(.Config.Healthcheck, .Config.Labels, .Config.Hostname) | del(.HostConfig.Mounts[] | select(.Type == "volume"))'
+    | del(.Config.Healthcheck, .Config.Labels, .Config.Hostname)
+    | del(.HostConfig.Mounts[] | select(.Type == "volume"))'
 }
 before=$(settings)
 # shellcheck disable=SC2016 # no shell may expand it
 compile production "$(checked 'command = ["/busybox", "test", "$A \& \\"b\\"", "!=", ""]')"
 expect 0 "$core/db.sh"
-[[ $(inspect '{{.State.Health.Status}} {{index .Config.Healthcheck.Test 0 }} {{index .Config.Healthcheck.Test 3}}') == "healthy CMD \$A & \"b\"" ]] ||
+format='{{.State.Health.Status}} {{index .Config.Healthcheck.Test 0 }} {{index .Config.Healthcheck.Test 3}}'
+[[ $(inspect "$format") == "healthy CMD \$A & \"b\"" ]] ||
   fail "wrong health check: $(inspect '{{json .Config.Healthcheck}}')"
 diff <(echo "$before") <(settings) || fail "the container has other settings"
 [[ $(inspect '{{.Id}}') == "$(inspect '{{.Config.Hostname}}')"* ]] || fail "the host name is that of the template"
-[[ $("$docker" ps --all --format '{{.Names}}') == db && $("$docker" volume ls --quiet | wc -l) == 1 ]] || fail "the template remains"
+[[ $("$docker" ps --all --format '{{.Names}}') == db && $("$docker" volume ls --quiet | wc -l) == 1 ]] ||
+  fail "the template remains"
 assert_row /anonymous/table
 expect 0 "$core/db.sh" --status
 

@@ -23,7 +23,8 @@ compile() {
   rm -rf /tmp/project "$sent"
   mkdir -p /tmp/project "$sent/secrets"
   sed -E "${2-}" "$here/ownership/cluster.herd" >/tmp/project/cluster.herd
-  jq --arg id "$(printf %032d "$project")" '.project_id = $id' "$root/examples/factual/herd.lock" >/tmp/project/herd.lock
+  jq --arg id "$(printf %032d "$project")" '.project_id = $id' \
+    "$root/examples/factual/herd.lock" >/tmp/project/herd.lock
   "$WORK/herdc" build --env "$1" /tmp/project/cluster.herd >/tmp/log 2>&1 || fail "$(</tmp/log)"
   cp -r /tmp/project/generated/*/ "$sent/tree"
   cp "$sent/tree/machines/deploy.sh" "$sent/"

@@ -15,7 +15,8 @@ compile production
 mv "$docker" /tmp/docker
 call 0 identify db dump
 reported '.kind == "host" and .action == "keep"'
-call 0 probe '' '' "$release" 'setup:box=machines/box/prepare.sh --plan' 'service:db=core/db.sh --plan' 'agent:a=missing.sh'
+call 0 probe '' '' "$release" 'setup:box=machines/box/prepare.sh --plan' \
+  'service:db=core/db.sh --plan' 'agent:a=missing.sh'
 reported '.kind == "setup" and .resource == "box" and .needs_docker and .action == "update"'
 reported '.kind == "agent" and (.error | contains("missing.sh"))'
 [[ $(</tmp/reports) != *'"kind":"service"'* ]] || fail "a service was examined without Docker"
@@ -30,7 +31,8 @@ reported '.kind == "lock" and .token == "first" and .user == "ada"'
 printf 'one\ntwo\n' >"$sent/record"
 token=second call 2 unlock && logged "lost its lock"
 expect 1 test -e "$state"
-expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/deploy.sh" "${owner[@]}" box1 first unlock
+expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/deploy.sh" \
+  "${owner[@]}" box1 first unlock
 call 0 record
 cmp /tmp/reports "$sent/record"
 expect 0 test "$(stat -c %a "$state/owners/shop-production/record")" = 600
@@ -42,7 +44,8 @@ reported '.record == "7 stale digest"'
 log "a power failure right after the first container was created"
 mkdir /tmp/bin
 # shellcheck disable=SC2016 # the stub expands these
-printf '#!/bin/sh\n/usr/bin/docker "$@" || exit\n[ "$1" != create ] || kill -KILL 0\n' | install /dev/stdin /tmp/bin/docker
+printf '#!/bin/sh\n/usr/bin/docker "$@" || exit\n[ "$1" != create ] || kill -KILL 0\n' |
+  install /dev/stdin /tmp/bin/docker
 HERD_SECRETS=$sent/secrets PATH=/tmp/bin:$PATH expect 137 setsid "$core/db.sh"
 deploy db dump
 echo row >/srv/rows/table

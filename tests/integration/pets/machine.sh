@@ -63,8 +63,8 @@ lock_as_bases() {
   herdc "$1" lock "$WORK/bases/cluster.herd"
 }
 verdict_of() {
-  jq -r --arg name "docker.io/vendor/$1@" '.verdicts | to_entries[] | select(.key | startswith($name)) | .value[].verdict' \
-    "$WORK/bases/herd.lock"
+  jq -r --arg name "docker.io/vendor/$1@" \
+    '.verdicts | to_entries[] | select(.key | startswith($name)) | .value[].verdict' "$WORK/bases/herd.lock"
 }
 
 # --- Pets ---
@@ -107,7 +107,8 @@ check_pets() {
     fail "not every handcrafted image was refused: $(cat "$WORK/errors")"
 
   log "the audit names the layer and the files"
-  jq -e '.images[0].evidence | .layer == 4 and .files == ["/root/.bash_history", "/srv/app.txt"]' interactive.json >/dev/null ||
+  jq -e '.images[0].evidence | .layer == 4 and .files == ["/root/.bash_history", "/srv/app.txt"]' \
+    interactive.json >/dev/null ||
     fail "wrong evidence: $(cat interactive.json)"
   jq -e '.images[0].evidence | .layer == 2 and .files[0] == "/root/.bash_history"' replay.json >/dev/null ||
     fail "wrong evidence: $(cat replay.json)"
@@ -136,7 +137,8 @@ assert_no_alarm() {
   jq -e '(.images | length) > 0 and all(.findings[]; .code == "HERD8008" and (.message | contains("dotfiles")))' \
     "$WORK/report" >/dev/null || fail "$2: $(jq .findings "$WORK/report")"
   lock_as_bases 0 "${@:3}"
-  log "$2: $(($# - 2)) images reach \"$1\"; verdicts: $(jq -r '.verdicts[][].verdict' "$WORK/bases/herd.lock" | sort | uniq -c | xargs)"
+  log "$2: $(($# - 2)) images reach \"$1\"; verdicts: $(jq -r '.verdicts[][].verdict' "$WORK/bases/herd.lock" | sort |
+    uniq -c | xargs)"
 }
 
 check_honest() {

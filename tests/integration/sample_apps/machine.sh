@@ -14,10 +14,13 @@ launch() { # APP NAME HOST_PORT [DOCKER_OPTION...]
   "$fakes/docker_executor.py" "$tree/marathon/$1.json" "$2" "$WORK/sandboxes/$2" "${@:3}" \
     --add-host "git.example.com:$address" >/dev/null
 }
-install_secrets() { HERD_SECRETS=/run/delivered "$tree/slaves/cattle/provision.sh" --app web --app postgis --app report; }
+install_secrets() {
+  HERD_SECRETS=/run/delivered "$tree/slaves/cattle/provision.sh" --app web --app postgis --app report
+}
 output() { "$docker" logs "$1" 2>&1; }
 fails_with() { # NAME TEXT
-  [[ $(timeout 60 "$docker" wait "$1") == 1 && $(output "$1") == *"$2"* ]] || fail "$1 did not fail with \"$2\": $(output "$1")"
+  [[ $(timeout 60 "$docker" wait "$1") == 1 && $(output "$1") == *"$2"* ]] ||
+    fail "$1 did not fail with \"$2\": $(output "$1")"
 }
 
 start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
@@ -29,7 +32,8 @@ mkdir -p /run/sshd /run/delivered
 for key in host deploy other; do ssh-keygen -q -t ed25519 -N '' -f "/tmp/$key"; done
 "$integration/sample_apps/repositories.sh" "$integration/sample_apps" "$WORK/debs" /tmp/deploy.pub
 id sshd &>/dev/null || useradd --system sshd
-start sshd env LD_LIBRARY_PATH="$(echo "$WORK"/debs/usr/lib/*-linux-*)" "$WORK/debs/usr/sbin/sshd" -D -e -f /dev/null -h /tmp/host -o "ListenAddress=$address"
+start sshd env LD_LIBRARY_PATH="$(echo "$WORK"/debs/usr/lib/*-linux-*)" "$WORK/debs/usr/sbin/sshd" -D -e -f /dev/null \
+  -h /tmp/host -o "ListenAddress=$address"
 known_host="git.example.com $(</tmp/host.pub)"
 
 log "provision.sh installs the secrets"
@@ -37,13 +41,15 @@ ln -sf "$fakes/system_tools.sh" /usr/sbin/systemctl
 printf %s "$(</tmp/deploy)" >/run/delivered/deploy-key # without its newline, as in an environment variable
 printf %s "$password" >/run/delivered/postgis-password
 install_secrets
-! runuser -u nobody -- cat /var/lib/herd/agent/apps/web/secrets/deploy-key &>/dev/null || fail "any user can read the key"
+! runuser -u nobody -- cat /var/lib/herd/agent/apps/web/secrets/deploy-key &>/dev/null ||
+  fail "any user can read the key"
 wait_for 60 "dockerd on the machine" "$docker" version
 
 log "web serves its branch"
 launch web web 31000 --env "GIT_KNOWN_HOSTS=$known_host"
 launch postgis postgis 31010
-curl --silent --fail --retry 90 --retry-delay 1 --retry-all-errors "http://$address:31000/" >/tmp/page || fail "web: $(output web)"
+curl --silent --fail --retry 90 --retry-delay 1 --retry-all-errors "http://$address:31000/" >/tmp/page ||
+  fail "web: $(output web)"
 [[ $(</tmp/page) == 'branch production, environment production, user 2300' ]] || fail "web responds with $(</tmp/page)"
 [[ $("$docker" exec web ls /run/secrets) == deploy-key ]] || fail "web sees other secrets than its own"
 before=$SECONDS
@@ -76,7 +82,8 @@ log "a task reads a secret from its environment, and verifies an archive before 
 mkdir /tmp/files
 archive() {
   echo "$1" >/tmp/greeting
-  tar --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=0644 -C /tmp -cf /tmp/files/greeting.tar greeting
+  tar --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=0644 -C /tmp \
+    -cf /tmp/files/greeting.tar greeting
 }
 archive hello
 start files python3 -m http.server --bind 127.0.0.1 --directory /tmp/files 8000

@@ -9,8 +9,11 @@ site_has() { [[ $(in_site "$1") == "$2" ]] || fail "inside, \`$1\` says \`$(in_s
 site() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' site; }
 
 log "a service with one directory gets several mounts, whose sources do not exist yet"
-sed "s|^config_files=.*|config_files=(core/web/web.conf)|; s|^config_mounts=.*|config_directory=/etc/web|; /^config_validate=/d
-  \\|source=/var/lib/herd/config/site/|d; s|--pids-limit=.*|& --mount=type=bind,source=/var/lib/herd/config/site,target=/etc/web,readonly|" \
+sed "s|^config_files=.*|config_files=(core/web/web.conf)|
+  s|^config_mounts=.*|config_directory=/etc/web|
+  /^config_validate=/d
+  \\|source=/var/lib/herd/config/site/|d
+  s|--pids-limit=.*|& --mount=type=bind,source=/var/lib/herd/config/site,target=/etc/web,readonly|" \
   "$script" >"$tree/core/other.sh"
 script=$tree/core/other.sh expect_script 0 "site: healthy"
 expect_script 0 "replace"
@@ -26,7 +29,8 @@ echo port=8081 >"$files/etc/site.conf"
 echo 'h2 {}' >"$files/srv/www/css/main.css"
 chmod -x "$files/usr/local/bin/hook"
 expect_script 0 "config usr/local/bin/hook: changed"
-site_has 'cat /etc/site.conf /srv/www/css/main.css; test -x /usr/local/bin/hook || echo plain' $'port=8081\nh2 {}\nplain'
+site_has 'cat /etc/site.conf /srv/www/css/main.css; test -x /usr/local/bin/hook || echo plain' \
+  $'port=8081\nh2 {}\nplain'
 
 log "validation sees the new single file, and a removed directory disappears"
 echo nonsense >"$files/etc/site.conf"

@@ -29,14 +29,16 @@ wait_for 60 "dockerd" "$docker" version
 log "the service does not start without its disk"
 expect_script 2 "no disk is mounted at /disk" --plan
 expect_script 2 "no disk is mounted at /disk"
-[[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] || fail "something was created although the disk is not mounted"
+[[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] ||
+  fail "something was created although the disk is not mounted"
 
 log "the options take effect in the container"
 mkdir -p /disk
 mount -t tmpfs first /disk
 expect_script 0 "add: the directory /disk/web/pages" --plan
 expect_script 0 "web: healthy"
-[[ $(stat -c '%u:%g %a' /disk/web/pages) == "33:33 750" ]] || fail "the directory belongs to $(stat -c %u:%g /disk/web/pages)"
+[[ $(stat -c '%u:%g %a' /disk/web/pages) == "33:33 750" ]] ||
+  fail "the directory belongs to $(stat -c %u:%g /disk/web/pages)"
 # Read the limits of PID 1, because runc before 1.1.13 raises the soft limit of `docker exec` processes.
 # shellcheck disable=SC2016 # the shell in the container expands it
 holds 'read -r _ _ _ soft hard _ < <(grep "^Max open files" /proc/1/limits); echo "$soft $hard"' "100 200"

@@ -33,8 +33,8 @@ ask() {
 
 # query PASSWORD STATEMENT: runs psql against the published port.
 query() {
-  "$docker" exec --env PGPASSWORD="$1" postgres psql --host 10.77.0.7 --username postgres --no-psqlrc --quiet --tuples-only \
-    --no-align --command "$2"
+  "$docker" exec --env PGPASSWORD="$1" postgres psql --host 10.77.0.7 --username postgres \
+    --no-psqlrc --quiet --tuples-only --no-align --command "$2"
 }
 
 start dockerd-machine dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}"
@@ -46,11 +46,15 @@ log "the exporter reports the metrics of a running server, and that the other on
 run_service zookeeper
 run_service exporter
 request=$'GET /metrics HTTP/1.1\r\nHost: box7\r\n\r\n'
-wait_for 60 "ZooKeeper's metrics" bash -c "$(declare -f ask); grep -q 'zk_up{server=\"box7:2181\"} 1' <<<\"\$(ask 9141 \$'GET /metrics HTTP/1.1\r\n\r\n')\""
+wait_for 60 "ZooKeeper's metrics" bash -c \
+  "$(declare -f ask); grep -q 'zk_up{server=\"box7:2181\"} 1' <<<\"\$(ask 9141 \$'GET /metrics HTTP/1.1\r\n\r\n')\""
 ask 9141 "$request" >"$WORK/metrics"
-grep -q '^zk_up{server="box7:2182"} 0$' "$WORK/metrics" || fail "the nonexistent server is not reported as down: $(grep up "$WORK/metrics")"
-grep -q '^zk_server_state{server="box7:2181",state="leader"} 1$' "$WORK/metrics" || fail "no state: $(cat "$WORK/metrics")"
-grep -qE '^zk_znode_count\{server="box7:2181"\} [0-9]+$' "$WORK/metrics" || fail "no count of nodes: $(cat "$WORK/metrics")"
+grep -q '^zk_up{server="box7:2182"} 0$' "$WORK/metrics" ||
+  fail "the nonexistent server is not reported as down: $(grep up "$WORK/metrics")"
+grep -q '^zk_server_state{server="box7:2181",state="leader"} 1$' "$WORK/metrics" ||
+  fail "no state: $(cat "$WORK/metrics")"
+grep -qE '^zk_znode_count\{server="box7:2181"\} [0-9]+$' "$WORK/metrics" ||
+  fail "no count of nodes: $(cat "$WORK/metrics")"
 figures=$(sed '1,/^\r$/d' "$WORK/metrics")
 bad=$(grep -vE '^[a-z_A-Z0-9]+\{server="[^"]+"(,[a-z]+="[^"]+")?\} -?[0-9.eE+-]+$' <<<"$figures" || true)
 [[ -z $bad ]] || fail "these lines are not valid samples: $bad"
@@ -81,12 +85,15 @@ query_shop() { # USER STATEMENT
   "$docker" exec --env PGPASSWORD="$password" --env PGDATABASE="Shop's \"orders\"" shop \
     psql --host 10.77.0.7 --port 5433 --username "$1" --no-psqlrc --quiet --tuples-only --no-align --command "$2"
 }
-[[ $(query_shop shop 'create table orders (id int); show is_superuser') == off ]] || fail "the user is not the plain owner"
+[[ $(query_shop shop 'create table orders (id int); show is_superuser') == off ]] ||
+  fail "the user is not the plain owner"
 ! query_shop postgres 'select 1' 2>/dev/null || fail "the user's password is also that of the superuser"
-[[ $("$docker" exec shop psql --tuples-only --no-align --command 'show is_superuser') == on ]] || fail "no local superuser"
+[[ $("$docker" exec shop psql --tuples-only --no-align --command 'show is_superuser') == on ]] ||
+  fail "no local superuser"
 settings=$(query_shop shop 'show max_connections; show jit; show shop.greeting; show shop.token')
 [[ $settings == "$(printf '%s\n' 23 off "it's a \\ #" "$password")" ]] || fail "wrong settings: $settings"
-[[ $(query_shop shop "select count(*) from pg_available_extensions where name = 'postgis'") == 0 ]] || fail "the image has PostGIS"
+[[ $(query_shop shop "select count(*) from pg_available_extensions where name = 'postgis'") == 0 ]] ||
+  fail "the image has PostGIS"
 # shellcheck disable=SC2016 # the container's shell expands these
 "$docker" exec shop bash -exc '[[ $HOSTNAME == shop.box7 && -c /dev/zeros && $(</proc/1/oom_score_adj) == 123 ]]
   getent hosts gateway' >"$WORK/options" 2>&1 || fail "$(cat "$WORK/options")"
@@ -96,7 +103,9 @@ start dns python3 -u -c 'import socket
 server = socket.socket(type=socket.SOCK_DGRAM)
 server.bind(("10.77.0.53", 53))
 while True: print(server.recv(512))'
-is_forwarded() { "$docker" exec shop timeout 2 getent hosts forwarded.example.com || grep -q forwarded "$WORK/dns.log"; }
+is_forwarded() {
+  "$docker" exec shop timeout 2 getent hosts forwarded.example.com || grep -q forwarded "$WORK/dns.log"
+}
 wait_for 30 "a query at the declared DNS server" is_forwarded
 stop "$started"
 grep -q 'ready to accept' <<<"$("$docker" logs shop 2>&1)" || fail "docker logs does not work with the syslog driver"
@@ -110,13 +119,16 @@ run_service postgres
 query "$password" "create table cows (name text); insert into cows values ('cow00007')"
 users=$("$docker" top postgres -eo pid,uid | tail -n +2 | while read -r _ uid; do printf '%s\n' "$uid"; done | sort -u)
 [[ $users == 5432 ]] || fail "it does not run as 5432: $users"
-! "$docker" exec --user 5432:5432 postgres grep -aqF "$password" /proc/1/environ || fail "the password is in the server's environment"
-"$docker" exec --detach --env PGPASSWORD="$password" postgres psql --host 10.77.0.7 --username postgres --command 'select pg_sleep(600)'
+! "$docker" exec --user 5432:5432 postgres grep -aqF "$password" /proc/1/environ ||
+  fail "the password is in the server's environment"
+"$docker" exec --detach --env PGPASSWORD="$password" postgres psql --host 10.77.0.7 --username postgres \
+  --command 'select pg_sleep(600)'
 sleep 1
 before=$SECONDS
 "$docker" stop postgres >/dev/null
 ((SECONDS - before < 20)) || fail "stopping took $((SECONDS - before)) s with a client connected"
-grep -q 'received fast shutdown request' <<<"$("$docker" logs postgres 2>&1)" || fail "the stop signal did not cause a fast shutdown"
+grep -q 'received fast shutdown request' <<<"$("$docker" logs postgres 2>&1)" ||
+  fail "the stop signal did not cause a fast shutdown"
 [[ $("$docker" inspect --format '{{.State.ExitCode}}' postgres) == 0 ]] || fail "it did not shut down cleanly"
 "$docker" rm --force postgres >/dev/null
 run_service postgres
@@ -133,10 +145,12 @@ log "a partially initialized database is discarded"
 mv /disk/data/postgres/pgdata /disk/data/postgres/.pgdata.new
 rm /disk/data/postgres/.pgdata.new/PG_VERSION
 run_service postgres
-[[ $(query "$password" "select count(*) from pg_tables where tablename = 'cows'") == 0 ]] || fail "a partial database is served"
+[[ $(query "$password" "select count(*) from pg_tables where tablename = 'cows'") == 0 ]] ||
+  fail "a partial database is served"
 printf '14\n' >/disk/data/postgres/pgdata/PG_VERSION
 "$docker" restart postgres >/dev/null
-wait_for 30 "the error about another version" bash -c "grep -q 'was created by PostgreSQL 14, but this is version 1[57]' <<<\"\$($docker logs --tail 5 postgres 2>&1)\""
+wait_for 30 "the error about another version" bash -c \
+  "grep -q 'was created by PostgreSQL 14, but this is version 1[57]' <<<\"\$($docker logs --tail 5 postgres 2>&1)\""
 
 log "ruby: a program from the image, and one from a repository"
 run_service work

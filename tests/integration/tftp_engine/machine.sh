@@ -29,9 +29,12 @@ log "the first run serves iPXE and the boot scripts, and a second one changes no
 expect_script 0 first boot
 expect_script 0 first ': keep'
 for file in undionly.kpxe snponly.efi; do
-  curl --silent --fail "tftp://$address/$file" | cmp - <("$docker" exec boot cat "/usr/lib/ipxe/$file") || fail "TFTP lacks $file"
+  curl --silent --fail "tftp://$address/$file" | cmp - <("$docker" exec boot cat "/usr/lib/ipxe/$file") ||
+    fail "TFTP lacks $file"
 done
-for file in boot.ipxe mac/01-52-54-00-ab-00-21.ipxe install/nodes/settings.sh; do serves "$file" "$WORK/first/pxe/$file"; done
+for file in boot.ipxe mac/01-52-54-00-ab-00-21.ipxe install/nodes/settings.sh; do
+  serves "$file" "$WORK/first/pxe/$file"
+done
 lacks mac/01-52-54-00-ab-00-99.ipxe || fail "an unknown MAC address has a script"
 
 echo kernel >/var/lib/herd/data/boot-stub/vmlinuz

@@ -47,12 +47,15 @@ assert_output "mounts /data from /disk/ssd/data/zookeeper/data"
 edit '"/disk/ssd/data/zookeeper"' '"/disk/ssd/data/zookeeper/data"'
 expect 2 ops100 core/zookeeper.sh --adopt
 assert_output "chown -R 2181:2181 /disk/ssd/data/zookeeper/data"
-for host in "${machines[@]}"; do on "$host" chown -R 2181:2181 /disk/ssd/data/zookeeper/data /disk/ssd/log/zookeeper; done
+for host in "${machines[@]}"; do
+  on "$host" chown -R 2181:2181 /disk/ssd/data/zookeeper/data /disk/ssd/log/zookeeper
+done
 set_server_ids 3 2 1
 expect 2 ops100 core/zookeeper.sh --adopt
 assert_output "belongs to server 1 (myid), but ops100 is server 3"
 set_server_ids 1 2 3
-assert_equal "the unadopted containers" "$before" "$(for host in "${machines[@]}"; do container "$host" zookeeper; done)"
+assert_equal "the unadopted containers" "$before" \
+  "$(for host in "${machines[@]}"; do container "$host" zookeeper; done)"
 
 since=$SECONDS
 converge core/zookeeper.sh --adopt

@@ -44,12 +44,15 @@ cat >"$source/own.yml" <<'END'
   tasks:
     - debug: { msg: "own task on {{ inventory_hostname }}" }
 END
-playbook=(env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml -e @secrets.yml)
+playbook=(
+  env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml -e @secrets.yml
+)
 own_playbook=(ansible-playbook -i generated/e2e/ansible/inventory.yml own.yml -e @secrets.yml) # without ansible.cfg
 
 build() {
   compile
-  on workstation sh -c 'generated/e2e/images/build.sh --network host --bundle=web && herdc lock --built' >"$WORK/images.log" 2>&1 ||
+  on workstation sh -c \
+    'generated/e2e/images/build.sh --network host --bundle=web && herdc lock --built' >"$WORK/images.log" 2>&1 ||
     fail "$(tail -n 30 "$WORK/images.log")"
   compile
 }
@@ -118,7 +121,8 @@ log "an update under load"
 start_writer
 load=()
 for host in ops100 ops110; do
-  start "client-$host" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of "$host")" www.test.example.com
+  start "client-$host" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" \
+    "$(address_of "$host")" www.test.example.com
   load+=("$started")
 done
 before=$(instances zookeeper)
@@ -133,7 +137,8 @@ commit second
 
 log "a broken version stops the rollout, and an excluded proxy is drained too"
 before=$(instances web | tail -n 1)
-change cluster.herd 'ports { http = 8080 }' 'ports { http = 8080 }, args = ["sh", "-c", "echo broken on purpose; exit 1"]'
+change cluster.herd 'ports { http = 8080 }' \
+  'ports { http = 8080 }, args = ["sh", "-c", "echo broken on purpose; exit 1"]'
 compile
 refused --status 2 "ops110 -> ops100" "${playbook[@]}" --limit '!ops100'
 assert_equal "the versions after a broken one" "v2 v2 v2" "$(versions)"
@@ -147,9 +152,11 @@ report "$(wc -l <"$requests") requests during an update and a failed update; non
 log "new secrets, with each command line on the workstation and on one server recorded"
 for name in from-env from-vault from-command; do set_secret "$name"; done
 trace=(strace --follow-forks --quiet=all --trace=execve --signal=none --string-limit=1000000)
-start server-commands "${trace[@]}" --attach="$(pgrep -d , --ns "${machine_pid[ops120]}" --nslist pid -x 'systemd|sshd|sshd-session')"
+start server-commands "${trace[@]}" \
+  --attach="$(pgrep -d , --ns "${machine_pid[ops120]}" --nslist pid -x 'systemd|sshd|sshd-session')"
 tracer=$started
-on workstation "${trace[@]}" --seccomp-bpf --daemonize --output=/root/commands "${own_playbook[@]}" -vvvvvv --diff >"$WORK/verbose.log" 2>&1 ||
+on workstation "${trace[@]}" --seccomp-bpf --daemonize --output=/root/commands "${own_playbook[@]}" -vvvvvv \
+  --diff >"$WORK/verbose.log" 2>&1 ||
   fail "the playbook failed: $(tail -n 30 "$WORK/verbose.log")"
 stop "$tracer"
 assert_delivered
@@ -158,5 +165,7 @@ assert_no_secret "a command line on the workstation" '"ssh"' <"$home/commands"
 assert_no_secret "a command line on the server" core/web.sh <"$WORK/server-commands.log"
 on ops120 journalctl --output=export | assert_no_secret "the journal" COMMAND=
 tar -C "$source" -c . | assert_no_secret "the project" from-vault
-! grep AnsiballZ_command "$WORK/server-commands.log" || fail "the arguments of a command were written to the server's disk"
-grep -qE 'ControlPath=.?"/root/.ansible/cp/[0-9a-f]{12}/' "$home/commands" || fail "the group has no directory for its connections"
+! grep AnsiballZ_command "$WORK/server-commands.log" ||
+  fail "the arguments of a command were written to the server's disk"
+grep -qE 'ControlPath=.?"/root/.ansible/cp/[0-9a-f]{12}/' "$home/commands" ||
+  fail "the group has no directory for its connections"

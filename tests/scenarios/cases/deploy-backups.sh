@@ -1,5 +1,5 @@
-# The life of a single database: backups to a directory and to S3, a restore, a major upgrade, and the conversion to a cluster.
-# Also the backups of a volume.
+# The life of a single database: backups to a directory and to S3, a restore, a major upgrade, and the conversion to a
+# cluster. Also the backups of a volume.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
 rclone=$("$root/tests/conda.sh" rclone)/rclone
 machines=(ops100 ops110) has_both_releases=yes
@@ -12,8 +12,8 @@ echo 'identity:Ohng5/ei+Xa' >"$source/secrets/s3"
 openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
 bash "$root/stdlib/debian/certificate.sh" "$source/secrets/ca" "$WORK/tls" s3 "$network.1"
 cp "$WORK/tls/ca.pem" "$source/secrets/s3-ca"
-start s3 nsenter --net="$switch" "$rclone" serve s3 "$WORK/s3" --addr "$network.1:9000" --auth-key 'identity,Ohng5/ei+Xa' \
-  --cert "$WORK/tls/certificate.pem" --key "$WORK/tls/key.pem" --config /dev/null
+start s3 nsenter --net="$switch" "$rclone" serve s3 "$WORK/s3" --addr "$network.1:9000" \
+  --auth-key 'identity,Ohng5/ei+Xa' --cert "$WORK/tls/certificate.pem" --key "$WORK/tls/key.pem" --config /dev/null
 
 cat >"$source/cluster.herd" <<END
 cluster e2e { debian_tag = "${base_tags[0]}" }
@@ -30,7 +30,9 @@ service db from std.postgres.server {
 }
 END
 slow=(--build-network host --wait 300)
-sql() { on "${2:-ops100}" docker exec --env PGPASSWORD="$(<"$source/secrets/db")" db psql -h 127.0.0.1 -U app -Atqc "$1"; }
+sql() {
+  on "${2:-ops100}" docker exec --env PGPASSWORD="$(<"$source/secrets/db")" db psql -h 127.0.0.1 -U app -Atqc "$1"
+}
 assert_rows() { assert_equal "the rows" "$1" "$(sql 'SELECT count(*) FROM notes' "${2-}")"; }
 
 log "backups to a directory"
@@ -85,7 +87,8 @@ assert_matches '^ops100 +db-test-restore +failed '
 
 log "the server becomes the first member of a cluster, with backups to S3"
 cat >>"$source/cluster.herd" <<'END'
-service etcd from std.etcd.server { on = "ops100", memory = 256MiB, cpus = 1, ca_key = key["ca"], mounts { "/data" = data["etcd"] } }
+service etcd from std.etcd.server { on = "ops100", memory = 256MiB, cpus = 1, ca_key = key["ca"],
+  mounts { "/data" = data["etcd"] } }
 END
 change cluster.herd std.postgres.server std.postgres.patroni
 change cluster.herd 'backup = nearby' 'backup = bucket, etcd = etcd'
@@ -104,9 +107,12 @@ change cluster.herd 'etcd.server { on = "ops100"' 'etcd.server { on = ops'
 deploy --limit ops100 "${slow[@]}"
 on ops100 docker stop etcd
 refused "The deployment stopped" herdc deploy --yes --only etcd --limit ops110,ops120 --wait 10
-[[ $(on ops110 docker logs etcd 2>&1) == *"has no data, and waits for https://$(address_of ops100):"* ]] || fail "a new member does not wait"
+[[ $(on ops110 docker logs etcd 2>&1) == *"has no data, and waits for https://$(address_of ops100):"* ]] ||
+  fail "a new member does not wait"
 deploy "${slow[@]}"
-for host in ops110 ops120; do assert_equal "the key" yes "$(on "$host" docker exec etcd etcdctl get kept --print-value-only)"; done
+for host in ops110 ops120; do
+  assert_equal "the key" yes "$(on "$host" docker exec etcd etcdctl get kept --print-value-only)"
+done
 
 log "a volume"
 cat >>"$source/cluster.herd" <<'END'
@@ -123,5 +129,6 @@ for job in copy-{near,far}; do
   on ops110 rm /srv/files/note
   refused "job $job failed" herdc run "$job"
   expect 0 workstation herdc run "$job-restore"
-  assert_equal "the file" $'precious\n1234:5678' "$(on ops110 sh -c 'cat /srv/files/note; stat --format %u:%g /srv/files/note')"
+  assert_equal "the file" $'precious\n1234:5678' \
+    "$(on ops110 sh -c 'cat /srv/files/note; stat --format %u:%g /srv/files/note')"
 done

@@ -26,6 +26,8 @@ END
 test_guarantees
 
 kube() { on_node kubectl --namespace shop "$@"; }
-assert_equal "the controllers that never replace an unreachable pod" "lone store" "$(kube get statefulsets --output 'jsonpath={.items[*].metadata.name}')"
+assert_equal "the controllers that never replace an unreachable pod" "lone store" \
+  "$(kube get statefulsets --output 'jsonpath={.items[*].metadata.name}')"
 assert_equal "the spread of web" kubernetes.io/hostname "$(kube get deployment web \
-  --output 'jsonpath={..podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].podAffinityTerm.topologyKey}')"
+  --output \
+  'jsonpath={..podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].podAffinityTerm.topologyKey}')"

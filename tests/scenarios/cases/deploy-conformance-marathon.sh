@@ -13,10 +13,12 @@ trust_registry "$private" workstation ops100 "${agents[@]}"
 echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } },
   http: { addr: '$network.1:5000', tls: { certificate: $WORK/ca.crt, key: $WORK/key.pem } } }" >"$WORK/registry.yml"
 start registry nsenter --net="$switch" docker-registry serve "$WORK/registry.yml"
-echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }, http: { addr: '$network.1:5001' } }" >"$WORK/hub.yml"
+echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }," \
+  "http: { addr: '$network.1:5001' } }" >"$WORK/hub.yml"
 start hub nsenter --net="$switch" docker-registry serve "$WORK/hub.yml"
 for host in "${agents[@]}"; do
-  on "$host" install -D -m 0644 /dev/stdin /etc/docker/daemon.json <<<"{ \"registry-mirrors\": [\"http://$network.1:5001\"] }"
+  on "$host" install -D -m 0644 /dev/stdin /etc/docker/daemon.json \
+    <<<"{ \"registry-mirrors\": [\"http://$network.1:5001\"] }"
 done
 
 {
@@ -30,7 +32,8 @@ slaves cattle {
   ssh { user = "admin" }
   flags { work_dir = "/disk/ssd/mesos", executor_registration_timeout = 5min }
 }
-app batch from std.chronos.app { instances = 1, cpus = 0.25, memory = 512MiB, network = "host", zookeeper = zookeeper, masters = mesos-master }
+app batch from std.chronos.app { instances = 1, cpus = 0.25, memory = 512MiB, network = "host", \
+  zookeeper = zookeeper, masters = mesos-master }
 END
   sed -n '/^volume zookeeper-data /,/^slaves /p' "$root/examples/factual/cluster.herd" | sed '$d'
 } >"$source/cluster.herd"

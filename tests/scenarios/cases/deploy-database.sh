@@ -1,5 +1,5 @@
-# examples/database under a write load: failovers, a rolling update, the replacement of an etcd member, and a restore to a point
-# in time on a blank host. ops130 keeps the backups.
+# examples/database under a write load: failovers, a rolling update, the replacement of an etcd member, and a restore to
+# a point in time on a blank host. ops130 keeps the backups.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
 start_machines
 new_server ops130
@@ -16,17 +16,29 @@ on workstation ssh-keyscan "$(address_of ops130)" >"$source/known_hosts"
 
 slow=(--build-network host --wait 300)
 sql() { on "$1" docker exec db psql --no-align --tuples-only --command "$2" app; } # HOST QUERY
-primary() { for host in "${machines[@]}"; do [[ $(sql "$host" 'SELECT pg_is_in_recovery()' 2>/dev/null) != f ]] || echo "$host"; done; }
-is_in_sync() { [[ $(sql "$(primary)" "SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication") == '2|1' ]]; }
-visit() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of ops110)/"; }
+primary() {
+  for host in "${machines[@]}"; do
+    [[ $(sql "$host" 'SELECT pg_is_in_recovery()' 2>/dev/null) != f ]] || echo "$host"
+  done
+}
+is_in_sync() {
+  [[ $(sql "$(primary)" \
+    "SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication") == '2|1' ]]
+}
+visit() {
+  at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of ops110)/"
+}
 # Runs a program with PostgreSQL's client on the workstation, which reaches the database only through the proxies.
 client() { # PORT COMMAND…
-  on workstation docker run --rm --interactive --network host --env PGHOST="$(addresses | paste -sd ,)" --env PGPORT="$1" \
+  on workstation docker run --rm --interactive --network host \
+    --env PGHOST="$(addresses | paste -sd ,)" --env PGPORT="$1" \
     --env PGUSER=app --env PGPASSWORD="$(<"$source/secrets/db")" --env PGCONNECT_TIMEOUT=2 "${@:2}"
 }
 has_targets() {
-  at_switch nsenter --target "${machine_pid[ops110]}" --net curl --silent --user "prometheus:$(<"$source/secrets/metrics")" \
-    "http://$(address_of ops110):9090/api/v1/targets" | jq -e '[.data.activeTargets[] | select(.health == "up")] | length == 11'
+  at_switch nsenter --target "${machine_pid[ops110]}" --net curl --silent \
+    --user "prometheus:$(<"$source/secrets/metrics")" \
+    "http://$(address_of ops110):9090/api/v1/targets" |
+    jq -e '[.data.activeTargets[] | select(.health == "up")] | length == 11'
 }
 
 log "the deployment"
@@ -36,18 +48,21 @@ assert_equal "the page" "This is visit number 1." "$(visit)"
 wait_for 120 "the replicas" is_in_sync
 wait_for 120 "three exporters, three members of etcd and of the database, and two servers" has_targets
 image=$(jq -r '.images.shop["postgres-client"].id' "$source/herd.lock")
-assert_equal "the primary's route" 'f|t' "$(client 5000 "$image" psql -Atc 'SELECT pg_is_in_recovery(), ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')"
+assert_equal "the primary's route" 'f|t' \
+  "$(client 5000 "$image" psql -Atc 'SELECT pg_is_in_recovery(), ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')"
 assert_equal "the replicas' route" t "$(client 5001 "$image" psql -Atc 'SELECT pg_is_in_recovery()')"
 
 log "nothing answers without credentials"
-! client 5000 --env PGSSLMODE=disable "$image" psql --command '' 2>/dev/null || fail "the database accepts a connection without TLS"
+! client 5000 --env PGSSLMODE=disable "$image" psql --command '' 2>/dev/null ||
+  fail "the database accepts a connection without TLS"
 for request in "https://$(address_of ops110)":{2379,2380}/version "http://$(address_of ops110)":{9090,9100}/metrics \
   "--request POST https://$(address_of ops110):8008/reload"; do
   # shellcheck disable=SC2086 # several words
   ! on ops100 docker exec db curl --silent --fail --insecure $request || fail "$request needs no credentials"
 done
 [[ $(on ops100 docker exec cache /usr/bin/valkey-cli get visits) == NOAUTH* ]] || fail "Valkey needs no password"
-! on workstation timeout 3 bash -c ": </dev/tcp/$(address_of ops100)/2381" 2>/dev/null || fail "etcd is open to the outside"
+! on workstation timeout 3 bash -c ": </dev/tcp/$(address_of ops100)/2381" 2>/dev/null ||
+  fail "etcd is open to the outside"
 
 sql "$(primary)" 'SET role = app; CREATE TABLE load (number int PRIMARY KEY)'
 written=$WORK/written
@@ -58,8 +73,10 @@ begin_event() { began=$EPOCHREALTIME && sleep 10 && wait_for 60 "a write" has_wr
 end_event() {
   wait_for 180 "the writes to resume after $1" has_written_since "$EPOCHREALTIME"
   cut -d ' ' -f 2 "$written" | sort >"$WORK/acknowledged"
-  assert_equal "the lost writes" "" "$(client 5000 "$image" psql -Atc 'TABLE load' | sort | comm -23 "$WORK/acknowledged" -)"
-  report "$1: no write for $(awk -v since="$began" '$1 > since { if (last && $1 - last > gap) gap = $1 - last; last = $1 }
+  assert_equal "the lost writes" "" \
+    "$(client 5000 "$image" psql -Atc 'TABLE load' | sort | comm -23 "$WORK/acknowledged" -)"
+  report \
+    "$1: no write for $(awk -v since="$began" '$1 > since { if (last && $1 - last > gap) gap = $1 - last; last = $1 }
     END { printf "%.1f", gap }' "$written") s, and none of $(grep -c . "$WORK/acknowledged") lost"
 }
 
@@ -93,7 +110,8 @@ end_event "a rolling update"
 [[ $(primary) != "$before" ]] || fail "the primary was not switched over"
 assert_equal "the host that was updated last" "$before" "$(instances db | sort -k 4 | tail -n 1 | cut -d ' ' -f 1)"
 for host in "${machines[@]}"; do
-  assert_equal "the settings on $host" '120|8MB' "$(sql "$host" "SELECT current_setting('max_connections'), current_setting('work_mem')")"
+  assert_equal "the settings on $host" '120|8MB' \
+    "$(sql "$host" "SELECT current_setting('max_connections'), current_setting('work_mem')")"
 done
 
 log "the gate of etcd waits for an unhealthy member, and a new host replaces that"
@@ -105,7 +123,8 @@ on ops120 docker unpause etcd
 on ops120 docker stop etcd
 others=$(container ops100 etcd)
 change cluster.herd $'etcd.server {\n  on     = servers' $'etcd.server {\n  on     = ["ops100", "ops110", "ops130"]'
-echo "machines spare { hosts = \"ops130\", address = \"$(address_of ops130)\", ssh { user = \"admin\" } }" >>"$source/cluster.herd"
+echo "machines spare { hosts = \"ops130\", address = \"$(address_of ops130)\", ssh { user = \"admin\" } }" \
+  >>"$source/cluster.herd"
 refused 'pass --prune' herdc deploy --yes "${slow[@]}"
 deploy --prune "${slow[@]}"
 voters() { on ops130 docker exec etcd etcdctl member list | awk -F ', ' '$6 == "false" { print $3 }' | sort | xargs; }

@@ -1,6 +1,6 @@
-# examples/factual without internet access: ZooKeeper, the proxy, DNS, DHCP and the git mirror are deployed, and everything that
-# needs a missing pin is skipped. The edits adapt names and addresses to the test's machines, which include no agents, and avoid
-# building the images of the sample apps and of the hosts. deploy-rack covers PXE.
+# examples/factual without internet access: ZooKeeper, the proxy, DNS, DHCP and the git mirror are deployed, and
+# everything that needs a missing pin is skipped. The edits adapt names and addresses to the test's machines, which
+# include no agents, and avoid building the images of the sample apps and of the hosts. deploy-rack covers PXE.
 start_machines
 sed -e 's/^cluster factual-mesosphere/cluster e2e/; /^  registry  *= /d; s/"10\.0\./"10.77./g' \
   -e 's/std\.\(ruby\|postgres\|debian\)\.image/std.debian.base/' \
@@ -15,16 +15,22 @@ shorten_route_intervals
 deploy --limit ops --build-network host
 assert_matches '^Deployed to 3 hosts'
 assert_output 'Skipped because of missing pins'
-for name in mesos-master marathon cattle chronos web hello; do assert_matches "^  $name: needs .*package aventer-mesos"; done
+for name in mesos-master marathon cattle chronos web hello; do
+  assert_matches "^  $name: needs .*package aventer-mesos"
+done
 for host in "${machines[@]}"; do
   # Only the cluster's hosts may connect to ZooKeeper.
-  [[ $(nsenter --target "${machine_pid[ops100]}" --net "$here/zookeeper_client.py" "$(address_of "$host")" 2181 srvr) == *Mode:* ]] ||
+  [[ $(nsenter --target "${machine_pid[ops100]}" --net "$here/zookeeper_client.py" "$(address_of "$host")" \
+    2181 srvr) == *Mode:* ]] ||
     fail "the member on $host does not serve"
-  assert_equal "the containers on $host" "bind edge git kea zookeeper" "$(on "$host" docker ps --all --format '{{.Names}}' | sort | paste -s -d ' ')"
-  assert_equal "the proxy's answer without masters" 503 "$(at_switch curl --silent --output /dev/null --write-out '%{http_code}' \
-    --header 'Host: mesos.prod.example.com' "http://$(address_of "$host")/")"
+  assert_equal "the containers on $host" "bind edge git kea zookeeper" \
+    "$(on "$host" docker ps --all --format '{{.Names}}' | sort | paste -s -d ' ')"
+  assert_equal "the proxy's answer without masters" 503 \
+    "$(at_switch curl --silent --output /dev/null --write-out '%{http_code}' \
+      --header 'Host: mesos.prod.example.com' "http://$(address_of "$host")/")"
   # The git server does not exist, so the answers come from the delivered copy.
-  assert_equal "an agent's address on $host" 10.77.1.200 "$(at_switch dig +short "@$(address_of "$host")" cow00200.prod.example.com)"
+  assert_equal "an agent's address on $host" 10.77.1.200 \
+    "$(at_switch dig +short "@$(address_of "$host")" cow00200.prod.example.com)"
 done
 
 deploy --limit ops

@@ -1,5 +1,5 @@
-# The built-in gate of an ensemble without a gate program, with herdc and with the playbook. Files say which member is sick, and
-# which is the leader.
+# The built-in gate of an ensemble without a gate program, with herdc and with the playbook. Files say which member is
+# sick, and which is the leader.
 require ansible-playbook
 start_machines
 rm -r "${source:?}"/{web,web.vault,generated}
@@ -17,7 +17,9 @@ service member {
   leader_check = ["test", "-e", "/state/leader"]
 }
 END
-playbook=(env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml -e herd_wait=6)
+playbook=(
+  env ANSIBLE_CONFIG=generated/e2e/ansible/ansible.cfg ansible-playbook generated/e2e/ansible/site.yml -e herd_wait=6
+)
 is_sick() { [[ $(on "$1" docker inspect --format '{{.State.Health.Status}}' member) == unhealthy ]]; }
 updated_last() { instances member | sort -k 4 | tail -n 1 | cut -d ' ' -f 1; }
 
@@ -33,7 +35,9 @@ check_gate() {
   on ops120 rm /srv/state/sick
   wait_for 20 "the member to recover" eval '! is_sick ops120'
   expect 0 workstation "${@:4}"
-  for host in "${machines[@]}"; do assert_equal "the version on $host" "$2" "$(on "$host" docker exec member printenv VERSION)"; done
+  for host in "${machines[@]}"; do
+    assert_equal "the version on $host" "$2" "$(on "$host" docker exec member printenv VERSION)"
+  done
   assert_equal "the member that was updated last" ops100 "$(updated_last)"
 }
 

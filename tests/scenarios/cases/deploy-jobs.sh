@@ -23,14 +23,19 @@ job migrate from logged {
   before = [web]
   args   = ["sh", "-c", """
     echo $VERSION >>/runs/migrate
-    case $VERSION in broken) echo no such table; cat /run/secrets/token; exit 7 ;; slow) until test -e /runs/go; do sleep 1; done ;; esac
+    case $VERSION in
+      broken) echo no such table; cat /run/secrets/token; exit 7 ;;
+      slow) until test -e /runs/go; do sleep 1; done ;;
+    esac
     """]
 }
 job backup from logged {
   schedule = "0 3 1 1 *"
-  args     = ["sh", "-c", "test -s /run/secrets/token && echo ran >>/runs/backup && echo saved; while test -e /runs/hold; do sleep 1; done"]
+  args     = ["sh", "-c",
+    "test -s /run/secrets/token && echo ran >>/runs/backup && echo saved; while test -e /runs/hold; do sleep 1; done"]
 }
-job restore from logged { schedule = "manual", timeout = 2s, args = ["sh", "-c", "trap 'exit 0' TERM; sleep 60 & wait"] }
+job restore from logged { schedule = "manual", timeout = 2s,
+  args = ["sh", "-c", "trap 'exit 0' TERM; sleep 60 & wait"] }
 END
 runs() { on ops110 cat "/srv/runs/$1" 2>/dev/null | paste -s -d ' '; }
 has_run() { [[ $(runs "$1") == *"$2" ]]; } # JOB LAST_LINE
@@ -79,7 +84,9 @@ wait_for 120 "the migration to start" has_run migrate slow
 # shellcheck disable=SC2016 # expanded by the shell on the host
 on workstation bash -c 'kill -s KILL -- "-$(</root/group)"'
 # shellcheck disable=SC2016 # expanded by the shell on the host
-on ops110 bash -c 'for p in /proc/[0-9]*; do ! grep -qaP "core/migrate[.]sh\0" $p/cmdline || kill -s KILL ${p#/proc/}; done 2>/dev/null; true'
+on ops110 bash -c 'for p in /proc/[0-9]*; do
+  ! grep -qaP "core/migrate[.]sh\0" $p/cmdline || kill -s KILL ${p#/proc/}
+done 2>/dev/null; true'
 start deployment on workstation herdc deploy --yes
 deployment=$started
 wait_for 120 "the next deployment" grep -q "Run migrate" "$WORK/deployment.log"

@@ -1,5 +1,5 @@
-# The life of one cluster: a first deployment to blank servers from a project without pins, an update under load, a broken
-# version, an interruption, and a deployment of another environment to the same servers.
+# The life of one cluster: a first deployment to blank servers from a project without pins, an update under load, a
+# broken version, an interruption, and a deployment of another environment to the same servers.
 start_machines blank
 rm "$source/herd.lock"
 on workstation sh -c 'rm /usr/bin/ansible* /usr/bin/python3*' # herdc needs neither; this changes only the overlay
@@ -34,7 +34,8 @@ assert_output "serving v1"
 
 log "an update under load"
 mkdir "$WORK/monitor"
-start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.test.example.com
+start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" \
+  "$(address_of ops110)" www.test.example.com
 load=$started
 wait_for 30 "a slow response" grep -q 'slow v1' "$requests"
 change web/server.pl "'v1'" "'v2'"

@@ -1,5 +1,6 @@
-# A virtual machine installs itself, and joins a real ClusterD cluster without a deployment. With the default flags, it runs
-# the tasks of both containerizers within their memory limits on cgroup v2, also after a reboot and a reinstallation.
+# A virtual machine installs itself, and joins a real ClusterD cluster without a deployment. With the default flags, it
+# runs the tasks of both containerizers within their memory limits on cgroup v2, also after a reboot and a
+# reinstallation.
 # shellcheck source=tests/scenarios/deploy/mesos.sh
 source "$scenarios/deploy/mesos.sh"
 # shellcheck source=tests/scenarios/deploy/virtual_machines.sh
@@ -30,7 +31,8 @@ slaves cattle {
   disk "/" { device = "/dev/sda" }
 }
 # The package's dependencies are in the image, because the machine is emulated.
-image system { base = std.host.bookworm, steps = [{ apt = ["$(dpkg-deb --field "$HERDC_CLUSTERD" Depends | sed 's/ *([^)]*)//g; s/, /", "/g')"] }] }
+image system { base = std.host.bookworm, \
+  steps = [{ apt = ["$(dpkg-deb --field "$HERDC_CLUSTERD" Depends | sed 's/ *([^)]*)//g; s/, /", "/g')"] }] }
 image tools { base = std.debian.base, steps = [{ apt = ["busybox"] }] }
 volume published { host_path = "/srv/generated" }
 service files {
@@ -53,7 +55,9 @@ deploy --limit ops100 "${slow[@]}"
 tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x
 
 on ops100 apt-get install --yes --no-install-recommends curl >/dev/null
-has_agent() { on ops100 curl --silent "http://$(address_of ops100):5050/master/slaves" | jq -e 'any(.slaves[]; .active)'; }
+has_agent() {
+  on ops100 curl --silent "http://$(address_of ops100):5050/master/slaves" | jq -e 'any(.slaves[]; .active)'
+}
 
 log "the installation"
 blank_disks "$agent" 8G

@@ -15,7 +15,8 @@ ssh-keygen -q -t ed25519 -N '' -f "$WORK/git50/key"
 cp -r "$here/sample_apps" "$WORK/git50/"
 on git50 sh -ec "apt-get update && apt-get install --yes --no-install-recommends git && cd /tmp &&
   apt-get download ruby-rack ruby-webrick && for package in *.deb; do dpkg-deb --extract \$package gems; done &&
-  cd $WORK/git50 && sample_apps/repositories.sh sample_apps /tmp/gems key.pub" >"$WORK/git.log" 2>&1 || fail "$(tail "$WORK/git.log")"
+  cd $WORK/git50 && sample_apps/repositories.sh sample_apps /tmp/gems key.pub" >"$WORK/git.log" 2>&1 ||
+  fail "$(tail "$WORK/git.log")"
 trust_registry "$private" workstation "${machines[@]}" "${agents[@]}"
 registry_config=$(private_registry "$network.1:5000" "$WORK/registry" "$secret_marker-registry" \
   "tls: { certificate: $WORK/ca.crt, key: $WORK/key.pem }")
@@ -26,21 +27,27 @@ registry_pid=$started
 sed -E -e '/^pxe boot /d; /^allow HERD7001 /d; /^  (os|ssh_keys) +=/d; /^  disk "/d' \
   -e 's/"10\.0\.[01]\./"10.77.0./g; s/"10\.0\./"10.77./g; s/cow\[00001\.\.00200\]/cow[201..203]/' \
   -e 's/^(machines ops|slaves cattle) \{/&\n  ssh { user = "admin" }/' \
-  -e "s|^(let git_host_key = \"git.example.com) .*|\\1 $(cut -d ' ' -f 1,2 "$disks/git50/root/upper/etc/ssh/ssh_host_ed25519_key.pub")\"|" \
+  -e "s|^(let git_host_key = \"git.example.com) .*|\\1 $(cut -d ' ' -f 1,2 \
+    "$disks/git50/root/upper/etc/ssh/ssh_host_ed25519_key.pub")\"|" \
   -e '/^app /,/^}/s/^(  cpus +=).*/\1 0.25/; s/= 4GiB/= 512MiB/; s/"1GB"/"64MB"/; s/size = 20GiB/size = 1GiB/' \
   "$root/examples/factual/cluster.herd" >"$source/cluster.herd"
 shorten_route_intervals
 cp "$WORK/git50/key" "$home/key"
 cat >"$home/environment" <<END
 export CONFIG_KEY="\$(cat /root/key)" DEPLOY_KEY="\$(cat /root/key)" POSTGIS_PASSWORD=$secret_marker-postgis
-export REGISTRY_PASSWORD=$secret_marker-registry MARATHON_LOGIN=admin:$secret_marker-marathon CHRONOS_LOGIN=admin:$secret_marker-chronos
+export REGISTRY_PASSWORD=$secret_marker-registry MARATHON_LOGIN=admin:$secret_marker-marathon \
+  CHRONOS_LOGIN=admin:$secret_marker-chronos
 END
 
 # route HOST NAME PATH [CURL_OPTION…]: requests PATH from the route NAME of the proxy on HOST.
-route() { at_switch curl --silent --fail --max-time 10 --header "Host: $2.prod.example.com" "http://$(address_of "$1")$3" "${@:4}"; }
+route() {
+  at_switch curl --silent --fail --max-time 10 --header "Host: $2.prod.example.com" \
+    "http://$(address_of "$1")$3" "${@:4}"
+}
 
 query() {
-  PGPASSWORD=$secret_marker-postgis PGCONNECT_TIMEOUT=10 at_switch psql -XAtq --host "$(address_of ops110)" --username postgres --command "$1"
+  PGPASSWORD=$secret_marker-postgis PGCONNECT_TIMEOUT=10 at_switch psql -XAtq --host "$(address_of ops110)" \
+    --username postgres --command "$1"
 }
 
 # Prints the standard output's path for each run of the job.
@@ -64,8 +71,8 @@ buffers=64
 assert_cluster() {
   local host before runs
   for host in "${machines[@]}"; do
-    assert_equal "the pages of both tiers on $host" "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" \
-      "$(
+    assert_equal "the pages of both tiers on $host" \
+      "$(printf 'branch production, environment production, user 2300%.0s' 1 2)" "$(
         route "$host" web /
         at_switch curl --silent --max-time 10 "http://$(address_of "$host"):10000/"
       )"
@@ -73,7 +80,8 @@ assert_cluster() {
 
   change cluster.herd "\"${buffers}MB\"" "\"$((++buffers))MB\""
   deploy --build-network host
-  assert_equal "the row and the setting" "kept|${buffers}MB" "$(query "select text, current_setting('shared_buffers') from notes")"
+  assert_equal "the row and the setting" "kept|${buffers}MB" \
+    "$(query "select text, current_setting('shared_buffers') from notes")"
 
   runs=$(job_outputs)
   expect 0 workstation herdc run hello
@@ -152,15 +160,18 @@ while :; do
   sleep 0.5
 done | awk '!seen[$0]++ { print; fflush() }' >"$WORK/processes" &
 deploy --build-network host
-assert_equal "the Marathon that was updated last" "$leader" "$(awk '/marathon: replace \(/ { host = $1 } END { print host }' <<<"$output")"
+assert_equal "the Marathon that was updated last" "$leader" \
+  "$(awk '/marathon: replace \(/ { host = $1 } END { print host }' <<<"$output")"
 for host in "${agents[@]}"; do # the job's next run must pull its image
-  on "$host" sh -c 'docker container prune --force && docker image ls --quiet "*/*debian" | xargs -r docker image rm --force' >/dev/null
+  on "$host" sh -c 'docker container prune --force &&
+    docker image ls --quiet "*/*debian" | xargs -r docker image rm --force' >/dev/null
 done
 assert_cluster
 expect 0 workstation herdc status
 for pair in marathon:/v2/apps chronos:/v1/scheduler/jobs; do
   ! route ops100 "${pair%:*}" "${pair#*:}" || fail "${pair%:*} responds without a login"
-  route ops100 "${pair%:*}" "${pair#*:}" --config <(echo "user = admin:$secret_marker-${pair%:*}") >/dev/null || fail "${pair%:*} refuses its login"
+  route ops100 "${pair%:*}" "${pair#*:}" --config <(echo "user = admin:$secret_marker-${pair%:*}") >/dev/null ||
+    fail "${pair%:*} refuses its login"
 done
 
 assert_no_secret "the process list" chronos.jar <"$WORK/processes"
@@ -172,7 +183,8 @@ for host in "${agents[@]}"; do
   on "$host" sh -c 'journalctl; find /disk/ssd -path "*/runs/*" -name "std*" -type f -exec cat {} +'
 done | assert_no_secret "the logs of the agents" org.apache.mesos.chronos
 for address in "${machines[@]/%/:5050}" "${agents[@]/%/:5051}"; do # these ports are open only to the cluster's hosts
-  on cow201 curl --silent --location "http://$address/{flags,state,tasks,containers}" | assert_no_secret "the endpoints of $address" work_dir
+  on cow201 curl --silent --location "http://$address/{flags,state,tasks,containers}" |
+    assert_no_secret "the endpoints of $address" work_dir
 done
 
 log "Marathon's password is removed"

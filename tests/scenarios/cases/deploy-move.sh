@@ -18,7 +18,10 @@ echo "kubernetes k8s { context = \"test\", namespace = \"shop\", nodes = [\"$nod
 tasks() { on worker130 docker ps --quiet --filter name=web | wc -l; }
 pods() { on_node kubectl get pods --namespace shop --selector app.kubernetes.io/name=web --output name | wc -l; }
 runs_on() { [[ "$(tasks) $(pods)" == "$1 $2" ]]; } # TASKS PODS
-steps() { grep -oE '^(Launch|Deploy|Remove the former) .*' <<<"$output" | sed -E 's/^(Deploy edge).*/\1/; s/ .* \(/ (/' | uniq | paste -s -d ,; }
+steps() {
+  grep -oE '^(Launch|Deploy|Remove the former) .*' <<<"$output" | sed -E 's/^(Deploy edge).*/\1/; s/ .* \(/ (/' | uniq |
+    paste -s -d ,
+}
 
 deploy
 commit "On Nomad"
@@ -70,4 +73,5 @@ wait_for 60 "the app to run only on Kubernetes" runs_on 0 2
 kill "$load"
 assert_equal "the containers of the proxies" "$proxies" "$(instances edge)"
 assert_no_failed_request
-report "$(wc -l <"$requests") requests during three moves between Nomad and Kubernetes, one of which was interrupted; none failed"
+report "$(wc -l <"$requests") requests during three moves between Nomad and Kubernetes," \
+  "one of which was interrupted; none failed"

@@ -13,7 +13,8 @@ greets() { [[ $(greeting "$1") == "$2" ]]; }
 
 # status_of PATH [CURL_OPTION…]: prints the HTTP status of a request from the workstation to the server $via.
 status_of() {
-  on workstation curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' --cacert secrets/nomad/ca.pem \
+  on workstation curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' \
+    --cacert secrets/nomad/ca.pem \
     --connect-to "::$(address_of "${via:-ops100}"):4646" "${@:2}" "https://server.global.nomad/v1/$1" || true
 }
 
@@ -31,11 +32,15 @@ log "the app and the job run"
 reader=(--cert secrets/nomad/reader.pem)
 assert_equal "the status without a certificate" 000 "$(status_of services)"
 assert_equal "the status of the proxy's request" 200 "$(status_of services "${reader[@]}")"
-assert_equal "the status of a deletion with the proxy's certificate" 403 "$(status_of job/web "${reader[@]}" --request DELETE)"
+assert_equal "the status of a deletion with the proxy's certificate" 403 \
+  "$(status_of job/web "${reader[@]}" --request DELETE)"
 assert_equal "the status of reading secrets with it" 403 "$(status_of var/nomad/jobs/web "${reader[@]}")"
-assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
-assert_equal "the secrets of a proxy" "nomad-ca nomad-reader-tls" "$(on ops100 docker exec edge ls /run/secrets | paste -s -d ' ')"
-[[ $(nomad_cli ops100 operator gossip keyring list) == *"$(<"$source/secrets/nomad/gossip-key")"* ]] || fail "the gossip is not encrypted"
+assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" \
+  "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
+assert_equal "the secrets of a proxy" "nomad-ca nomad-reader-tls" \
+  "$(on ops100 docker exec edge ls /run/secrets | paste -s -d ' ')"
+[[ $(nomad_cli ops100 operator gossip keyring list) == *"$(<"$source/secrets/nomad/gossip-key")"* ]] ||
+  fail "the gossip is not encrypted"
 
 mkdir "$WORK/monitor"
 start client nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$(address_of ops110)" www.example.com
@@ -59,7 +64,8 @@ expect 0 workstation herdc drain "$busy"
 assert_empty "the tasks of a drained client" on "$busy" docker ps --quiet --filter name=web
 two_tasks
 expect 0 workstation herdc undrain "$busy"
-assert_equal "the eligible clients" 2 "$(nomad_api nodes | jq 'map(select(.SchedulingEligibility == "eligible")) | length')"
+assert_equal "the eligible clients" 2 \
+  "$(nomad_api nodes | jq 'map(select(.SchedulingEligibility == "eligible")) | length')"
 running=$(tasks)
 log "the app is restarted, and a client is drained"
 
@@ -97,7 +103,9 @@ deploy
 wait_for 300 "a healthy status" on workstation herdc status
 
 # The clients keep a permission until its last app has been pruned.
-allows_mounts() { on worker130 jq --exit-status .plugin.docker.config.volumes.enabled /var/lib/herd/agent/config/client.json; }
+allows_mounts() {
+  on worker130 jq --exit-status .plugin.docker.config.volumes.enabled /var/lib/herd/agent/config/client.json
+}
 mount='mounts { "/reports" = reports }, '
 echo 'volume reports { host_path = "/srv/reports" }' >>"$source/cluster.herd"
 change cluster.herd 'schedule =' "${mount}schedule ="
@@ -118,18 +126,22 @@ for host in "${nomad_clients[@]}"; do
 done
 cp "$source/cluster.herd" "$WORK/public.herd"
 echo "$secret_marker" >"$source/secrets/token"
-change cluster.herd 'cluster e2e {' "cluster e2e { trusted_publishers = [\"$private\"], login \"$private\" { username = \"ci\", password = token },"
+change cluster.herd 'cluster e2e {' \
+  "cluster e2e { trusted_publishers = [\"$private\"], login \"$private\" { username = \"ci\", password = token },"
 cat >>"$source/cluster.herd" <<END
 secret token { command = ["cat", "secrets/token"] }
-job private { on = nomad, image = "$private/library/debian@$(jq --raw-output 'first(.bases[])' "$base/herd.lock")", args = ["true"], memory = 64MiB, cpus = 0.1 }
+job private { on = nomad, image = "$private/library/debian@$(jq --raw-output 'first(.bases[])' "$base/herd.lock")", \
+  args = ["true"], memory = 64MiB, cpus = 0.1 }
 END
 deploy
 expect 0 workstation herdc run private
 cp "$WORK/public.herd" "$source/cluster.herd"
 deploy --prune
-assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
+assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" \
+  "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
 
-on worker130 sh -c "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 's/^package_sha256=/&0/' /tmp/workers/provision.sh"
+on worker130 sh -c \
+  "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 's/^package_sha256=/&0/' /tmp/workers/provision.sh"
 expect 1 worker130 /tmp/workers/provision.sh
 assert_output "does not match its checksum"
 
@@ -148,6 +160,7 @@ sections rotation
 
 kill "$load"
 assert_no_failed_request
-report "$(wc -l <"$requests") requests during updates of the app, the servers and the clients, and the loss of the leader; none failed"
+report "$(wc -l <"$requests") requests during updates of the app, the servers and the clients," \
+  "and the loss of the leader; none failed"
 
 sections replace-server

@@ -1,4 +1,5 @@
-# The commands of docs/how-to/operations.md, while clients use the virtual IP address. The hosts are entered only to verify.
+# The commands of docs/how-to/operations.md, while clients use the virtual IP address. The hosts are entered only to
+# verify.
 start_machines
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 vip=$network.50
@@ -18,7 +19,9 @@ guide() { # COMMAND: runs a line of the guide, which must succeed
   log "$1"
   expect 0 workstation bash -c "$1"
 }
-holder() { for host in "${machines[@]}"; do on "$host" ip -o address show to "$vip" | grep -q . && echo "$host"; done || true; }
+holder() {
+  for host in "${machines[@]}"; do on "$host" ip -o address show to "$vip" | grep -q . && echo "$host"; done || true
+}
 served_by() { # HOST: prints the number of requests that the proxies have sent to it
   for proxy in "${machines[@]}"; do
     on "$proxy" docker exec --interactive edge socat - UNIX-CONNECT:/run/haproxy/admin.sock <<<'show stat'
@@ -91,7 +94,8 @@ guide 'herdc reboot --limit ops110 --upgrade --yes' &
 rebooting=$!
 await_reboot ops110
 wait "$rebooting"
-[[ ${machine_pid[ops110]} != "$old_init" && $(on ops110 apt-mark showhold) == *docker.io* ]] || fail "Docker is no longer held"
+[[ ${machine_pid[ops110]} != "$old_init" && $(on ops110 apt-mark showhold) == *docker.io* ]] ||
+  fail "Docker is no longer held"
 receives_requests ops110 || fail "the rebooted host receives no requests"
 all_members_serve
 assert_no_failed_request
@@ -125,7 +129,9 @@ expect 0 workstation herdc status
 stop_load
 
 guide 'herdc history'
-for command in 'exec web -- cat \.\.\.' 'run report' 'restart web' 'drain ops110' 'reboot --limit' 'rollback --yes \(to 20'; do
+for command in 'exec web -- cat \.\.\.' 'run report' 'restart web' 'drain ops110' 'reboot --limit' \
+  'rollback --yes \(to 20'; do
   assert_matches "@workstation +[0-9a-f]{12}(-dirty)? +succeeded +$command"
 done
-assert_equal "the commands of the guide that did not run" "" "$(printf '%s\n' "${unused[@]}" | grep -vxFf "$WORK/used" || true)"
+assert_equal "the commands of the guide that did not run" "" \
+  "$(printf '%s\n' "${unused[@]}" | grep -vxFf "$WORK/used" || true)"

@@ -6,7 +6,8 @@ on "$host" systemctl stop ssh # herdc must not need it
 
 # Runs the commands on a terminal, and confirms the deployment when herdc asks.
 awk '/^```/ { inside = $0 == "```sh quickstart"; next } inside' "$root/README.md" >"$WORK/$host/quickstart.sh"
-[[ ${HERDC_DEBIAN-} != bookworm ]] || sed -i 's/ docker-cli docker-buildx//' "$WORK/$host/quickstart.sh" # as the README says
+# The README says to leave out these packages on Debian 12.
+[[ ${HERDC_DEBIAN-} != bookworm ]] || sed -i 's/ docker-cli docker-buildx//' "$WORK/$host/quickstart.sh"
 # `herdc init` pins the base image on Docker Hub. The tests' mirror has another image, so the pin must be refreshed.
 sed -i '/^herdc init /a herdc lock --refresh all' "$WORK/$host/quickstart.sh"
 confirm() {
@@ -24,7 +25,8 @@ assert_matches '^Deployed'
 url=$(grep -oE 'http://[0-9.]+/' <<<"$output" | tail -n 1)
 assert_equal "the URL" "http://$(address_of "$host")/" "$url"
 for visit in 1 2; do
-  assert_equal "the page" "Hello from herdc! This is visit number $visit." "$(at_switch curl --silent --max-time 10 "$url")"
+  assert_equal "the page" "Hello from herdc! This is visit number $visit." \
+    "$(at_switch curl --silent --max-time 10 "$url")"
 done
 for port in 5432 8000; do
   ! at_switch timeout 3 bash -c ": </dev/tcp/$(address_of "$host")/$port" 2>/dev/null || fail "port $port is published"

@@ -1,10 +1,12 @@
-# docs/how-to/empty-rack.md and `herdc reinstall`, with herdc's own DHCP, TFTP and HTTP servers on ops100. node11 has a BIOS
-# and a RAID 1 system, and boots from the network first. node12 has UEFI and a data disk, and runs with Secure Boot.
+# docs/how-to/empty-rack.md and `herdc reinstall`, with herdc's own DHCP, TFTP and HTTP servers on ops100. node11 has a
+# BIOS and a RAID 1 system, and boots from the network first. node12 has UEFI and a data disk, and runs with Secure
+# Boot.
 # shellcheck source=tests/scenarios/deploy/virtual_machines.sh
 source "$scenarios/deploy/virtual_machines.sh"
 require_emulator
 
-machines=(ops100) nodes=(node11 node12) slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-option ServerAliveInterval=60)
+machines=(ops100) nodes=(node11 node12)
+slow=(--wait 900 --build-network host --ssh-option ConnectTimeout=60 --ssh-option ServerAliveInterval=60)
 start_machines
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 cat >"$source/cluster.herd" <<END
@@ -54,7 +56,8 @@ service files from httpd { on = ops, mounts { "/data" = { volume = published, re
 service db from httpd { on = ["node11", "node12"], mounts { "/data" = data } }
 
 secret token { file = "/etc/private/link" }
-job seed { image = tools, on = "node12", secrets = [token], args = ["sh", "-c", "cat /run/secrets/token >>/data/seeded"], mounts { "/data" = data } }
+job seed { image = tools, on = "node12", secrets = [token], \
+  args = ["sh", "-c", "cat /run/secrets/token >>/data/seeded"], mounts { "/data" = data } }
 
 dhcp kea { on = ops }
 # The disk of ops100 is in memory, so the published image counts against the limit.
@@ -72,7 +75,8 @@ publish
 
 log "an image that cannot boot, or that has a host's identity, is refused"
 cp "$source/cluster.herd" "$WORK/valid.herd"
-change cluster.herd 'std.host.image }' 'std.host.image, steps = [{ run = "ssh-keygen -A; systemd-machine-id-setup; rm /boot/vmlinuz-* /sbin/init /usr/sbin/grub-install" }] }'
+damage='ssh-keygen -A; systemd-machine-id-setup; rm /boot/vmlinuz-* /sbin/init /usr/sbin/grub-install'
+change cluster.herd 'std.host.image }' "std.host.image, steps = [{ run = \"$damage\" }] }"
 refused --status 2 'no kernel' herdc deploy --yes --limit ops100 "${slow[@]}"
 assert_output 'no init' 'no boot loader' 'an SSH host key' 'a machine ID'
 cp "$WORK/valid.herd" "$source/cluster.herd"
@@ -80,7 +84,8 @@ deploy --limit ops100 "${slow[@]}"
 
 log "another cluster's disk and a damaged image"
 on ops100 docker pause boot-system # it would repair the damage
-on ops100 dd if=/dev/zero of=/var/lib/herd/data/boot-system/current/root.tar.zst bs=1 count=8 seek=100000000 conv=notrunc status=none
+on ops100 dd if=/dev/zero of=/var/lib/herd/data/boot-system/current/root.tar.zst bs=1 count=8 seek=100000000 \
+  conv=notrunc status=none
 refused paused herdc status --limit ops100
 assert_matches '^ops100 +boot-system .*paused'
 blank_disks node11 4G 4G
@@ -156,7 +161,8 @@ for host in "${nodes[@]}"; do
   assert_equal "the row" "row of $host" "$(sql "$host" 'select * from notes')"
   over_ssh "$host" 'tree --version && ! test -e /var/lib/pet' || fail "the system of $host was not replaced"
 done
-assert_equal "the job's runs, and the secret's directory" $'once\n700' "$(over_ssh node12 'cat /disk/ssd/db/seeded; stat --format %a /etc/private')"
+assert_equal "the job's runs, and the secret's directory" $'once\n700' \
+  "$(over_ssh node12 'cat /disk/ssd/db/seeded; stat --format %a /etc/private')"
 over_ssh node11 'mdadm --wait /dev/md?* || true'
 expect 0 workstation herdc status
 expect 0 workstation herdc reinstall mirrored plain --outdated --yes "${slow[@]}"

@@ -1,6 +1,6 @@
-# The project of `herdc init` with both of Docker's image stores: without a registry, through one with a login, and built
-# on a host. The workstation and ops110 have the Docker of Debian testing with the containerd store, and ops100 has that
-# of Debian 13 with the classic store.
+# The project of `herdc init` with both of Docker's image stores: without a registry, through one with a login, and
+# built on a host. The workstation and ops110 have the Docker of Debian testing with the containerd store, and ops100
+# has that of Debian 13 with the classic store.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
 machines=(ops100 ops110)
 desk=ops120
@@ -38,7 +38,8 @@ assert_greeting() {
   local host
   for host in "${machines[@]}"; do
     for _ in 1 2; do # the proxy alternates between the hosts
-      [[ $(at_switch curl --silent --max-time 10 "http://$(address_of "$host")/") == "Hello from $1!"* ]] || fail "$host does not greet from $1"
+      [[ $(at_switch curl --silent --max-time 10 "http://$(address_of "$host")/") == "Hello from $1!"* ]] ||
+        fail "$host does not greet from $1"
     done
   done
 }
@@ -51,7 +52,8 @@ log "without a registry"
 deploy
 assert_greeting herdc
 [[ $output != *"warning: ops"* ]] || fail "the deployment needed a fallback"
-assert_equal "the storage drivers" "overlay2 overlayfs overlayfs" "$(for host in ops100 ops110 "$desk"; do engine_of "$host" | cut -d ' ' -f 2; done | xargs)"
+assert_equal "the storage drivers" "overlay2 overlayfs overlayfs" \
+  "$(for host in ops100 ops110 "$desk"; do engine_of "$host" | cut -d ' ' -f 2; done | xargs)"
 deploy --locked
 assert_matches '^No changes\.'
 expect 0 "$desk" herdc status
@@ -88,8 +90,8 @@ log "a registry with a login"
 private=$network.1:5443
 password="$secret_marker: \"\$x\\"
 mkdir "$WORK/private"
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry -addext "subjectAltName=IP:$network.1" \
-  -keyout "$WORK/private/key.pem" -out "$WORK/private/ca.crt" 2>/dev/null
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry \
+  -addext "subjectAltName=IP:$network.1" -keyout "$WORK/private/key.pem" -out "$WORK/private/ca.crt" 2>/dev/null
 start private-registry at_switch docker-registry serve "$(private_registry "$private" "$WORK/private/data" "$password" \
   "tls: { certificate: $WORK/private/ca.crt, key: $WORK/private/key.pem }")"
 for host in "${machines[@]}" "$desk"; do
@@ -97,16 +99,20 @@ for host in "${machines[@]}" "$desk"; do
 done
 wait_for 20 "the registry" at_switch curl --silent --insecure "https://$private/v2/"
 for name in tool base; do # each gets a digest of its own
-  on "$desk" sh -ec "printf 'FROM debian:trixie-20261123-slim\nRUN touch /$name\n' | docker build --quiet --tag $private/vendor/$name:1 -
+  on "$desk" sh -ec "printf 'FROM debian:trixie-20261123-slim\nRUN touch /$name\n' |
+    docker build --quiet --tag $private/vendor/$name:1 -
     docker --config /tmp/login login --username ci --password-stdin $private
     docker --config /tmp/login push --quiet $private/vendor/$name:1
-    rm -r /tmp/login && docker image rm $private/vendor/$name:1" <<<"$password" >"$WORK/vendor.log" 2>&1 || fail "$(<"$WORK/vendor.log")"
+    rm -r /tmp/login && docker image rm $private/vendor/$name:1" <<<"$password" >"$WORK/vendor.log" 2>&1 ||
+    fail "$(<"$WORK/vendor.log")"
 done
-edit cluster.herd "/^cluster /a registry = \"$private/acme\", trusted_publishers = [\"$private/vendor\"]\\nlogin \"$private\" { username = \"ci\", password = token }"
+settings="registry = \"$private/acme\", trusted_publishers = [\"$private/vendor\"]"
+edit cluster.herd "/^cluster /a $settings\\nlogin \"$private\" { username = \"ci\", password = token }"
 on "$desk" sh -c "mkdir derived && echo FROM $private/vendor/base:1 >derived/Dockerfile && cat >>cluster.herd" <<END
 secret token { command = ["cat", "secrets/token"] }
 image derived { dockerfile = "derived/Dockerfile" }
-service tool { image = "$private/vendor/tool:1", on = servers, memory = 32MiB, cpus = 1, args = ["sleep", "9999"], init = true }
+service tool { image = "$private/vendor/tool:1", on = servers, memory = 32MiB, cpus = 1, \
+  args = ["sleep", "9999"], init = true }
 END
 on "$desk" tee secrets/token <<<"$password" >/dev/null
 expect 0 "$desk" herdc lock
@@ -128,7 +134,8 @@ assert_no_secret "the process list" "docker pull" <"$WORK/processes"
 encoded=$(printf %s "ci:$password" | base64 -w 0)
 for host in "${machines[@]}" "$desk"; do
   [[ $host == "$desk" ]] || on "$host" docker exec tool test -e /tool
-  ! on "$host" grep -rlsF -D skip --exclude-dir={secrets,docker,containerd} -e "$secret_marker" -e "$encoded" /root /home /etc /run /tmp /dev/shm /var/lib/herd /var/log | grep . ||
+  ! on "$host" grep -rlsF -D skip --exclude-dir={secrets,docker,containerd} -e "$secret_marker" -e "$encoded" /root \
+    /home /etc /run /tmp /dev/shm /var/lib/herd /var/log | grep . ||
     fail "the password stays on $host"
 done
 deploy --locked

@@ -71,7 +71,8 @@ log "Miniflux, with a password in its URL"
 mkdir "$source/miniflux"
 cat >"$source/miniflux/Dockerfile" <<'END'
 FROM std.debian.base
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends miniflux && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends miniflux \
+  && rm -rf /var/lib/apt/lists/*
 USER 10000:10000
 CMD ["miniflux"]
 END
@@ -97,13 +98,15 @@ service feeds {
 }
 END
 change cluster.herd '  password = db-password' '  password = db-password, roles = { feeds = feeds-password }'
-change cluster.herd '  route "*"' '  route "feeds.example.com" { to = feeds.ports.http, check = "/healthcheck" }'$'\n''  route "*"'
+change cluster.herd '  route "*"' \
+  '  route "feeds.example.com" { to = feeds.ports.http, check = "/healthcheck" }'$'\n''  route "*"'
 shorten_route_intervals
 deploy_feeds() { # PASSWORD
   echo "$1" >"$source/secrets/feeds-password"
   deploy --build-network host --verbose
   assert_no_secret "the output" feeds <<<"$output"
-  assert_equal "Miniflux's check of its database" OK "$(visit --header 'Host: feeds.example.com' "http://$site/healthcheck")"
+  assert_equal "Miniflux's check of its database" OK \
+    "$(visit --header 'Host: feeds.example.com' "http://$site/healthcheck")"
 }
 deploy_feeds "p@ss/w%41rd:$secret_marker"
 find "$source/generated" -type f -exec cat {} + | assert_no_secret "the generated files" DATABASE_URL

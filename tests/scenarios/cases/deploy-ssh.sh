@@ -72,9 +72,14 @@ for host in ops100 ops110; do
   sed -i "s/^$host,/&10.99.0.1,/" "$home/.ssh/known_hosts"
 done
 printf 'ControlMaster auto\nControlPersist 60\nControlPath ~/.ssh/%%C\n' >"$home/.ssh/config"
-group() { echo "machines $1 { hosts = \"$2\", address = \"$(address_of "$2")\", ssh { user = \"admin\", host = \"10.99.0.1\", jump_host = \"admin@$(address_of "$2")\" } }"; }
-change cluster.herd "$(sed -n '/^machines ops/,/^}/p' "$source/cluster.herd")" "$(group east ops100 && group west ops110)"
-sed -i '/^service zookeeper/,/^}/d; /^volume zookeeper/d; /^proxy edge/,$d; s/= ops$/= ["ops100", "ops110"]/' "$source/cluster.herd"
+group() {
+  echo "machines $1 { hosts = \"$2\", address = \"$(address_of "$2")\"," \
+    "ssh { user = \"admin\", host = \"10.99.0.1\", jump_host = \"admin@$(address_of "$2")\" } }"
+}
+change cluster.herd "$(sed -n '/^machines ops/,/^}/p' "$source/cluster.herd")" \
+  "$(group east ops100 && group west ops110)"
+sed -i '/^service zookeeper/,/^}/d; /^volume zookeeper/d; /^proxy edge/,$d; s/= ops$/= ["ops100", "ops110"]/' \
+  "$source/cluster.herd"
 change web/server.pl "'v1'" "'v2'"
 deploy --parallel 1
 assert_equal "the versions" "v2 v2 v1" "$(versions)"

@@ -7,7 +7,9 @@ shorten_route_intervals
 
 visit() { at_switch curl --silent --show-error --fail --max-time 10 "http://$(address_of "$1")/"; }
 assert_site_works() { for host in "${machines[@]}"; do wait_for 30 "the page on $host" visit "$host"; done; }
-logs_in() { on ops100 docker exec --env PGPASSWORD="$2" db psql --host 127.0.0.1 --username "$1" --command '' app 2>/dev/null; }
+logs_in() {
+  on ops100 docker exec --env PGPASSWORD="$2" db psql --host 127.0.0.1 --username "$1" --command '' app 2>/dev/null
+}
 new_password() { # SECRET
   old=$(cat "$source/secrets/$1" 2>/dev/null) || true
   echo "it's \\ :new \$$RANDOM" >"$source/secrets/$1"
@@ -109,7 +111,8 @@ assert_output "web: rolled back"
 assert_site_works
 
 log "a new port that accepts connections, but fails the route's check, is rolled back too"
-change cluster.herd '  image  = app' '  image  = app, args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]'
+change cluster.herd '  image  = app' \
+  '  image  = app, args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]'
 refused "fails the new health check" herdc deploy --yes --wait 20
 assert_site_works
 change cluster.herd ', args = ["sh", "-c", "python3 -m http.server 8001 & exec gunicorn --bind=:8000 app"]' ''
@@ -134,7 +137,8 @@ assert_site_works
 
 log "a service that crashes after its first health check, and a job that hangs"
 cat >>"$source/cluster.herd" <<'END'
-service late { image = app, on = servers, memory = 64MiB, cpus = 1, args = ["sleep", "999"], health { command = ["true"], interval = 1s }, init = true }
+service late { image = app, on = servers, memory = 64MiB, cpus = 1,
+  args = ["sleep", "999"], health { command = ["true"], interval = 1s }, init = true }
 job stuck { image = app, on = db.hosts, schedule = "* * * * *", args = ["sleep", "999"] }
 END
 deploy

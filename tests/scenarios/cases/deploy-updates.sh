@@ -4,7 +4,8 @@ start_machines
 remove_ensemble
 cat >>"$source/cluster.herd" <<'END'
 
-service beacon { image = std.debian.base, on = ops, memory = 32MiB, cpus = 1, ready = 1s, init = true, args = ["sleep", "infinity"] }
+service beacon { image = std.debian.base, on = ops, memory = 32MiB, cpus = 1, ready = 1s, init = true,
+  args = ["sleep", "infinity"] }
 END
 deploy
 commit v1

@@ -9,7 +9,8 @@ api() { at_switch curl --silent --fail --max-time 10 "http://$(address_of "$1"):
 # has_targets HOST: tests whether the targets are exactly the exporters and the two servers, and whether all are up.
 has_targets() {
   local host
-  diff <(api "$1" targets '.data.activeTargets[] | "\(.labels.job) \(.labels.instance) \(.scrapeUrl) \(.health)"' | sort) <(
+  diff <(api "$1" targets '.data.activeTargets[] | "\(.labels.job) \(.labels.instance) \(.scrapeUrl) \(.health)"' |
+    sort) <(
     for host in "${machines[@]}"; do echo "node $host http://$(address_of "$host"):9100/metrics up"; done
     for host in ops100 ops110; do echo "prometheus $host http://$(address_of "$host"):9090/metrics up"; done
   )
@@ -37,7 +38,8 @@ wait_for 20 "the new interval" has_setting ops100 "scrape_interval: 11s"
 edit rule_files rule_filez
 expect 1 ops100 core/prometheus.sh
 assert_output "field rule_filez not found"
-on ops100 docker exec prometheus grep -q rule_files /etc/prometheus/prometheus.yml || fail "an invalid file was installed"
+on ops100 docker exec prometheus grep -q rule_files /etc/prometheus/prometheus.yml ||
+  fail "an invalid file was installed"
 assert_equal "the container" "$running" "$(container ops100 prometheus)"
 
 # New hosts become targets without an edit of the configuration.

@@ -1,7 +1,9 @@
 # The ensemble grows from three members to five and shrinks back, while writes continue. After each step, dockerd and
 # ZooKeeper are killed on the leader's host, and an operator restarts the member from the previous checkout.
 
-keep_checkouts() { for host in "${machines[@]}"; do on "$host" sh -c 'rm -rf /srv/before && cp -r /srv/herd /srv/before'; done; }
+keep_checkouts() {
+  for host in "${machines[@]}"; do on "$host" sh -c 'rm -rf /srv/before && cp -r /srv/herd /srv/before'; done
+}
 
 # The host that crashed most recently.
 crashed=''

@@ -15,7 +15,8 @@ if (-d '/data') {
 }
 
 sleep 3;
-my $server = IO::Socket::INET->new(LocalPort => 8080, Listen => 128, ReuseAddr => 1, Timeout => 0.2) or die "cannot listen: $!";
+my $server = IO::Socket::INET->new(LocalPort => 8080, Listen => 128, ReuseAddr => 1, Timeout => 0.2)
+    or die "cannot listen: $!";
 my ($status, $page) = ($fault eq 'error' ? '500 Broken' : '200 OK', "$version,$secret,$id");
 sub serve {
   my $client = $server->accept or return 0;

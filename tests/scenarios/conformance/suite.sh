@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # variables are shared with run.sh and the scenarios
-# The guarantees of docs/concepts/guarantees.md, tested through `herdc deploy` by what a user sees: responses under load,
-# data and running processes. An engine's scenario starts its machines, writes the declarations of the cluster, and calls
-# `test_guarantees`. It lists its agents in `agents`. The cases that need two of them are skipped if it has only one.
+# The guarantees of docs/concepts/guarantees.md, tested through `herdc deploy` by what a user sees: responses under
+# load, data and running processes. An engine's scenario starts its machines, writes the declarations of the cluster,
+# and calls `test_guarantees`. It lists its agents in `agents`. The cases that need two of them are skipped if it has
+# only one.
 
 get() { at_switch curl --silent --fail --max-time 10 --header "Host: $1.example.com" "http://$(address_of ops100)/"; }
 serves() { [[ $(get "$1") == "$2" ]]; }
@@ -134,7 +135,8 @@ END
     run workstation herdc status --format json
     ((code != 0)) || fail "the status is good"
     for name in loop huge; do
-      jq -e --arg name "$name" '.. | objects | select(.service // "" | endswith($name)) | .drift != []' <<<"$output" >/dev/null ||
+      jq -e --arg name "$name" \
+        '.. | objects | select(.service // "" | endswith($name)) | .drift != []' <<<"$output" >/dev/null ||
         fail "the status of $name has no reason"
     done
     sleep 3
@@ -184,7 +186,9 @@ test_partition() {
   kill "$(<"$WORK/load")"
   single=$(processes lone)
   agent=$(agent_of "$single")
-  before=$(for pid in $(processes '(web|worker|client)'); do [[ $(agent_of "$pid") != "$agent" ]] || echo "$pid"; done | wc -l)
+  before=$(for pid in $(processes '(web|worker|client)'); do
+    [[ $(agent_of "$pid") != "$agent" ]] || echo "$pid"
+  done | wc -l)
   disconnect "$agent"
   wait_for 300 "the status to name the agent" names_agent "$agent"
   wait_for 180 "the other apps to fail over" runs $((4 + before)) '(web|worker|client)'

@@ -4,7 +4,8 @@
 # data directory with the images from the standard library.
 
 server_packages=(systemd systemd-sysv openssh-server sudo iproute2)
-repository_packages=("${docker_packages[@]}" chrony curl jq python3) # only the benchmark installs Python, for Ansible's ping module
+# Only the benchmark installs Python, for Ansible's ping module.
+repository_packages=("${docker_packages[@]}" chrony curl jq python3)
 
 # Units that would change the real host's kernel or wait for hardware.
 masked_units=(

@@ -14,7 +14,9 @@ if (($# == 1)) && grep -qs bookworm /etc/os-release; then
 fi
 
 # Prints the mount point, type and options of each cgroup hierarchy.
-hierarchies() { awk -v hidden="$hidden" '$2 ~ "^/sys/fs/cgroup" && $2 != hidden && $3 ~ /^cgroup/ { print $2, $3, $4 }' /proc/mounts; }
+hierarchies() {
+  awk -v hidden="$hidden" '$2 ~ "^/sys/fs/cgroup" && $2 != hidden && $3 ~ /^cgroup/ { print $2, $3, $4 }' /proc/mounts
+}
 
 # Moves this process to a new cgroup in each hierarchy. With cgroup v1, that is a child of the current one, so that its
 # limits still apply. cgroup v2 gives no controllers to the children of a cgroup that has processes.

@@ -44,12 +44,13 @@ secret_marker=Kahshoh4ooK9aiph # is part of every secret
 # set_secret NAME: gives a secret a new value, which is also written to $home/NAME. Ansible or a shell would change it
 # if they evaluated it.
 set_secret() {
-  printf '%s\n  %s' "{{ lookup('pipe', 'id') }} \$HOME \`id\` {\"a\":  true} \\n é" "$secret_marker $1 $RANDOM " >"$home/$1"
+  printf '%s\n  %s' "{{ lookup('pipe', 'id') }} \$HOME \`id\` {\"a\":  true} \\n é" \
+    "$secret_marker $1 $RANDOM " >"$home/$1"
   [[ $1 != from-vault ]] || on workstation ansible-vault encrypt --output web.vault /root/from-vault
 }
 
-# assert_no_secret LABEL SAMPLE: searches standard input, which must contain SAMPLE, for the secrets and for their Base64
-# encoding at each alignment.
+# assert_no_secret LABEL SAMPLE: searches standard input, which must contain SAMPLE, for the secrets and for their
+# Base64 encoding at each alignment.
 assert_no_secret() {
   local offset
   local -a patterns=(-e "$secret_marker")
@@ -79,7 +80,8 @@ deploy() { expect 0 workstation herdc deploy --yes "$@"; }
 
 # Starts `herdc deploy` in a process group of its own. A background job inherits an ignored SIGINT, unlike a terminal's.
 start_deployment() {
-  start deployment on workstation setsid --wait env --default-signal sh -c 'echo $$ >/root/group; exec herdc deploy --yes'
+  start deployment on workstation setsid --wait env --default-signal sh -c \
+    'echo $$ >/root/group; exec herdc deploy --yes'
   deployment=$started
 }
 
@@ -164,7 +166,9 @@ hosts_of() { instances "$1" | only_existing | cut -d ' ' -f 1 | paste -s -d ' ';
 over_ssh() { on workstation ssh -o ConnectTimeout=60 "admin@$(address_of "$1")" sudo sh -e <<<"$2"; }
 
 # page HOST: requests the web page through the proxy on HOST.
-page() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.test.example.com' "http://$(address_of "$1")/"; }
+page() {
+  at_switch curl --silent --fail --max-time 10 --header 'Host: www.test.example.com' "http://$(address_of "$1")/"
+}
 
 requests=$WORK/monitor/requests
 load=()

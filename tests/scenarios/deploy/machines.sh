@@ -5,8 +5,8 @@
 home=$WORK/workstation/home # the workstation's /root
 workstation_mirror=127.0.0.1:5000
 
-# new_server HOST [blank]: boots a server without Docker, and adds its host key to the workstation's known_hosts. To save
-# time, its disk already has the images from the standard library, unless it is `blank`.
+# new_server HOST [blank]: boots a server without Docker, and adds its host key to the workstation's known_hosts. To
+# save time, its disk already has the images from the standard library, unless it is `blank`.
 new_server() {
   local disk=$disks/$1 system=$disks/$1/root/upper
   mkdir -p "$WORK/$1" "$disk"/{data,containerd} "$system/etc/ssh"
@@ -61,7 +61,8 @@ start_workstation() {
   wait_for 20 "the workstation" booted workstation
   on workstation install /dev/stdin /usr/bin/herdc <"$HERDC"
   on workstation sh -c "echo nameserver $network.1 >/etc/resolv.conf"
-  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /var/lib/docker-registry } }, http: { addr: '$registry' } }" \
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: /var/lib/docker-registry } }," \
+    "http: { addr: '$registry' } }" \
     >"$home/registry.yml"
   start workstation-registry on workstation docker-registry serve /root/registry.yml
   start_workstation_docker
@@ -87,11 +88,12 @@ use_cached_images() {
   start_workstation_docker
 }
 
-# start_kubernetes_node ADDRESS: starts a node with the helpers of integration/kubernetes/lib.sh, and gives the workstation
-# kubectl. The node pulls the base image from a mirror of Docker Hub on its loopback interface.
+# start_kubernetes_node ADDRESS: starts a node with the helpers of integration/kubernetes/lib.sh, and gives the
+# workstation kubectl. The node pulls the base image from a mirror of Docker Hub on its loopback interface.
 start_kubernetes_node() {
   start_kubernetes node "$1/24" --switch "$switch"
-  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: '$base/registry/data' } }, http: { addr: '127.0.0.1:5000' } }" >"$WORK/registry.yml"
+  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: '$base/registry/data' } }," \
+    "http: { addr: '127.0.0.1:5000' } }" >"$WORK/registry.yml"
   start node-registry on_node docker-registry serve "$WORK/registry.yml"
   allow_registry 127.0.0.1:5000
   mv "$WORK/kubernetes/registries"/{127.0.0.1:5000,docker.io}
@@ -120,11 +122,13 @@ new_online_server() {
   new_server "$1" blank
   on "$1" ip route add default via "$network.1"
   on "$1" sh -c "echo nameserver $network.1 >/etc/resolv.conf"
-  echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }, http: { addr: '$registry' } }" \
+  echo \
+    "{ version: 0.1, storage: { filesystem: { rootdirectory: $base/registry/data } }, http: { addr: '$registry' } }" \
     >"$WORK/registry.yml"
   start "$1-registry" nsenter --target "${machine_pid[$1]}" --net docker-registry serve "$WORK/registry.yml"
   mirror_for_skopeo "$WORK/mirror-home"
-  on "$1" install -D /dev/stdin /root/.config/containers/registries.conf <"$WORK/mirror-home/.config/containers/registries.conf"
+  on "$1" install -D /dev/stdin /root/.config/containers/registries.conf \
+    <"$WORK/mirror-home/.config/containers/registries.conf"
   on "$1" install -D -m 0644 /dev/stdin /etc/docker/daemon.json <<<"{ \"registry-mirrors\": [\"http://$registry\"] }"
 }
 

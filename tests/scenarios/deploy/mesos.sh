@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2016,SC2034,SC2154 # inner shells expand variables, and others are shared with the scenarios
-# Machines for the real ClusterD, Marathon and Chronos, whose paths come from the variables that tests/README.md describes.
-# The vendors' images are replaced by stand-ins: Debian 12 with Java 8, ClusterD's libmesos and the program.
+# Machines for the real ClusterD, Marathon and Chronos, whose paths come from the variables that tests/README.md
+# describes. The vendors' images are replaced by stand-ins: Debian 12 with Java 8, ClusterD's libmesos and the program.
 
 # The hosts have the release of ClusterD's package, and the fixtures' lists of packages depend on it.
 export HERDC_DEBIAN=bookworm
@@ -27,12 +27,14 @@ start_mesos_network() {
   prepare_base
   prepare_server
   cached mesos-bases "$({ echo "$stamp" && declare -f make_mesos_bases stand_in &&
-    find -L "$HERDC_CLUSTERD" ${HERDC_MARATHON:+"$HERDC_MARATHON"} ${HERDC_CHRONOS:+"$HERDC_CHRONOS"} -printf '%P %s %T@\n'; } | key_of)" make_mesos_bases
+    find -L "$HERDC_CLUSTERD" ${HERDC_MARATHON:+"$HERDC_MARATHON"} ${HERDC_CHRONOS:+"$HERDC_CHRONOS"} \
+      -printf '%P %s %T@\n'; } | key_of)" make_mesos_bases
   base=$cached images=$WORK/no-images
   mkdir -p "$source" "$images/docker" "$WORK/packages" "$disks" # these disks do not fit in memory
   jq --arg url "$package_url" --arg digest "sha256:$(sha256sum <"$HERDC_CLUSTERD" | cut -c -64)" \
     --arg version "$(dpkg-deb --field "$HERDC_CLUSTERD" Version)" \
-    '.debs["https://rpm.aventer.biz/Debian bookworm aventer-mesos"] = { $url, $digest, $version }' "$base/herd.lock" >"$source/herd.lock"
+    '.debs["https://rpm.aventer.biz/Debian bookworm aventer-mesos"] = { $url, $digest, $version }' \
+    "$base/herd.lock" >"$source/herd.lock"
   start_switch
   start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1" "$@"
   cp "$HERDC_CLUSTERD" "$WORK/packages/clusterd.deb"
@@ -59,7 +61,8 @@ make_mesos_bases() {
   end_builder
 }
 
-# stand_in NAME TAG DIRECTORY: publishes an image with DIRECTORY at /NAME, and prints a declaration that makes `herdc lock` pin it.
+# stand_in NAME TAG DIRECTORY: publishes an image with DIRECTORY at /NAME, and prints a declaration that makes
+# `herdc lock` pin it.
 stand_in() {
   local context=$WORK/stand-in image=$registry/mesosphere/$1:$2 java
   java=$("$root/tests/conda.sh" java8)/..
@@ -71,7 +74,8 @@ stand_in() {
 FROM scratch
 COPY --from=$registry/library/debian:${base_tags[0]} / /
 COPY clusterd.deb /tmp/
-RUN apt-get update && apt-get install --yes --no-install-recommends /tmp/clusterd.deb libsasl2-modules && rm -r /var/lib/apt/lists
+RUN apt-get update && apt-get install --yes --no-install-recommends /tmp/clusterd.deb libsasl2-modules \
+  && rm -r /var/lib/apt/lists
 COPY java /opt/java
 RUN ln -s /opt/java/bin/java /usr/bin/java
 COPY program /$1
@@ -90,21 +94,25 @@ new_mesos_server() {
 
 go_online() {
   on "$1" ip route add default via "$network.1"
-  on "$1" sh -c "echo nameserver $network.1 >/etc/resolv.conf; echo deb http://deb.debian.org/debian bookworm main >/etc/apt/sources.list"
+  on "$1" sh -c "echo nameserver $network.1 >/etc/resolv.conf
+    echo deb http://deb.debian.org/debian bookworm main >/etc/apt/sources.list"
 }
 
-# trust_registry NAME:PORT HOST…: creates $WORK/ca.crt and $WORK/key.pem for a registry, and lets Docker on the hosts trust them.
+# trust_registry NAME:PORT HOST…: creates $WORK/ca.crt and $WORK/key.pem for a registry, and lets Docker on the hosts
+# trust them.
 trust_registry() {
   local host
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry -addext "subjectAltName=DNS:${1%:*}" \
-    -keyout "$WORK/key.pem" -out "$WORK/ca.crt" 2>/dev/null
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry \
+    -addext "subjectAltName=DNS:${1%:*}" -keyout "$WORK/key.pem" -out "$WORK/ca.crt" 2>/dev/null
   for host in "${@:2}"; do on "$host" install -D /dev/stdin "/etc/docker/certs.d/$1/ca.crt" <"$WORK/ca.crt"; done
 }
 
 # add_task_image HOST: gives an agent the image of assert_tasks.
 add_task_image() {
-  over_ssh "$1" 'cd /tmp && apt-get -qq update && apt-get -qq download busybox-static && dpkg-deb --extract busybox-static*.deb image && cd image/bin
-    for name in sh head tail; do ln -s busybox $name; done && tar -C .. -c bin | docker import - busybox:test' >/dev/null
+  over_ssh "$1" 'cd /tmp && apt-get -qq update && apt-get -qq download busybox-static &&
+    dpkg-deb --extract busybox-static*.deb image && cd image/bin
+    for name in sh head tail; do ln -s busybox $name; done &&
+    tar -C .. -c bin | docker import - busybox:test' >/dev/null
 }
 
 # Asserts that a task of each containerizer runs, and is killed if it exceeds its memory limit.
@@ -112,9 +120,13 @@ assert_tasks() {
   local kind pair
   for kind in docker mesos; do
     for pair in 16:TASK_FINISHED 400:TASK_FAILED; do # MiB that the task uses, and its last state
-      local -a options=(--containerizer="$kind" --resources='cpus:0.1;mem:96' --command="head -c $((${pair%:*} << 20)) /dev/zero | tail >/dev/null")
+      local -a options=(
+        --containerizer="$kind" --resources='cpus:0.1;mem:96'
+        --command="head -c $((${pair%:*} << 20)) /dev/zero | tail >/dev/null"
+      )
       [[ $kind != docker ]] || options+=(--docker_image=busybox:test)
-      run ops100 timeout 300 docker exec --user root mesos-master sh -c 'exec mesos-execute --master="$MESOS_ZK" "$@" 2>/dev/null' - --name=probe "${options[@]}"
+      run ops100 timeout 300 docker exec --user root mesos-master sh -c \
+        'exec mesos-execute --master="$MESOS_ZK" "$@" 2>/dev/null' - --name=probe "${options[@]}"
       assert_output "${pair#*:}"
       [[ $pair == *FINISHED ]] || assert_matches 'status 137|REASON_CONTAINER_LIMITATION_MEMORY'
     done

@@ -82,9 +82,14 @@ prepare_nomad_images() {
 # nomad_cli HOST ARG…: runs the Nomad CLI in the container of a server.
 nomad_cli() { on "$1" docker exec nomad nomad "${@:2}"; }
 
-greeting() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of "$1")/"; }
+greeting() {
+  at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of "$1")/"
+}
 
 # nomad_api PATH: sends a GET request with the management token to the server $via, by default ops100.
 nomad_api() { nomad_cli "${via:-ops100}" operator api "/v1/$1" </dev/null; }
-nomad_leader() { nomad_api operator/raft/configuration | jq --exit-status --raw-output '.Servers[] | select(.Leader).Node | rtrimstr(".global")'; }
+nomad_leader() {
+  nomad_api operator/raft/configuration |
+    jq --exit-status --raw-output '.Servers[] | select(.Leader).Node | rtrimstr(".global")'
+}
 has_three_voters() { nomad_api operator/autopilot/health | jq --exit-status '.Healthy and (.Voters | length) == 3'; }

@@ -23,7 +23,8 @@ def write():
 
 def check():
     found = dict(entry.partition("=")[::2] for entry in sys.stdin.buffer.read().decode().split("\0"))
-    wrong = [f"{name} is {found.get(name)!r}, expected {text!r}" for name, text in VALUES.items() if found.get(name) != text]
+    wrong = [f"{name} is {found.get(name)!r}, expected {text!r}"
+             for name, text in VALUES.items() if found.get(name) != text]
     sys.exit("\n".join(wrong) or None)
 
 

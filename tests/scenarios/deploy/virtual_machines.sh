@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with run.sh and the scenarios
 # Emulated machines on the switch. KVM is not used, because it hangs on some nested hosts. The disks of HOST are
-# $WORK/HOST-NUMBER.raw, on a SATA controller, with the serial numbers HOST-NUMBER. Its serial console is $WORK/HOST.log.
+# $WORK/HOST-NUMBER.raw, on a SATA controller, with the serial numbers HOST-NUMBER. Its serial console is
+# $WORK/HOST.log.
 
 ovmf=/usr/share/OVMF/OVMF
 declare -A vm_pid=()
@@ -19,7 +20,8 @@ blank_disks() { # HOST SIZE…
 
 # switch_on HOST bios|uefi|secure-boot disk|network [OPTION…]: the third argument comes first in the boot order.
 switch_on() {
-  local host=$1 machine=q35,graphics=off rom='' position=9 disk number code=${ovmf}_CODE_4M.fd variables=${ovmf}_VARS_4M.fd
+  local host=$1 machine=q35,graphics=off rom='' position=9 disk number
+  local code=${ovmf}_CODE_4M.fd variables=${ovmf}_VARS_4M.fd
   local -a options=("${@:4}")
   [[ $3 == disk ]] || position=0
   [[ $2 != bios ]] || machine+=,smm=off # otherwise the emulated SeaBIOS hangs while GRUB reads the kernel
@@ -38,9 +40,11 @@ switch_on() {
     options+=(-drive "if=none,id=disk$number,format=raw,cache=unsafe,file=$disk"
       -device "ide-hd,bus=ide.$number,drive=disk$number,serial=$host-$number,bootindex=$number")
   done
-  at_switch ip link show "$host" &>/dev/null || at_switch ip -batch - <<<"tuntap add $host mode tap"$'\n'"link set $host master switch up"
+  at_switch ip link show "$host" &>/dev/null ||
+    at_switch ip -batch - <<<"tuntap add $host mode tap"$'\n'"link set $host master switch up"
   : >"$WORK/$host.log"
-  start "$host-qemu" nsenter --net="$switch" qemu-system-x86_64 -accel tcg -machine "$machine" -m 2048 -nodefaults -display none \
+  start "$host-qemu" nsenter --net="$switch" qemu-system-x86_64 -accel tcg -machine "$machine" -m 2048 \
+    -nodefaults -display none \
     -serial "file:$WORK/$host.log" -device virtio-rng-pci -netdev "tap,id=lan,ifname=$host,script=no,downscript=no" \
     -device "virtio-net-pci,netdev=lan,mac=52:54:00:00:00:${host//[a-z]/},bootindex=$position$rom" "${options[@]}"
   vm_pid[$host]=$started

@@ -7,10 +7,10 @@
 #   decide      Print what would be done to each disk (dry run)
 #   partition   Only create the partitions and file systems
 #
-# The name of each GPT partition is its marker: herd:OWNER:GENERATION:ID, followed by ":new" until it is complete. A marker
-# is therefore written together with the partition table, and disappears when another program replaces the table. OWNER
-# identifies the cluster. The partitions of the operating system have "@MACHINE" after the ID, because that system is
-# configured for one MAC address.
+# The name of each GPT partition is its marker: herd:OWNER:GENERATION:ID, followed by ":new" until it is complete. A
+# marker is therefore written together with the partition table, and disappears when another program replaces the table.
+# OWNER identifies the cluster. The partitions of the operating system have "@MACHINE" after the ID, because that system
+# is configured for one MAC address.
 #
 # For a reinstallation, this directory already has all files, and `previous`, a copy of /etc/herd/os.
 #
@@ -46,9 +46,9 @@ refuse() { die "$host was not installed, and no disk was changed: $*"; }
 
 is_reinstallation() { [ -e "$here/previous" ]; }
 
-# Declares a file system on a disk, and is called twice for RAID 1. SELECTOR is described at `find_disk`. SIZE is in MiB or
-# "rest". ID is "root", "system" for another part of the operating system, or else identifies the mount point of a data
-# file system. WIPE is "wipe" or "keep". SERIALS are separated by commas, or "-".
+# Declares a file system on a disk, and is called twice for RAID 1. SELECTOR is described at `find_disk`. SIZE is in MiB
+# or "rest". ID is "root", "system" for another part of the operating system, or else identifies the mount point of a
+# data file system. WIPE is "wipe" or "keep". SERIALS are separated by commas, or "-".
 # shellcheck disable=SC2317 # settings.sh calls it
 disk() { # MOUNT SELECTOR SIZE TYPE ID WIPE SERIALS
   ! is_reinstallation || set -- "$1" "$2" "$3" "$4" "$5" keep "$7"
@@ -62,7 +62,8 @@ ssh_key() { # LINE
 "
 }
 
-# A reinstallation also accepts the markers that the running system has written, because the cluster may have been renamed.
+# A reinstallation also accepts the markers that the running system has written, because the cluster may have been
+# renamed.
 load_settings() {
   # shellcheck source=/dev/null # generated for each role
   . "$here/settings.sh"
@@ -87,13 +88,14 @@ bytes_of() { blockdev --getsize64 "$1" 2>/dev/null || echo 0; } # DEVICE
 
 describe_disks() {
   for device in $(all_disks); do
-    printf '\n  %s: %s GB, serial number %s, %s' "$device" "$(($(bytes_of "$device") / 1000000000))" "$(serial_of "$device")" \
+    printf '\n  %s: %s GB, serial number %s, %s' "$device" "$(($(bytes_of "$device") / 1000000000))" \
+      "$(serial_of "$device")" \
       "$(udevadm info --query=property --name="$device" | sed -n 's|^ID_PATH=|/dev/disk/by-path/|p')"
   done
 }
 
-# Prints the disk that SELECTOR names. That is a path, serial:SERIAL, or size:MIN:MAX:INDEX:COUNT, which is in bytes, and
-# takes one of exactly COUNT disks of such a size.
+# Prints the disk that SELECTOR names. That is a path, serial:SERIAL, or size:MIN:MAX:INDEX:COUNT, which is in bytes,
+# and takes one of exactly COUNT disks of such a size.
 find_disk() { # SELECTOR
   IFS=: read -r kind least most index count <<END
 $1
@@ -113,7 +115,8 @@ END
       size) [ "$(bytes_of "$device")" -ge "$least" ] && [ "$(bytes_of "$device")" -le "$most" ] ;;
     esac && echo "$device"
   done) || true
-  [ "$(echo "$matches" | grep -c .)" = "$count" ] || refuse "exactly $count of these disks must have $wanted:$(describe_disks)"
+  [ "$(echo "$matches" | grep -c .)" = "$count" ] ||
+    refuse "exactly $count of these disks must have $wanted:$(describe_disks)"
   echo "$matches" | sed -n "${index}p"
 }
 
@@ -126,7 +129,12 @@ select_disks() {
     selected="$selected $selector=$device"
   done
   declared=$(printf %s "$declared" | awk -v selected="$selected" '
-    BEGIN { for (i = split(selected, pair, " "); i > 0; --i) { match(pair[i], /=[^=]*$/); disk[substr(pair[i], 1, RSTART - 1)] = substr(pair[i], RSTART + 1) } }
+    BEGIN {
+      for (i = split(selected, pair, " "); i > 0; --i) {
+        match(pair[i], /=[^=]*$/)
+        disk[substr(pair[i], 1, RSTART - 1)] = substr(pair[i], RSTART + 1)
+      }
+    }
     { $2 = disk[$2]; print }')
 }
 
@@ -151,10 +159,11 @@ layout() { # DEVICE
 
 # --- Reading a disk ---
 
-# Prints the partitions that DEVICE has: NODE GENERATION ID STATE LEVEL. The middle three are "-" without a marker of this
-# cluster. STATE is "new", "done", or "foreign" for the operating system of another machine.
+# Prints the partitions that DEVICE has: NODE GENERATION ID STATE LEVEL. The middle three are "-" without a marker of
+# this cluster. STATE is "new", "done", or "foreign" for the operating system of another machine.
 partitions() { # DEVICE
-  sfdisk --dump "$1" 2>/dev/null </dev/null | awk -v machine="$machine" -v owners="($owner|$former_owner)" -v raid="type=$raid_type" '
+  sfdisk --dump "$1" 2>/dev/null </dev/null |
+    awk -v machine="$machine" -v owners="($owner|$former_owner)" -v raid="type=$raid_type" '
     $2 != ":" { next }
     { level = index($0, raid) ? "raid" : "plain" }
     !match($0, "name=\"herd:" owners ":[0-9]+:[0-9a-z]+(@[0-9a-f]+)?(:new)?\"") { print $1, "- - -", level; next }
@@ -190,7 +199,8 @@ probe() { blkid -p -s "$2" -o value "$1"; } # NODE TAG
 
 serial_of() { # DEVICE
   udevadm info --query=property --name="$1" |
-    awk -F= '{ value[$1] = $2 } END { print (value["ID_SERIAL_SHORT"] != "" ? value["ID_SERIAL_SHORT"] : value["ID_SERIAL"]) }'
+    awk -F= '{ value[$1] = $2 }
+      END { print (value["ID_SERIAL_SHORT"] != "" ? value["ID_SERIAL_SHORT"] : value["ID_SERIAL"]) }'
 }
 
 has_declared_serial() { # DEVICE
@@ -235,15 +245,21 @@ decide_disk() { # DEVICE
   found=$(partitions "$1") serial=$(serial_of "$1") kept=''
   if ! echo "$found" | grep -q ' \(new\|done\|foreign\) '; then
     is_blank "$1" || has_declared_serial "$1" ||
-      refuse "$1 has content that this cluster did not install; to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
+      refuse "$1 has content that this cluster did not install;" \
+        "to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
     echo "create $1"
     return
   fi
   while read -r _ stored id state _; do
     ! is_disposable "$1" "$stored" "$id" "$state" || continue
     case $id:$state in
-      *:foreign) refuse "$1 has an operating system for another MAC address; to erase it, set overwrite_serial to its serial number (${serial:-it has none})" ;;
-      *:new | system:*) refuse "$1 has an interrupted installation of generation $stored; set install_generation to at least $stored" ;;
+      *:foreign)
+        refuse "$1 has an operating system for another MAC address;" \
+          "to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
+        ;;
+      *:new | system:*)
+        refuse "$1 has an interrupted installation of generation $stored; set install_generation to at least $stored"
+        ;;
     esac
     kept=yes
   done <<END
@@ -256,17 +272,22 @@ END
   elif has_declared_serial "$1" && ! layout "$1" | grep -q ' keep [a-z]*$'; then
     echo "create $1"
   else
-    refuse "$1 has data for other mount points or another RAID level than the source declares; check that it is the right disk, or to erase the disk, set wipe and set overwrite_serial to its serial number (${serial:-it has none})"
+    refuse "$1 has data for other mount points or another RAID level than the source declares;" \
+      "check that it is the right disk, or to erase the disk," \
+      "set wipe and set overwrite_serial to its serial number (${serial:-it has none})"
   fi
 }
 
-require_space() {                                                                                                # DEVICE
-  needed=$(layout "$1" | awk '{ sum += ($3 != "rest" ? $3 : $2 == "root" ? 2048 : 300) } END { print sum + 2 }') # XFS needs 300 MiB
+require_space() { # DEVICE
+  # XFS needs 300 MiB.
+  needed=$(layout "$1" | awk '{ sum += ($3 != "rest" ? $3 : $2 == "root" ? 2048 : 300) } END { print sum + 2 }')
   [ $(($(bytes_of "$1") >> 20)) -ge "$needed" ] || refuse "$1 is smaller than the $needed MiB that its partitions need"
 }
 
 # Prints the complete partitions with an ID on the given disks.
-find_partitions() { for device in $2; do partitions "$device"; done | awk -v id="$1" '$3 "" == id "" && $4 == "done" { print $1 }'; } # ID DEVICES
+find_partitions() { # ID DEVICES
+  for device in $2; do partitions "$device"; done | awk -v id="$1" '$3 "" == id "" && $4 == "done" { print $1 }'
+}
 
 # Refuses to create an empty file system while the existing one is on a disk that the source does not name, or to join
 # the halves of different arrays.
@@ -275,7 +296,8 @@ require_consistent_data() { # MOUNT ID
   other=$(find_partitions "$2" "$(all_disks)" | head -n 1)
   [ -n "$own" ] || [ -z "$other" ] ||
     refuse "the data of $1 is on $other, which the source does not name for it; correct its device, or remove that disk"
-  [ "$(for node in $own; do probe "$node" UUID; done | sort -u | wc -l)" -le 1 ] || refuse "the two disks of $1 belong to different arrays"
+  [ "$(for node in $own; do probe "$node" UUID; done | sort -u | wc -l)" -le 1 ] ||
+    refuse "the two disks of $1 belong to different arrays"
 }
 
 # Sets `decision` to "boot NODE...", or to the result of `decide_disk` for each disk. It writes nothing.
@@ -308,7 +330,12 @@ create_table() { # DEVICE
   {
     echo 'label: gpt'
     layout "$1" | while read -r _ id size type _ _ level; do
-      case $type:$level in bios:*) type=$bios_type ;; vfat:*) type=$efi_type ;; *:raid) type=$raid_type ;; *) type=$linux_type ;; esac
+      case $type:$level in
+        bios:*) type=$bios_type ;;
+        vfat:*) type=$efi_type ;;
+        *:raid) type=$raid_type ;;
+        *) type=$linux_type ;;
+      esac
       [ "$size" = rest ] || printf 'size=%sMiB, ' "$size"
       echo "type=$type, name=\"$(marker "$id" :new)\""
     done
@@ -320,7 +347,8 @@ create_table() { # DEVICE
 # the stored one, even if this installation is interrupted.
 mark_kept() { # DEVICE
   partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
-    is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" '' "$((stored > generation ? stored : generation))"
+    is_disposable "$1" "$stored" "$id" "$state" ||
+      set_marker "$1" "$number" "$id" '' "$((stored > generation ? stored : generation))"
   done
 }
 
@@ -348,7 +376,10 @@ prepare_file_system() { # MOUNT TYPE ID
   copies=$(copies_of "$1") node=$(node_of "$1")
   kept=$(echo "$copies" | awk '$6 == "done" { print $3 }') fresh=$(echo "$copies" | awk '$6 != "done" { print $3 }')
   case $node:$kept in
-    /dev/md*:) mdadm --create "$node" --quiet --run --level=1 --raid-devices=2 --metadata=1.2 --bitmap=internal --homehost=any $fresh ;;
+    /dev/md*:)
+      mdadm --create "$node" --quiet --run --level=1 --raid-devices=2 --metadata=1.2 \
+        --bitmap=internal --homehost=any $fresh
+      ;;
     /dev/md*)
       mdadm --assemble "$node" --quiet --run $kept
       [ -z "$fresh" ] || {
@@ -442,10 +473,13 @@ boot_installed() { # NODE...
   mount_node "$node" "$root" ro
   mount_kernel_directories "$root"
   set +u
-  eval "set -- $(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1)" # GRUB quotes like a shell
+  # GRUB quotes like a shell.
+  eval "set -- $(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1)"
   kernel=$2 arguments=''
   shift 2
-  for word; do case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac done
+  for word; do
+    case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac
+  done
   initrd=$(awk '$1 == "initrd" { print $NF; exit }' "$root/boot/grub/grub.cfg")
   chroot "$root" kexec --kexec-syscall-auto --load "$kernel" --initrd="$initrd" --command-line="$arguments" &&
     chroot "$root" kexec --exec
@@ -485,7 +519,8 @@ configure_network() {
 configure_login() {
   if [ "$ssh_user" != root ]; then
     # Debian has groups without users, such as `operator`, so the user gets no group of its own name.
-    in_target id "$ssh_user" >/dev/null 2>&1 || in_target useradd --create-home --no-user-group --shell /bin/bash "$ssh_user"
+    in_target id "$ssh_user" >/dev/null 2>&1 ||
+      in_target useradd --create-home --no-user-group --shell /bin/bash "$ssh_user"
     echo "\"$ssh_user\" ALL=(ALL) NOPASSWD: ALL" | write /etc/sudoers.d/herd
     chmod 0440 "$target/etc/sudoers.d/herd"
   fi
@@ -494,7 +529,8 @@ configure_login() {
   in_target chown -R "$ssh_user:" "$home/.ssh"
   chmod 0700 "$target$home/.ssh"
   printf 'PasswordAuthentication no\nPort %s\n' "${ssh_port:-22}" | write /etc/ssh/sshd_config.d/10-herd.conf
-  [ -e "$target/etc/ssh/ssh_host_ed25519_key" ] || in_target ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+  [ -e "$target/etc/ssh/ssh_host_ed25519_key" ] ||
+    in_target ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
   fingerprint=$(in_target ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2)
   printf 'SSH host key: %s\n\n' "$fingerprint" | write /etc/issue.d/herd.issue
 }
@@ -544,7 +580,10 @@ install_grub() {
 
 # --- The installation ---
 
-fetch() { is_reinstallation || timeout 3600 wget -q -O "$here/${1##*/}" "${herd_url-}/$1" || refuse "cannot download ${herd_url-}/$1"; } # PATH
+fetch() { # PATH
+  is_reinstallation || timeout 3600 wget -q -O "$here/${1##*/}" "${herd_url-}/$1" ||
+    refuse "cannot download ${herd_url-}/$1"
+}
 
 fetch_image() {
   log "downloading the image $image"
@@ -555,7 +594,9 @@ fetch_image() {
     refuse "the image is damaged: it does not match its checksum; see \`herdc status\`"
 }
 
-unpack() { tar --extract --file "$1" --directory "$target" --numeric-owner --same-permissions --xattrs --xattrs-include='*'; } # ARCHIVE
+unpack() { # ARCHIVE
+  tar --extract --file "$1" --directory "$target" --numeric-owner --same-permissions --xattrs --xattrs-include='*'
+}
 
 install_image() {
   log "unpacking the image"
@@ -579,7 +620,8 @@ install_image() {
 
 # Unmounts everything, so that the file systems and the arrays are clean after the restart.
 release_disks() {
-  awk -v target="$target" 'index($2 "/", target "/") == 1 { print $2 }' /proc/mounts | sort -r | while read -r directory; do umount "$directory"; done
+  awk -v target="$target" 'index($2 "/", target "/") == 1 { print $2 }' /proc/mounts | sort -r |
+    while read -r directory; do umount "$directory"; done
   mdadm --stop --scan --quiet
 }
 
@@ -595,7 +637,8 @@ start() {
   # shellcheck disable=SC2086 # the variable is a list
   case $decision in boot*) boot_installed ${decision#boot} ;; esac
   fetch_image
-  trap '[ $? = 0 ] || log "the installation of $host has failed; the next network boot repeats it"; release_disks || true' EXIT
+  trap '[ $? = 0 ] || log "the installation of $host has failed; the next network boot repeats it"
+    release_disks || true' EXIT
   partition
   install_image
 }

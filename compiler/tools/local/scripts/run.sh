@@ -19,7 +19,8 @@ die() { # STATUS MESSAGE
 
 find_programs() {
   local output
-  command -v docker >/dev/null || die 2 "\`docker\` was not found; on Debian, install docker.io, and since Debian 13 also docker-cli"
+  command -v docker >/dev/null ||
+    die 2 "\`docker\` was not found; on Debian, install docker.io, and since Debian 13 also docker-cli"
   if docker compose version >/dev/null 2>&1; then
     compose=(docker compose)
   elif output=$(docker-compose version --short 2>/dev/null) && [[ $output != 1.* ]]; then
@@ -149,7 +150,8 @@ await_routes() { # PROXY BACKEND…
   container=$(container_of "$1")
   while :; do
     # The columns are the backend and the result of the server's last check. Source: HAProxy's management guide, 9.1.
-    waiting=$(docker exec --interactive "$container" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<'show stat -1 4 -1' |
+    waiting=$(docker exec --interactive "$container" socat -t 5 - \
+      UNIX-CONNECT:/run/haproxy/admin.sock <<<'show stat -1 4 -1' |
       awk -F , -v names="${*:2}" '$37 ~ /L[467]OK/ { ready[$1] = 1 }
         END { for (i = split(names, name, " "); i > 0; --i) if (!(name[i] in ready)) printf " %s", name[i] }') ||
       report_failure "$1"
@@ -188,7 +190,8 @@ up() {
   check_running
   printf '\nThe cluster is running.\n'
   show_urls
-  printf "\nRun \`%s --project-name %s logs --follow\` for the logs, and \`herdc down\` to stop.\n" "${compose[*]}" "$project"
+  printf "\nRun \`%s --project-name %s logs --follow\` for the logs, and \`herdc down\` to stop.\n" \
+    "${compose[*]}" "$project"
 }
 
 down() {

@@ -9,7 +9,8 @@ start source at_switch python3 -m http.server --directory "$served" 8000
 
 # first_boot STATUS HOST [NAME]: runs what the installer and the installed unit run. The first URL has no server.
 first_boot() {
-  on "$2" sh -c 'command -v jq && command -v curl || { apt-get update && apt-get install --yes curl jq; }' >/dev/null 2>&1
+  on "$2" sh -c \
+    'command -v jq && command -v curl || { apt-get update && apt-get install --yes curl jq; }' >/dev/null 2>&1
   on "$2" tee /root/first_boot.sh <"$root/compiler/backend/pxe/scripts/first_boot.sh" >/dev/null
   expect "$1" "$2" sh -ec "bash /root/first_boot.sh fetch ${3:-$2} ops http://$network.1:1 http://$network.1:8000
     bash /root/first_boot.sh deploy ${3:-$2} ops"
@@ -51,7 +52,8 @@ for host in ops100 ops110 ops120; do # otherwise the firewall would keep the new
 done
 first_boot 0 ops130
 assert_equal "the number of voting members" 3 \
-  "$(on ops100 bash -c "exec 3<>/dev/tcp/$(address_of ops100)/2181 && echo mntr >&3 && sed -n 's/^zk_quorum_size.//p' <&3")"
+  "$(on ops100 bash -c \
+    "exec 3<>/dev/tcp/$(address_of ops100)/2181 && echo mntr >&3 && sed -n 's/^zk_quorum_size.//p' <&3")"
 
 first_boot 1 ops130 ops110
 assert_matches 'first boot failed: .*ops130'

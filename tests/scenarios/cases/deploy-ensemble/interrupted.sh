@@ -36,7 +36,8 @@ grep -q "the connection was lost" "$WORK/deployment.log" || fail "the lost conne
 interrupt KILL have_stopped 3
 deploy
 for host in "${machines[@]}"; do
-  assert_equal "the memory on $host" $((640 << 20)) "$(on "$host" docker inspect --format '{{.HostConfig.Memory}}' zookeeper)"
+  assert_equal "the memory on $host" $((640 << 20)) \
+    "$(on "$host" docker inspect --format '{{.HostConfig.Memory}}' zookeeper)"
 done
 assert_equal "the member that was updated last" "$(address_of "$first_leader")" "$(stopped | tail -n 1)"
 expect 0 workstation herdc status

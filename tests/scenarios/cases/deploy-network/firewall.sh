@@ -1,4 +1,5 @@
-# Unauthenticated ports are closed by default, and a new host is admitted. The switch plays a machine outside the cluster.
+# Unauthenticated ports are closed by default, and a new host is admitted. The switch plays a machine outside the
+# cluster.
 cat >"$source/cluster.herd" <<'END'
 cluster e2e { domain = "test.example.com" }
 machines ops { hosts = ["ops100"], address = "10.77.0.\(host.number)", ssh { user = "admin" } }
@@ -46,13 +47,17 @@ new_server ops120
 cat >>"$source/cluster.herd" <<'END'
 allow HERD7001 because "a listener replaces the agent"
 volume work { host_path = "/disk/mesos" }
-service masters from std.mesos.master { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper, mounts { "/workdir" = work } }
+service masters from std.mesos.master { on = ops, memory = 1GiB, cpus = 1, zookeeper = zookeeper,
+  mounts { "/workdir" = work } }
 slaves cattle { hosts = ["ops120"], address = "10.77.0.120", masters = masters, flags { port = 5052 } }
 END
-prepare_agent() { compile && tar -C "$tree" -c machines | on ops120 tar -C /root -x && on ops120 /root/machines/cattle/prepare.sh "$@"; }
+prepare_agent() {
+  compile && tar -C "$tree" -c machines | on ops120 tar -C /root -x && on ops120 /root/machines/cattle/prepare.sh "$@"
+}
 on ops120 tee /etc/systemd/system/mesos-agent.service >/dev/null <<'END'
 [Service]
-ExecStart=perl -MIO::Socket::INET -e '$$s = IO::Socket::INET->new(LocalPort => 5052, Listen => 9, ReuseAddr => 1); $$s->accept while 1'
+ExecStart=perl -MIO::Socket::INET \
+  -e '$$s = IO::Socket::INET->new(LocalPort => 5052, Listen => 9, ReuseAddr => 1); $$s->accept while 1'
 [Install]
 WantedBy=multi-user.target
 END

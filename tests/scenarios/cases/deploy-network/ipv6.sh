@@ -11,6 +11,7 @@ change cluster.herd 'proxy edge {' 'proxy edge {
   allow HERD4110 because "IPv6 clients must keep their addresses"'
 deploy
 for address in '[fd78::100]' "$(address_of ops100)"; do
-  assert_equal "the page at $address" v1 "$(at_switch curl --silent --max-time 10 --header 'Host: www.test.example.com' "http://$address/")"
+  assert_equal "the page at $address" v1 \
+    "$(at_switch curl --silent --max-time 10 --header 'Host: www.test.example.com' "http://$address/")"
 done
 cp "$WORK/known_hosts" "$home/.ssh/"

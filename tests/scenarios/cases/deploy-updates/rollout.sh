@@ -44,6 +44,7 @@ refused stranger herdc status
 assert_matches '^ops120 +web .*memory'
 assert_matches '^ops100 +stranger '
 refused stranger bash -o pipefail -c 'herdc status --format json | tee /root/status.json'
-jq --exit-status '.. | select(. == "stranger")' "$home/status.json" || fail "the JSON status lacks the foreign container"
+jq --exit-status '.. | select(. == "stranger")' "$home/status.json" ||
+  fail "the JSON status lacks the foreign container"
 on ops100 docker rm --force stranger >/dev/null
 on ops120 docker update --memory 128m --memory-swap 128m web >/dev/null

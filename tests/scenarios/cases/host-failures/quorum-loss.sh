@@ -1,4 +1,5 @@
-# Two of three hosts are lost. The last member has the data but no quorum. The recovery follows docs/how-to/zookeeper.md.
+# Two of three hosts are lost. The last member has the data but no quorum. The recovery follows
+# docs/how-to/zookeeper.md.
 start_writer
 survivor=$(follower)
 lost=()

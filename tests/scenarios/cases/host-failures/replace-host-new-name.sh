@@ -10,7 +10,8 @@ new_machine ops130
 edit '"ops[100..120 step 10]"' "[\"${left[0]}\", \"${left[1]}\", \"ops130\"]"
 addresses | tail -n 1 >>"$WORK/monitor/addresses" # for the writer
 since=$SECONDS
-everywhere machines/ops/prepare.sh                                                       # the firewalls of the others admit the new host
+# The firewalls of the others admit the new host.
+everywhere machines/ops/prepare.sh
 [[ ${codes[*]} == [03]\ [03]\ 3 ]] || fail "prepare.sh exited with statuses ${codes[*]}" # 3: dockerd needs a restart
 expect 0 ops130 core/zookeeper.sh
 for host in "${left[@]}"; do expect 3 "$host" core/zookeeper.sh --wait 5; done

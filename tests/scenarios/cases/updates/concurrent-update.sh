@@ -6,7 +6,8 @@ edit "= 512MiB" "= 640MiB"
 since=$SECONDS
 converge core/zookeeper.sh
 took=$((SECONDS - since))
-last=$(for host in "${machines[@]}"; do echo "$(container "$host" zookeeper | cut -d ' ' -f 3) $host"; done | sort | tail -n 1)
+last=$(for host in "${machines[@]}"; do echo "$(container "$host" zookeeper | cut -d ' ' -f 3) $host"; done | sort |
+  tail -n 1)
 assert_equal "the host that is updated last" "$first_leader" "${last#* }"
 assert_no_data_loss --min-members 2
 report "three members replaced in $took s, the leader last"

@@ -13,7 +13,8 @@ killed_at_every_call() {
     ((code)) || return 0
     ((++killed))
     expect 0 "$host" "core/$service.sh"
-    assert_equal "the containers after call $at" "$service $((memory << 20)) always true" "$(one_container "$host" "$service")"
+    assert_equal "the containers after call $at" "$service $((memory << 20)) always true" \
+      "$(one_container "$host" "$service")"
   done
 }
 

@@ -1,7 +1,8 @@
 # A container logs 100 MiB without pause. The size of its log files stays limited.
 
 begin_section
-edit '["sleep", "infinity"]' '["sh", "-c", "base64 /dev/urandom | head -c 100M; touch /tmp/written; exec sleep infinity"]'
+edit '["sleep", "infinity"]' \
+  '["sh", "-c", "base64 /dev/urandom | head -c 100M; touch /tmp/written; exec sleep infinity"]'
 expect 0 ops110 core/beacon.sh
 
 largest=0

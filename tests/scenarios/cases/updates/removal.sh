@@ -15,9 +15,14 @@ launch() {
 # remove_block KIND NAME: removes a declaration from the source.
 remove_block() { write_source "$(sed "/^$1 $2 /,/^}/d" "$source/cluster.herd")"; }
 
-apps() { at_switch curl --silent "http://$network.1:8080/v2/apps" | jq -r '[.apps[] | select(.instances != 0).id] | sort | join(" ")'; }
+apps() {
+  at_switch curl --silent "http://$network.1:8080/v2/apps" |
+    jq -r '[.apps[] | select(.instances != 0).id] | sort | join(" ")'
+}
 
-app() { printf 'app %s {\n  image = std.debian.image\n  cpus = 0.1\n  memory = 32MiB\n  cmd = "sleep infinity"\n}\n' "$1"; }
+app() {
+  printf 'app %s {\n  image = std.debian.image\n  cpus = 0.1\n  memory = 32MiB\n  cmd = "sleep infinity"\n}\n' "$1"
+}
 
 begin_section
 start marathon at_switch "$fakes/marathon.py" 8080 "$network.1"
