@@ -26,7 +26,9 @@ download_libraries() {
   mv -T "$sysroot.new" "$sysroot"
 }
 
-[[ -d $sysroot ]] || download_libraries
+if [[ ! -d $sysroot ]]; then
+  download_libraries
+fi
 export PKG_CONFIG_SYSROOT_DIR=$sysroot PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig
 # The build runs a generator that it has compiled for arm64.
 export QEMU_LD_PREFIX=/usr/aarch64-linux-gnu

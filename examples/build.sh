@@ -7,7 +7,9 @@ set -euo pipefail
 herdc=$1 directory=$2
 shift 2
 mapfile -t builds < <(sed -n '/^# herdc /!q;s/^# herdc //p' "$directory/cluster.herd")
-((${#builds[@]})) || builds=("")
+if ((${#builds[@]} == 0)); then
+  builds=("")
+fi
 for words in "${builds[@]}"; do
   read -ra flags <<<"$words"
   printf '\n$ herdc build %s\n' "${flags[*]:+${flags[*]} }$directory/cluster.herd"

@@ -19,7 +19,9 @@ set -euo pipefail
 # Prints "ID VERSION" of this system, such as "debian 13".
 system() (
   # shellcheck source=/dev/null
-  [[ ! -r /etc/os-release ]] || . /etc/os-release
+  if [[ -r /etc/os-release ]]; then
+    . /etc/os-release
+  fi
   echo "${ID:-$(uname -s)} ${VERSION_ID-}"
 )
 

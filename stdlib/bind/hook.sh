@@ -32,7 +32,9 @@ set_serials() { # DIR
     if ! cmp -s "$1/named.conf" "$current/named.conf" || ! with_serial "$serial" "$file" | cmp -s - "$old"; then
       serial=$((serial < EPOCHSECONDS ? EPOCHSECONDS : serial + 1))
     fi
-    ((serial >= minimum)) || serial=$minimum
+    if ((serial < minimum)); then
+      serial=$minimum
+    fi
     with_serial "$serial" "$file" >"$file.new"
     mv "$file.new" "$file"
     [[ $(serial_of "$file") == "$serial" ]] || die "zones/${file##*/} lacks the generated SOA record"

@@ -23,7 +23,9 @@ trap 'rm -rf "$work"' EXIT
 names=DNS:localhost,IP:127.0.0.1
 for name in "${@:4}"; do
   names+=,DNS:$name # also for an address, because pgBackRest before 2.55 compares only names
-  [[ ! $name =~ ^[0-9.]+$ ]] || names+=,IP:$name
+  if [[ $name =~ ^[0-9.]+$ ]]; then
+    names+=,IP:$name
+  fi
 done
 
 cat >"$work/config" <<END

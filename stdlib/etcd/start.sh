@@ -48,11 +48,19 @@ cluster_exists() {
     unknown=''
     for url in "${peers[@]}"; do
       answer=$(version_at "$url") || true
-      [[ $answer != *'"etcdcluster":"'[0-9]* ]] || status=0
-      [[ $answer == *'"etcdcluster"'* ]] || unknown+=" $url"
+      if [[ $answer == *'"etcdcluster":"'[0-9]* ]]; then
+        status=0
+      fi
+      if [[ $answer != *'"etcdcluster"'* ]]; then
+        unknown+=" $url"
+      fi
     done
-    [[ -n $unknown ]] || status=${status:-1}
-    [[ -n $status ]] || { log "this member has no data, and waits for$unknown" && sleep 1; }
+    if [[ -z $unknown ]]; then
+      status=${status:-1}
+    fi
+    if [[ -z $status ]]; then
+      log "this member has no data, and waits for$unknown" && sleep 1
+    fi
   done
   kill "$responder" && wait "$responder"
   return "$status"

@@ -73,7 +73,9 @@ sort_names() {
       cut -c 5-)
   done
   for name in "${names[@]}"; do
-    [[ -z $directory || $name == '*'* ]] || is_covered "$name" || automatic+=("$name")
+    if [[ -n $directory && $name != '*'* ]] && ! is_covered "$name"; then
+      automatic+=("$name")
+    fi
   done
 }
 
@@ -107,7 +109,9 @@ public_key() {
       "$(from_hex <<<"${point:0:${#point}/2}")" "$(from_hex <<<"${point:${#point}/2}")"
   elif [[ $text =~ Exponent:\ ([0-9]+) ]]; then
     printf -v exponent %X "${BASH_REMATCH[1]}"
-    ((${#exponent} % 2 == 0)) || exponent=0$exponent
+    if ((${#exponent} % 2 != 0)); then
+      exponent=0$exponent
+    fi
     modulus=$(openssl rsa -in "$secrets/$account_key" -noout -modulus)
     printf '{"e":"%s","kty":"RSA","n":"%s"}' "$(from_hex <<<"$exponent")" "$(from_hex <<<"${modulus#*=}")"
   else
@@ -123,12 +127,15 @@ prepare() { # DIRECTORY
   [[ -z $ca ]] || openssl x509 -in "$secrets/$ca" -noout 2>/dev/null || die "secret $ca contains no certificate"
   mkdir -p "$1"
   # HAProxy does not start without a certificate, and it has to run before the first one can be ordered.
-  [[ -s $1/placeholder.pem ]] ||
+  if [[ ! -s $1/placeholder.pem ]]; then
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 \
       -subj /CN=no-certificate.invalid -keyout - -out - 2>/dev/null >"$1/placeholder.pem"
+  fi
   printf '%s\n' "$1/placeholder.pem" >"$1/certificates"
   for name in "${automatic[@]}"; do
-    [[ ! -f $store/$name.pem ]] || printf '%s\n' "$store/$name.pem" >>"$1/certificates"
+    if [[ -f $store/$name.pem ]]; then
+      printf '%s\n' "$store/$name.pem" >>"$1/certificates"
+    fi
   done
   printf '%s\n' "${automatic[@]}" >"$1/names"
   printf '  setenv HERD_ACME %s\n' "$1"
@@ -201,7 +208,9 @@ save() { # NAME WORK
 # Sets `failures`, `next_attempt` and `reason` for a name.
 read_failure() {
   failures=0 next_attempt=0 reason=''
-  [[ ! -s $failed/$1 ]] || read -r failures next_attempt reason <"$failed/$1"
+  if [[ -s $failed/$1 ]]; then
+    read -r failures next_attempt reason <"$failed/$1"
+  fi
 }
 
 # Let's Encrypt allows five failed validations per name and hour, so the delay grows quickly and outlasts restarts.
@@ -209,7 +218,9 @@ record_failure() { # NAME OUTPUT
   local delay
   read_failure "$1"
   delay=$((first_retry_seconds * 5 ** (failures < 8 ? failures : 8)))
-  ((delay < longest_retry_seconds)) || delay=$longest_retry_seconds
+  if ((delay >= longest_retry_seconds)); then
+    delay=$longest_retry_seconds
+  fi
   delay=$((delay + RANDOM % (delay / 4 + 1))) # separates the hosts
   reason=$(grep . <<<"$2" | tail -n 1 | tr -cd '[:print:]' |
     sed 's|^[0-9/]\{10\} [0-9:]\{8\} ||' | cut -c 1-400) || true
@@ -274,7 +285,9 @@ report_automatic() { # NAME
   read_failure "$1"
   if ! end=$(validity "$store/$1.pem" enddate); then
     state="$1 has no certificate yet"
-    ((failures > 0)) || state+="; the order is pending"
+    if ((failures == 0)); then
+      state+="; the order is pending"
+    fi
   elif ((end <= EPOCHSECONDS)); then
     state="the certificate for $1 expired on $(show_time "$end")"
   elif ((failures > 0)); then
@@ -284,7 +297,9 @@ report_automatic() { # NAME
   else
     return 0
   fi
-  ((failures == 0)) || state+="; the order failed, and is repeated at $(show_time "$next_attempt"): $reason"
+  if ((failures > 0)); then
+    state+="; the order failed, and is repeated at $(show_time "$next_attempt"): $reason"
+  fi
   printf '%s\n' "$state"
 }
 
@@ -296,7 +311,9 @@ report() { # [SECONDS]
     fi
   done
   for name in "${names[@]}"; do
-    [[ -n $directory && $name != '*'* ]] || is_covered "$name" || printf 'no certificate covers %s\n' "$name"
+    if [[ -z $directory || $name == '*'* ]] && ! is_covered "$name"; then
+      printf 'no certificate covers %s\n' "$name"
+    fi
   done
   for name in "${automatic[@]}"; do
     until has_result "$name" || ((SECONDS >= deadline)); do sleep 0.5; done

@@ -27,7 +27,9 @@ log() { printf 'haproxy-refresh: %s\n' "$*" >&2; }
 # Logs a message unless it repeats the last one for the same topic.
 declare -A last_message=()
 log_once() { # TOPIC SENTENCE
-  [[ ${last_message[$1]-} == "$2" ]] || log "$1: $2"
+  if [[ ${last_message[$1]-} != "$2" ]]; then
+    log "$1: $2"
+  fi
   last_message[$1]=$2
 }
 
@@ -49,7 +51,11 @@ read_table() {
         engine_of[$first]=$kind
         ;;
       tls) tls_of[$first]="$second $rest" ;;
-      app) [[ $rest =~ ^[A-Za-z0-9./-]+\ [^\ ]+\ [0-9]+(\ [^\ ]+)?$ ]] || bad_table "$number" ;;
+      app)
+        if [[ ! $rest =~ ^[A-Za-z0-9./-]+\ [^\ ]+\ [0-9]+(\ [^\ ]+)?$ ]]; then
+          bad_table "$number"
+        fi
+        ;;
       *) bad_table "$number" ;;
     esac
   done <"$table"
@@ -85,7 +91,9 @@ answer=''
 select_tasks() { # NAME
   local key
   for key in "${!definitions[@]}"; do
-    [[ $key != "$1 "* ]] || printf '%s\n' "${definitions[$key]}"
+    if [[ $key == "$1 "* ]]; then
+      printf '%s\n' "${definitions[$key]}"
+    fi
   done >"$scratch/versions"
   answer=$(jq -rn --arg marathon "$1" --rawfile table "$table" --slurpfile apps "$scratch/apps" \
     --slurpfile tasks "$scratch/tasks" --slurpfile versions "$scratch/versions" \
@@ -109,9 +117,13 @@ fetch_versions() { # NAME ADDRESS
     fi
   done < <(grep '^@version ' <<<"$answer" | sort -u)
   for key in "${!definitions[@]}"; do
-    [[ $key != "$1 "* || -n ${used[$key]-} ]] || unset 'definitions[$key]'
+    if [[ $key == "$1 "* && -z ${used[$key]-} ]]; then
+      unset 'definitions[$key]'
+    fi
   done
-  [[ -z $fetched ]] || select_tasks "$1"
+  if [[ -n $fetched ]]; then
+    select_tasks "$1"
+  fi
 }
 
 query_marathon() { # NAME ADDRESS
@@ -167,7 +179,9 @@ poll_scheduler() { # NAME
 prefer_address() { # NAME ADDRESS
   local address order=$2
   for address in ${schedulers[$1]}; do
-    [[ $address == "$2" ]] || order+=" $address"
+    if [[ $address != "$2" ]]; then
+      order+=" $address"
+    fi
   done
   schedulers[$1]=$order
 }
@@ -227,11 +241,17 @@ poll() {
     case $kind in
       run) change_servers "$rest" && changed=yes ;;
       log) log "$rest" ;;
-      settled) [[ -n ${settled[$rest]-} ]] || { printf '%s\n' "$rest" >>"$settled_file" && settled[$rest]=yes; } ;;
+      settled)
+        if [[ -z ${settled[$rest]-} ]]; then
+          printf '%s\n' "$rest" >>"$settled_file" && settled[$rest]=yes
+        fi
+        ;;
       once) log_once "${rest%% *}" "${rest#* }" ;;
     esac
   done <"$scratch/plan"
-  [[ -z $changed ]] || save_state
+  if [[ -n $changed ]]; then
+    save_state
+  fi
 }
 
 # Saves the server state, so that HAProxy can start while a scheduler is down.
@@ -263,8 +283,10 @@ trap 'rm -rf "$scratch"' EXIT
 trap 'exit 0' TERM INT
 while :; do
   # The interval includes the duration of the poll.
-  [[ -n $once ]] || sleep "$interval" &
-  timer=$!
+  if [[ -z $once ]]; then
+    sleep "$interval" &
+    timer=$!
+  fi
   poll
   [[ -z $once ]] || break
   wait "$timer"

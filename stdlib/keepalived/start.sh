@@ -117,8 +117,12 @@ END
 note_drained() { # ADDRESS
   local name value=0
   name=$(list_peers | awk -v own="$1" '$1 == own { print $2 }')
-  [[ -z $name ]] || ! grep -qsxF -- "$name" /var/lib/haproxy/drained || value=1
-  [[ $(cat "$drained" 2>/dev/null) == "$value" ]] || echo "$value" >"$drained"
+  if [[ -n $name ]] && grep -qsxF -- "$name" /var/lib/haproxy/drained; then
+    value=1
+  fi
+  if [[ $(cat "$drained" 2>/dev/null) != "$value" ]]; then
+    echo "$value" >"$drained"
+  fi
 }
 
 # Checks the ports on the host's own address, where containers publish them.
@@ -139,8 +143,9 @@ check() {
 # hosts cannot keep it indefinitely.
 renew() { # INTERFACE
   # If keepalived removes the address concurrently, this restores it for at most one lifetime.
-  ! holds || [[ -z $(ip -o addr show dev "$1" to "$ADDRESS/32") ]] ||
+  if holds && [[ -n $(ip -o addr show dev "$1" to "$ADDRESS/32") ]]; then
     ip addr change "$ADDRESS/32" dev "$1" valid_lft "$lifetime" preferred_lft "$lifetime"
+  fi
 }
 
 # keepalived calls this with INSTANCE NAME STATE PRIORITY.

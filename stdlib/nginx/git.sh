@@ -40,7 +40,9 @@ die() {
 # Logs a message unless it repeats the previous one.
 reported=''
 report() {
-  [[ $1 == "$reported" ]] || log "$1"
+  if [[ $1 != "$reported" ]]; then
+    log "$1"
+  fi
   reported=$1
 }
 

@@ -84,7 +84,9 @@ hand_over() {
   local successor
   successor=$(query 'select(any(.Leader and .Name == $host))
     | map(select(.Healthy and .Voter and .Name != $host))[0].ID // ""' <<<"$health")
-  [[ -z $successor ]] || api "$server" "operator/raft/transfer-leadership?id=$successor" --request PUT &>/dev/null
+  if [[ -n $successor ]]; then
+    api "$server" "operator/raft/transfer-leadership?id=$successor" --request PUT &>/dev/null
+  fi
 }
 
 take() {

@@ -74,11 +74,11 @@ set_up_acls() {
     sleep 1
     answer=$(jq --raw-input '{ BootstrapSecret: . }' "$TOKEN_FILE" |
       request "$server" acl/bootstrap --data @- 2>&1) || true
-    [[ $answer != *'bootstrap already done'* ]] || install_policy "$server" &>/dev/null || {
+    if [[ $answer == *'bootstrap already done'* ]] && ! install_policy "$server" &>/dev/null; then
       log "the cluster does not accept the token in $TOKEN_FILE;" \
         "create a new token with \`nomad acl token create -type=management\`"
       sleep 10
-    }
+    fi
   done
 }
 

@@ -89,7 +89,9 @@ must_create_data() {
     for peer in $(jq --raw-output '.members[1:][]' "$member"); do
       role=$(api "$peer/patroni" | jq --raw-output .role) || role=''
       [[ -z $role || $role == uninitialized ]] || return 1
-      [[ -n $role ]] || unknown+=" $peer"
+      if [[ -z $role ]]; then
+        unknown+=" $peer"
+      fi
     done
     [[ -n $unknown ]] || return 0
     log "this member has no data, and waits for$unknown"
@@ -166,6 +168,8 @@ if must_create_data; then
     { rm -r "$data" && die "cannot reset etcd"; }
   write_config
 fi
-[[ ! -e $data/PG_VERSION ]] || claim_data
+if [[ -e $data/PG_VERSION ]]; then
+  claim_data
+fi
 publish_config
 serve

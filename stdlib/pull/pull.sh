@@ -59,7 +59,9 @@ die() {
 # topic.
 declare -A reported=()
 report() {
-  [[ -z $2 || ${reported[$1]-} == "$2" ]] || log "$2"
+  if [[ -n $2 && ${reported[$1]-} != "$2" ]]; then
+    log "$2"
+  fi
   reported[$1]=$2
 }
 
@@ -83,7 +85,9 @@ is_pulled() { ((${#urls[@]} > 0)) && [[ -s $store/good/revision ]]; }
 remove_unused_versions() {
   local version
   for version in "$store"/versions/*; do
-    [[ $version -ef $store/good || $version/prepared -ef $PULL_STATE/current ]] || rm -rf -- "$version"
+    if [[ ! $version -ef $store/good && ! $version/prepared -ef $PULL_STATE/current ]]; then
+      rm -rf -- "$version"
+    fi
   done
 }
 
@@ -208,7 +212,9 @@ authenticate() (
 download() (
   cd "$store/cache" || exit 1
   served=$(http --output "$store/manifest" --write-out '%header{herd-revision}' "$1/herd.manifest.json") || exit 1
-  [[ -n $served ]] || served="0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)"
+  if [[ -z $served ]]; then
+    served="0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)"
+  fi
   [[ $served == "$2" ]] || { echo "the mirror changed during the download" && exit 1; }
   [[ -z ${PULL_SIGNERS-} ]] || authenticate "$1" "$2" || exit 1
   manifest_checksums | sort >"$store/wanted" && [[ -s $store/wanted ]] && checksums . | sort >"$store/cached" || exit 1
@@ -240,7 +246,9 @@ query_mirrors() {
     local url=${urls[index]}
     if [[ -s $store/offer.$index ]]; then
       offers[$url]=$(<"$store/offer.$index")
-      [[ -z ${reported[$url]-} ]] || log "$url is available again"
+      if [[ -n ${reported[$url]-} ]]; then
+        log "$url is available again"
+      fi
       report "$url" ''
     else
       report "$url" "$url is unavailable: $(sed -E 's/ after [0-9]+ m[a-z]*s//; q' "$store/error.$index")"
@@ -283,7 +291,9 @@ pull() {
     report version "serving $name"
   else
     # The output of a validator can contain times, so it cannot tell whether this rejection was logged.
-    [[ $newest == "$rejected" ]] || report version "rejected $name:"$'\n'"$reason"
+    if [[ $newest != "$rejected" ]]; then
+      report version "rejected $name:"$'\n'"$reason"
+    fi
     rejected=$newest retry_at=$((SECONDS + retry_seconds))
   fi
 }
@@ -302,12 +312,20 @@ update_forever() {
   done
   while :; do
     requested=''
-    ! rm "$store/request" 2>/dev/null || requested=yes
-    ((${#urls[@]} == 0)) || pull || true
-    [[ -z $requested ]] || handle_delivered || true
+    if rm "$store/request" 2>/dev/null; then
+      requested=yes
+    fi
+    if ((${#urls[@]} > 0)); then
+      pull || true
+    fi
+    if [[ -n $requested ]]; then
+      handle_delivered || true
+    fi
     sleep "$interval" &
     pause=$!
-    [[ ! -e $store/request ]] || kill "$pause"
+    if [[ -e $store/request ]]; then
+      kill "$pause"
+    fi
     wait "$pause" 2>/dev/null || true
     pause=''
   done
@@ -316,7 +334,9 @@ update_forever() {
 request_update() {
   rm -f "$store/handled"
   : >"$store/request"
-  [[ ! -e $store/listening ]] || kill -USR1 "$updater"
+  if [[ -e $store/listening ]]; then
+    kill -USR1 "$updater"
+  fi
 }
 
 # Chooses the version to start with. The last pulled one is prepared again, because the image or the host's address may

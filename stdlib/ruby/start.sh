@@ -30,7 +30,9 @@ require_port() { # VALUE
 # Bundler uses the same settings for gems from git.
 configure_ssh() {
   local checking=accept-new # the compiler has required a suppression for this
-  [[ ${GITHUB_REPO:-https://} != https://* ]] || checking=yes
+  if [[ ${GITHUB_REPO:-https://} == https://* ]]; then
+    checking=yes
+  fi
   export GIT_SSH_COMMAND="ssh -o BatchMode=yes -o StrictHostKeyChecking=$checking"
   if [[ -n ${GIT_KNOWN_HOSTS-} ]]; then
     printf '%s\n' "$GIT_KNOWN_HOSTS" >"$HOME/known-hosts"
@@ -86,7 +88,9 @@ exec_command() {
 }
 
 configure_ssh
-[[ -z ${GITHUB_REPO-} ]] || fetch
+if [[ -n ${GITHUB_REPO-} ]]; then
+  fetch
+fi
 enter
 install_gems
 if (($# == 0)); then serve; else exec_command "$@"; fi

@@ -45,7 +45,9 @@ scrape() {
   printf mntr >&3
   while IFS=$'\t' read -r key value; do
     print_sample "$server" "$key" "$value"
-    [[ $key != zk_server_state ]] || state=$value
+    if [[ $key == zk_server_state ]]; then
+      state=$value
+    fi
   done <&3
   # A server without a quorum reports no metrics.
   [[ -n ${state-} ]]

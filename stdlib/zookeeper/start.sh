@@ -54,7 +54,9 @@ check_servers() {
       die "$(printf %q "$name") in HOSTS is not a valid host name"
     [[ -z ${names[$number]-} ]] || die "HOSTS assigns ID $number to both ${names[$number]} and $name"
     names[$number]=$name
-    [[ $name != "$HOSTNAME" ]] || mine=$number
+    if [[ $name == "$HOSTNAME" ]]; then
+      mine=$number
+    fi
   done < <(servers)
   [[ -n $mine ]] || die "HOSTS does not contain this server, $(printf %q "$HOSTNAME")"
   # The other servers take this server's ID from their own HOSTS, and inconsistent IDs would split the ensemble.

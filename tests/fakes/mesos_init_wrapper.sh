@@ -56,5 +56,7 @@ done
 
 # [M, C] The wrapper consumes --no-logger; in [M] since fd3c386 (Mesos 0.26).
 for argument in "${arguments[@]}"; do
-  [[ $argument == --no-logger ]] || printf '%s\0' "$argument"
+  if [[ $argument != --no-logger ]]; then
+    printf '%s\0' "$argument"
+  fi
 done

@@ -63,7 +63,9 @@ install() {
         printf '%s %s\n' "${word%%=*}" "${word#*=}" >"$STATE/installed"
         # The files and services of Mesosphere's package (mesosphere/mesos-deb-packaging 54ec74a, build_mesos).
         mkdir -p /etc/default /etc/mesos
-        [[ -e /etc/mesos/zk ]] || printf 'zk://localhost:2181/mesos\n' >/etc/mesos/zk
+        if [[ ! -e /etc/mesos/zk ]]; then
+          printf 'zk://localhost:2181/mesos\n' >/etc/mesos/zk
+        fi
         printf 'LOGS=/var/log/mesos\nULIMIT="-n 8192"\n' >/etc/default/mesos
         # shellcheck disable=SC2016 # the backticks are literal
         printf 'MASTER=`cat /etc/mesos/zk`\n' >/etc/default/mesos-slave
@@ -75,7 +77,9 @@ install() {
         fi
         local service
         for service in zookeeper mesos-master; do
-          [[ $(readlink "/etc/systemd/system/$service.service") == /dev/null ]] || start "$service"
+          if [[ $(readlink "/etc/systemd/system/$service.service") != /dev/null ]]; then
+            start "$service"
+          fi
         done
         ;;
     esac

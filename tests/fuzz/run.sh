@@ -10,7 +10,9 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 seconds=${1:-300}
 targets=("${@:2}")
-((${#targets[@]})) || targets=(ignore_file dockerfile archive formatter compilation host_report import language_server)
+if ((${#targets[@]} == 0)); then
+  targets=(ignore_file dockerfile archive formatter compilation host_report import language_server)
+fi
 
 tests/packages.sh build fuzz
 tests/build.sh fuzz fuzzers

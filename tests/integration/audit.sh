@@ -13,7 +13,9 @@ export HOME=$WORK/home DOCKER_CONFIG=$WORK/client DOCKER_HOST=unix://$WORK/docke
 registry "$WORK/registry"
 mirror_for_skopeo "$HOME"
 printf '[[registry]]\nlocation = "%s"\ninsecure = true\n' "$registry" >>"$HOME/.config/containers/registries.conf"
-[[ ! -d /etc/docker ]] || mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
+if [[ -d /etc/docker ]]; then
+  mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
+fi
 start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" \
   --pidfile "$WORK/dockerd.pid" --host "$DOCKER_HOST" \
   --bridge=none --iptables=false --ip-forward=false --ip-masq=false --registry-mirror "http://$registry" \

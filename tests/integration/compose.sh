@@ -65,7 +65,9 @@ printf '#!/bin/sh\n[ "$1" = version ] && echo 2 || { echo reached Compose; exit 
 chmod +x stub/docker-compose
 for project in shop web nomad kubernetes lab; do
   # With the base image pinned, only Nomad itself is missing, which must not be downloaded.
-  [[ $project != nomad ]] || cp web/herd.lock nomad/
+  if [[ $project == nomad ]]; then
+    cp web/herd.lock nomad/
+  fi
   PATH=$WORK/stub:$PATH herdc up "$project" --build-network host >build.log 2>&1 || true
   grep -q 'reached Compose' build.log || fail "$project: $(tail -n 30 build.log)"
 done

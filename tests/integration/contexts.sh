@@ -11,7 +11,9 @@ isolate "$@"
 
 export PATH=${docker%/*}:$PATH # images/build.sh must use the same client
 export HOME=$WORK/home DOCKER_CONFIG=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock
-[[ ! -d /etc/docker ]] || mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
+if [[ -d /etc/docker ]]; then
+  mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
+fi
 start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
   --host "$DOCKER_HOST" --bridge=none --iptables=false --ip-forward=false --ip-masq=false
 trap 'stop "$started"' EXIT

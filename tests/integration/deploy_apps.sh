@@ -44,7 +44,9 @@ keys=''   # typed at the confirmation prompt
 herdc() { # STATUS WORD...
   local status=0
   local -a terminal=()
-  [[ -z $keys ]] || terminal=(timeout 300 "$here/deploy_apps/answer.py" "$keys")
+  if [[ -n $keys ]]; then
+    terminal=(timeout 300 "$here/deploy_apps/answer.py" "$keys")
+  fi
   "${terminal[@]}" "$HERDC" "${@:2}" --limit cattle "${options[@]}" >"$WORK/out" 2>&1 </dev/null || status=$?
   [[ $status == "$1" ]] || fail "herdc ${*:2}: exit status $status, expected $1: $(<"$WORK/out")"
 }

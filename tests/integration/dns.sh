@@ -146,7 +146,9 @@ assert_equal "the number of hosts" 203 "$(wc -l <hosts)"
 mapfile -t names < <(grep -o "^[a-z]*\.$d" "$tree/haproxy/edge.map")
 for script in "$tree"/core/*.sh; do
   name=$(basename "$script" .sh)
-  [[ $name == @(lib|*-up|*-members|boot-*) ]] || names+=("$name.$d") # nothing connects to the publishers of host images
+  if [[ $name != @(lib|*-up|*-members|boot-*) ]]; then
+    names+=("$name.$d") # nothing connects to the publishers of host images
+  fi
 done
 for server in "${ops[@]}"; do server "host${server##*.}" "$server" "$tree/dns"; done
 for server in "${ops[@]}"; do

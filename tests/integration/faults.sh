@@ -36,7 +36,9 @@ mv "$WORK/herd.lock" "$WORK/recorded/"
 
 # Arguments select test cases by function name. The cases are split between two virtual hosts.
 cases=("$@")
-(($#)) || mapfile -t cases < <(sed -n 's/^\(test_[a-z_]*\)() {$/\1/p' "$here/faults/machine.sh")
+if (($# == 0)); then
+  mapfile -t cases < <(sed -n 's/^\(test_[a-z_]*\)() {$/\1/p' "$here/faults/machine.sh")
+fi
 machines=()
 for half in 0 1; do
   names=()

@@ -14,7 +14,9 @@ registry "$WORK/registry"
 mirror_for_skopeo "$HOME"
 "$here/tiny_image.py" "$WORK/tiny" >/dev/null
 skopeo copy --quiet --dest-tls-verify=false "oci:$WORK/tiny" "docker://$registry/library/tiny:1.0"
-[[ ! -d /etc/docker ]] || mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
+if [[ -d /etc/docker ]]; then
+  mount -t tmpfs tmpfs /etc/docker # dockerd writes a key there, and the scenarios check /etc
+fi
 start dockerd dockerd --data-root "$WORK/data" --exec-root "$WORK/exec" --pidfile "$WORK/dockerd.pid" \
   --host "$DOCKER_HOST" --bridge=none --iptables=false --ip-forward=false --ip-masq=false \
   --registry-mirror "http://$registry"

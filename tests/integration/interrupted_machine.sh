@@ -39,7 +39,9 @@ fresh_engine() {
   if [[ -n ${engine-} ]]; then stop "$engine"; fi
   rm -f /run/docker.sock
   local -a listen=(--listen)
-  [[ ${1-} != deaf ]] || listen=()
+  if [[ ${1-} == deaf ]]; then
+    listen=()
+  fi
   start engine "$fakes/docker_engine.py" --socket /run/docker.sock --log "$WORK/requests" "${listen[@]}"
   engine=$started
   wait_for 10 "the recording engine" "$docker" version
@@ -206,7 +208,9 @@ id_under() { "$docker" image inspect --format '{{.Id}}' "$1"; }
 for version in 1 2 3; do
   sed "s/^image=.*/image=tool:$version/" "$old" >"${old%.sh}-$version.sh"
   chmod +x "${old%.sh}-$version.sh"
-  [[ $version != 2 ]] || touch /tmp/no-new-start
+  if [[ $version == 2 ]]; then
+    touch /tmp/no-new-start
+  fi
   run_until 0 "${old%.sh}-$version.sh" || [[ $version == 2 ]] || fail "version $version: $(cat /tmp/out)"
 done
 [[ $(head -n 2 /var/lib/herd/state/zookeeper.images | tr '\n' ' ') == "$(id_under tool:3) $(id_under tool:1) " ]] ||
@@ -265,7 +269,9 @@ for ((at = 1; ; at += step)); do
     run_until 0 "$new" ${options:+"$options"} || code=$?
     rm -f /tmp/no-new-start
     # If the run was killed at the very end, the new container is already running.
-    ((code == 0)) || assert_unmanaged_runs "adopting, killed after call $at, then $new $options"
+    if ((code != 0)); then
+      assert_unmanaged_runs "adopting, killed after call $at, then $new $options"
+    fi
   done
 done
 ((at > 6)) || fail "adopting took only $at calls"

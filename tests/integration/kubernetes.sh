@@ -21,8 +21,9 @@ dry_run() { on_node kubectl apply --server-side --dry-run=server --validate=stri
 count=0
 while read -r directory; do
   namespace=$(on_node kubectl apply --server-side --filename "$directory/namespace.yaml" --output name)
-  [[ $namespace == namespace/privileged ]] ||
+  if [[ $namespace != namespace/privileged ]]; then
     on_node kubectl label --overwrite "$namespace" pod-security.kubernetes.io/{enforce,warn}=restricted >/dev/null
+  fi
   dry_run --kustomize "$directory" >"$WORK/objects" || fail "${directory#"$WORK/output/"} was rejected"
   [[ $(wc -l <"$WORK/objects") == $(grep -rh '^kind: ' "$directory" | grep -vc Kustomization) ]] ||
     fail "the kustomization of $directory omits objects"

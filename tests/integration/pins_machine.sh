@@ -76,7 +76,9 @@ for reference in committed:1 "committed@$(digest_of library/committed:1)" acme/i
   assert_output HERD6070
   expect 1 unshare --net "$HERDC" check
   assert_output HERD6070
-  [[ $reference == acme/* ]] || assert_output "layer 2 was created by \`/bin/sh\`"
+  if [[ $reference != acme/* ]]; then
+    assert_output "layer 2 was created by \`/bin/sh\`"
+  fi
 done
 
 log "a multi-platform image is pinned by its index, and judged for the target platform"

@@ -21,7 +21,9 @@ if [[ ${1-} == --on-host ]]; then
   while read -r command <&3; do
     log "$command"
     # Applies the tutorial's diffs.
-    [[ $command != 'herdc deploy'* ]] || sed -i 's/^  on    = web/&, memory = 256MiB, cpus = 0.5/' cluster.herd
+    if [[ $command == 'herdc deploy'* ]]; then
+      sed -i 's/^  on    = web/&, memory = 256MiB, cpus = 0.5/' cluster.herd
+    fi
     # As the tutorial explains, prepare.sh exits with status 3 when it leaves a manual step.
     bash -c "$command" || [[ $? == 3 && $command == */prepare.sh ]] || fail "$command failed"
   done 3<"$WORK/commands" | tee "$WORK/output"

@@ -7,7 +7,9 @@ base_tags=(bookworm-20260824-slim trixie-20261123-slim) # the default, and that 
 
 # Packages that a host has before prepare.sh runs, in addition to Debian's essential ones.
 docker_packages=(docker.io docker-cli)
-[[ ${HERDC_DEBIAN-} != bookworm ]] || docker_packages=(docker.io)
+if [[ ${HERDC_DEBIAN-} == bookworm ]]; then
+  docker_packages=(docker.io)
+fi
 machine_packages=("${docker_packages[@]}" iproute2 chrony jq procps)
 
 # cached KIND KEY FUNCTION: sets $cached to a cache directory. On a cache miss, calls FUNCTION DIRECTORY to fill it.
@@ -85,11 +87,15 @@ make_machine_tree() {
 make_base() {
   local tag
   builder "$1/registry"
-  [[ -n ${has_both_releases-} ]] || base debian
+  if [[ -z ${has_both_releases-} ]]; then
+    base debian
+  fi
   mirror_for_skopeo "$WORK/home"
   echo 'cluster e2e {}' >"$1/cluster.herd"
   for tag in "${base_tags[@]}"; do
-    [[ -z ${has_both_releases-} ]] || HERDC_DEBIAN=${tag%%-*} base debian
+    if [[ -n ${has_both_releases-} ]]; then
+      HERDC_DEBIAN=${tag%%-*} base debian
+    fi
     "$docker" tag debian "$registry/library/debian:$tag"
     "$docker" push --quiet "$registry/library/debian:$tag" >/dev/null
     echo "base ${tag%%-*} { repository = \"docker.io/library/debian\", tag = \"$tag\" }" >>"$1/cluster.herd"
@@ -118,7 +124,9 @@ describe_images() {
   echo "$cache" # the links to the layers are absolute
   dockerd --version
   declare -f make_images share_layers
-  [[ -z $parent ]] || cat "$parent/built.json"
+  if [[ -n $parent ]]; then
+    cat "$parent/built.json"
+  fi
   (cd "$generated" && checksums . -mindepth 2)
   sed -n 's/^ *context=//p' "$generated"/build.d/* | while read -r context; do
     (cd "$project" && checksums "$context")

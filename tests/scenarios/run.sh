@@ -85,7 +85,9 @@ etc_before=$(own_etc)
 run_scenario 2> >(tee "$WORK/scenario.log" >&2) &
 status=0
 wait $! || status=$?
-[[ ! -e $WORK/section ]] || printf 'FAIL: in section %s of %s\n' "$(<"$WORK/section")" "$scenario" >&2
+if [[ -e $WORK/section ]]; then
+  printf 'FAIL: in section %s of %s\n' "$(<"$WORK/section")" "$scenario" >&2
+fi
 assert_equal "the real host's /etc" "$etc_before" "$(own_etc)"
 ((status == 0)) || exit "$status"
 log passed

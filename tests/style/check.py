@@ -23,7 +23,7 @@ SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 GENERATED = re.compile(r"/(examples/[^/]+/generated|tests/golden/.+/expected|tests/fuzz/corpus|tests/unit/data)/")
 
 # The builtins that leave a function or a loop, and the project's functions that never return.
-LEAVING = re.compile(r"(return|exit|continue|break|die|fail|abort|skip|refuse|finish|give_up|usage_error)\b")
+LEAVING = re.compile(r"(return|exit|continue|break|die|fail|abort|skip|refuse|reject|finish|give_up|usage_error)\b")
 # The last statement of a function with such a name is its result, and therefore a condition.
 PREDICATE = re.compile(r"(^|_)(is|are|has|have|can|needs)_")
 ASSIGNMENT = re.compile(rb"\+\+|--|[^=!<>]=[^=]")

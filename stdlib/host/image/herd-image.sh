@@ -27,7 +27,11 @@ newest_kernel() {
   find /boot -maxdepth 1 -name 'vmlinuz-*' -printf '%f\n' | cut -d - -f 2- | sort --version-sort | tail -n 1
 }
 
-require() { [[ -s $2 ]] || echo "it has no $1 ($2)"; } # NOUN PATH
+require() { # NOUN PATH
+  if [[ ! -s $2 ]]; then
+    echo "it has no $1 ($2)"
+  fi
+}
 
 list_problems() {
   local file version
@@ -35,8 +39,9 @@ list_problems() {
   require kernel "/boot/vmlinuz-${version:-*}"
   if [[ -n $version ]]; then
     require 'kernel modules' "/usr/lib/modules/$version/modules.dep"
-    [[ $(lsinitramfs "/boot/initrd.img-$version" 2>&1) == *scripts/herd* ]] ||
+    if [[ $(lsinitramfs "/boot/initrd.img-$version" 2>&1) != *scripts/herd* ]]; then
       echo "it has no initramfs with the installer (/boot/initrd.img-$version)"
+    fi
   fi
   require init /sbin/init
   for file in /usr/sbin/grub-install /usr/lib/grub/{i386-pc/boot.img,x86_64-efi/kernel.img}; do
@@ -47,7 +52,9 @@ list_problems() {
     echo "it contains an SSH host key, which all hosts would share; delete $file"
   done
   for file in /etc/machine-id /var/lib/dbus/machine-id; do
-    ! grep -qsE '^[0-9a-f]{32}$' "$file" || echo "it contains a machine ID, which all hosts would share; empty $file"
+    if grep -qsE '^[0-9a-f]{32}$' "$file"; then
+      echo "it contains a machine ID, which all hosts would share; empty $file"
+    fi
   done
 }
 
@@ -88,7 +95,11 @@ publish() {
 
 remove_unused() {
   local directory
-  for directory in "$volume"/files.*; do [[ $directory -ef $volume/current ]] || rm -rf "$directory"; done
+  for directory in "$volume"/files.*; do
+    if [[ ! $directory -ef $volume/current ]]; then
+      rm -rf "$directory"
+    fi
+  done
 }
 
 serve() {
@@ -96,7 +107,9 @@ serve() {
   trap 'exit 0' TERM INT
   chmod 0755 "$volume"
   echo 'Signature: 8a477f597d28d172789f06886806bc55' >"$volume/CACHEDIR.TAG" # see https://bford.info/cachedir/
-  [[ -n $IMAGE_ID ]] || rm -f "$volume/current"                              # nothing shows whether it is this image
+  if [[ -z $IMAGE_ID ]]; then
+    rm -f "$volume/current" # nothing shows whether it is this image
+  fi
   while :; do
     if ((SECONDS >= verify_at)) || ! health 2>/dev/null; then
       verify 2>/dev/null || { rm -f "$volume/verified" && publish; } || { log "cannot publish the image" && sleep 60; }

@@ -27,7 +27,9 @@ password_in() { # FILE
 # Sets `password` to that of PG_USER, which may be empty if the database exists.
 read_password() {
   password=${PG_PASSWORD-}
-  [[ -z ${password_on_stdin-} ]] || IFS= read -r password
+  if [[ -n ${password_on_stdin-} ]]; then
+    IFS= read -r password
+  fi
   if [[ -n ${PG_PASSWORD_FILE-} ]]; then
     [[ -z $password ]] || die "both PG_PASSWORD and PG_PASSWORD_FILE are set"
     password=$(password_in "$PG_PASSWORD_FILE")
@@ -41,8 +43,12 @@ literal() { printf "'%s'" "${1//\'/\'\'}"; }
 # Prints the statements that create the user and its database.
 user_statements() {
   local database=${PG_DATABASE:-$user}
-  [[ $user == postgres ]] || echo "CREATE ROLE $(identifier "$user") LOGIN"
-  [[ $database == postgres ]] || echo "CREATE DATABASE $(identifier "$database")"
+  if [[ $user != postgres ]]; then
+    echo "CREATE ROLE $(identifier "$user") LOGIN"
+  fi
+  if [[ $database != postgres ]]; then
+    echo "CREATE DATABASE $(identifier "$database")"
+  fi
   echo "ALTER DATABASE $(identifier "$database") OWNER TO $(identifier "$user")"
 }
 
@@ -51,7 +57,9 @@ password_statements() {
   local file role value comment="'listed in $roles_file'"
   echo "SELECT format('ALTER ROLE %I NOLOGIN', rolname) FROM pg_roles" \
     "WHERE shobj_description(oid, 'pg_authid') = $comment \\gexec"
-  [[ -z $password ]] || echo "ALTER ROLE $(identifier "$user") PASSWORD $(literal "$password");"
+  if [[ -n $password ]]; then
+    echo "ALTER ROLE $(identifier "$user") PASSWORD $(literal "$password");"
+  fi
   [[ -f $roles_file ]] || return 0
   while read -r file role; do
     [[ -n $file ]] || continue

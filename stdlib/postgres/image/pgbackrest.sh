@@ -10,7 +10,9 @@
 readonly tls=/run/postgresql/tls certificate_user=herd_replicator
 
 # Under `herdc up`, a copy of the database must not touch the backups of production.
-[[ -z ${HERD_LOCAL-} ]] || unset BACKUP_TYPE PG_RESTORE
+if [[ -n ${HERD_LOCAL-} ]]; then
+  unset BACKUP_TYPE PG_RESTORE
+fi
 
 print_repository() {
   local access_key secret_key bucket
@@ -40,7 +42,9 @@ configure_pgbackrest() { # [LINE...]
   [[ -n ${BACKUP_TYPE-} ]] || return 0
   export PGBACKREST_STANZA=$BACKUP_NAME
   passphrase=$(password_in "$BACKUP_KEY_FILE")
-  (($# > 0)) || set -- "pg1-path=$data"
+  if (($# == 0)); then
+    set -- "pg1-path=$data"
+  fi
   (
     umask 077
     { # The last value of an option counts, because pgBackRest refuses a second one.
@@ -48,8 +52,10 @@ configure_pgbackrest() { # [LINE...]
         repo1-{bundle=y,cipher-type=aes-256-cbc,"cipher-pass=$passphrase"} \
         repo1-{retention-full-type=time,"retention-full=$BACKUP_KEEP_DAYS"}
       print_repository | sed 's/^/repo1-/'
-      [[ ! -d $tls ]] || printf 'tls-server-%s\n' 'address=*' "auth=$certificate_user=$BACKUP_NAME" \
-        "ca-file=$tls/ca.pem" "cert-file=$tls/certificate.pem" "key-file=$tls/key.pem"
+      if [[ -d $tls ]]; then
+        printf 'tls-server-%s\n' 'address=*' "auth=$certificate_user=$BACKUP_NAME" \
+          "ca-file=$tls/ca.pem" "cert-file=$tls/certificate.pem" "key-file=$tls/key.pem"
+      fi
       tr ';' '\n' <<<"${BACKUP_OPTIONS-}"
     } | tac | awk -F = 'BEGIN { print "[global]" } NF && !seen[$1]++' >/run/postgresql/pgbackrest.conf
     printf '%s\n' "[$BACKUP_NAME]" "$@" >>/run/postgresql/pgbackrest.conf
@@ -106,12 +112,16 @@ restore_database() {
   local -a target=()
   if [[ $PG_RESTORE != latest ]]; then
     target=(--type=time --target="$PG_RESTORE" --target-action=promote)
-    [[ -n $timeline ]] || timeline=$(timeline_at "$PG_RESTORE")
+    if [[ -z $timeline ]]; then
+      timeline=$(timeline_at "$PG_RESTORE")
+    fi
   fi
   target+=(${timeline:+"--target-timeline=$timeline"})
   pgbackrest restore --pg1-path="$new_data" --log-level-console=info "${target[@]}"
   # Patroni's files would not suit a single server, and a member writes them again.
-  [[ ! -e $new_data/postgresql.base.conf ]] || mv "$new_data"/postgresql{.base,}.conf
+  if [[ -e $new_data/postgresql.base.conf ]]; then
+    mv "$new_data"/postgresql{.base,}.conf
+  fi
   rm -f "$new_data/patroni.dynamic.json"
   recover -c archive_mode=on # without a command, so that the real server archives the new timeline
   printf 'ALTER SYSTEM RESET %s;\n' restore_command recovery_target_{time,action,timeline} |

@@ -26,10 +26,10 @@ readonly config=/run/postgresql/postgresql.conf
 # Takes ownership of the volume and drops privileges. Docker and Mesos create new volumes as root.
 drop_privileges() {
   ((EUID == 0)) || return 0
-  [[ $(stat --format %u /data) == 5432 ]] || {
+  if [[ $(stat --format %u /data) != 5432 ]]; then
     [[ ! -e $data || $(stat --format %u "$data") == 5432 ]] || die "$data is owned by another user"
     chown 5432:5432 /data
-  }
+  fi
   read_password # a delivered secret is readable only by the user that the container starts with
   unset PG_PASSWORD PG_PASSWORD_FILE
   password_on_stdin=yes exec setpriv --reuid=5432 --regid=5432 --clear-groups --no-new-privs "$0" "$@" <<<"$password"
@@ -44,8 +44,10 @@ write_config() {
   printf '%s\n' "shared_buffers = $SHARED_BUFFERS" "max_connections = $MAX_CONNECTIONS" \
     'dynamic_shared_memory_type = mmap'
   # The backup job reaches the server through the socket in the volume.
-  [[ -z ${BACKUP_TYPE-} ]] || printf '%s\n' 'archive_mode = on' 'archive_timeout = 60' \
-    "archive_command = 'pgbackrest archive-push %p'" "unix_socket_directories = '/run/postgresql,/data'"
+  if [[ -n ${BACKUP_TYPE-} ]]; then
+    printf '%s\n' 'archive_mode = on' 'archive_timeout = 60' \
+      "archive_command = 'pgbackrest archive-push %p'" "unix_socket_directories = '/run/postgresql,/data'"
+  fi
   while IFS= read -r -d '' entry; do
     entry=${entry#SETTING_}
     value=${entry#*=} value=${value//\\/\\\\} value=${value//\'/\'\'}

@@ -27,7 +27,9 @@ reset_host() {
 # inject [BASH]: sets the hook that runs before each docker call, with the arguments in $*. Without BASH, clears it.
 inject() {
   rm -f /tmp/hook
-  [[ -z ${1-} ]] || printf '%s\n' "$1" >/tmp/hook
+  if [[ -n ${1-} ]]; then
+    printf '%s\n' "$1" >/tmp/hook
+  fi
 }
 
 # run_variant VARIANT SERVICE [OPTION…]: sets `code`, and writes the output to /tmp/out. The script has its own

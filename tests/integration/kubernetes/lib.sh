@@ -28,7 +28,9 @@ isolate_with_kubernetes() {
 # machine.sh, such as --switch. $KUBECONFIG has the context `test`.
 start_kubernetes() {
   local directory=$WORK/kubernetes
-  [[ $1 == api ]] || require containerd ctr runc conntrack busybox /usr/lib/cni/bridge
+  if [[ $1 != api ]]; then
+    require containerd ctr runc conntrack busybox /usr/lib/cni/bridge
+  fi
   mkdir -p "$directory"/{containerd,kubelet,registries}
   start kube1 "$here/machine.sh" --name kube1 --address "$2" --work "$WORK" \
     --bind "$directory/containerd:/var/lib/containerd" --bind "$directory/kubelet:/var/lib/kubelet" "${@:3}" -- \
@@ -57,7 +59,11 @@ import_busybox() {
     mkdir -p "$image/root/bin"
     mkdir -m 1777 "$image/root/tmp"
     cp "$(command -v busybox)" "$image/root/bin/"
-    for applet in $(busybox --list); do [[ $applet == busybox ]] || ln -s busybox "$image/root/bin/$applet"; done
+    for applet in $(busybox --list); do
+      if [[ $applet != busybox ]]; then
+        ln -s busybox "$image/root/bin/$applet"
+      fi
+    done
     tar -C "$image/root" -cf "$image/layer.tar" .
     jq -n --arg layer "sha256:$(sha256sum <"$image/layer.tar" | cut -d ' ' -f 1)" \
       --arg architecture "$(dpkg --print-architecture)" \

@@ -68,7 +68,9 @@ boot_vm() {
   local firmware=$1 mac=$2 disk=$3 rom=''
   shift 3
   if [[ $firmware == uefi ]]; then
-    [[ -e $disk.vars ]] || cp "${ovmf}_VARS_4M.fd" "$disk.vars"
+    if [[ ! -e $disk.vars ]]; then
+      cp "${ovmf}_VARS_4M.fd" "$disk.vars"
+    fi
     set -- -drive "if=pflash,format=raw,readonly=on,file=${ovmf}_CODE_4M.fd" \
       -drive "if=pflash,format=raw,file=$disk.vars" -fw_cfg name=opt/org.tianocore/IPv6PXESupport,string=n "$@"
     rom=,romfile=

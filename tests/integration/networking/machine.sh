@@ -28,7 +28,9 @@ expect_script() {
 # answer CLIENT HOST PORT: prints what CLIENT, a namespace or a container, receives from a port.
 answer() {
   local -a enter=("$docker" exec "$1")
-  [[ ! -e /run/netns/$1 ]] || enter=(nsenter "--net=/run/netns/$1")
+  if [[ -e /run/netns/$1 ]]; then
+    enter=(nsenter "--net=/run/netns/$1")
+  fi
   # shellcheck disable=SC2016 # the inner shell expands these
   "${enter[@]}" timeout "${patience:-10}" bash -c 'cat <"/dev/tcp/$1/$2"' - "$2" "$3" 2>/dev/null || true
 }

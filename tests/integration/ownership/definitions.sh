@@ -57,7 +57,9 @@ for label in current unnumbered; do
   log "a rollback restores the restart policy from a $label label, although the program has an option --restart"
   compile production 's|"sleep", "9999"|"sh", "-c", "exec /busybox sleep 9999", "--restart=never", "'$label'"|'
   # shellcheck disable=SC2016 # it is the text of the script
-  [[ $label == current ]] || sed -i 's/"--argument=$((i + 1))=/"/' "$core/lib.sh" # as before version 1.0
+  if [[ $label != current ]]; then
+    sed -i 's/"--argument=$((i + 1))=/"/' "$core/lib.sh" # as before version 1.0
+  fi
   expect 0 "$core/db.sh"
   compile production 's|"sleep", "9999"|"false"|'
   expect 1 "$core/db.sh" --wait 3

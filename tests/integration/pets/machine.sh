@@ -36,7 +36,9 @@ project() {
   printf 'cluster %s { domain = "example.com" }\n' "$1" >cluster.herd
   for file in context/*.Dockerfile; do
     name=$(basename "$file" .Dockerfile) target=''
-    [[ $name != target ]] || target=', target = "wanted"'
+    if [[ $name == target ]]; then
+      target=', target = "wanted"'
+    fi
     printf 'image of-%s { dockerfile = "%s"%s }\n' "${name//_/-}" "$file" "$target" >>cluster.herd
   done
   herdc 0 lock
@@ -145,7 +147,9 @@ check_honest() {
   local builder file shape
   local -a files=() shapes flags
   for file in "$here"/pets/honest/*.Dockerfile; do
-    [[ -z $HERDC_BUILDAH && $file == */here_documents.* ]] || files+=("$file")
+    if [[ -n $HERDC_BUILDAH || $file != */here_documents.* ]]; then
+      files+=("$file")
+    fi
   done
   project honest "${files[@]}"
   for builder in classic buildah buildah_layers; do
@@ -154,8 +158,12 @@ check_honest() {
     for file in context/*.Dockerfile; do
       shape=$(basename "$file" .Dockerfile) flags=()
       can_build "$builder" "$shape" || continue
-      [[ $shape != target ]] || flags+=(--target wanted)
-      [[ $builder == buildah ]] || flags+=(--label one=1 --label two=2)
+      if [[ $shape == target ]]; then
+        flags+=(--target wanted)
+      fi
+      if [[ $builder != buildah ]]; then
+        flags+=(--label one=1 --label two=2)
+      fi
       "build_$builder" honest:1 "${flags[@]}" --file "$file" context
       quietly docker tag honest:1 "$(reference_of "$shape")"
       shapes+=("$shape")

@@ -25,7 +25,9 @@ run_service() {
 ask() {
   local answer
   exec 3<>"/dev/tcp/10.77.0.7/$1"
-  [[ -z ${2-} ]] || printf '%s' "$2" >&3
+  if [[ -n ${2-} ]]; then
+    printf '%s' "$2" >&3
+  fi
   answer=$(timeout 20 cat <&3) || return 1
   exec 3>&-
   printf '%s\n' "$answer"

@@ -30,7 +30,9 @@ edit_source() {
 # start_script HOST: runs a random script in the background, and sometimes kills it.
 start_script() {
   local -a killed=()
-  ((RANDOM % 3)) || killed=(timeout --signal=KILL $((RANDOM % 30 + 1)))
+  if ((RANDOM % 3 == 0)); then
+    killed=(timeout --signal=KILL $((RANDOM % 30 + 1)))
+  fi
   pick core/zookeeper.sh core/zookeeper.sh core/ops-up.sh core/zookeeper-members.sh "core/zookeeper.sh --leave"
   log "$1# ${killed[*]} $picked"
   # shellcheck disable=SC2086 # split into the script and its option
@@ -82,7 +84,9 @@ while ((SECONDS < end)); do
 done
 
 log "all faults are cleared"
-((${#running[@]} == 0)) || wait "${running[@]}" || true
+if ((${#running[@]} > 0)); then
+  wait "${running[@]}" || true
+fi
 new_source ops 512
 for round in {1..8}; do
   everywhere sh -c 'core/zookeeper.sh && core/zookeeper-members.sh'

@@ -61,7 +61,9 @@ for rows in 1001 1002; do
   on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
   deploy --service-option=--init-volume "${slow[@]}"
   assert_rows "$rows"
-  [[ $rows == 1002 ]] || change cluster.herd "$early" "$late"
+  if [[ $rows != 1002 ]]; then
+    change cluster.herd "$early" "$late"
+  fi
 done
 sql "DELETE FROM notes WHERE note = 'late'"
 change cluster.herd ", restore = \"$late\"" ''

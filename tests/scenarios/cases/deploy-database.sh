@@ -18,7 +18,9 @@ slow=(--build-network host --wait 300)
 sql() { on "$1" docker exec db psql --no-align --tuples-only --command "$2" app; } # HOST QUERY
 primary() {
   for host in "${machines[@]}"; do
-    [[ $(sql "$host" 'SELECT pg_is_in_recovery()' 2>/dev/null) != f ]] || echo "$host"
+    if [[ $(sql "$host" 'SELECT pg_is_in_recovery()' 2>/dev/null) == f ]]; then
+      echo "$host"
+    fi
   done
 }
 is_in_sync() {

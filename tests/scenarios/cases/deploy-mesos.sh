@@ -113,7 +113,9 @@ kill_leader() {
   local host container=$1
   host=$("leader_of_$1")
   log "kill the leader of $1, on $host"
-  [[ $1 != chronos ]] || container=$(tasks | awk -v host="$host" '$1 == host && $3 ~ /chronos/ { print $2 }')
+  if [[ $1 == chronos ]]; then
+    container=$(tasks | awk -v host="$host" '$1 == host && $3 ~ /chronos/ { print $2 }')
+  fi
   on "$host" kill -KILL "$(on "$host" docker inspect --format '{{.State.Pid}}' "$container")"
   wait_for 300 "another leader of $1" has_other_leader "$1" "$host"
   wait_for 300 "the cluster to recover" is_settled

@@ -7,7 +7,9 @@ on "$host" systemctl stop ssh # herdc must not need it
 # Runs the commands on a terminal, and confirms the deployment when herdc asks.
 awk '/^```/ { inside = $0 == "```sh quickstart"; next } inside' "$root/README.md" >"$WORK/$host/quickstart.sh"
 # The README says to leave out these packages on Debian 12.
-[[ ${HERDC_DEBIAN-} != bookworm ]] || sed -i 's/ docker-cli docker-buildx//' "$WORK/$host/quickstart.sh"
+if [[ ${HERDC_DEBIAN-} == bookworm ]]; then
+  sed -i 's/ docker-cli docker-buildx//' "$WORK/$host/quickstart.sh"
+fi
 # `herdc init` pins the base image on Docker Hub. The tests' mirror has another image, so the pin must be refreshed.
 sed -i '/^herdc init /a herdc lock --refresh all' "$WORK/$host/quickstart.sh"
 confirm() {

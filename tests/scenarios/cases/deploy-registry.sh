@@ -133,7 +133,9 @@ assert_greeting registry
 assert_no_secret "the process list" "docker pull" <"$WORK/processes"
 encoded=$(printf %s "ci:$password" | base64 -w 0)
 for host in "${machines[@]}" "$desk"; do
-  [[ $host == "$desk" ]] || on "$host" docker exec tool test -e /tool
+  if [[ $host != "$desk" ]]; then
+    on "$host" docker exec tool test -e /tool
+  fi
   ! on "$host" grep -rlsF -D skip --exclude-dir={secrets,docker,containerd} -e "$secret_marker" -e "$encoded" /root \
     /home /etc /run /tmp /dev/shm /var/lib/herd /var/log | grep . ||
     fail "the password stays on $host"

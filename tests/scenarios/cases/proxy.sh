@@ -7,7 +7,9 @@ declare -A page=() # PID of the fake server at each address
 
 # start_requests NAME: starts sending requests for the virtual host NAME, instead of those of the previous section.
 start_requests() {
-  [[ -z ${requester-} ]] || stop "$requester"
+  if [[ -n ${requester-} ]]; then
+    stop "$requester"
+  fi
   rm -f "$clients/ask"
   wait_for 30 "$1 at $shared" answers "$1"
   client ask "$1"

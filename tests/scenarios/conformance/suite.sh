@@ -187,7 +187,9 @@ test_partition() {
   single=$(processes lone)
   agent=$(agent_of "$single")
   before=$(for pid in $(processes '(web|worker|client)'); do
-    [[ $(agent_of "$pid") != "$agent" ]] || echo "$pid"
+    if [[ $(agent_of "$pid") == "$agent" ]]; then
+      echo "$pid"
+    fi
   done | wc -l)
   disconnect "$agent"
   wait_for 300 "the status to name the agent" names_agent "$agent"

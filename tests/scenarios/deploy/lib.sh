@@ -46,7 +46,9 @@ secret_marker=Kahshoh4ooK9aiph # is part of every secret
 set_secret() {
   printf '%s\n  %s' "{{ lookup('pipe', 'id') }} \$HOME \`id\` {\"a\":  true} \\n é" \
     "$secret_marker $1 $RANDOM " >"$home/$1"
-  [[ $1 != from-vault ]] || on workstation ansible-vault encrypt --output web.vault /root/from-vault
+  if [[ $1 == from-vault ]]; then
+    on workstation ansible-vault encrypt --output web.vault /root/from-vault
+  fi
 }
 
 # assert_no_secret LABEL SAMPLE: searches standard input, which must contain SAMPLE, for the secrets and for their
@@ -176,7 +178,9 @@ load=()
 # start_load ADDRESS NAME: requests the virtual host NAME until `stop_load`.
 start_load() {
   mkdir -p "${requests%/*}"
-  ((${#load[@]})) || rm -f "$requests"
+  if ((${#load[@]} == 0)); then
+    rm -f "$requests"
+  fi
   start "client-$1" nsenter --net="$switch" "$scenarios/clients.py" browse "$requests" "$1" "$2"
   load+=("$started")
   wait_for 30 "a slow response" grep -qs ' slow [^-]' "$requests"

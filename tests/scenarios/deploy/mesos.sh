@@ -124,11 +124,15 @@ assert_tasks() {
         --containerizer="$kind" --resources='cpus:0.1;mem:96'
         --command="head -c $((${pair%:*} << 20)) /dev/zero | tail >/dev/null"
       )
-      [[ $kind != docker ]] || options+=(--docker_image=busybox:test)
+      if [[ $kind == docker ]]; then
+        options+=(--docker_image=busybox:test)
+      fi
       run ops100 timeout 300 docker exec --user root mesos-master sh -c \
         'exec mesos-execute --master="$MESOS_ZK" "$@" 2>/dev/null' - --name=probe "${options[@]}"
       assert_output "${pair#*:}"
-      [[ $pair == *FINISHED ]] || assert_matches 'status 137|REASON_CONTAINER_LIMITATION_MEMORY'
+      if [[ $pair != *FINISHED ]]; then
+        assert_matches 'status 137|REASON_CONTAINER_LIMITATION_MEMORY'
+      fi
     done
   done
 }

@@ -23,8 +23,12 @@ switch_on() {
   local host=$1 machine=q35,graphics=off rom='' position=9 disk number
   local code=${ovmf}_CODE_4M.fd variables=${ovmf}_VARS_4M.fd
   local -a options=("${@:4}")
-  [[ $3 == disk ]] || position=0
-  [[ $2 != bios ]] || machine+=,smm=off # otherwise the emulated SeaBIOS hangs while GRUB reads the kernel
+  if [[ $3 != disk ]]; then
+    position=0
+  fi
+  if [[ $2 == bios ]]; then
+    machine+=,smm=off # otherwise the emulated SeaBIOS hangs while GRUB reads the kernel
+  fi
   if [[ $2 == secure-boot ]]; then
     machine+=,smm=on code=${ovmf}_CODE_4M.secboot.fd variables=${ovmf}_VARS_4M.ms.fd
     options+=(-global 'driver=cfi.pflash01,property=secure,value=on')

@@ -51,7 +51,9 @@ is_reinstallation() { [ -e "$here/previous" ]; }
 # data file system. WIPE is "wipe" or "keep". SERIALS are separated by commas, or "-".
 # shellcheck disable=SC2317 # settings.sh calls it
 disk() { # MOUNT SELECTOR SIZE TYPE ID WIPE SERIALS
-  ! is_reinstallation || set -- "$1" "$2" "$3" "$4" "$5" keep "$7"
+  if is_reinstallation; then
+    set -- "$1" "$2" "$3" "$4" "$5" keep "$7"
+  fi
   declared="$declared$*
 "
 }
@@ -355,7 +357,9 @@ mark_kept() { # DEVICE
 # Marks the partitions to erase before the first of them is erased.
 mark_disposable() { # DEVICE
   partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
-    ! is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" :new
+    if is_disposable "$1" "$stored" "$id" "$state"; then
+      set_marker "$1" "$number" "$id" :new
+    fi
   done
 }
 
@@ -603,7 +607,9 @@ install_image() {
   mount_system
   unpack "$here/root.tar.zst"
   rm "$here/root.tar.zst"
-  ! is_reinstallation || unpack "$here/kept.tar"
+  if is_reinstallation; then
+    unpack "$here/kept.tar"
+  fi
   mount_data
   mount_kernel_directories "$target"
   read -r _ _ id <"$here/SHA256SUMS"

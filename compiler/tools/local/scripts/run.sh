@@ -68,7 +68,9 @@ from_vault() { cat -- "$directory/secrets/.vault-$1" && rm -- "$directory/secret
 secret() { # NUMBER NAME SOURCE…
   local file=$directory/secrets/$2 new=$directory/secrets/.new digest
   local -a source=("${@:3}")
-  [[ -z ${HERD_SECRETS-} || ! -e $HERD_SECRETS/$2 ]] || source=(from_file "$HERD_SECRETS/$2")
+  if [[ -n ${HERD_SECRETS-} && -e $HERD_SECRETS/$2 ]]; then
+    source=(from_file "$HERD_SECRETS/$2")
+  fi
   if ! "${source[@]}" >"$new" || [[ ! -s $new ]]; then
     rm -f -- "$new"
     die 2 "secret $2 is missing or empty; to use a local value, set HERD_SECRETS to a directory with the file $2"
@@ -170,7 +172,9 @@ check_running() {
   sleep 1
   mapfile -t crashing < <(docker ps --filter "label=com.docker.compose.project=$project" --filter status=restarting \
     --format '{{.Label "com.docker.compose.service"}}')
-  ((${#crashing[@]} == 0)) || report_failure "${crashing[@]}"
+  if ((${#crashing[@]} > 0)); then
+    report_failure "${crashing[@]}"
+  fi
 }
 
 show_url() { # LABEL SERVICE PORT PREFIX SUFFIX
@@ -185,7 +189,9 @@ up() {
   read_secrets
   build_images "${@:2}"
   create_volumes
-  ((${#secret_variables[@]} == 0)) || export "${secret_variables[@]}"
+  if ((${#secret_variables[@]} > 0)); then
+    export "${secret_variables[@]}"
+  fi
   start_all
   check_running
   printf '\nThe cluster is running.\n'

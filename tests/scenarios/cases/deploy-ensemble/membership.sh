@@ -9,7 +9,9 @@ members() {
 
 for host in ops130 ops140; do
   machines+=("$host")
-  [[ -v machine_pid[$host] ]] || new_server "$host" # the section first-boot leaves ops130
+  if [[ ! -v machine_pid[$host] ]]; then
+    new_server "$host" # the section first-boot leaves ops130
+  fi
 done
 sed -i 's/1[23]0 step 10/140 step 10/' "$source/cluster.herd"
 deploy

@@ -4,7 +4,9 @@ start_writer
 survivor=$(follower)
 lost=()
 for host in "${machines[@]}"; do
-  [[ $host == "$survivor" ]] || lost+=("$host")
+  if [[ $host != "$survivor" ]]; then
+    lost+=("$host")
+  fi
 done
 for host in "${lost[@]}"; do power_off "$host"; done
 for host in "${lost[@]}"; do

@@ -9,7 +9,9 @@ largest=0
 measure_until_written() {
   local size
   size=$(on ops110 du --summarize --block-size=1M /var/lib/docker/containers | cut -f 1)
-  ((size <= largest)) || largest=$size
+  if ((size > largest)); then
+    largest=$size
+  fi
   on ops110 docker exec beacon test -e /tmp/written
 }
 wait_for 180 "the end of the output" measure_until_written

@@ -33,7 +33,9 @@ plan_and_apply() {
   [[ $output == "$plan"* ]] || fail "the plan was '$plan', but the run printed '$output'"
   after=$(container ops100 beacon)
   [[ $(observed_action "$before" "$after") == *"$action"* ]] || fail "the run did not perform the action: $action"
-  [[ $action != keep ]] || assert_equal "the number of mutating API calls after keep" "$calls" "$(mutating_calls)"
+  if [[ $action == keep ]]; then
+    assert_equal "the number of mutating API calls after keep" "$calls" "$(mutating_calls)"
+  fi
 }
 
 plan_and_apply keep
