@@ -29,7 +29,9 @@ PREDICATE = re.compile(r"(^|_)(is|are|has|have|can|needs)_")
 ASSIGNMENT = re.compile(rb"\+\+|--|[^=!<>]=[^=]")
 # Matches every script with a forbidden guard. Printing a syntax tree is slow, so the other scripts are not parsed.
 POSSIBLE_GUARD = re.compile(
-    rf"(\]\]|\)\))[\s\\]*\|\|(?!\s*{LEAVING.pattern})|(^|[;&|{{()]|\b(then|else|do))\s*! ", re.MULTILINE
+    rf"""(\]\] | \)\)) [\s\\]* \|\| (?!\s*{LEAVING.pattern})
+       | (^ | [;&|{{()] | \b(then|else|do)) \s* !\s (?!((?!\|\|).|\\\n)* \|\| \s*{LEAVING.pattern})""",
+    re.MULTILINE | re.VERBOSE,
 )
 
 
