@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/images/contexts.h"
@@ -10,6 +11,78 @@
 #include "compiler/support/base/text.h"
 
 namespace herdc::runtime {
+namespace {
+
+std::string folder_of(std::string_view path) {
+  const auto slash = path.find('/');
+  return std::string(slash == std::string_view::npos ? "" : path.substr(0, slash));
+}
+
+/// Returns, for each folder, the folders from which its modules import. An indented `import` is conditional,
+/// and does not count.
+std::map<std::string, std::set<std::string>> read_imports() {
+  static constexpr std::string_view keyword = "\nimport ";
+  std::map<std::string, std::set<std::string>> imports;
+  for (const auto& file : embedded::runtime_files) {
+    auto& folders = imports[folder_of(file.path)];
+    auto rest = file.bytes;
+    for (auto start = rest.find(keyword); start != std::string_view::npos; start = rest.find(keyword)) {
+      rest.remove_prefix(start + keyword.size());
+      for (const auto& module : split(rest.substr(0, rest.find('\n')), " ")) folders.insert(folder_of(module));
+    }
+  }
+  return imports;
+}
+
+/// Returns the folder of `module` and those that it needs. "" stands for the top folder.
+std::set<std::string> folders_for(std::string_view module) {
+  static const auto imports = read_imports();
+  std::set<std::string> folders = {""};
+  std::vector pending = {folder_of(module)};
+  while (!pending.empty()) {
+    const auto folder = pending.back();
+    pending.pop_back();
+    HERDC_ASSERT(imports.contains(folder), "the runtime must have the folder " + folder);
+    if (folders.insert(folder).second) std::ranges::copy(imports.at(folder), std::back_inserter(pending));
+  }
+  return folders;
+}
+
+constexpr std::string_view generated_prefix = "runtime/";
+
+}  // namespace
+
+std::string_view file(std::string_view path) {
+  const auto found = std::ranges::find(embedded::runtime_files, path, &embedded::File::path);
+  HERDC_ASSERT(found != embedded::runtime_files.end(), fmt::format("the runtime must have {}", path));
+  return found->bytes;
+}
+
+std::set<std::string> paths_for(std::string_view module) {
+  const auto folders = folders_for(module);
+  std::set<std::string> paths;
+  for (const auto& file : embedded::runtime_files) {
+    if (folders.contains(folder_of(file.path))) paths.insert(fmt::format("{}{}", generated_prefix, file.path));
+  }
+  return paths;
+}
+
+void add_module(artifact::Tree& tree, std::string_view module, const model::Declaration& cluster) {
+  for (const auto& path : paths_for(module)) {
+    if (tree.artifacts.contains(path)) continue;
+    const auto text = file(std::string_view(path).substr(generated_prefix.size()));
+    artifact::Lines lines(cluster.span);
+    lines.add(text.substr(0, text.size() - 1));  // `add` appends the final newline
+    tree.add(std::move(lines).finish(path, "cluster " + cluster.name, text.starts_with("#!")));
+  }
+}
+
+void add_import(artifact::Lines& lines, std::string_view module, int depth) {
+  std::string up;
+  for (int i = 0; i < depth; ++i) up += "../";
+  lines.add(fmt::format(R"sh(source "$(dirname -- "${{BASH_SOURCE[0]}}")/{}runtime/import.sh")sh", up));
+  lines.add(fmt::format("import {}", module));
+}
 
 std::string_view body(const embedded::File& file) {
   auto text = file.bytes.substr(file.bytes.find('\n') + 1);
@@ -47,8 +120,7 @@ artifact::Lines script_head(const std::string& about, std::initializer_list<Span
   artifact::Lines lines(*origins.begin());
   lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
   lines.add("# " + artifact::comment_text(about) + " See --help.", origins);
-  lines.add("# shellcheck disable=SC2034 # these variables are read by the shared functions");
-  lines.add("# shellcheck disable=SC2016 # a `$` in single quotes is literal on purpose");
+  lines.add("# shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal");
   lines.add("set -euo pipefail");
   return lines;
 }

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <herdc/embedded_runtime_files.h>
 #include <herdc/embedded_runtime_scripts.h>
 
 #include <initializer_list>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,10 +12,22 @@
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/topology/logins.h"
 
-/// Assembles the generated Bash scripts. A script holds only the values of its project. Its code is the
-/// runtime, which is in the lib.sh next to it and is the same in every project, so that reviewers can skip
-/// it.
+/// The runtime, which is the Bash library in the subfolders, and the frame of the scripts that import it. A
+/// generated script holds only the values of its project. README.md describes the library.
 namespace herdc::runtime {
+
+/// Returns the contents of a file of the runtime, such as "docker/flags.tsv". The file must exist.
+std::string_view file(std::string_view path);
+
+/// Returns the files that a script needs in order to import `module`, such as "service/main". These are the
+/// whole folders of that module and of all that it imports. The paths start with "runtime/".
+std::set<std::string> paths_for(std::string_view module);
+
+/// Adds the files of `paths_for` to `tree`, unchanged, unless it already has them.
+void add_module(artifact::Tree& tree, std::string_view module, const model::Declaration& cluster);
+
+/// Adds the lines that import `module` to a script, which is `depth` directories below the generated one.
+void add_import(artifact::Lines& lines, std::string_view module, int depth = 1);
 
 /// Returns the file NAME.sh of `files` without its first line, a shellcheck directive, and without its final
 /// newline. By default, it is one of the parts in scripts/, which several backends share.
