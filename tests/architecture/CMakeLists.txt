@@ -1,5 +1,8 @@
 set(layers Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/layers.py)
 herdc_test(architecture/layers COMMAND ${layers} ${CMAKE_SOURCE_DIR})
 herdc_test(architecture/layers_finds_mistakes SET extended COMMAND ${layers} --try ${CMAKE_SOURCE_DIR})
+set(modules Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/modules.py)
+herdc_test(architecture/modules COMMAND ${modules} ${CMAKE_SOURCE_DIR})
+herdc_test(architecture/modules_finds_mistakes COMMAND ${modules} --try ${CMAKE_SOURCE_DIR})
 herdc_test(architecture/braces COMMAND Python3::Interpreter -m doctest ${CMAKE_SOURCE_DIR}/tests/braces.py)
 herdc_test(architecture/ccache SET extended COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ccache.sh)

@@ -3,7 +3,7 @@
 #
 # Docker is asked once about all containers. The scripts of the services then run in forks of this process, where they
 # find those answers and the modules already loaded. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/files common/messages common/paths common/project common/report
+import common/capture common/cluster_hosts common/messages common/paths common/project common/report
 import common/this_host docker/client docker/containers docker/volumes
 import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/takeover
 import deploy/lock deploy/proxy deploy/reinstall deploy/releases deploy/scripts deploy/session

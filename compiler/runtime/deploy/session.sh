@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # What all operations of machines/deploy.sh share: its arguments, and the check that the deployment may use this host.
-import common/capture common/messages common/paths common/project common/report common/this_host
+import common/capture common/messages common/project common/report common/this_host
 import host/conflicts host/ownership host/records host/takeover
 
 # Exit statuses in addition to those of the other scripts.

@@ -3,7 +3,7 @@
 #
 # Before an adoption changes a container, it records "ID NAME RESTART_POLICY STATE" in adopted/SERVICE, where SERVICE is
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
-import common/lists common/paths common/project docker/client docker/containers host/inventory host/records
+import common/lists common/paths common/project docker/containers host/inventory host/records
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {

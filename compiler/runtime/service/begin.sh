@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
-import common/messages common/project common/this_host docker/client docker/containers host/ownership
+import common/messages common/this_host docker/client docker/containers host/ownership
 import service/adoptable service/containers service/data_guards service/definition service/description service/image
 import service/inputs service/lock service/options service/settings service/volumes
 

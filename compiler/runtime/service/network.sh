@@ -3,7 +3,7 @@
 #
 # On the cluster's Docker network, the name of a container resolves to its address. The firewall rules are not part of a
 # container's definition, so they change without a restart.
-import common/cluster_hosts common/files common/lists common/messages docker/client docker/containers docker/networks
+import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks
 import host/firewall host/networks host/ownership service/changes service/definition service/settings
 
 is_network_prepared=''
