@@ -212,7 +212,9 @@ class ResourceDiff {
     if (old == now && either.lines == nullptr) {  // distinguishes an empty value from a missing one
       (before != nullptr ? old : now) = "''";
     }
-    step_.action = std::min(step_.action, action_of(either.effect));
+    const auto effect =
+        either.effect_of_change != nullptr ? either.effect_of_change(old, now) : either.effect;
+    step_.action = std::min(step_.action, action_of(effect));
     auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
     if (!lines.empty() && is_secret_file(either.name, old, now)) lines = {redacted(lines.front())};
     if (either.lines != nullptr) std::tie(old, now) = without_lines(before, after);

@@ -11,4 +11,8 @@ namespace herdc::image {
 std::string health_command(const model::Model& model, const Contexts& images,
                            const model::Declaration& workload);
 
+/// Returns whether a workload's image is known to have /bin/sh as its shell, because its build has run a
+/// command in the shell form. False means that it is unknown.
+bool has_shell(const model::Model& model, const Contexts& images, const model::Declaration& workload);
+
 }  // namespace herdc::image

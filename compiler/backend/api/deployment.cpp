@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
@@ -436,9 +437,14 @@ Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {
   return DeploymentBuilder(input, tree).build();
 }
 
+/// What every host needs, even a retired one.
+constexpr std::array shared_paths = {"runtime", project_settings, hosts_settings, host_script};
+
 std::vector<std::string> group_paths(const std::string& group) {
-  return {"core/lib.sh",       "core/project.conf", "core/" + group + "-up.sh", "core/" + group + "-up.d",
-          "machines/" + group, "slaves/" + group};
+  std::vector<std::string> paths(shared_paths.begin(), shared_paths.end());
+  paths.insert(paths.end(), {"core/" + group + "-up.sh", "core/" + group + "-up.d", "machines/" + group,
+                             "slaves/" + group});
+  return paths;
 }
 
 std::vector<std::string> service_paths(const Deployment::Service& service) {
@@ -446,8 +452,7 @@ std::vector<std::string> service_paths(const Deployment::Service& service) {
   const auto directory = "core/" + service.name;
   auto paths = service.files;
   std::erase_if(paths, [&](const auto& path) { return path.starts_with(directory + "/"); });
-  paths.insert(paths.end(),
-               {directory, "images/lib.sh", "images/project.conf", "images/gc.sh", "images/build.d"});
+  paths.insert(paths.end(), {directory, "images/gc.sh", "images/build.d"});
   return paths;
 }
 
@@ -462,7 +467,11 @@ std::set<std::string> release_paths(const Deployment& deployment, const Deployme
       paths.insert(file->first);
     }
   };
-  if (host.is_retired) return {"core/lib.sh", "core/project.conf", retirement_script};
+  if (host.is_retired) {
+    std::ranges::for_each(shared_paths, add);
+    add(retirement_script);
+    return paths;
+  }
   std::ranges::for_each(group_paths(host.group), add);
   for (const auto& launcher : deployment.launchers) {
     if (std::ranges::count(launcher.hosts, host.name) > 0) add(launcher.engine);

@@ -15,6 +15,11 @@ namespace herdc::backend {
 /// The generated script through which `herdc deploy`, the playbook and a first boot change a host.
 /// docs/reference/host-reports.md describes its interface.
 inline constexpr const char* host_script = "machines/deploy.sh";
+/// The module of the runtime that `host_script` imports.
+inline constexpr const char* host_script_module = "deploy/main";
+/// The generated files with the values that all scripts on a host share.
+inline constexpr const char* project_settings = "project.conf";
+inline constexpr const char* hosts_settings = "hosts.conf";
 /// The generated script that removes a deployment from a retired host. No service has such a name.
 inline constexpr const char* retirement_script = "core/herd.retire.sh";
 

@@ -32,6 +32,8 @@ struct Property {
   /// For a property of a list element, the prefix of `name` up to the index: "healthChecks.0". A change of
   /// the index alone is not a difference.
   std::string element = {};
+  /// Replaces `effect` if the effect depends on the values. A missing one is empty.
+  Effect (*effect_of_change)(const std::string& before, const std::string& after) = nullptr;
 };
 
 /// A deployed object, such as a container, an agent, an app or an image.

@@ -12,6 +12,7 @@
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
+#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::docker {
@@ -40,9 +41,12 @@ class Emitter {
     if (!model_.retired_hosts.empty()) {
       put(retirement_script(addresses(model_.retired_hosts), identity_), backend::retirement_script,
           cluster_owner());
+      import_module("group/retire");
     }
     if (!groups(model_).empty() || !model_.retired_hosts.empty()) {
       put(deploy_script(cluster_->span), backend::host_script, cluster_owner());
+      put(hosts_settings(model_), backend::hosts_settings, cluster_owner(), false);
+      import_module(backend::host_script_module);
     }
   }
 
@@ -50,6 +54,14 @@ class Emitter {
   void put(const artifact::Lines& lines, const std::string& path, const std::string& owner,
            bool executable = true) {
     tree_.add(lines.finish(path, owner, executable));
+  }
+
+  /// Adds a module of the runtime, and project.conf, which each of this backend's modules reads.
+  void import_module(std::string_view module) {
+    runtime::add_module(tree_, module, *cluster_);
+    if (!tree_.artifacts.contains(backend::project_settings)) {
+      put(project_settings(model_, identity_), backend::project_settings, cluster_owner(), false);
+    }
   }
 
   /// Adds a script that is named after a declaration, or reports that the name is taken.
@@ -83,8 +95,7 @@ class Emitter {
         add_image(id, found->second);
       }
     }
-    put(images_library(cluster_->span), "images/lib.sh", cluster_owner(), false);
-    put(project_settings(model_, identity_), "images/project.conf", cluster_owner(), false);
+    import_module("images/build");
     put(build_script(*cluster_, cluster_.registry().value_or(""), cluster_.registry().span()),
         "images/build.sh", cluster_owner());
     put(image_removal_script(identity_), "images/gc.sh", cluster_owner());
@@ -138,10 +149,9 @@ class Emitter {
 
   void add_services() {
     const auto services = model_.of_kind(schema::BlockType::service);
-    if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty() ||
-        !model_.retired_hosts.empty()) {
-      put(core_library(cluster_->span), "core/lib.sh", cluster_owner(), false);
-      put(project_settings(model_, identity_), "core/project.conf", cluster_owner(), false);
+    if (!services.empty() || !model_.of_kind(schema::BlockType::machines).empty()) {
+      // A probe loads the modules of jobs even if the cluster has only services.
+      for (const auto* module : {"service/main", "job/main", "group/main"}) import_module(module);
     }
     for (const auto id : services) {
       if (tree_.is_too_large()) return;
@@ -197,42 +207,27 @@ class Emitter {
         put(boot_unit_entry(service), directory + "boot.d/" + service.name + ".conf", service.owner, false);
       }
     }
-    put(prepare_script(script, identity_), directory + "prepare.sh", owner);
-    put(prepare_library(machines.span), directory + "lib.sh", owner, false);
+    put(prepare_script(script), directory + "prepare.sh", owner);
+    import_module("prepare/main");
   }
 
   HostSetup host_setup(DeclId id) const {
-    HostSetup result{cluster_->name,
-                     cluster_->span,
-                     cluster_.domain().value_or(""),
-                     cluster_.domain().span(),
-                     model_[id].name,
-                     model_[id].span,
-                     addresses(model_.hosts_of(id)),
-                     {},
-                     {},
-                     ""};
-    result.architecture = topology::architecture_of(model_[id]);
-    result.architecture_span = topology::architecture_field(model_[id]).span();
-    result.agent = agent_restriction(model_, id);
+    HostSetup result{.cluster = cluster_->name,
+                     .cluster_span = cluster_->span,
+                     .group = model_[id].name,
+                     .span = model_[id].span,
+                     .hosts = addresses(model_.hosts_of(id)),
+                     .architecture = std::string(topology::architecture_of(model_[id])),
+                     .architecture_span = topology::architecture_field(model_[id]).span(),
+                     .agent = agent_restriction(model_, id)};
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
-    for (const auto group : groups(model_)) {
-      for (const auto& host : addresses(model_.hosts_of(group))) {
-        if (!host.address.empty()) result.machines.push_back(host);
-      }
-    }
     return result;
   }
 
   /// Collects the services that run on the hosts of a group.
   GroupServices group_services(DeclId id) const {
-    GroupServices group{cluster_->name,
-                        cluster_->span,
-                        identity_.deployment,
-                        model_[id].name,
-                        model_[id].span,
-                        addresses(model_.hosts_of(id)),
-                        {}};
+    GroupServices group{cluster_->name,  cluster_->span,  identity_.deployment,
+                        model_[id].name, model_[id].span, {}};
     for (const auto service : graph_.start_order) {
       const model::ServiceView view(model_[service]);
       GroupServices::Service row{view->name,

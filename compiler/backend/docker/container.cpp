@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
+#include "compiler/images/health.h"
 #include "compiler/images/limits.h"
 #include "compiler/images/quoting.h"
 #include "compiler/images/run_options.h"
@@ -108,6 +109,7 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.environment = builder.model().environment;
   container.cluster_span = cluster.span;
   container.service = service->name;
+  container.is_job = static_cast<bool>(model::job_of(builder.model(), service));
   std::tie(container.image, container.builds) = resolve_image(builder, images, *service.image());
   if (const auto pins = images.missing_pins.find(builder.model().id_of(service));
       pins != images.missing_pins.end()) {
@@ -121,7 +123,7 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.ready_span = service.ready().span();
   // The service of a proxy has no `ready`, because its image has a health check.
   if (service.ready()) container.settle_seconds = service.ready()->milliseconds / 1000;
-  if (!model::job_of(builder.model(), service)) {
+  if (!container.is_job) {
     container.init_variables = model::init_variables(builder.model(), service);
   }
   container.former_hosts = former_hosts_of(builder.model(), container);
@@ -243,7 +245,7 @@ void add_labels(ContainerBuilder& builder) {
   }
 }
 
-/// Describes an HTTP or TCP check in a label, which scripts/health.sh reads.
+/// Describes an HTTP or TCP check in a label, which runtime/service/health.sh reads.
 void add_network_check(ContainerBuilder& builder, model::HealthView health) {
   const auto service = builder.service();
   const auto protocol = health.protocol().value_or("HTTP");
@@ -277,13 +279,17 @@ void add_network_check(ContainerBuilder& builder, model::HealthView health) {
       {health.span(), service.ports().span(), port.listen().span()});
 }
 
-void add_health_check(ContainerBuilder& builder) {
+void add_health_check(ContainerBuilder& builder, const image::Contexts& images) {
   const auto health = builder.service().health();
   if (!health) return;
   if (!health.command()) return add_network_check(builder, health);
   for (const auto word : health.command()) builder.check_argument(*word, "this argument", word.span(), 0);
-  // The Docker client has no flag for the exec form; see scripts/health.sh.
   auto words = health.command().to_vector();
+  if (image::has_shell(builder.model(), images, builder.model()[builder.id()])) {
+    // `exec` makes the check the same as without a shell: it runs no builtin, and a timeout ends the program.
+    builder.container.shell_check = "exec";
+    for (const auto& word : words) builder.container.shell_check += " " + artifact::posix_word(word);
+  }
   words.insert(words.begin(), "CMD");
   builder.flag("health-cmd", image::exec_form(words), {health.span()});
   builder.flag("health-interval", image::docker_duration(*health.interval()), {health.span()});
@@ -370,7 +376,7 @@ Container build_container(const model::Model& model, const image::Contexts& imag
   add_storage(builder);
   add_env(builder);
   add_labels(builder);
-  add_health_check(builder);
+  add_health_check(builder, images);
   add_command(builder);
   add_rolling_update(builder, images);
   attribute_columns_to_hosts(builder.container);

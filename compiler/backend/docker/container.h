@@ -107,6 +107,7 @@ struct Gate {
 
 /// An `--add-host` flag that makes the name of a service lead to one of its hosts, or a `link_label`.
 struct RemoteName {
+  std::string service;  ///< The linked one.
   Flag flag;
   std::vector<std::string> except;  ///< The addresses of the hosts where the name leads to a container.
 };
@@ -114,7 +115,8 @@ struct RemoteName {
 /// A port with `allow_from`.
 struct Restriction {
   std::string port;
-  Word target;                ///< "ADDRESS PROTOCOL HOST_PORT CONTAINER_PORT"
+  Word address;               ///< On which the port is published.
+  std::string target;         ///< "PROTOCOL HOST_PORT CONTAINER_PORT"
   std::vector<Word> clients;  ///< CIDR blocks, and "cluster".
 };
 
@@ -134,6 +136,7 @@ struct Container {
   std::string cluster;
   std::string environment;  ///< Empty if there is none.
   std::string service;
+  bool is_job = false;
   std::string image;
   RecordedBuilds builds;
   std::set<std::string>
@@ -161,7 +164,12 @@ struct Container {
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
+  /// The flags that follow from the fields. `run_command` turns them into those that Docker receives.
   std::vector<Flag> flags;
+  /// The flag `health-cmd` as a command for /bin/sh; empty unless the image is known to have that shell.
+  std::string shell_check;
+  std::vector<Word> agent_pools;        ///< The pools whose agents the container resolves.
+  std::set<std::string> agent_entries;  ///< The values of the `add-host` flags for those agents.
   std::vector<Word> args;
   bool is_on_cluster_network = false;
   std::vector<Word> networks;  ///< The others, each as `own:NAME`, `internal:NAME` or `external:NAME`.
@@ -171,13 +179,17 @@ struct Container {
   std::vector<Restriction> restrictions;
 };
 
-/// Returns the name of the cluster's Docker network. scripts/network.sh derives the same name.
+/// Returns the name of the cluster's Docker network. runtime/service/definition.sh derives the same name.
 std::string network_name(const Container& container);
 
 /// Computes the arguments of `docker create` for each host of `service`, which must be valid.
 /// Reports every setting that Docker cannot express.
 Container build_container(const model::Model& model, const image::Contexts& images, model::DeclId service,
                           DiagnosticSink& sink);
+
+/// Returns the address of each host of the cluster as a CIDR block, which is what `allow_from = "cluster"`
+/// admits.
+std::vector<Word> cluster_clients(const model::Model& model);
 
 /// Reports services that publish the same port on the same host, where the second would fail to start.
 void check_port_conflicts(const model::Model& model, DiagnosticSink& sink);

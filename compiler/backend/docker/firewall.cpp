@@ -1,4 +1,4 @@
-// Translates `allow_from` to iptables rules. scripts/firewall.sh loads them.
+// Translates `allow_from` to iptables rules. runtime/host/firewall.sh loads them.
 
 #include <fmt/format.h>
 
@@ -9,22 +9,15 @@
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {
-namespace {
 
-/// Returns the entries of `allow_from`, with the address of each host after "cluster".
-std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
+std::vector<Word> cluster_clients(const model::Model& model) {
   std::vector<Word> clients;
-  for (const auto network : port.allow_from()) {
-    clients.push_back({ShellWord::literal(*network), {network.span(), port.span()}});
-    if (*network != topology::cluster_clients) continue;
-    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
-      for (const auto group : model.of_kind(kind)) {
-        for (const auto id : model::host_list(model[group])) {
-          if (const auto& host = model.hosts[*id]; !host.address.empty()) {
-            clients.push_back({ShellWord::literal(host.address + "/32"),
-                               {network.span(), port.span(), host.span, id.span(),
-                                model::field_span(model[group], *schema::find_field(kind, "address"))}});
-          }
+  for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+    for (const auto group : model.of_kind(kind)) {
+      const auto address_span = model::field_span(model[group], *schema::find_field(kind, "address"));
+      for (const auto id : model::host_list(model[group])) {
+        if (const auto& host = model.hosts[*id]; !host.address.empty()) {
+          clients.push_back({ShellWord::literal(host.address + "/32"), {host.span, id.span(), address_span}});
         }
       }
     }
@@ -32,19 +25,21 @@ std::vector<Word> clients_of(const model::Model& model, model::PortView port) {
   return clients;
 }
 
-}  // namespace
-
 void add_restriction(ContainerBuilder& builder, model::PortView port, const ShellWord& address) {
   if (!topology::is_restricted(port.allow_from())) return;
   const auto listen = *port.listen();
-  const auto target =
-      fmt::format(" {} {} {}", *port.protocol(), port_numbers(port, port.host_port().value_or(listen), ":"),
-                  port_numbers(port, listen, ":"));
-  builder.container.restrictions.push_back(
-      {port->key,
-       {address + ShellWord::literal(target),
-        {port.span(), port.allow_from().span(), port.address().span(), builder.container.network_span}},
-       clients_of(builder.model(), port)});
+  Restriction restriction{.port = port->key,
+                          .address = {address,
+                                      {port.span(), port.allow_from().span(), port.address().span(),
+                                       builder.container.network_span}},
+                          .target = fmt::format("{} {} {}", *port.protocol(),
+                                                port_numbers(port, port.host_port().value_or(listen), ":"),
+                                                port_numbers(port, listen, ":")),
+                          .clients = {}};
+  for (const auto network : port.allow_from()) {
+    restriction.clients.push_back({ShellWord::literal(*network), {network.span(), port.span()}});
+  }
+  builder.container.restrictions.push_back(std::move(restriction));
 }
 
 std::optional<AgentRestriction> agent_restriction(const model::Model& model, model::DeclId group) {

@@ -72,7 +72,8 @@ std::string image_source(const image::Contexts& images, model::DeclId id) {
   return build != nullptr ? recipe_digest(images, id) + " " + build->context : "";
 }
 
-/// Returns whether a change of the property runs a job again. This mirrors `find_job_key` in scripts/job.sh.
+/// Returns whether a change of the property runs a job again. This mirrors `print_job_identity` in
+/// runtime/job/definition.sh.
 bool is_part_of_definition(const backend::Property& property) {
   constexpr std::array<std::string_view, 7> prefixes = {"argument ", "core/", "entrypoint", "env ",
                                                         "mount",     "user",  "workdir"};
@@ -126,6 +127,7 @@ backend::Resource job_resource(backend::Resource container, model::JobView job,
   const auto source = recipe_digest(images, *job.image()) +
                       (context == images.contexts.end() ? "" : context->second.checkout_digest);
   for (auto& property : properties) {
+    property.effect_of_change = nullptr;  // each run has a new container
     if (property.effect != Effect::none) {
       property.effect = is_part_of_definition(property) ? Effect::replace : Effect::update_in_place;
     }

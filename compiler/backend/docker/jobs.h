@@ -8,7 +8,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/support/base/cron.h"
 
-/// What jobs need in addition to their container. See scripts/job.sh.
+/// What jobs need in addition to their container. See runtime/job/.
 namespace herdc::docker {
 
 /// Returns the `OnCalendar` values that together select the times of `schedule` in `time_zone`.

@@ -33,8 +33,16 @@ void add_host_entries_of(ContainerBuilder& builder, model::DeclId declaration, S
 /// Adds the names of the agents for a scheduler that runs health checks itself.
 void add_agent_entries(ContainerBuilder& builder, std::set<model::HostId>& added) {
   const auto& model = builder.model();
-  if (const auto check = topology::first_own_check(model, model[builder.id()]); check.known()) {
-    for (const auto pool : topology::mesos_pools(model)) add_host_entries_of(builder, pool, check, added);
+  const auto check = topology::first_own_check(model, model[builder.id()]);
+  if (!check.known()) return;
+  auto& container = builder.container;
+  const auto first = container.flags.size();
+  for (const auto pool : topology::mesos_pools(model)) {
+    container.agent_pools.push_back({ShellWord::literal(model[pool].name), {check, model[pool].span}});
+    add_host_entries_of(builder, pool, check, added);
+  }
+  for (const auto& flag : std::span(container.flags).subspan(first)) {
+    container.agent_entries.insert(flag.value.text());
   }
 }
 
@@ -79,10 +87,13 @@ void add_remote_names(ContainerBuilder& builder) {
       const std::vector origins{span,         host.span,          id.span(),
                                 target->span, target.on().span(), builder.container.hosts_span};
       auto& names = builder.container.remote_names;
-      names.push_back({{"add-host", ShellWord::literal(target->name + ":" + host.address), origins}, except});
+      names.push_back({target->name,
+                       {"add-host", ShellWord::literal(target->name + ":" + host.address), origins},
+                       except});
       if (*id == hosts.front()) {
-        names.push_back(
-            {{"label", ShellWord::literal(link_label(target->name) + host.address), origins}, except});
+        names.push_back({target->name,
+                         {"label", ShellWord::literal(link_label(target->name) + host.address), origins},
+                         except});
       }
     }
   }

@@ -1,11 +1,12 @@
 #include "compiler/backend/docker/scripts.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_docker_scripts.h>
 
 #include <algorithm>
 #include <array>
 
+#include "compiler/backend/api/deployment.h"
+#include "compiler/backend/docker/run_command.h"
 #include "compiler/images/contexts.h"
 #include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
@@ -13,7 +14,6 @@
 namespace herdc::docker {
 namespace {
 
-using runtime::add_library;
 using runtime::literal;
 using runtime::literals;
 
@@ -43,7 +43,7 @@ std::vector<Row> rows_of(const std::vector<HostAddress>& hosts) {
   return rows;
 }
 
-/// The default of scripts/containers.sh.
+/// The default of runtime/service/settings.sh.
 const auto default_settle_seconds = Container{}.settle_seconds;
 
 /// Adds PREFIX_id and PREFIX_digest, which identify the recorded build of an image for this host.
@@ -57,12 +57,20 @@ void add_builds(artifact::Lines& lines, const std::string& prefix, const Recorde
   }
 }
 
+/// Adds all networks of the container. Its command has only the first.
+void add_networks(artifact::Lines& lines, const Container& container) {
+  if (container.is_on_cluster_network) {
+    lines.add("networks=(default)", {container.span, container.network_span});
+  }
+  for (const auto& word : container.networks) {
+    lines.add(fmt::format("networks+=({})", word.text.text()), word.origins);
+  }
+}
+
 void add_names(artifact::Lines& lines, const Container& container) {
   std::vector<std::string> hosts;
   for (const auto& row : container.rows) hosts.push_back(row.host);
-  lines.add("cluster=" + literal(container.cluster), container.cluster_span);
   lines.add("service=" + literal(container.service), container.span);
-  lines.add("image=" + literal(container.image), container.image_span);
   add_builds(lines, "recorded", container.builds, {container.image_span});
   lines.add("hosts=" + literals(hosts), container.hosts_span);
   if (!container.former_hosts.empty()) {
@@ -72,14 +80,7 @@ void add_names(artifact::Lines& lines, const Container& container) {
   if (!container.ready_port.empty()) {
     lines.add("ready_port=" + container.ready_port, {container.ports_span, container.network_span});
   }
-  if (container.is_on_cluster_network) {
-    lines.add("cluster_network=" + literal(network_name(container)),
-              {container.cluster_span, container.network_span});
-  }
-  for (const auto& [name, words] :
-       {std::pair("networks", &container.networks), std::pair("aliases", &container.aliases)}) {
-    for (const auto& word : *words) lines.add(fmt::format("{}+=({})", name, word.text.text()), word.origins);
-  }
+  add_networks(lines, container);
   for (const auto& word : container.adopts) {
     lines.add(fmt::format("adopts+=({})", word.text.text()), word.origins);
   }
@@ -188,9 +189,9 @@ void add_gate(artifact::Lines& lines, const Gate& gate) {
   add_program(lines, "gate", gate.words, gate.span);
 }
 
-void add_table(artifact::Lines& lines, const Container& container) {
+void add_table(artifact::Lines& lines, const std::vector<Row>& rows) {
   lines.add("").add("# Per-host values.");
-  add_rows(lines, container.rows);
+  add_rows(lines, rows);
 }
 
 void add_directories(artifact::Lines& lines, const Container& container) {
@@ -208,41 +209,60 @@ void add_directories(artifact::Lines& lines, const Container& container) {
   lines.add("}");
 }
 
-void add_words(artifact::Lines& lines, std::string_view name, const std::vector<Word>& words) {
-  lines.add(fmt::format("  {}=(", name), words.front().origins);
-  for (const auto& word : words) lines.add("    " + word.text.text(), word.origins);
-  lines.add("  )", words.front().origins);
+/// Adds an array to the function `definition`, with one element per line.
+void add_array(artifact::Lines& lines, std::string_view name, const std::vector<RunCommand::Line>& elements) {
+  if (elements.empty()) return;
+  lines.add(fmt::format("  {}=(", name), elements.front().origins);
+  for (const auto& element : elements) lines.add("    " + element.text, element.origins);
+  lines.add("  )", elements.front().origins);
 }
 
-void add_flags(artifact::Lines& lines, const Container& container) {
-  std::vector<Word> words;
-  for (const auto& flag : container.flags) words.push_back({flag.word(), flag.origins});
-  add_words(lines, "flags", words);
-  for (const auto& [flag, except] : container.remote_names) {
-    std::vector<std::string> tests;
-    for (const auto& address : except) tests.push_back("$address == " + literal(address));
-    const auto condition = tests.empty() ? "" : "[[ " + join(tests, " || ") + " ]] || ";
-    lines.add(fmt::format("  {}flags+=({})", condition, flag.word().text()), flag.origins);
+void add_definition(artifact::Lines& lines, const Container& container, const RunCommand& command) {
+  lines.add("");
+  lines.add(
+      "# The command for this host, which --print shows. At run time, the script adds only its bookkeeping");
+  lines.add(
+      "# labels, the secrets in variables, and a health check without a shell. A replacement creates the");
+  lines.add("# container under a temporary name first, and with the anonymous volumes of the previous one.");
+  lines.add("definition() {").add("  run_command=(").add("    docker run --detach");
+  for (const auto& word : command.words) lines.add("    " + word.text, word.origins);
+  lines.add("  )");
+  if (const auto& check = command.exec_check) lines.add("  health_command=" + check->text, check->origins);
+  if (!container.secret_variables.empty() || !container.secret_parts.empty()) {
+    add_secret_variables(lines, container);
   }
+  add_array(lines, "host_names", command.host_names);
+  add_array(lines, "host_name_groups", command.host_groups);
+  lines.add("}");
 }
 
 void add_restrictions(artifact::Lines& lines, const std::vector<Restriction>& restrictions) {
-  std::vector<Span> origins;
+  std::vector<Span> of_all;
   for (const auto& restriction : restrictions) {
-    origins.insert(origins.end(), restriction.target.origins.begin(), restriction.target.origins.end());
+    std::ranges::copy(restriction.address.origins, std::back_inserter(of_all));
   }
-  lines.add("", origins).add("# Restricted ports, each with the networks that may connect to it.", origins);
-  lines.add("restrictions() {", origins).add("  local -a clients", origins);
-  for (const auto& [port, target, clients] : restrictions) {
-    lines.add("  clients=(", target.origins);
-    for (const auto& client : clients) lines.add("    " + client.text.text(), client.origins);
-    lines.add("  )", target.origins);
-    lines.add(fmt::format("  restrict {} \"${{clients[@]}}\"", target.text.text()), target.origins);
+  lines.add("", of_all);
+  lines.add("# Restricted ports: the address, the protocol, both numbers, and who may connect.", of_all);
+  lines.add("restrictions() {", of_all);
+  for (const auto& restriction : restrictions) {
+    auto text = fmt::format("  restrict {} {}", restriction.address.text.text(), restriction.target);
+    auto origins = restriction.address.origins;
+    for (const auto& client : restriction.clients) {
+      text += " " + client.text.text();
+      std::ranges::copy(client.origins, std::back_inserter(origins));
+    }
+    lines.add(text, origins);
   }
-  lines.add("}", origins);
+  lines.add("}", of_all);
 }
 
-void add_container(artifact::Lines& lines, const Container& container) {
+/// Adds everything between the import and the last line. `settings` are those that only a job has.
+void add_container(artifact::Lines& lines, const Container& container, const artifact::Lines& settings) {
+  const auto command = run_command(container);
+  add_definition(lines, container, command);
+  add_table(lines, command.rows);
+  add_names(lines.add(""), container);
+  lines.append(settings);
   if (container.configuration) add_configuration(lines, *container.configuration);
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
   add_templates(lines, container);
@@ -250,16 +270,26 @@ void add_container(artifact::Lines& lines, const Container& container) {
   if (const auto& check = container.leader_check; !check.empty()) {
     add_program(lines, "leader_check", check, check.front().origins.front());
   }
-  add_table(lines, container);
   add_directories(lines, container);
   if (!container.restrictions.empty()) add_restrictions(lines, container.restrictions);
-  lines.add("").add("# Arguments for `docker create`.").add("definition() {");
-  if (!container.secret_variables.empty() || !container.secret_parts.empty()) {
-    add_secret_variables(lines, container);
+}
+
+/// Adds the port of a pool's agents, which may differ between its `hosts`, and who may connect to it.
+void add_agent_restriction(artifact::Lines& lines, const AgentRestriction& agent,
+                           const std::vector<HostAddress>& hosts) {
+  lines.add("", agent.origins).add("# The clients that may connect to the agent.", agent.origins);
+  lines.add("agent_clients=" + literals(agent.clients), agent.origins);
+  lines.add("agent_units=" + literal(agent.unit_prefix), agent.origins);
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const auto [port, span] = agent.ports[i];
+    auto origins = agent.origins;
+    origins.insert(origins.end(), {span, hosts[i].span});
+    if (i == 0) {
+      lines.add(fmt::format("agent_port={}", port), origins);
+    } else if (port != agent.ports[0].first) {
+      lines.add(fmt::format("agent_port_of[{}]={}", literal(hosts[i].name), port), origins);
+    }
   }
-  add_flags(lines, container);
-  if (!container.args.empty()) add_words(lines, "args", container.args);
-  lines.add("}");
 }
 
 }  // namespace
@@ -269,10 +299,8 @@ artifact::Lines service_script(const Container& container) {
       fmt::format("Manages service {} of cluster {}. Run it on each of the service's hosts.",
                   container.service, container.cluster),
       {container.span, container.cluster_span});
-  add_library(lines);
-  lines.add("");
-  add_names(lines, container);
-  add_container(lines, container);
+  runtime::add_import(lines, "service/main");
+  add_container(lines, container, artifact::Lines(container.span));
   lines.add("").add("service_main \"$@\"");
   return lines;
 }
@@ -281,11 +309,8 @@ artifact::Lines job_script(const Container& container, const artifact::Lines& se
   auto lines = runtime::script_head(fmt::format("Manages job {} of cluster {}. Run it on the job's host.",
                                                 container.service, container.cluster),
                                     {container.span, container.cluster_span});
-  add_library(lines);
-  lines.add("");
-  add_names(lines, container);
-  lines.append(settings);
-  add_container(lines, container);
+  runtime::add_import(lines, "job/main");
+  add_container(lines, container, settings);
   lines.add("").add("job_main \"$@\"");
   return lines;
 }
@@ -295,71 +320,24 @@ artifact::Lines members_script(const Container& container) {
       fmt::format("Manages the members of ensemble {} in cluster {}. Run it on one of them.",
                   container.service, container.cluster),
       {container.span, container.cluster_span});
-  add_library(lines);
-  lines.add("");
-  add_names(lines, container);
+  runtime::add_import(lines, "service/members");
+  add_names(lines.add(""), container);
   add_program(lines, "members", container.gate->members, container.gate->span);
-  add_table(lines, container);
+  add_table(lines, container.rows);
   lines.add("").add("members_main \"$@\"");
   return artifact::Lines(container.span).append(lines, std::array{container.gate->span});
 }
 
-namespace {
-
-using Parts = std::vector<std::string_view>;
-
-/// Returns the shared parts of the runtime, followed by those of this backend.
-Parts parts(const Parts& shared, const Parts& own) {
-  Parts bodies;
-  for (const auto name : shared) bodies.push_back(runtime::part(name));
-  for (const auto name : own) bodies.push_back(runtime::part(name, embedded::docker_scripts));
-  return bodies;
-}
-
-void add_owner(artifact::Lines& lines, const Identity& identity) {
-  lines.add("deployment=" + literal(identity.deployment), identity.span);
-  lines.add("identity=" + literal(identity.text), identity.span);
-}
-
-}  // namespace
-
-artifact::Lines core_library(Span origin) {
-  return runtime::library(
-      origin,
-      parts({"messages", "report", "host_name", "assemble", "logins", "pins"},
-            {"project",  "log",     "host",    "owner",      "inventory", "image",    "volumes", "data",
-             "firewall", "network", "names",   "containers", "apply",     "health",   "start",   "roll",
-             "leave",    "inputs",  "secrets", "surge",      "exec",      "commands", "job",     "timer",
-             "members",  "entries", "group",   "retire",     "adoption"}));
-}
-
-artifact::Lines images_library(Span origin) {
-  return runtime::library(origin,
-                          parts({"messages", "report", "logins", "pins"},
-                                {"project", "log", "image", "context", "builder", "entries", "build", "gc"}));
-}
-
-artifact::Lines prepare_library(Span origin) {
-  return runtime::library(
-      origin, parts({"messages", "report", "host_name"}, {"log", "host", "owner", "inventory", "takeover",
-                                                          "daemon", "clock", "boot", "firewall", "prepare"}));
-}
-
 artifact::Lines project_settings(const model::Model& model, const Identity& identity) {
-  auto lines = entry_head(identity.span, "The values that lib.sh needs.");
-  add_owner(lines, identity);
+  auto lines = entry_head(identity.span, "The name and the identity of the deployment.");
+  lines.add(fmt::format("set_project {} {}", literal(identity.deployment), literal(identity.text)));
   lines.append(runtime::login_table(model, topology::all_logins(model)));
   return lines;
 }
 
 artifact::Lines deploy_script(Span cluster) {
   auto lines = runtime::script_head("Runs one step of a deployment on a host.", {cluster});
-  lines.add("").add("deployment=${1-} identity=${2-}");
-  for (const auto text :
-       parts({"messages", "report", "capture"}, {"log", "owner", "inventory", "takeover", "deploy", "probe",
-                                                 "proxy", "drain", "maintenance", "reinstall", "adoption"})) {
-    lines.add("").add(text);
-  }
+  runtime::add_import(lines, backend::host_script_module);
   lines.add("").add("deploy_main \"$@\"");
   return lines;
 }
@@ -374,16 +352,13 @@ artifact::Lines group_script(const GroupServices& group) {
   auto lines = runtime::script_head(
       fmt::format("Manages all services on a host of group {} in cluster {}.", group.group, group.cluster),
       {group.span, group.cluster_span});
-  add_library(lines);
-  lines.add("").add("cluster=" + literal(group.cluster), {group.span, group.cluster_span});
-  lines.add("group=" + literal(group.group));
+  runtime::add_import(lines, "group/main");
+  lines.add("").add("group=" + literal(group.group));
   if (!group.services.empty()) {
     auto origins = origins_of_only_service(group);
     origins.push_back(group.span);
     lines.add("has_services=yes", origins);
   }
-  lines.add("");
-  add_rows(lines, rows_of(group.hosts));
   lines.add("").add("group_main \"$@\"");
   return lines;
 }
@@ -404,67 +379,32 @@ artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const I
   for (const auto& host : hosts) origins.push_back(host.span);
   auto lines =
       runtime::script_head(fmt::format("Retires a host of cluster {}.", identity.cluster), {identity.span});
-  add_library(lines);
-  lines.add("").add("cluster=" + literal(identity.cluster)).add("");
-  add_rows(lines, rows_of(hosts));
+  runtime::add_import(lines, "group/retire");
+  add_table(lines, rows_of(hosts));
   lines.add("").add("retire_main \"$@\"");
   return artifact::Lines(identity.span).append(lines, origins);
 }
 
-std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, const std::string& domain) {
-  const auto first_label = [](const HostAddress& host) { return host.name.substr(0, host.name.find('.')); };
-  std::map<std::string, int> uses;
-  for (const auto& host : hosts) ++uses[first_label(host)];
-  std::vector<std::string> entries;
-  for (const auto& host : hosts) {
-    // The fully qualified name comes first, so that `hostname -f` finds it.
-    auto& entry = entries.emplace_back(host.address + " " + host.name);
-    const auto label = first_label(host);
-    if (label == host.name && !domain.empty()) entry += "." + domain + " " + label;
-    if (label != host.name && uses[label] == 1) entry += " " + label;
-  }
-  return entries;
-}
-
-artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity) {
+artifact::Lines prepare_script(const HostSetup& host_setup) {
   auto lines =
       runtime::script_head(fmt::format("Prepares a host of group {} to run the containers of cluster {}.",
                                        host_setup.group, host_setup.cluster),
                            {host_setup.span, host_setup.cluster_span});
-  lines.add("").add("cluster=" + literal(host_setup.cluster), {host_setup.span, host_setup.cluster_span});
-  add_owner(lines, identity);
-  lines.add("group=" + literal(host_setup.group));
+  runtime::add_import(lines, "prepare/main", 2);
+  lines.add("").add("group=" + literal(host_setup.group));
   lines.add("declared_architecture=" + host_setup.architecture,
             {host_setup.span, host_setup.architecture_span});
-  lines.add("").add("# The machines of the cluster, for /etc/hosts.").add("names=(");
-  const auto entries = hosts_entries(host_setup.machines, host_setup.domain);
-  for (std::size_t i = 0; i < entries.size(); ++i) {
-    lines.add("  " + literal(entries[i]), {host_setup.machines[i].span, host_setup.domain_span});
+  if (!host_setup.boot_unit.empty()) {
+    std::vector origins = {host_setup.span, host_setup.cluster_span};
+    std::ranges::copy(host_setup.boot_origins, std::back_inserter(origins));
+    lines.add("boot_unit=" + literal(host_setup.boot_unit), origins);
   }
-  lines.add(")");
-  lines.add("").add("directories=(");
+  lines.add("directories=(");
   for (const auto& directory : host_setup.directories) {
     lines.add("  " + literal(directory.path), directory.span);
   }
-  lines.add(")").add("");
-  auto rows = rows_of(host_setup.hosts);
-  if (const auto& agent = host_setup.agent) {
-    lines.add("# The clients that may connect to the agent.", agent->origins);
-    lines.add("agent_clients=" + literals(agent->clients), agent->origins);
-    lines.add("agent_units=" + literal(agent->unit_prefix), agent->origins).add("", agent->origins);
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-      rows[i].columns.emplace_back("agent_port", std::to_string(agent->ports[i].first));
-      rows[i].origins.push_back(agent->ports[i].second);
-      std::ranges::copy(agent->origins, std::back_inserter(rows[i].origins));
-    }
-  }
-  add_rows(lines, rows);
-  add_library(lines.add(""));
-  std::vector spans{host_setup.span, host_setup.cluster_span};
-  spans.insert(spans.end(), host_setup.boot_origins.begin(), host_setup.boot_origins.end());
-  if (!host_setup.boot_unit.empty()) {
-    lines.add("", spans).add("boot_unit=" + literal(host_setup.boot_unit), spans);
-  }
+  lines.add(")");
+  if (host_setup.agent) add_agent_restriction(lines, *host_setup.agent, host_setup.hosts);
   lines.add("").add("prepare_main \"$@\"");
   return lines;
 }
@@ -473,21 +413,18 @@ artifact::Lines build_script(const model::Declaration& cluster, const std::strin
                              Span registry_span, bool is_locked) {
   auto lines =
       runtime::script_head(fmt::format("Builds the images of cluster {}.", cluster.name), {cluster.span});
-  add_library(lines);
-  lines.add("").add("cluster=" + literal(cluster.name));
-  lines.add("registry=" + literal(registry), registry_span);
-  lines.add("").add("read_images");
-  if (!is_locked) lines.add("recorded=()");
-  lines.add("build_main \"$@\"");
+  runtime::add_import(lines, "images/build");
+  lines.add("").add("registry=" + literal(registry), registry_span);
+  if (!is_locked) lines.add("ignores_recorded_builds=yes");
+  lines.add("").add("build_main \"$@\"");
   return lines;
 }
 
 artifact::Lines image_removal_script(const Identity& identity) {
   auto lines = runtime::script_head(
       fmt::format("Removes unused images of cluster {} from this host.", identity.cluster), {identity.span});
-  add_library(lines);
-  lines.add("").add("cluster=" + literal(identity.cluster));
-  lines.add("").add("read_images").add("gc_main \"$@\"");
+  runtime::add_import(lines, "images/gc");
+  lines.add("").add("gc_main \"$@\"");
   return lines;
 }
 

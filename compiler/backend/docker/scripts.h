@@ -13,7 +13,7 @@
 
 namespace herdc::docker {
 
-/// The identity under which hosts record a deployment; see scripts/owner.sh.
+/// The identity under which hosts record a deployment; see runtime/host/records.sh.
 struct Identity {
   std::string deployment;  ///< The name of the generated directory.
   std::string cluster;
@@ -24,12 +24,10 @@ struct Identity {
 /// Renders machines/deploy.sh, which docs/reference/host-reports.md describes.
 artifact::Lines deploy_script(Span cluster);
 
-/// Each renders a lib.sh: that of core/, of images/ and of machines/GROUP/.
-artifact::Lines core_library(Span origin);
-artifact::Lines images_library(Span origin);
-artifact::Lines prepare_library(Span origin);
+/// Renders hosts.conf, which lists the hosts and their addresses, as ranges where possible.
+artifact::Lines hosts_settings(const model::Model& model);
 
-/// Renders the project.conf that the lib.sh in core/ and in images/ source.
+/// Renders project.conf, which has the identity of the deployment and its logins.
 artifact::Lines project_settings(const model::Model& model, const Identity& identity);
 
 /// Renders core/SERVICE.sh.
@@ -72,7 +70,6 @@ struct GroupServices {
   std::string deployment;  ///< The name of the generated directory.
   std::string group;
   Span span;
-  std::vector<HostAddress> hosts;
   std::vector<Service> services;  ///< In start order.
 };
 /// Renders core/GROUP-up.sh, which starts all services of a host.
@@ -93,33 +90,26 @@ std::string boot_unit_name(const GroupServices& group);
 /// The result is empty if the group has several services.
 std::vector<Span> origins_of_only_service(const GroupServices& group);
 
-/// Returns the line of /etc/hosts for each host. Appends `domain`, which may be empty, to short names. A
-/// fully qualified name gets its first label as an alias, unless another host has the same one.
-std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, const std::string& domain);
-
 /// The one-time setup of a group of machines.
 struct HostSetup {
-  std::string cluster;
-  Span cluster_span;
-  std::string domain;  ///< Empty if the cluster has none.
-  Span domain_span;
-  std::string group;
-  Span span;
-  std::vector<HostAddress> hosts;     ///< The hosts of the group.
-  std::vector<HostAddress> machines;  ///< All hosts of the cluster that have an address.
   struct Directory {
     std::string path;
     Span span;
   };
-  std::vector<Directory> directories;
-  std::string boot_unit;                ///< The unit's file name; empty if the group runs no services.
+  std::string cluster;
+  Span cluster_span;
+  std::string group;
+  Span span;
+  std::vector<HostAddress> hosts;
+  std::string architecture;
+  Span architecture_span;
+  std::optional<AgentRestriction> agent;
+  std::vector<Directory> directories = {};
+  std::string boot_unit = {};           ///< The unit's file name; empty if the group runs no services.
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
-  std::optional<AgentRestriction> agent = {};
-  std::string architecture = {};
-  Span architecture_span = {};
 };
 /// Renders machines/GROUP/prepare.sh.
-artifact::Lines prepare_script(const HostSetup& host_setup, const Identity& identity);
+artifact::Lines prepare_script(const HostSetup& host_setup);
 
 /// An image that images/build.sh builds.
 struct ImageBuild {

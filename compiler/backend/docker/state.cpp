@@ -2,11 +2,14 @@
 #include <array>
 #include <map>
 
+#include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
+#include "compiler/backend/docker/flag_table.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/backend/docker/scripts.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {
@@ -16,10 +19,24 @@ using backend::Effect;
 using backend::Property;
 using backend::Resource;
 
-/// The flags that can be repeated. All values of such a flag are compared as one list.
-constexpr auto repeatable_flags =
-    std::to_array<std::string_view>({"add-host", "publish", "mount", "log-opt", "security-opt", "ulimit",
-                                     "cap-add", "cap-drop", "tmpfs", "sysctl", "device", "dns", "expose"});
+/// Returns the effect of changing a flag of the kind `update`; see runtime/service/limits.sh.
+Effect effect_of_update(const std::string&, const std::string& after) {
+  return after.empty() ? Effect::replace : Effect::update_in_place;
+}
+
+/// Returns the number of bytes in a result of `image::docker_size`.
+std::uint64_t bytes_in(const std::string& size) {
+  constexpr std::string_view units = "bkmg";
+  constexpr std::size_t bits_per_unit = 10;
+  const auto unit = units.find(size.back());
+  return std::stoull(size) << (unit == units.npos ? 0 : bits_per_unit * unit);
+}
+
+/// Returns the effect of changing a flag of the kind `raise`.
+Effect effect_of_raise(const std::string& before, const std::string& after) {
+  const bool is_raised = !before.empty() && !after.empty() && bytes_in(after) > bytes_in(before);
+  return is_raised ? Effect::update_in_place : Effect::replace;
+}
 
 /// Returns `word` with the variables of the host table replaced by their values in `row`.
 std::string text_at(const ShellWord& word, const Row& row) {
@@ -33,12 +50,16 @@ std::string text_at(const ShellWord& word, const Row& row) {
 /// Converts a flag to a property. Each variable and each label is a separate one, such as `env NAME`.
 Property property_of(const Flag& flag, const Row& row = {}) {
   auto name = flag.name, value = text_at(flag.value, row);
-  if (name == "env" || name == "label") {
+  const auto kind = kind_of_flag(flag.name);
+  if (kind == FlagKind::named) {
     const auto equals = value.find('=');
     name += " " + value.substr(0, equals);
     value.erase(0, equals + 1);
   }
-  return backend::property(std::move(name), std::move(value), Effect::replace, flag.origins);
+  auto property = backend::property(std::move(name), std::move(value), Effect::replace, flag.origins);
+  if (kind == FlagKind::update) property.effect_of_change = &effect_of_update;
+  if (kind == FlagKind::raise) property.effect_of_change = &effect_of_raise;
+  return property;
 }
 
 Span origin_of(std::span<const Span> origins) {
@@ -56,7 +77,7 @@ class Flags {
     for (const auto& flag : container.flags) {
       const auto name = property_of(flag).name;
       has_network_ |= name == "network";
-      const bool is_list = counts[name] > 1 || std::ranges::count(repeatable_flags, name) > 0;
+      const bool is_list = counts[name] > 1 || kind_of_flag(name) == FlagKind::list;
       (is_list ? lists_[name] : single_).push_back(&flag);
     }
     for (const auto& [name, flags] : lists_) {
@@ -106,7 +127,7 @@ void add_image(const Container& container, const image::Context* image, std::vec
   add_if_known("image context", !ids.empty() || image == nullptr ? "" : image->checkout_digest.substr(0, 19));
 }
 
-/// Returns the effect of changing a configuration file or a secret; see scripts/inputs.sh.
+/// Returns the effect of changing a configuration file or a secret; see runtime/service/decision.sh.
 Effect effect_of_files(const Container& container) {
   const bool can_reload = container.configuration && !container.configuration->signal.empty();
   return can_reload ? Effect::reload : Effect::restart;
@@ -168,10 +189,10 @@ void add_configuration(const Container& container, const Row& row, const backend
   }
 }
 
-/// Adds the names of other services and the firewall rules; see scripts/names.sh and scripts/network.sh.
-void add_network(const Container& container, const Row& row, std::vector<Property>& properties) {
+/// Adds the names of other services; see runtime/service/names.sh.
+void add_remote_names(const Container& container, const Row& row, std::vector<Property>& properties) {
   backend::LineList names;
-  for (const auto& [flag, except] : container.remote_names) {
+  for (const auto& [service, flag, except] : container.remote_names) {
     if (std::ranges::count(except, row.address) == 0) {
       if (flag.name == "add-host") {
         names.add(flag.value.text(), flag.origins);
@@ -182,12 +203,30 @@ void add_network(const Container& container, const Row& row, std::vector<Propert
   }
   const auto first = names.text.empty() ? container.span : origin_of(names.origins[0]);
   properties.push_back(backend::property("service names", std::move(names), Effect::update_in_place, first));
-  for (const auto& [port, target, clients] : container.restrictions) {
+}
+
+bool is_whole_cluster(const Word& client) {
+  return client.text.text() == topology::cluster_clients;
+}
+
+/// Returns the firewall rules, with the address of each host after "cluster"; see runtime/service/network.sh.
+std::vector<Property> restriction_properties(const Container& container, const std::vector<Word>& cluster) {
+  std::vector<Property> properties;
+  for (const auto& restriction : container.restrictions) {
     backend::LineList lines;
-    for (const auto& client : clients) lines.add(client.text.text(), client.origins);
-    properties.push_back(backend::property("allow_from " + port, std::move(lines), Effect::update_in_place,
-                                           origin_of(target.origins)));
+    for (const auto& client : restriction.clients) {
+      lines.add(client.text.text(), client.origins);
+      if (!is_whole_cluster(client)) continue;
+      for (const auto& host : cluster) {
+        auto origins = client.origins;
+        std::ranges::copy(host.origins, std::back_inserter(origins));
+        lines.add(host.text.text(), origins);
+      }
+    }
+    properties.push_back(backend::property("allow_from " + restriction.port, std::move(lines),
+                                           Effect::update_in_place, origin_of(restriction.address.origins)));
   }
+  return properties;
 }
 
 std::string joined(const std::vector<Word>& words) {
@@ -224,11 +263,13 @@ void add_script_settings(const Container& container, std::vector<Property>& prop
 }
 
 std::vector<Property> properties_at(const Container& container, const image::Context* image,
-                                    const Flags& flags, const Row& row, const backend::TreeDiff& compared) {
+                                    const Flags& flags, const std::vector<Property>& restrictions,
+                                    const Row& row, const backend::TreeDiff& compared) {
   std::vector<Property> properties;
   add_image(container, image, properties);
   flags.add_at(row, properties);
-  add_network(container, row, properties);
+  add_remote_names(container, row, properties);
+  std::ranges::copy(restrictions, std::back_inserter(properties));
   for (std::size_t i = 0; i < container.args.size(); ++i) {
     const auto name = "argument " + std::to_string(i + 1);
     properties.push_back(backend::property(name, text_at(container.args[i].text, row), Effect::replace,
@@ -241,24 +282,33 @@ std::vector<Property> properties_at(const Container& container, const image::Con
   return properties;
 }
 
-/// Returns whether the service's scripts or configuration files differ.
+/// Returns whether the container's script reads hosts.conf.
+bool needs_cluster_hosts(const Container& container) {
+  return !container.agent_pools.empty() || std::ranges::any_of(container.restrictions, [](const auto& port) {
+    return std::ranges::any_of(port.clients, is_whole_cluster);
+  });
+}
+
+/// Returns whether the service's scripts, or the files that they read, differ.
 bool differs(const Container& container, const backend::TreeDiff& compared) {
   const auto script = "core/" + container.service;
   if (compared.differs(script + ".sh") || compared.differs(script + "-members.sh")) return true;
+  if (compared.differs(backend::hosts_settings) && needs_cluster_hosts(container)) return true;
   if (!container.configuration) return false;
   return compared.differs_below(script + ".hosts/") ||
          std::ranges::any_of(configuration_files(container, compared),
                              [&](const std::string& path) { return compared.differs(path); });
 }
 
-void add_service(const Container& container, const image::Context* image, const backend::TreeDiff& compared,
-                 backend::State& state) {
+void add_service(const Container& container, const image::Context* image, const std::vector<Word>& cluster,
+                 const backend::TreeDiff& compared, backend::State& state) {
   const bool changed = differs(container, compared) ||
                        (image != nullptr && (image->source != nullptr || !image->parents.empty()));
   const Flags flags(container);
+  const auto restrictions = changed ? restriction_properties(container, cluster) : std::vector<Property>();
   for (const auto& row : container.rows) {
     Resource resource{"service", container.service, row.host, container.span, container.gate.has_value(), {}};
-    if (changed) resource.properties = properties_at(container, image, flags, row, compared);
+    if (changed) resource.properties = properties_at(container, image, flags, restrictions, row, compared);
     state.push_back(std::move(resource));
   }
 }
@@ -312,6 +362,24 @@ void add_image(const model::Declaration& declaration, const image::Context& cont
 Span address_span(const model::Declaration& machines) {
   const auto pool = model::as<model::SlavesView>(machines);
   return (pool ? pool.address() : model::MachinesView(machines).address()).span();
+}
+
+/// Returns the line of /etc/hosts for each host, as runtime/prepare/ derives them. Appends `domain`, which
+/// may be empty, to short names. A fully qualified name gets its first label as an alias, unless another host
+/// has the same one.
+std::vector<std::string> hosts_entries(const std::vector<HostAddress>& hosts, const std::string& domain) {
+  const auto first_label = [](const HostAddress& host) { return host.name.substr(0, host.name.find('.')); };
+  std::map<std::string, int> uses;
+  for (const auto& host : hosts) ++uses[first_label(host)];
+  std::vector<std::string> entries;
+  for (const auto& host : hosts) {
+    // The fully qualified name comes first, so that `hostname -f` finds it.
+    auto& entry = entries.emplace_back(host.address + " " + host.name);
+    const auto label = first_label(host);
+    if (label == host.name && !domain.empty()) entry += "." + domain + " " + label;
+    if (label != host.name && uses[label] == 1) entry += " " + label;
+  }
+  return entries;
 }
 
 /// Returns the lines that prepare.sh writes to /etc/hosts on every host.
@@ -383,7 +451,7 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
   const auto& machines = model[group];
   const auto directory = "machines/" + machines.name + "/";
   std::vector<Property> properties;
-  if (compared.differs_below(directory)) {
+  if (compared.differs_below(directory) || compared.differs(backend::hosts_settings)) {
     properties.push_back(all.names);
     for (const auto path : directories_of(machines)) {
       properties.push_back(
@@ -396,7 +464,8 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
     if (auto unit = boot_unit_property(machines, compared.tree)) properties.push_back(std::move(*unit));
   }
   const auto up = "core/" + machines.name + "-up";
-  const bool has_order = compared.differs(up + ".sh") || compared.differs_below(up + ".d/");
+  const bool has_order = compared.differs(backend::hosts_settings) || compared.differs(up + ".sh") ||
+                         compared.differs_below(up + ".d/");
   for (const auto host : model.hosts_of(group)) {
     state.push_back(
         {"machines", machines.name, model.hosts[host].name, model.hosts[host].span, false, properties});
@@ -412,10 +481,12 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {
   const auto& model = input.model;
   DiagnosticSink ignored;  // `emit` has already reported these.
+  const auto cluster = cluster_clients(model);
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto container = build_container(model, input.images, id, ignored);
     const auto image = input.images.contexts.find(*model::ServiceView(model[id]).image());
-    add_service(container, image == input.images.contexts.end() ? nullptr : &image->second, compared, state);
+    add_service(container, image == input.images.contexts.end() ? nullptr : &image->second, cluster, compared,
+                state);
     if (const auto job = model::job_of(model, model[id])) {
       state.back() = job_resource(std::move(state.back()), job, input.images);
     }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/formats/artifact/shell_words.h"
+#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
@@ -25,8 +26,8 @@ std::string probe_entry(std::string_view kind, const std::string& resource, Word
   return fmt::format("{}:{}={}", kind, resource, join(command, " "));
 }
 
-/// Replaces each line of a secret that is long enough not to occur by chance, as scripts/capture.sh does on a
-/// host. The longest come first, because one may contain another.
+/// Replaces each line of a secret that is long enough not to occur by chance, as runtime/common/capture.sh
+/// does on a host. The longest come first, because one may contain another.
 std::string redact(std::string text, const Secrets& secrets) {
   Words lines;
   for (const auto& [name, value] : secrets) {
@@ -48,6 +49,19 @@ void redact(Answer& answer, const Secrets& secrets) {
       std::ranges::for_each(*list, hide);
     }
   }
+}
+
+/// Returns the host script and the modules that it imports, below tree/.
+Files host_script_files(const artifact::Tree& tree) {
+  Files files;
+  auto paths = runtime::paths_for(backend::host_script_module);
+  paths.insert(backend::host_script);
+  for (const auto& path : paths) {
+    if (const auto file = tree.artifacts.find(path); file != tree.artifacts.end()) {
+      files["tree/" + path] = {file->second.bytes, file->second.executable};
+    }
+  }
+  return files;
 }
 
 std::string describe_owner() {
@@ -116,9 +130,9 @@ std::map<std::string, Answer> Hosts::on_each(const Names& names,
 }
 
 Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
-  command.words =
-      concat({{"deploy.sh", scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
-  command.files["deploy.sh"] = {tree_.artifacts.at(backend::host_script).bytes};
+  const auto script = std::string("tree/") + backend::host_script;
+  command.words = concat({{script, scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
+  command.files.merge(host_script_files(tree_));
   return transport_.run(hosts_.at(host), command);
 }
 
