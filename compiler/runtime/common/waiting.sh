@@ -1,11 +1,12 @@
 # shellcheck shell=bash
 # Measuring time, and waiting.
+import common/paths
 
 # Returns the uptime in REPLY, in hundredths of a second. SECONDS follows the wall clock, which may jump shortly after
 # boot, and counting whole seconds would shorten a wait by up to one second.
 read_uptime() {
   local seconds
-  read -r seconds _ </proc/uptime
+  read -r seconds _ <"$system_root/proc/uptime"
   REPLY=$((10#${seconds/./}))
 }
 
