@@ -27,6 +27,6 @@ foreach(layer base diagnostics syntax format schema dockerfile oci model validat
 endforeach()
 
 foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz
-              harness runner style)
+              harness runner runtime style)
   add_subdirectory(${topic})
 endforeach()

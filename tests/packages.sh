@@ -38,6 +38,7 @@ build_set=(
 test_set=(
   git          # `herdc plan` and `herdc build --check` on real repositories
   python3-yaml # reads generated inventories and Compose files
+  bats jq      # the unit tests of the runtime
 )
 
 integration_set=(
