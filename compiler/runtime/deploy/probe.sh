@@ -33,7 +33,7 @@ probe() {
     preview_take_over
   fi
 
-  cd "$work/tree"
+  cd "$work/tree" || exit "$could_not_run"
   report_files
   report_os
   run_probe_commands "$@"

@@ -56,7 +56,7 @@ from_inspected_unit() {
     done
   else
     for unit in b k m g; do
-      [[ $unit != g ]] && ((value % 1024 == 0)) || break
+      [[ $unit != g && $((value % 1024)) == 0 ]] || break
       value=$((value / 1024))
     done
     REPLY=$value$unit

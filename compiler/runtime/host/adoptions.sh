@@ -92,7 +92,8 @@ prune_adopted() {
     [[ $name == *.pre-herd && ${container[$id.state]} != running ]] || continue
     [[ ! -e $state_root/state/${name%.*}.adoption ]] || continue
     successor_id=${container_named[${name%.*}]-}
-    is_listed "${name%.*}" "${service_of[@]}" && [[ ${container[$successor_id.state]-} == running ]] || continue
+    is_listed "${name%.*}" "${service_of[@]}" || continue
+    [[ ${container[$successor_id.state]-} == running ]] || continue
 
     remove_container "$name" || return
     echo "removed the adopted container $name" >&2

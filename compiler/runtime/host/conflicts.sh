@@ -100,7 +100,9 @@ find_unrecorded() {
   local releases other link
   for releases in "$state_root"/releases/*; do
     other=${releases##*/}
-    [[ -d $releases/services ]] && ! has_history "$other" || continue
+    if [[ ! -d $releases/services ]] || has_history "$other"; then
+      continue
+    fi
     unrecorded+=("$other")
     if [[ -d $state_root/tree/$other/slaves ]]; then
       unrecorded+=("$other agent:")

@@ -42,7 +42,8 @@ follow_successor() {
   local rival
   local -a lines
   for rival in "${!rivals[@]}"; do
-    [[ $generated_directory/.. -ef $state_root/releases/$rival ]] && has_history "$rival" || continue
+    [[ $generated_directory/.. -ef $state_root/releases/$rival ]] || continue
+    has_history "$rival" || continue
     mapfile -t lines <"$owners/$rival/history"
     if is_listed "$deployment $host $identity" "${lines[@]}"; then
       set_project "$rival" "$identity"

@@ -67,12 +67,12 @@ read_anonymous_mounts() {
 
 # read_anonymous_record NAMES: fills an associative array, by target, from the record.
 read_anonymous_record() {
-  local -n name_at=$1
+  local -n recorded_at=$1
   local file=$owners/$deployment/anonymous/$service name target
   [[ -f $file ]] || return 0
   while read -r name target; do
     [[ -n $target ]] || continue
-    name_at["$target"]=$name
+    recorded_at["$target"]=$name
   done <"$file"
 }
 

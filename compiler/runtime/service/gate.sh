@@ -211,7 +211,8 @@ leave_gate() {
 # may_leave ID SERVICE [FLAG...]: checks with the gate that the other members can continue without this host, or returns
 # 3. The FLAGs are those of run_gate.
 may_leave() {
-  local id=$1 name=$2 container_name=${container[$1.name]} reason status=0
+  local id=$1 name=$2 reason status=0
+  local container_name=${container[$id.name]}
   if [[ ${container[$id.state]} == paused ]]; then
     log_error "container $container_name is paused; run \`docker unpause $container_name\` first"
     return "$could_not_run"

@@ -105,7 +105,7 @@ await_health() {
 # has_become_healthy ID TREATMENT SECONDS_WAITED
 has_become_healthy() {
   local id=$1 treatment=$2 waited=$3
-  if ((waited < ${options[wait]})) && is_crashing "$id"; then
+  if ((waited < options[wait])) && is_crashing "$id"; then
     return 1 # it has been healthy between its crashes before
   elif [[ $health == none ]]; then
     [[ $treatment == untouched ]] || ((waited >= settle_seconds))
@@ -117,7 +117,7 @@ has_become_healthy() {
 # is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait.
 is_out_of_time() {
   local id=$1 waited=$2
-  ((waited >= ${options[wait]})) || return 1
+  ((waited >= options[wait])) || return 1
   [[ $health == starting ]] || return 0
   start_period_of "$id"
   ((waited >= REPLY)) || is_waiting_for_peers
@@ -127,7 +127,7 @@ is_out_of_time() {
 
 # pause_after_start ID: the container has not been inspected yet, so the definition tells the kind of its check.
 pause_after_start() {
-  local id=$1 seconds=$((settle_seconds < ${options[wait]} ? settle_seconds : ${options[wait]}))
+  local id=$1 seconds=$((settle_seconds < options[wait] ? settle_seconds : options[wait]))
   if [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; then
     return 0 # a request needs the container's address
   elif [[ -z ${flag_value['no-healthcheck']-} ]] &&
@@ -140,7 +140,7 @@ pause_after_start() {
 
 # pause_between_checks ID SECONDS_WAITED
 pause_between_checks() {
-  local id=$1 seconds_left=$((${options[wait]} - $2))
+  local id=$1 seconds_left=$((options[wait] - $2))
   if [[ $health != healthy ]] && ((seconds_left > 5)) && request_check_of "$id"; then
     wait_until 5 passes_check "$id" || true
   else

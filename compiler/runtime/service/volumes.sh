@@ -136,7 +136,9 @@ require_own_path() {
     while read -r _ other; do
       [[ $other == /* ]] || continue
       theirs=$(realpath --canonicalize-missing -- "$other")
-      paths_overlap "$ours" "$theirs" && marker_of "$other" && [[ -e $REPLY ]] || continue
+      paths_overlap "$ours" "$theirs" || continue
+      marker_of "$other"
+      [[ -e $REPLY ]] || continue
       file=${file#"$owners"/}
       die "$could_not_run" "$path overlaps with the data of service ${file##*/} of ${file%%/*} in $other;" \
         "nothing was changed. Use another path, or remove $REPLY if that data is no longer used"
