@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/messages host/adoptions
-import deploy/drain deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe deploy/proxy
-import deploy/reinstall deploy/releases deploy/scripts deploy/session
+import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
+import deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts deploy/session
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -80,6 +80,7 @@ deploy_main() {
 
   begin_session "$1" "$2" "$3" "$4"
   locate_releases
+  locate_drain_files
   run_operation "${operations[$5]% *}" "${operations[$5]#* }" "${@:6}"
 }
 

@@ -58,6 +58,9 @@ add_container() {
 # is_running_state STATE: tests whether a container in this state has a process, or will have one by itself.
 is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
 
+# is_running_now NAME: tests whether a container is in the state `running`. Asks Docker each time, without the table.
+is_running_now() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; }
+
 # --- Inspecting ---
 
 # inspect_containers ID...: adds the details of those containers that lack them. Fails if one cannot be inspected, for
