@@ -1,5 +1,6 @@
 # Defines the library of a backend. A new backend also needs a line below and a line in pipeline/registry.cpp.
 # Files in its scripts/ and data/ folders are embedded as herdc::embedded::NAME_scripts and NAME_data.
+# Those in its runtime/ folder become the folder NAME of the runtime; see runtime/README.md.
 function(herdc_backend name)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
   add_library(herdc_backend_${name} STATIC)

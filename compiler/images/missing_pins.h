@@ -40,7 +40,7 @@ struct Blocked {
 /// Returns the rows for those declarations of `kind` that lack a pin.
 std::vector<Blocked> blocked(const model::Model& model, const MissingPins& pins, schema::BlockType kind);
 
-/// Adds the table `missing_pins` for runtime/scripts/pins.sh, unless `rows` is empty.
+/// Adds the table `missing_pins` for runtime/common/pins.sh, unless `rows` is empty.
 void add_missing_pins(artifact::Lines& lines, const std::vector<Blocked>& rows);
 
 }  // namespace herdc::image

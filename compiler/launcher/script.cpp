@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <herdc/embedded_launcher_scripts.h>
 
 #include <set>
 
@@ -11,6 +10,7 @@
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
+#include "compiler/runtime/runtime.h"
 
 namespace herdc::launcher {
 namespace {
@@ -126,6 +126,8 @@ void generate(const Script& script, const model::Model& model, const image::Miss
   auto lines = runtime::script_head(
       fmt::format("Launches the apps and jobs of cluster {} in this directory.", cluster.name),
       {cluster.span});
+  const auto module = script.engine + "/launch";
+  runtime::add_import(lines, module);
   lines.add("");
   lines.add("cluster=" + posix_word(script.marker)).add("deployment_name=" + posix_word(tree.name));
   lines.add(
@@ -140,17 +142,9 @@ void generate(const Script& script, const model::Model& model, const image::Miss
     }
   }
   image::add_missing_pins(lines, blocked);
-  runtime::add_library(lines.add(""));
-  lines.add("launch_main \"$@\"");
+  lines.add("").add("launch_main \"$@\"");
   tree.add(std::move(lines).finish(script.engine + "/launch.sh", "cluster " + cluster.name, true));
-
-  std::vector parts{runtime::part("logins"), runtime::part("pins"), runtime::part("assemble")};
-  for (const auto& file : embedded::launcher_scripts) {
-    if (script.uses_http || file.path != "http.sh") parts.push_back(runtime::body(file));
-  }
-  for (const auto& file : script.code) parts.push_back(runtime::body(file));
-  tree.add(runtime::library(cluster.span, parts)
-               .finish(script.engine + "/lib.sh", "cluster " + cluster.name, false));
+  runtime::add_module(tree, module, cluster);
 }
 
 }  // namespace herdc::launcher

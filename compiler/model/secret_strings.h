@@ -8,7 +8,7 @@
 
 /// Strings that contain secrets. In the model and in the generated files, such a string is a template with
 /// the placeholder `${secret:NAME}` for each secret, which the scripts replace at delivery; see
-/// runtime/scripts/assemble.sh. `|url` and `|json` after the name escape the value, from left to
+/// runtime/common/templates.sh. `|url` and `|json` after the name escape the value, from left to
 /// right.
 namespace herdc::model {
 

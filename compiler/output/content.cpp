@@ -33,14 +33,13 @@ constexpr std::string_view attributes_text =
     "* -text -ident !working-tree-encoding\n"
     "# GitHub and GitLab collapse the digests, and the runtime, which is the same in every project.\n"
     "/herd.manifest.json linguist-generated gitlab-generated\n"
-    "/*/lib.sh linguist-generated gitlab-generated\n"
-    "/machines/*/lib.sh linguist-generated gitlab-generated\n"
+    "/runtime/** linguist-generated gitlab-generated\n"
     "/machines/deploy.sh linguist-generated gitlab-generated\n"
-    "/slaves/*/lib.sh linguist-generated gitlab-generated\n"
     "/ansible/ansible.cfg linguist-generated gitlab-generated\n"
     "/ansible/site.yml linguist-generated gitlab-generated\n"
     "/ansible/roles/** linguist-generated gitlab-generated\n"
     "/nomad/keys.sh linguist-generated gitlab-generated\n"
+    "/pxe/install/*.jq linguist-generated gitlab-generated\n"
     "/pxe/install/*.sh linguist-generated gitlab-generated\n";
 
 constexpr const char* attributes_owner = "line endings";

@@ -1,6 +1,8 @@
 #include "compiler/runtime/runtime.h"
 
 #include <fmt/format.h>
+#include <herdc/embedded_backend_runtime_files.h>
+#include <herdc/embedded_runtime_files.h>
 
 #include <algorithm>
 #include <map>
@@ -13,6 +15,21 @@
 namespace herdc::runtime {
 namespace {
 
+using Files = std::map<std::string, std::string_view, std::less<>>;
+
+/// Returns the contents of all files, by their paths below runtime/ in the generated directory.
+const Files& all_files() {
+  static const auto files = [] {
+    Files result;
+    for (const auto& file : embedded::runtime_files) result.emplace(file.path, file.bytes);
+    for (const auto& file : embedded::backend_runtime_files) {
+      result.emplace(replace_all(file.path, "/runtime/", "/"), file.bytes);
+    }
+    return result;
+  }();
+  return files;
+}
+
 std::string folder_of(std::string_view path) {
   const auto slash = path.find('/');
   return std::string(slash == std::string_view::npos ? "" : path.substr(0, slash));
@@ -23,12 +40,13 @@ std::string folder_of(std::string_view path) {
 std::map<std::string, std::set<std::string>> read_imports() {
   static constexpr std::string_view keyword = "\nimport ";
   std::map<std::string, std::set<std::string>> imports;
-  for (const auto& file : embedded::runtime_files) {
-    auto& folders = imports[folder_of(file.path)];
-    auto rest = file.bytes;
+  for (const auto& [path, text] : all_files()) {
+    auto& folders = imports[folder_of(path)];
+    auto rest = text;
     for (auto start = rest.find(keyword); start != std::string_view::npos; start = rest.find(keyword)) {
       rest.remove_prefix(start + keyword.size());
-      for (const auto& module : split(rest.substr(0, rest.find('\n')), " ")) folders.insert(folder_of(module));
+      for (const auto& module : split(rest.substr(0, rest.find('\n')), " "))
+        folders.insert(folder_of(module));
     }
   }
   return imports;
@@ -53,16 +71,16 @@ constexpr std::string_view generated_prefix = "runtime/";
 }  // namespace
 
 std::string_view file(std::string_view path) {
-  const auto found = std::ranges::find(embedded::runtime_files, path, &embedded::File::path);
-  HERDC_ASSERT(found != embedded::runtime_files.end(), fmt::format("the runtime must have {}", path));
-  return found->bytes;
+  const auto found = all_files().find(path);
+  HERDC_ASSERT(found != all_files().end(), fmt::format("the runtime must have {}", path));
+  return found->second;
 }
 
 std::set<std::string> paths_for(std::string_view module) {
   const auto folders = folders_for(module);
   std::set<std::string> paths;
-  for (const auto& file : embedded::runtime_files) {
-    if (folders.contains(folder_of(file.path))) paths.insert(fmt::format("{}{}", generated_prefix, file.path));
+  for (const auto& [path, text] : all_files()) {
+    if (folders.contains(folder_of(path))) paths.insert(fmt::format("{}{}", generated_prefix, path));
   }
   return paths;
 }
@@ -84,50 +102,15 @@ void add_import(artifact::Lines& lines, std::string_view module, int depth) {
   lines.add(fmt::format("import {}", module));
 }
 
-std::string_view body(const embedded::File& file) {
-  auto text = file.bytes.substr(file.bytes.find('\n') + 1);
-  while (text.ends_with('\n')) text.remove_suffix(1);
-  return text;
-}
-
-std::string_view part(std::string_view name, std::span<const embedded::File> files) {
-  const auto path = std::string(name) + ".sh";
-  const auto file = std::ranges::find(files, path, &embedded::File::path);
-  HERDC_ASSERT(file != files.end(), "the script fragment " + path + " must be embedded");
-  return body(*file);
-}
-
-std::vector<std::string_view> agent_parts() {
-  return {part("messages"),  part("report"),     part("logins"),       part("host_name"),
-          part("agent_log"), part("agent_host"), part("agent_private")};
-}
-
-artifact::Lines library(Span origin, const std::vector<std::string_view>& parts) {
-  artifact::Lines lines(origin);
-  lines.add(image::banner).add("#");
-  lines.add(
-      "# The code of the scripts in this directory, which is the same in every project. Do not run it "
-      "directly.");
-  lines.add("# shellcheck shell=bash");
-  lines.add("# shellcheck disable=SC2016 # jq and awk have their own variables");
-  lines.add(
-      "# shellcheck disable=SC2034,SC2154 # the scripts set some variables, and use only some of the others");
-  for (const auto text : parts) lines.add("").add(text);
-  return lines;
-}
-
 artifact::Lines script_head(const std::string& about, std::initializer_list<Span> origins) {
   artifact::Lines lines(*origins.begin());
   lines.add("#!/usr/bin/env bash").add(image::banner).add("#");
   lines.add("# " + artifact::comment_text(about) + " See --help.", origins);
-  lines.add("# shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, and a quoted `$` is literal");
+  lines.add(
+      "# shellcheck disable=SC1091,SC2016,SC2034 # the runtime reads these variables, "
+      "and a quoted `$` is literal");
   lines.add("set -euo pipefail");
   return lines;
-}
-
-void add_library(artifact::Lines& lines) {
-  lines.add("# shellcheck source=/dev/null # lib.sh is checked separately");
-  lines.add(". \"$(dirname -- \"${BASH_SOURCE[0]}\")/lib.sh\"");
 }
 
 std::string literal(std::string_view text) {

@@ -19,13 +19,9 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink&) {
   add_resources(input, tree);
   add("inventory.yml", with_banner().append(artifact::print_yaml(inventory(input))));
   for (const auto& file : embedded::ansible_scripts) {
-    if (file.path.ends_with("/local.sh")) {  // hides secrets with the same code as machines/deploy.sh
-      add(file.path, runtime::library(cluster.span, {runtime::part("report"), runtime::part("capture"),
-                                                     runtime::body(file)}));
-    } else {
-      add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
-    }
+    add(file.path, with_banner().add(file.bytes.substr(0, file.bytes.size() - 1)));
   }
+  runtime::add_module(tree, "common/capture", cluster);  // for files/local.sh
 }
 
 }  // namespace herdc::ansible

@@ -98,7 +98,7 @@ void add_launcher(const Deployment& deployment, const Deployment::Launcher& laun
   const auto& needed = is_partial && workloads.empty() ? launcher.workloads.begin()->first : launcher.name;
   Resource("launcher", launcher.name, launcher.origins)
       .list("hosts", launcher.hosts)
-      .list("files", {launcher.engine})
+      .list("files", Words{launcher.engine, "runtime"})
       .list("command", command)
       .list("secrets", secrets)
       .list("workloads", workloads)

@@ -14,7 +14,7 @@
 /// The secrets and variables that provision.sh installs on Mesos agents and on Nomad clients.
 namespace herdc::backend {
 
-/// A secret file or an environment variable. See runtime/scripts/agent_private.sh.
+/// A secret file or an environment variable. See runtime/agent/private_files.sh.
 struct PrivateEntry {
   std::string app;       ///< empty if it is for the agent itself
   std::string variable;  ///< empty for a file

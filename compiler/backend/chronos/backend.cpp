@@ -1,7 +1,6 @@
 #include "compiler/backend/chronos/backend.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_chronos_scripts.h>
 
 #include <algorithm>
 #include <set>
@@ -101,7 +100,6 @@ void add_launcher(const backend::Input& input, const std::vector<DeclId>& order,
     origins.insert(origins.begin(), {job->span, job.name().span(), job.on().span(), app.name().span()});
     script.workloads.push_back({job->name + " " + app->name + " job", origins});
   }
-  for (const auto& file : embedded::chronos_scripts) script.code.push_back(file);
   launcher::generate(script, model, input.images.missing_pins, tree);
 }
 

@@ -108,7 +108,8 @@ void add_challenge_rule(artifact::Lines& lines, const Proxy& proxy) {
   # Answer the ACME challenges of all hosts of this proxy, which share one account.
   acl acme_path path_reg '^/\.well-known/acme-challenge/[-_A-Za-z0-9]+$'
   acl acme_name req.fhdr(host),field(1,:),lower -m str -f "${HERD_ACME}/names"
-  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${HERD_ACME_THUMBPRINT}" if acme_name acme_path
+  http-request return status 200 content-type text/plain )"
+            R"(lf-string "%[path,field(-1,/)].${HERD_ACME_THUMBPRINT}" if acme_name acme_path
 .endif)",
             proxy.tls->acme->spans.front());
 }

@@ -39,7 +39,8 @@ constexpr std::string_view path_rules =
   acl by_path var(txn.site) -m found
   http-request set-var(txn.path) path,concat(/) if by_path
   http-request set-var(txn.decoded) 'var(txn.path),url_dec,regsub("%(?![0-9a-f]{2})",%25,gi)'
-  http-request set-var(txn.loose) 'var(txn.decoded),url_dec,lower,regsub(\x5c,/,g),regsub("[;?#][^/]*",,g),regsub(/+,/,g)'
+  http-request set-var(txn.loose) 'var(txn.decoded),url_dec,lower,regsub(\x5c,/,g),)x"
+    R"x(regsub("[;?#][^/]*",,g),regsub(/+,/,g)'
   acl ambiguous_path var(txn.path) -i -m reg '%00|;[^/]*(%(25)*(2f|5c)|\x5c)'
   acl ambiguous_path var(txn.decoded) -m sub %00
   acl ambiguous_path var(txn.loose) -m sub /./ /../

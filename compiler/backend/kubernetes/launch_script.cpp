@@ -1,7 +1,6 @@
 #include "compiler/backend/kubernetes/launch_script.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_kubernetes_scripts.h>
 
 #include "compiler/launcher/script.h"
 #include "compiler/model/schedulers.h"
@@ -14,8 +13,7 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
   launcher::Script script{.engine = "kubernetes",
                           .marker = input.tree,
                           .scheduler_columns = "namespace, context",
-                          .workload_columns = "keys of the Secret, @REGISTRY for each login",
-                          .uses_http = false};
+                          .workload_columns = "keys of the Secret, @REGISTRY for each login"};
   for (const auto target : model::all<model::KubernetesView>(model)) {
     script.schedulers.push_back(
         {fmt::format("{} {} {}", target->name, *target.namespace_(), *target.context()),
@@ -42,7 +40,6 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
     }
     script.workloads.push_back({words, origins});
   }
-  for (const auto& file : embedded::kubernetes_scripts) script.code.push_back(file);
   launcher::generate(script, model, input.images.missing_pins, tree);
 }
 

@@ -1,7 +1,6 @@
 #include "compiler/backend/marathon/launch_script.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_marathon_scripts.h>
 
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/views.h"
@@ -70,7 +69,6 @@ void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, 
   if (script.schedulers.empty()) {
     script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});
   }
-  for (const auto& file : embedded::marathon_scripts) script.code.push_back(file);
   launcher::generate(script, model, input.images.missing_pins, tree);
 }
 

@@ -1,7 +1,6 @@
 // The Marathon backend's contribution to `herdc plan`: the properties of apps, manual steps and checks.
 
 #include <fmt/format.h>
-#include <herdc/embedded_marathon_scripts.h>
 
 #include <algorithm>
 #include <array>
@@ -14,6 +13,7 @@
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
+#include "compiler/runtime/runtime.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::marathon {
@@ -58,7 +58,7 @@ std::string scalar_string(const Document& value) {
   return *value.as_bool() ? "true" : "false";
 }
 
-/// Renames a property to its Marathon 1.5 form, as `current_fields` in scripts/normal.sh does for launch.sh.
+/// Renames a property to its Marathon 1.5 form, as `current_fields` in runtime/normal.jq does for launch.sh.
 Property normalize(Property property) {
   auto& name = property.name;
   if (name == "container.docker.network") {
@@ -94,18 +94,16 @@ std::string defaults_key(const std::string& name) {
 }
 
 /// Returns whether the value is the default in every Marathon version, according to the table in
-/// scripts/normal.sh.
+/// runtime/normal.jq.
 bool is_default(const Property& property) {
   const auto &name = property.name, &value = property.value;
   if (name == "networks.0.mode") return value == "host";
   if (name.starts_with("upgradeStrategy.")) return value == "1";
   const auto row = fmt::format("\"{}\": [", defaults_key(name));
-  const auto& files = embedded::marathon_scripts;
-  const auto table =
-      std::find_if(files.begin(), files.end(), [](const auto& f) { return f.path == "normal.sh"; });
-  const auto found = table->bytes.find(row);
+  const auto table = runtime::file("marathon/normal.jq");
+  const auto found = table.find(row);
   if (found == std::string_view::npos) return false;
-  const auto rest = table->bytes.substr(found + row.size());
+  const auto rest = table.substr(found + row.size());
   return rest.starts_with(value + "]") || rest.starts_with("\"" + value + "\"]");
 }
 

@@ -104,7 +104,5 @@ std::optional<Flag> resolve_flag(const std::string& name, FlagType guess, const 
 
 /// Renders slaves/POOL/provision.sh.
 artifact::Lines provision_script(const AgentPool& agents);
-/// Renders the lib.sh of that script.
-artifact::Lines provision_library(Span pool);
 
 }  // namespace herdc::mesos

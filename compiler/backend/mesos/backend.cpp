@@ -7,6 +7,7 @@
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
+#include "compiler/runtime/runtime.h"
 
 namespace herdc::mesos {
 namespace {
@@ -29,7 +30,6 @@ class PoolEmitter {
     }
     if (agents_.package && agents_.package->key != nullptr) add_key(*agents_.package);
     put(directory_ + "provision.sh", provision_script(agents_), true);
-    put(directory_ + "lib.sh", provision_library(agents_.span), false);
   }
 
  private:
@@ -112,6 +112,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
   check_targets(input.model, sink);
   for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon")) {
     PoolEmitter(build_pool(input.model, id, sink), input.model[id].path, input.sources, tree).run();
+    runtime::add_module(tree, "mesos/provision", input.model[input.model.cluster]);
   }
   if (sink.has_errors()) return;
   for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon")) {

@@ -1,5 +1,4 @@
 #include <fmt/format.h>
-#include <herdc/embedded_mesos_scripts.h>
 
 #include "compiler/backend/mesos/agent_pool.h"
 #include "compiler/runtime/runtime.h"
@@ -91,6 +90,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
       runtime::script_head(fmt::format("Provisions a host of pool {} as a Mesos agent of cluster {}.",
                                        agents.pool, agents.cluster),
                            {agents.span, agents.cluster_span});
+  runtime::add_import(lines, "mesos/provision", 2);
   add_names(lines, agents);
   add_masters(lines, agents);
   add_flags(lines, agents);
@@ -98,18 +98,8 @@ artifact::Lines provision_script(const AgentPool& agents) {
   backend::add_private_entries(lines, agents.private_entries);
   lines.append(agents.logins);
   add_table(lines, agents);
-  runtime::add_library(lines.add(""));
-  lines.add("provision_main \"$@\"");
+  lines.add("").add("provision_main \"$@\"");
   return lines;
-}
-
-artifact::Lines provision_library(Span pool) {
-  auto parts = runtime::agent_parts();
-  for (const auto* name :
-       {"differences", "init", "package", "defaults", "versions", "registration", "provision"}) {
-    parts.push_back(runtime::part(name, embedded::mesos_scripts));
-  }
-  return runtime::library(pool, parts);
 }
 
 }  // namespace herdc::mesos

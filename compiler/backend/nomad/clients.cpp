@@ -11,6 +11,7 @@
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
 #include "compiler/runtime/runtime.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::nomad {
 namespace {
@@ -67,6 +68,7 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
   auto lines = runtime::script_head(
       fmt::format("Provisions a host of pool {} as a Nomad client of cluster {}.", pool->name, cluster.name),
       {pool->span, cluster.span});
+  runtime::add_import(lines, "nomad/provision", 2);
   lines.add("");
   lines.add("cluster=" + literal(cluster.name), {pool->span, cluster.span});
   lines.add("pool=" + literal(pool->name));
@@ -90,8 +92,7 @@ Lines client_script(const model::Model& model, const ClientPool& clients) {
   backend::add_private_entries(lines, clients.private_entries);
   lines.append(runtime::login_table(model, topology::logins_of(model, model.id_of(*pool))));
   add_client_hosts(lines, model, pool);
-  runtime::add_library(lines.add(""));
-  lines.add("provision_main \"$@\"");
+  lines.add("").add("provision_main \"$@\"");
   return lines;
 }
 
@@ -99,7 +100,9 @@ void emit_keys_script(const model::Model& model, artifact::Tree& tree) {
   for (const auto service : model::all<model::ServiceView>(model)) {
     if (!topology::is_nomad(*service) || !topology::nomad_servers(model, model.id_of(*service)).ca) continue;
     Lines lines(service.provides().span());
-    lines.add("#!/usr/bin/env bash").add(image::banner).add(runtime::part("keys", embedded::nomad_scripts));
+    const auto text = trim(embedded::nomad_scripts.front().bytes, "\n");
+    const auto end_of_shebang = text.find('\n');
+    lines.add(text.substr(0, end_of_shebang)).add(image::banner).add(text.substr(end_of_shebang + 1));
     tree.add(lines.finish("nomad/keys.sh", "cluster " + model[model.cluster].name, true));
     return;
   }
@@ -170,9 +173,7 @@ void emit_clients(const backend::Input& input, artifact::Tree& tree, DiagnosticS
     const auto owner = "slaves " + model[id].path;
     tree.add(artifact::print_json(clients.config).finish(directory + "client.json", owner, false));
     tree.add(client_script(model, clients).finish(directory + "provision.sh", owner, true));
-    auto parts = runtime::agent_parts();
-    parts.push_back(runtime::part("provision", embedded::nomad_scripts));
-    tree.add(runtime::library(model[id].span, parts).finish(directory + "lib.sh", owner, false));
+    runtime::add_module(tree, "nomad/provision", model[model.cluster]);
   }
   if (!pools.empty()) check_client_registry(model, sink);
 }

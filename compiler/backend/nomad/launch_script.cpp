@@ -1,7 +1,6 @@
 #include "compiler/backend/nomad/launch_script.h"
 
 #include <fmt/format.h>
-#include <herdc/embedded_nomad_scripts.h>
 
 #include "compiler/launcher/script.h"
 #include "compiler/model/jobs.h"
@@ -24,9 +23,6 @@ class LaunchScript {
              artifact::Tree& tree) && {
     for (const auto id : schedulers) add_scheduler(id);
     for (const auto id : order) add_workload(id);
-    for (const auto& file : embedded::nomad_scripts) {
-      if (file.path.starts_with("launch/")) script_.code.push_back(file);
-    }
     launcher::generate(script_, model_, input_.images.missing_pins, tree);
   }
 

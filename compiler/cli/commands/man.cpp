@@ -12,9 +12,9 @@ namespace herdc::cli {
 namespace {
 
 constexpr std::string_view introduction = R"(.SH DESCRIPTION
-\fBherdc\fR runs containers on your own servers. It checks a declarative definition of the hosts, images and services, and
-compiles it into Dockerfiles, \fBdocker run\fR scripts, and configuration for proxies and schedulers. The generated files
-are meant to be reviewed and committed. \fBherdc deploy\fR applies them over SSH, and rolls back what fails.
+\fBherdc\fR runs containers on your own servers. It checks a declarative definition of the hosts, images and services,
+and compiles it into Dockerfiles, \fBdocker run\fR scripts, and configuration for proxies and schedulers. The generated
+files are meant to be reviewed and committed. \fBherdc deploy\fR applies them over SSH, and rolls back what fails.
 .PP
 \fBherdc check\fR, \fBherdc build\fR and \fBherdc plan\fR do not use the network.
 )";

@@ -80,7 +80,8 @@ a terminal, run `herdc reference service.memory`. For syntax and expressions, se
 - **Per host** marks fields whose value may refer to `host`. In a map, this applies to the values but not to the keys.
 - A type such as `image | base` is a reference to a declaration of one of those block types.
 - The [support matrix](#support-matrix) shows which fields of apps and jobs each engine supports.
-- Some fields are computed: every declaration has a `name`, clusters, services and proxies have `hosts`, and the ports of a
+- Some fields are computed: every declaration has a `name`, clusters, services and proxies have `hosts`, )"
+                                       R"(and the ports of a
   service have `endpoint` and `endpoints`.
 )";
 

@@ -398,6 +398,11 @@ Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
   for (const auto& [path, file] : tree.artifacts) {
     if (path.starts_with(std::string(engine) + "/")) files[path] = {file.bytes, file.executable};
   }
+  for (const auto& path : runtime::paths_for(fmt::format("{}/launch", engine))) {
+    if (const auto file = tree.artifacts.find(path); file != tree.artifacts.end()) {
+      files[path] = {file->second.bytes, file->second.executable};
+    }
+  }
   return files;
 }
 

@@ -1,6 +1,7 @@
 #include "compiler/deploy/executor/image_archives.h"
 
 #include <fmt/format.h>
+#include <herdc/embedded_pack_script.h>
 
 #include <filesystem>
 #include <fstream>
@@ -154,8 +155,7 @@ Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::
   blobs.insert(image.id);
   for (const auto& blob : blobs) fs::create_hard_link(blob_path(blob), join_path(directory, member_of(blob)));
   const auto packed = platform::run(
-      {{"bash", "-o", "pipefail", "-c", R"(tar -cf - -C "$1" . | gzip -1 >"$2.new" && mv "$2.new" "$2")",
-        "herdc", directory, path}});
+      {{"bash", "-c", std::string(embedded::pack_script.front().bytes), "herdc", directory, path}});
   if (packed.exit_code == 0) return path;
   fs::remove_all(directory);
   return Failure{fmt::format("cannot write the archive of {}: {}", image.name, packed.errors)};

@@ -1,12 +1,12 @@
 #include "compiler/deploy/executor/images.h"
 
 #include <fmt/format.h>
+#include <herdc/embedded_tunnel_script.h>
 
 #include <deque>
 #include <filesystem>
 
 #include "compiler/deploy/executor/renderer.h"
-#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
@@ -53,11 +53,11 @@ Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& buil
     // it. The directory in memory may not allow programs.
     const auto tunnel = in_memory + "/.tunnel";
     files[tunnel] = {hosts.engine_tunnel(build.host)};
-    files[copy + "/bin/ssh"] = {
-        "#!/usr/bin/env bash\nPATH=${PATH#*:}\n. " + artifact::posix_word(tunnel) + "\n", true};
+    files[copy + "/bin/ssh"] = {std::string(embedded::tunnel_script.front().bytes), true};
     const char* path = std::getenv("PATH");
-    variables.insert(variables.end(), {fmt::format("PATH={}/bin:{}", copy, path ? path : "/usr/bin:/bin"),
-                                       "DOCKER_HOST=ssh://" + build.host, "DOCKER_CONTEXT="});
+    variables.insert(variables.end(),
+                     {fmt::format("PATH={}/bin:{}", copy, path ? path : "/usr/bin:/bin"),
+                      "DOCKER_HOST=ssh://" + build.host, "DOCKER_CONTEXT=", "HERD_TUNNEL=" + tunnel});
   }
   for (const auto& [path, file] : files) {
     if (auto written = write_file(path, file); !written) return written.failure();

@@ -1,6 +1,8 @@
 #include "compiler/deploy/transport/ssh.h"
 
 #include <fmt/format.h>
+#include <herdc/embedded_become_script.h>
+#include <herdc/embedded_start_script.h>
 
 #include <filesystem>
 #include <fstream>
@@ -53,31 +55,34 @@ Words ssh_words(const topology::SshTarget& target, const SshSettings& settings, 
   return words;
 }
 
-/// Returns the script that runs its arguments as `user`. Only the host knows who has logged in.
+/// Returns a script of scripts/ as one line, because csh, which may be the login shell, accepts no newline in
+/// a word. Comments must have their own lines.
+std::string on_one_line(std::string_view script) {
+  static const Regex continues(R"(.*(; then|else|[{&]))");
+  std::string result;
+  for (const auto& indented : split(script, "\n")) {
+    const std::string line(trim(indented, " "));
+    if (!line.empty() && !line.starts_with('#')) result += line + (continues.matches(line) ? " " : "; ");
+  }
+  return result;
+}
+
+/// Returns the script that runs its arguments as `user`.
 std::string privilege_script(Command::User user, bool sends_password) {
   if (user == Command::User::any) return R"(exec "$@")";
   if (sends_password) return R"(exec sudo -k -S -p "" "$@")";  // with -k, sudo always consumes the password
-  return fmt::format(R"sh([ "$(id -u)" = 0 ] {}|| set -- sudo -n "$@"; exec "$@")sh",
-                     user == Command::User::docker ? "|| id -Gn | grep -qw docker " : "");
+  return fmt::format("group={}; {}", user == Command::User::docker ? "docker" : "",
+                     on_one_line(embedded::become_script.front().bytes));
 }
 
 /// Returns the script that runs the words of `command`. Its input starts with `archive_size` bytes of files.
 std::string command_script(const Command& command, std::size_t archive_size) {
-  const auto start = fmt::format("echo {}; ", start_marker);
-  // Without a terminal, a closed connection sends no signal, so the end of the input does.
-  if (command.files.empty() && command.on_line) {
-    return start + R"(exec 3<&0; { cat <&3; kill $$; } >/dev/null 2>&1 & exec "$@" 2>&1 </dev/null)";
-  }
-  if (command.files.empty()) return start + R"(exec "$@")";
-  // The signals are caught so that the secrets are always deleted. dd reads nothing beyond the archive.
-  return start +
-         fmt::format(
-             R"(umask 022; d=$(mktemp -d {}/herd-deploy.XXXXXX) || exit; trap "rm -rf $d" EXIT; trap : HUP INT PIPE TERM; )"
-             R"({}tar -xmzf - -C "$d" || exit; unset HERD_SECRETS; if [ -d "$d/secrets" ]; then export HERD_SECRETS="$d/secrets"; fi; )"
-             R"(script=$d/$1; shift; bash "$script" "$@")",
-             command.user == Command::User::root ? "/run" : "/dev/shm",
-             command.input ? fmt::format("dd bs={} count=1 iflag=fullblock status=none | ", archive_size)
-                           : "");
+  const auto* mode_without_files = command.on_line ? "stream" : "plain";
+  return fmt::format("marker={} mode={} parent={} size={}; {}", start_marker,
+                     command.files.empty() ? mode_without_files : "files",
+                     command.user == Command::User::root ? "/run" : "/dev/shm",
+                     command.input ? std::to_string(archive_size) : "",
+                     on_one_line(embedded::start_script.front().bytes));
 }
 
 std::string exec_line(const Words& words) {

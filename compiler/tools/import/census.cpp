@@ -2,6 +2,7 @@
 // Source of the keys and their defaults: ContainerInspect in Docker's Engine API, versions 1.41 to 1.50.
 
 #include <fmt/format.h>
+#include <herdc/embedded_census_script.h>
 
 #include <algorithm>
 #include <array>
@@ -22,24 +23,6 @@ using Object = Value::Object;
 using Array = Value::Array;
 /// The "services", "networks" and "volumes" of a Compose project.
 using Sections = std::map<std::string, Object>;
-
-/// Each line is a tag, a space and a value. A `container` line starts the lines of one container.
-constexpr std::string_view script = R"(set -e
-docker=docker
-docker version >/dev/null 2>&1 || ! sudo -n docker version >/dev/null 2>&1 || docker='sudo -n docker'
-ids=$($docker ps --quiet --no-trunc)
-$docker network ls --quiet | while read -r id; do $docker network inspect --format 'network {{json .}}' "$id"; done
-for id in $ids; do
-  $docker container inspect --format 'container {{json .}}' "$id"
-  image=$($docker container inspect --format '{{.Image}}' "$id")
-  $docker image inspect --format 'image {{json .}}' "$image"
-  $docker image history --no-trunc --human=false --format 'history {{json .}}' "$image"
-  $docker container diff "$id" | sed 's/^/diff /'
-  $docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$id" | while IFS= read -r path; do
-    if [ -f "$path" ]; then printf 'file %s\n' "$path"; elif [ -S "$path" ]; then printf 'socket %s\n' "$path"; fi
-  done
-done
-)";
 
 /// Members of `HostConfig` and `Config` with the key of Compose that has the same value.
 constexpr auto same_values = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -140,10 +123,10 @@ Result<Census> parse_census(const std::string& output) {
   return census;
 }
 
-/// Returns the changed files that `herdc deploy --adopt` refuses to lose; see docker/scripts/leave.sh.
+/// Returns the changed files that `herdc deploy --adopt` refuses to lose; see runtime/service/adoptable.sh.
 std::vector<std::string> changed_files(const Container& container) {
-  static const Regex temporary(
-      R"(/(tmp|run|var/(tmp|run|lock|cache|log)|(usr/)?sbin/docker-init)(/.*)?|.*/(__pycache__|\.cache)(/.*)?|.*\.pid)");
+  static const Regex temporary(R"(/(tmp|run|var/(tmp|run|lock|cache|log)|(usr/)?sbin/docker-init)(/.*)?)"
+                               R"(|.*/(__pycache__|\.cache)(/.*)?|.*\.pid)");
   std::set<std::string> paths(container.changes.begin(), container.changes.end()), others;
   for (const auto& mount : container.inspection.items_at("Mounts")) {
     others.insert(mount.text_at("Destination"));
@@ -447,7 +430,7 @@ std::map<std::string, Sections> projects_of(Draft& draft, const std::string& hos
 }  // namespace
 
 std::string_view census_script() {
-  return script;
+  return embedded::census_script.front().bytes;
 }
 
 Result<std::vector<ComposeProject>> read_census(Draft& draft,

@@ -469,9 +469,8 @@ class Generator {
   void add_images() {
     if (images_.empty()) return;
     const auto& cluster = model_[model_.cluster];
-    for (const auto* path : {"images/lib.sh", "images/project.conf"}) {
-      put(path, generated_.artifacts.at(path).bytes);
-    }
+    put("project.conf", generated_.artifacts.at("project.conf").bytes);
+    runtime::add_module(result_.files, "images/build", cluster);
     bool has_builds = false;
     for (const auto id : images_) {
       auto context = input_.images.contexts.at(id);
@@ -499,7 +498,8 @@ class Generator {
         volumes += command({"create_volume", volume.name, volume.owner, volume.image});
       }
     }
-    auto text = fmt::format("{}\n{}\n", embedded::compose_scripts.front().bytes, runtime::part("assemble"));
+    runtime::add_module(result_.files, "common/templates", model_[model_.cluster]);
+    std::string text(embedded::compose_scripts.front().bytes);
     for (const auto& [name, body] :
          {std::pair{"read_secrets", reads_}, std::pair{"create_volumes", volumes},
           std::pair{"start_all", steps_}, std::pair{"show_urls", routes_ + ports_}}) {

@@ -1,6 +1,7 @@
 #include "compiler/tools/pin/pin_packages.h"
 
 #include <fmt/format.h>
+#include <herdc/embedded_index_script.h>
 
 #include <algorithm>
 #include <map>
@@ -30,14 +31,11 @@ struct PackageQuery {
   std::string architecture = topology::default_architecture;
 };
 
-constexpr const char* download_function = R"(set -o pipefail
-    get() { curl --fail --silent --show-error --location --proto =https --connect-timeout 20 --url "$1"; }
-)";
-
-/// Runs a script that downloads `url`, and returns its output.
-Result<std::string> download(const char* script, const std::string& url, std::vector<std::string> arguments,
+/// Runs scripts/fetch_index.sh for `url`, and returns its output.
+Result<std::string> download(const std::string& url, std::vector<std::string> arguments,
                              Environment& environment) {
-  arguments.insert(arguments.begin(), {"bash", "-c", std::string(download_function) + script, "herdc", url});
+  const std::string script(embedded::index_script.front().bytes);
+  arguments.insert(arguments.begin(), {"bash", "-c", script, "herdc", url});
   auto answer = environment.run(arguments);
   if (answer.exit_code == 127) return Failure{"`curl` is required; install it with `apt-get install curl`"};
   if (answer.exit_code != 0) {
@@ -46,54 +44,15 @@ Result<std::string> download(const char* script, const std::string& url, std::ve
   return std::move(answer.output);
 }
 
-/// Downloads an index over HTTPS. A repository may publish it only in compressed form.
-Result<std::string> fetch_index(const std::string& url, Environment& environment) {
-  constexpr const char* script = R"(
-    text=$(get "$1.xz" 2>/dev/null | xz -d 2>/dev/null) || text=$(get "$1.gz" 2>/dev/null | gzip -d 2>/dev/null) ||
-      text=$(get "$1") || exit
-    printf '%s\n' "$text")";
-  return download(script, url, {}, environment);
-}
-
 /// Downloads the index `path` of the suite at the URL `suite`. Verifies the signature of the suite's Release
 /// file with `key`, and the index against the checksum in that file. Source: apt-secure(8).
 Result<std::string> fetch_signed_index(const std::string& suite, const std::string& path,
                                        const std::string& key, Environment& environment) {
-  // gpgv fails if one of several signatures has another key, and accepts expired keys, so its status lines
-  // decide.
-  constexpr const char* script = R"sh(
-    fail() { echo "$1" >&2 && exit 1; }
-    command -v curl >/dev/null || exit 127
-    command -v gpgv >/dev/null || fail '`gpgv` is required; install it with `apt-get install gpgv`'
-    cd "$3" || exit
-    if grep -q '^-----BEGIN PGP' key; then
-      tr -d '\r' <key | awk '/^-----BEGIN/ { ++count } count && /^[A-Za-z0-9+\/]+=*$/ { print >("part" count) }'
-      for part in part*; do base64 -d <"$part"; done >key.gpg
-    else
-      cp key key.gpg
-    fi
-    if get "$1InRelease" >InRelease 2>/dev/null; then
-      files=(--output Release InRelease)
-    else
-      get "$1Release" >Release && get "$1Release.gpg" >Release.gpg || exit
-      files=(Release.gpg Release)
-    fi
-    status=$(gpgv --homedir . --status-fd 1 --keyring ./key.gpg "${files[@]}" 2>/dev/null)
-    has() { grep -qE "^\[GNUPG:\] ($1) " <<<"$status"; }
-    has GOODSIG || ! has EXPKEYSIG || fail 'the key in `apt_keys` has expired'
-    has GOODSIG && ! has 'BADSIG|ERROR|NODATA' || fail 'the Release file is not signed by the key in `apt_keys`'
-    for name in "$2.xz" "$2.gz" "$2"; do
-      sum=$(awk -v name="$name" '/^[^ ]/ { field = $1 } field == "SHA256:" && $3 == name { print $1; exit }' Release)
-      [[ -n $sum ]] && get "$1$name" >index 2>/dev/null || continue
-      [[ $(sha256sum <index) == "$sum "* ]] || fail "$name does not match the signed checksum"
-      case $name in *.xz) exec xz -d <index ;; *.gz) exec gzip -d <index ;; *) exec cat index ;; esac
-    done
-    fail "the Release file lists no index $2 that can be downloaded")sh";
   const platform::TemporaryDirectory directory;
   if (const auto written = platform::replace_cache_file(directory.path() + "/key", key); !written) {
     return written.failure();
   }
-  return download(script, suite, {path, directory.path()}, environment);
+  return download(suite, {path, directory.path()}, environment);
 }
 
 /// Parses the single-line fields of the entries of the package `name` in an index. Source: deb822(5).
@@ -124,7 +83,7 @@ Result<std::string> fetch_indexes(const PackageQuery& query, Environment& enviro
   for (const auto& component : is_flat ? std::vector<std::string>{""} : query.components) {
     const auto path = is_flat ? "Packages" : component + "/binary-" + query.architecture + "/Packages";
     const auto index = query.key ? fetch_signed_index(suite, path, *query.key, environment)
-                                 : fetch_index(suite + path, environment);
+                                 : download(suite + path, {}, environment);
     if (!index) return index;
     all += *index + "\n\n";
   }

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Deploys a newly installed host.
+# Deploys a newly installed host. The script needs first_boot.jq next to it.
 #
-#   bash first_boot.sh fetch HOST GROUP URL...  Download the host's part of the generated directory; the installer runs this
+#   bash first_boot.sh fetch HOST GROUP URL...  Download the host's generated files; the installer runs this
 #   bash first_boot.sh deploy HOST GROUP        Deploy those files; the installed system downloads none
 #
-# `deploy` runs the steps of `herdc deploy` that concern only this host and need no secret, through machines/deploy.sh. It
-# never passes --force and never changes the members of an ensemble, so the gates decide whether a member may start.
+# `deploy` runs the steps of `herdc deploy` that concern only this host and need no secret, through machines/deploy.sh.
+# It never passes --force and never changes the members of an ensemble, so the gates decide whether a member may start.
 #
 # Exit status: 0 if it has finished, or 1 if it should run again.
 # shellcheck disable=SC2016 # jq expands these variables
@@ -14,6 +14,7 @@ umask 022
 
 readonly host=$2 group=$3 state=/var/lib/herd/first-boot waiting=3
 readonly work=$state/files
+functions=$(<"$(dirname -- "${BASH_SOURCE[0]}")/first_boot.jq")
 token=$(tr -d - </proc/sys/kernel/random/uuid)
 mkdir -p "$work" "$state/releases"
 cd "$work"
@@ -22,61 +23,57 @@ die() { echo "first boot failed: $*" >&2 && exit 1; }
 
 finish() { echo "$*" && touch "$state/done" && exit 0; }
 
-call() { bash "$work/deploy.sh" "$deployment" "$identity" "$host" "$token" "$@" </dev/null; }
+call() { bash "$work/tree/machines/deploy.sh" "$deployment" "$identity" "$host" "$token" "$@" </dev/null; }
 
-# query FILTER: evaluates a jq filter on cluster.json. `own` yields the resources of this host.
-query() {
-  jq --raw-output --arg host "$host" --arg group "$group" --slurpfile manifest manifest.json \
-    'def own: .resources[] | select(.group == $group or any(.hosts[]; . == $host)); '"$1" cluster.json
+# evaluate FILTER [ARG...]: runs jq with the functions of first_boot.jq. `own` yields the resources of this host.
+evaluate() {
+  local own='def own: resources_of($host; $group);'
+  jq --raw-output --arg host "$host" --arg group "$group" "$functions $own $1" "${@:2}"
 }
 
-# The file of a Boolean flag of a Mesos agent starts with `?`.
-get() { # PATH FILE
-  curl --silent --show-error --fail --location --connect-timeout 10 --max-time 300 --create-dirs --output "$2" \
-    "$url/$(jq --null-input --raw-output --arg path "$1" '$path | split("/") | map(@uri) | join("/")')"
+query() { evaluate "$1" cluster.json; } # FILTER
+
+get() { # URL FILE
+  curl --silent --show-error --fail --location --connect-timeout 10 --max-time 300 --create-dirs --output "$2" "$1"
 }
 
-# fetch PATH FILE: downloads and verifies a generated file, and prints its line of SHA256SUMS.
+# fetch URL DIRECTORY: downloads and verifies the generated files that the jq function `files` has listed on the
+# standard input. Prints their lines of SHA256SUMS.
 fetch() {
-  local digest mode
-  read -r digest mode < <(jq --raw-output --arg path "$1" '.files | add[$path] | "\(.sha256) \(.mode)"' manifest.json)
-  get "$1" "$2" || return
-  [[ $(sha256sum <"$2") == "$digest  -" ]] || { echo "$1 differs from the manifest" >&2 && return 1; }
-  chmod "$mode" "$2" && echo "$digest  $1"
+  local url=$1 directory=$2 digest mode url_path path
+  while read -r digest mode url_path path; do
+    get "$url/$url_path" "$directory/$path" || return
+    if [[ $(sha256sum <"$directory/$path") != "$digest  -" ]]; then
+      echo "$path differs from the manifest" >&2
+      return 1
+    fi
+    chmod "$mode" "$directory/$path" || return
+    echo "$digest  $path"
+  done
 }
 
-# Fills the working directory from $url, as deploy.sh expects it.
+# download URL: fills the working directory, as machines/deploy.sh expects it.
 download() {
-  local path
-  rm -rf tree && mkdir tree && get herd.manifest.json manifest.json || return
-  fetch machines/deploy.sh deploy.sh >/dev/null || return
-  jq --raw-output '.files | add | keys[] | select(startswith("ansible/cluster."))' manifest.json |
-    while read -r path; do fetch "$path" part.json >/dev/null && cat part.json || exit; done |
-    jq --slurp 'def ordered: map(.resources[0].name) as $waiting | map(select(.after - $waiting == .after)) as $ready
-        | if $ready == [] then . else ($ready | sort_by(.resources[0].name)) + (. - $ready | ordered) end;
-      (map(select(.after)) | ordered) + map(select(.name)) | {name: last.name, identity: last.identity, resources: map(.resources[])}' >cluster.json || return
-  [[ $(query 'any(own; .kind == "setup")') == true ]] || { echo "the cluster has no group $group" >&2 && return 1; }
-  query '[own.files[] + "/"] as $wanted | $manifest[0].files | add | keys[] | select([. + "/" | startswith($wanted[])] | any)' |
-    while read -r path; do fetch "$path" "tree/$path" || exit; done >tree/SHA256SUMS
-}
+  local url=$1 wanted
+  rm -rf tree parts && mkdir tree parts && get "$url/herd.manifest.json" manifest.json || return
 
-# Prints "KIND NAME IS_ENSEMBLE OBSTACLE" for each service and agent pool, in start order.
-list_steps() {
-  query '[.resources[].before[]?] as $after_job | [own | select(.kind == "secrets").secrets[]] as $agent_secrets
-    | own | select(.claim) | "\(.kind) \(.name) \(.ensemble) " +
-      if .unpinned then "herd.lock does not pin \(.unpinned)"
-      elif .secrets != [] then "it needs a secret"
-      elif .kind == "agent" and $agent_secrets != [] then "the agent or one of its apps needs a secret"
-      elif .keeps_data then "its data may need to be restored first"
-      elif .job == "once" then "only a deployment runs this job"
-      elif IN(.name; $after_job[]) then "it waits for a job"
-      else "" end'
+  evaluate 'files(startswith("ansible/cluster."))' manifest.json | fetch "$url" parts >/dev/null || return
+  find parts -type f -exec cat {} + | evaluate merged --slurp >cluster.json || return
+  if [[ $(query 'any(own; .kind == "setup")') != true ]]; then
+    echo "the cluster has no group $group" >&2
+    return 1
+  fi
+
+  wanted=$(query '[own.files[]]') || return
+  evaluate 'files(is_below($wanted))' --argjson wanted "$wanted" manifest.json | fetch "$url" tree >tree/SHA256SUMS
 }
 
 # start KIND NAME IS_ENSEMBLE: starts a service or an agent. Prints the reason if it is not healthy afterwards.
 start() {
   local -a operation=(update "$release" "$2" --wait=120)
-  [[ $3 != true ]] || operation+=(--require-peers)
+  if [[ $3 == true ]]; then
+    operation+=(--require-peers)
+  fi
   if [[ $1 == agent ]]; then
     operation=(run "$release" "slaves/$2/provision.sh")
   elif ! call pull "$release" "$2" >/dev/null; then
@@ -89,7 +86,7 @@ if [[ $1 == fetch ]]; then
   for pause in 0 10 30; do
     sleep "$pause"
     for url in "${@:4}"; do
-      if download; then exit; else echo "cannot use $url"; fi
+      if download "$url"; then exit; else echo "cannot use $url"; fi
     done
   done
   rm -rf "$work"
@@ -107,13 +104,19 @@ trap 'call unlock || true' EXIT
 
 # The files of a deployment may be newer than those of the source.
 current=/var/lib/herd/tree/$deployment
-[[ ! -e $current || -e $state/releases/$(basename "$(readlink "$current")") ]] || finish '`herdc deploy` has already deployed this host'
+if [[ -e $current && ! -e $state/releases/$(basename "$(readlink "$current")") ]]; then
+  finish '`herdc deploy` has already deployed this host'
+fi
 
 touch "$state/releases/$release"
 call deliver "$release" || die "the files were not installed"
 call run "$release" "machines/$group/prepare.sh" >/dev/null || (($? == waiting)) || die "prepare.sh failed"
-list_steps | while read -r kind name is_ensemble obstacle; do
-  [[ -n $obstacle ]] || obstacle=$(start "$kind" "$name" "$is_ensemble")
-  [[ -z $obstacle ]] || echo "$name is incomplete: $obstacle"
+query 'steps(own)' | while read -r kind name is_ensemble obstacle; do
+  if [[ -z $obstacle ]]; then
+    obstacle=$(start "$kind" "$name" "$is_ensemble")
+  fi
+  if [[ -n $obstacle ]]; then
+    echo "$name is incomplete: $obstacle"
+  fi
 done
 finish "first boot has finished; run \`herdc deploy --accept-new-host $host\`"

@@ -544,6 +544,7 @@ configure_login() {
 configure_first_boot() {
   [ -n "$sources" ] && ! is_reinstallation || return 0
   write /usr/local/lib/herd/first_boot.sh <"$here/first_boot.sh"
+  write /usr/local/lib/herd/first_boot.jq <"$here/first_boot.jq"
   if ! in_target bash /usr/local/lib/herd/first_boot.sh fetch "$host" "$group" $sources; then
     log "warning: the first boot will start nothing; run \`herdc deploy\`"
     return
@@ -592,6 +593,7 @@ fetch() { # PATH
 fetch_image() {
   log "downloading the image $image"
   fetch install/first_boot.sh
+  fetch install/first_boot.jq
   fetch "images/$image/current/SHA256SUMS"
   fetch "images/$image/current/root.tar.zst"
   (cd "$here" && grep ' root.tar.zst$' SHA256SUMS | sha256sum --status --check) ||

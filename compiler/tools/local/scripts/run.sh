@@ -12,6 +12,10 @@ sources='' # directory of the herd sources
 compose=() # the Compose command
 directory=$(realpath -- "$(dirname -- "${BASH_SOURCE[0]}")")
 
+# shellcheck source=/dev/null # the runtime is checked separately
+source "$directory/runtime/import.sh"
+import common/templates
+
 die() { # STATUS MESSAGE
   printf 'herdc: %s\n' "$2" >&2
   exit "$1"
@@ -57,11 +61,10 @@ from_command() { (cd -- "$sources" && "$@" </dev/null) | sed -z '$s/\n$//'; }
 
 from_vault() { cat -- "$directory/secrets/.vault-$1" && rm -- "$directory/secrets/.vault-$1"; } # herdc has decrypted it
 
-# shellcheck disable=SC2034,SC2154 # herdc appends `assemble`
-{
-  stored_secret() { secret_file=$directory/secrets/$1; }
-  from_template() { assemble "$1" stored_secret && printf '%s' "$assembled"; }
-}
+from_template() { fill_template "$1" stored_secret && printf '%s' "$REPLY"; }
+
+# stored_secret NAME: returns the file of a secret in REPLY.
+stored_secret() { REPLY=$directory/secrets/$1; }
 
 # Stores a secret, and sets HERD_DIGEST_NUMBER. Any user in a container can read the file, but on this machine the
 # directory is private.

@@ -1,20 +1,29 @@
 # shellcheck shell=bash
-# Takes the place of machines/deploy.sh for a launcher that runs on the control node, without root, a lock or a release:
+# Takes the place of machines/deploy.sh for a launcher that runs on the control node, without root, a lock or a release.
+# It is below DIRECTORY/tree/, and the secrets are in DIRECTORY/secrets/.
 #
-#   bash DIRECTORY/deploy.sh DEPLOYMENT IDENTITY HOST TOKEN probe OWNER BREAK RELEASE launcher:NAME=COMMAND
-#   bash DIRECTORY/deploy.sh DEPLOYMENT IDENTITY HOST TOKEN launch RELEASE SCHEDULER SCRIPT [ARG...]
+#   bash local.sh DEPLOYMENT IDENTITY HOST TOKEN probe OWNER BREAK RELEASE launcher:NAME=COMMAND
+#   bash local.sh DEPLOYMENT IDENTITY HOST TOKEN launch RELEASE SCHEDULER SCRIPT [ARG...]
 set -euo pipefail
-work=${0%/*}
+tree=${0%/ansible/roles/herd/files/local.sh}
+work=${tree%/*}
 export LC_ALL=C HERD_SECRETS=$work/secrets
 
-shift 2
-case $3 in
+# shellcheck source=/dev/null # the runtime is checked separately
+source "$tree/runtime/import.sh"
+import common/capture common/report
+
+# Leave only the launcher and its arguments.
+operation=$5
+shift 5
+case $operation in
   probe)
-    (($# > 6)) || exit 0 # the launcher is skipped
-    eval "set -- ${7#*=}"
+    (($# > 3)) || exit 0 # the launcher is skipped
+    eval "set -- ${4#*=}"
     ;;
-  launch) shift 5 ;;
+  launch) shift 2 ;;
 esac
+
 start_reports
-read_secrets
-capture bash "$work/tree/$1" --json "${@:2}"
+begin_capture "$work"
+capture bash "$tree/$1" --json "${@:2}"
