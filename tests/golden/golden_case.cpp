@@ -28,6 +28,7 @@ namespace fs = std::filesystem;
 using Files = std::map<std::string, MemoryFileSystem::File>;
 
 constexpr std::string_view entry = "cluster.herd";
+constexpr std::string_view runtime_prefix = "runtime/";
 
 struct EmbeddedScript {
   std::string marker;
@@ -78,7 +79,7 @@ std::string embedded_parts(const std::string& folded) {
 class Golden {
  public:
   Golden(const std::string& repository, std::string directory)
-      : directory_(std::move(directory)), scripts_(embedded_scripts(repository)) {}
+      : repository_(repository), directory_(std::move(directory)), scripts_(embedded_scripts(repository)) {}
 
   int run() {
     MemoryFileSystem project(read_tree(directory_, "expected"));
@@ -135,6 +136,7 @@ class Golden {
     }
     std::string text;
     for (const auto& [path, of_lines] : places) {
+      if (artifact_at(c, path).path.starts_with(runtime_prefix)) continue;
       text += provenance(path, of_lines, split_lines(artifact_at(c, path).bytes));
     }
     return text;
@@ -170,9 +172,27 @@ class Golden {
     }
   }
 
+  /// Requires each file of the runtime to equal its source, and lists only their folders in `embedded_`.
+  void compare_runtime(const artifact::Tree& tree) {
+    std::set<std::string> folders;
+    for (const auto& [path, artifact] : tree.artifacts) {
+      if (!path.starts_with(runtime_prefix)) continue;
+      const auto parts = split(path, "/");
+      auto source = fmt::format("{}/compiler/{}", repository_, path);
+      if (parts.size() > 2) folders.insert(parts[1]);
+      if (!fs::exists(source)) {
+        source = fmt::format("{}/compiler/backend/{}/runtime/{}", repository_, parts[1], parts.back());
+      }
+      if (read_file(source) != artifact.bytes) stop(fmt::format("{} differs from {}", path, source));
+    }
+    if (!folders.empty()) embedded_ += fmt::format("{}/runtime: {}\n", tree.name, fmt::join(folders, " "));
+  }
+
   /// Removes the compared files from `expected`.
   void compare_tree(const artifact::Tree& tree, Files& expected) {
+    compare_runtime(tree);
     for (const auto& [path, artifact] : tree.artifacts) {
+      if (path.starts_with(runtime_prefix)) continue;
       const auto below = tree.name + "/" + path;
       const auto bytes = fold(artifact.bytes, scripts_);
       if (const auto parts = embedded_parts(bytes); !parts.empty()) {
@@ -213,6 +233,7 @@ class Golden {
     if (!update_wanted()) std::cout << report;
   }
 
+  std::string repository_;
   std::string directory_;
   std::vector<EmbeddedScript> scripts_;
   std::string embedded_;  ///< the text of expected.embedded

@@ -75,7 +75,7 @@ class Reach(unittest.TestCase):
             self.assertEqual([source for source in pages if "#" not in source], [], test.name)
 
     def test_an_edit_of_a_backend_reaches_only_its_tests(self):
-        self.assertEqual(stale_after("compiler/backend/kubernetes/scripts"), {
+        self.assertEqual(stale_after("compiler/backend/kubernetes/runtime"), {
             "integration/deploy_kubernetes", "integration/kubernetes", "integration/kubernetes_launch",
             "integration/scripts", "scenarios/deploy-conformance-kubernetes", "scenarios/deploy-move"})
         self.assertEqual(stale_after("tests/golden/dns/*/expected/*/dns"), {
