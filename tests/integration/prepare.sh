@@ -6,7 +6,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 require_herdc
-require "$docker" dockerd ip python3 systemd-analyze
+require "$docker" dockerd ip jq python3 systemd-analyze
 isolate "$@"
 
 cp -r "$root/examples/factual" "$WORK/project"

@@ -77,7 +77,7 @@ expect 2 "$script"
 
 rm /etc/hosts
 
-# daemon.json is read by a real dockerd. Existing content is preserved byte for byte.
+# daemon.json is read by a real dockerd. Existing members keep their values and their order.
 daemon=/etc/docker/daemon.json
 start_dockerd() {
   dockerd --data-root /tmp/docker --storage-driver vfs --bridge=none --iptables=false "$@" >/tmp/dockerd.log 2>&1 &
@@ -111,7 +111,8 @@ printf '%s\n' "$theirs" >"$daemon"
 chmod 0600 "$daemon"
 start_dockerd # dockerd refuses to start if a flag duplicates a setting
 expect "0 3" "$script"
-[[ $(live_restore) == true && $(<"$daemon") == *"${theirs#?}" ]] ||
+expected='{"labels":["rack=}{"],"debug":true,"live-restore":true,"log-opts":{"max-size":"10m","max-file":"3"}}'
+[[ $(live_restore) == true && $(jq --compact-output . "$daemon") == "$expected" ]] ||
   fail "the existing content was changed: $(cat "$daemon" /tmp/out)"
 [[ $(stat -c %a "$daemon") == 600 ]] || fail "the mode of $daemon changed"
 before=$(sha256sum "$daemon")
@@ -148,11 +149,12 @@ rm "$daemon"
 # The existing kernel command line is kept, with either kind of quotes. update-grub is stubbed.
 for quote in "'" '"'; do
   printf 'GRUB_CMDLINE_LINUX=%sconsole=ttyS0%s' "$quote" "$quote" >/etc/default/grub
-  found=$(bash -euc 'source <(grep "^readonly accounting=" "$1" && sed -n "/^edit_grub() {/,/^}/p" "$1")
+  found=$(bash -euc 'source "$1"
+    import prepare/kernel
     update-grub() { :; }
     edit_grub
     . /etc/default/grub
-    echo "$GRUB_CMDLINE_LINUX"' - "${script%/*}/lib.sh")
+    echo "$GRUB_CMDLINE_LINUX"' - "${script%/machines/*}/runtime/import.sh")
   [[ $found == 'console=ttyS0 cgroup_enable=memory swapaccount=1' ]] || fail "the kernel would start with $found"
 done
 rm /etc/default/grub
