@@ -89,7 +89,7 @@ artifact::Lines image_entry(const ImageBuild& image) {
                           shell_line({fmt::format("{}", fmt::join(image.missing_pins, ", "))})));
   }
   if (const auto assignments = assignments_of(image); !assignments.empty()) {
-    lines.add("").add(fmt::format("options_of_{}() {{ # see `select_image` in lib.sh", name));
+    lines.add("").add(fmt::format("options_of_{}() {{ # see runtime/images/catalog.sh", name));
     for (const auto& line : assignments) lines.add("  " + line);
     lines.add("}");
   }
