@@ -17,15 +17,16 @@ load_cluster_hosts() {
 # hosts_of GROUP NAME... at [ADDRESS...]: declares hosts. hosts.conf calls this with ranges such as `10.0.1.{1..200}`,
 # which Bash has already expanded. Either each host has an address or none does.
 hosts_of() {
-  local group=$1 count=$(($# - 2)) i
-  local -a words=("${@:2}")
-  if [[ ${words[-1]} != at ]]; then
+  local group=$1 count=$(($# - 2)) i=0 name
+  if [[ ${!#} != at ]]; then
     count=$((count / 2))
   fi
-  for ((i = 0; i < count; ++i)); do
-    cluster_hosts+=("${words[i]}")
-    host_group[${words[i]}]=$group
-    host_address[${words[i]}]=${words[count + 1 + i]-}
+  # Bash's arrays are linked lists, so jumping between the two halves of one would take quadratic time.
+  local -a names=("${@:2:count}") addresses=("${@:count+3}")
+  cluster_hosts+=("${names[@]}")
+  for name in "${names[@]}"; do
+    host_group[$name]=$group
+    host_address[$name]=${addresses[i++]-}
   done
 }
 
