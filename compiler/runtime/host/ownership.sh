@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Verifying and recording that this deployment owns its services on this host.
-import common/lists common/messages common/paths common/project common/this_host host/conflicts host/records
+import common/lists common/messages common/paths common/project common/this_host
+import host/conflicts host/inventory host/records
 
 # The results of require_ownership.
 owner_history=() # the lines of this deployment's history, the oldest first
@@ -48,6 +49,7 @@ follow_successor() {
     if is_listed "$deployment $host $identity" "${lines[@]}"; then
       set_project "$rival" "$identity"
       successor=${lines[-1]}
+      assign_owners # find_conflict has listed the containers for the previous name
       return 0
     fi
   done
