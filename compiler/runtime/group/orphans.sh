@@ -81,7 +81,7 @@ prune_container() {
   inspect_containers "$id" || die "$could_not_run" "cannot inspect container ${container[$id.name]}"
   load_gate_from_label "$id"
   mapfile -t network < <(
-    grep -E '^--(network|add-host)=' <<<"${container[$id.label.org.herdc.definition]-}"
+    grep -E '^--(network|add-host)=' <<<"${container[$id.label.org.herdc.definition]-}" || true
     print_name_flags "$service_name"
   )
   remove_job "$id" "$service_name" || return
