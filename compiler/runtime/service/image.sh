@@ -9,11 +9,9 @@ image_to_run='' # what Docker receives: `image`, unless that tag points to anoth
 # find_service_image fetch|plan|look: sets the variables above. The first two exit if the image is unavailable: `fetch`
 # makes it available, and `plan` logs how. `look` tolerates a missing image.
 find_service_image() {
-  local how=$1 tagged_id=''
+  local how=$1 tagged_id
   local -a wanted=("$image" "$recorded_id" "$recorded_digest" "$architecture")
-  if image_id_of "$image"; then # first, because this usually finds the recorded ID as well
-    tagged_id=$REPLY
-  fi
+  image_id_of "$image" || true # first, because this usually finds the recorded ID as well
 
   case $how in
     fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;
@@ -22,6 +20,7 @@ find_service_image() {
   esac
   image_id=${REPLY:-$recorded_id}
   image_to_run=$image
+  tagged_id=${image_named[$image]-} # only now, because fetching the image may have changed it
   [[ $how == fetch && -n $recorded_id && $tagged_id != "$image_id" ]] || return 0
 
   # The tag is only for the convenience of `docker ps`. Whoever has moved it must not choose what runs.
