@@ -53,9 +53,10 @@ is_current() {
     can_update_in_place "$id"
 }
 
-# is_restart_pending ID: tests for a --restart that has not replaced this container yet. Resuming a replacement counts.
+# is_restart_pending ID: tests for a --restart that has not replaced this container yet. Resuming a replacement or an
+# adoption counts.
 is_restart_pending() {
-  [[ -n ${options[restart]} && $phase != replacing ]] || return 1
+  [[ -n ${options[restart]} ]] && ! has_two_containers || return 1
   ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
 }
 
