@@ -75,6 +75,7 @@ parse() {
   while [[ ${1-} == -* ]]; do
     case $1 in
       --format | --filter | --tail | --input | --time | --output) set -- "$1=$2" "${@:3}" ;;
+      --label | --tag | --iidfile | --file) set -- "$1=$2" "${@:3}" ;;
       --*=*) ;;
       *) set -- "$1=true" "${@:2}" ;;
     esac
@@ -138,6 +139,8 @@ inspect_image() {
     'id {{.ID}}'*)
       urlquery "${db[$image.user]-}"
       printf 'id %s\nuser %s\nhas_check %s\n%s' "$image" "$REPLY" "${db[$image.has_check]-}" "${db[$image.lines]-}"
+      urlquery "${db[$image.digests]-}"
+      printf 'size %s\ndigests %s\n' "${db[$image.size]:-1000}" "$REPLY"
       ;;
     '{{.Id}}' | '{{.ID}}') echo "$image" ;;
     *RootFS.Layers*) echo "=${db[$image.layers]-}" ;;
@@ -153,6 +156,22 @@ remove_image() {
   fi
 }
 
+# push_image REFERENCE: every push yields the digest sha256:dddd000...
+push_image() {
+  find_image "$1" || return
+  printf -v REPLY '%s@sha256:dddd%060d ' "${1%:*}" 0
+  put "$image.digests" "${db[$image.digests]-}$REPLY"
+}
+
+print_version() {
+  local field=${flag[--format]//[\{\}.]/}
+  if [[ $field == ServerArch ]]; then
+    echo "${db[info.$field]:-amd64}"
+  else
+    echo "${db[info.$field]:-20.10.24}"
+  fi
+}
+
 # --- Volumes and networks ---
 
 # create_volume NAME [DRIVER [OPTIONS]]
@@ -163,6 +182,16 @@ create_volume() {
 }
 
 remove_volume() { put "volume.$1" '' && rm -rf "${volume_root:?}/$1"; }
+
+list_volumes() {
+  local path
+  set +f
+  for path in "$volume_root"/*; do
+    if [[ -n ${db[volume.${path##*/}]-} ]]; then
+      echo "${path##*/}"
+    fi
+  done
+}
 
 inspect_volume() {
   local option device='' options=''
@@ -245,7 +274,7 @@ to_number() {
 set_limits() {
   local memory swap
   to_number --memory "${db[$id.memory]:-0}" && memory=$REPLY
-  to_number --memory-swap "${db[$id.memory - swap]:-$((2 * memory))}" && swap=$REPLY
+  to_number --memory-swap "${db["$id.memory-swap"]:-$((2 * memory))}" && swap=$REPLY
   ((swap == -1 || swap >= memory)) || fail "Memory limit should be smaller than already set memoryswap limit"
   to_number --cpus "${db[$id.cpus]:-0}"
   put "$id.memory" "$memory" "$id.memory-swap" "$swap" "$id.cpus" "$REPLY" \
@@ -320,7 +349,7 @@ create_container() {
   done
 
   set_limits
-  if [[ -z ${flag[--no - healthcheck]-} && -n ${flag[--health - cmd]-}${db[$image.has_check]-} ]]; then
+  if [[ -z ${flag['--no-healthcheck']-} && -n ${flag['--health-cmd']-}${db[$image.has_check]-} ]]; then
     put "$id.has_check" yes "$id.check_timing" '0 0'
   fi
   printf -v value '%s\n' "${flags[@]}"
@@ -410,7 +439,7 @@ inspect_container() {
   printf '%s %s\n' id "$id" state "${db[$id.state]}" health "${db[$id.health]:-none}" \
     restarts "${db[$id.restarts]:-0}" created "${db[$id.created]}" started "${db[$id.started]:-$never}" \
     finished "${db[$id.finished]:-$never}" exit_reason "${db[$id.exit_reason]:-exit code ${db[$id.exit_code]:-0}}" \
-    image "${db[$id.image]}" created_from "$REPLY" memory "${db[$id.memory]}" memory-swap "${db[$id.memory - swap]}" \
+    image "${db[$id.image]}" created_from "$REPLY" memory "${db[$id.memory]}" memory-swap "${db["$id.memory-swap"]}" \
     cpus "${db[$id.cpus]}" restart "${db[$id.restart]}" auto_remove "${db[$id.auto_remove]}" \
     check_timing "${db[$id.check_timing]-}" arguments "${db[$id.arguments]}"
   for network in ${db[$id.networks]}; do
@@ -536,7 +565,7 @@ run_command() {
 
   # shellcheck disable=SC2086 # lists of words are split on purpose
   case $command in
-    version) echo 20.10.24 ;;
+    version) print_version ;;
     info) REPLY=${flag[--format]//[\{\}.]/} && echo "${db[info.$REPLY]-}" ;;
     ps) list_containers ;;
     'container inspect') for_each_operand inspect_container ;;
@@ -573,8 +602,12 @@ run_command() {
       [[ -n ${db[registry.${operands[0]}]+known} ]] || fail "manifest for ${operands[0]} not found"
       add_image "${operands[0]}" ${db[registry.${operands[0]}]}
       ;;
+    build) add_image "${flag[--tag]}" && echo "$image" >"${flag[--iidfile]}" ;;
+    push) push_image "${operands[0]}" ;;
+    save) find_image "${operands[0]}" && echo "${operands[0]} id=$image" >"${flag[--output]:-/dev/stdout}" ;;
     load) read -r <"${flag[--input]:-/dev/stdin}" && add_image $REPLY ;; # a bundle has the arguments of `fake image`
     'volume create') all_values --opt && create_volume "${operands[0]}" "${flag[--driver]-}" "$REPLY" ;;
+    'volume ls') list_volumes ;;
     'volume inspect') for_each_operand inspect_volume ;;
     'volume rm') for_each_operand remove_volume ;;
     'network '*) docker_network "${command#* }" ;;

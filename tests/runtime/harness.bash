@@ -128,6 +128,12 @@ run_script() {
   [[ ! -e $FAKE/unsupported ]] || fail "$(<"$FAKE/unsupported")"
 }
 
+# run_script_as UID PATH [ARG...]: like run_script, for a script that checks EUID. Bash takes that from the environment.
+run_script_as() {
+  write_file "$FAKE/as_user.sh" 'exec env EUID="$1" "$BASH" "$GENERATED/$2" "${@:3}"'
+  run_script "$FAKE/as_user.sh" "$@"
+}
+
 # run_bash MODULES CODE [ARG...]: like run_script, for code that uses the modules, with `set -euo pipefail`.
 run_bash() {
   write_file "$GENERATED/snippet.sh" 'set -euo pipefail' "source \"\$GENERATED/runtime/import.sh\"" "import $1" "$2"
