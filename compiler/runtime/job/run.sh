@@ -11,6 +11,9 @@ run_lock='' # the file descriptor of the lock that is held during a run
 lock_run() {
   exec {run_lock}>"$run_root/$first_name-$service.running"
   if flock --nonblock "$run_lock"; then
+    if exists "$service" && is_running "${id_of[$service]}"; then
+      forget_details "${id_of[$service]}" # its run may have ended since it was inspected
+    fi
     return 0
   elif [[ $1 == refuse ]]; then
     report_waiting "the job is already running"
