@@ -1,0 +1,148 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154
+# The modules in docker/.
+load harness
+
+@test "the table has the facts of a container, and free text cannot forge one" {
+  docker fake image web:1
+  docker network create net
+  docker run --detach --name=web --network=net --memory=1m $'--env=A=1\nstate dead' '--label=l=50% \n+&' \
+    --mount=type=bind,source=/etc,target=/ro,readonly '--mount=source=v,"target=/a, b"' web:1 'x,y' '' z
+  docker fake set web health_log=refused
+  run_bash docker/networks '
+    list_containers; id=${container_named[web]}
+    inspect_containers "$id"; inspect_containers "$id"
+    container_arguments "$id" words; mounted_storage "$id" 1
+    printf "[%s]" "$REPLY" "${words[@]}"
+    for field in state memory env.A label.l mounts all_mounts mount.1.target; do
+      printf "[%s]" "${container[$id.$field]}"
+    done
+    learn_networks_of "$id"; is_on_network "$id" net; print_health_log web'
+  assert_equal "$output" $'[v][x,y][][z][running][1048576][1\nstate dead][50% \\n+&][ 1][ 0 1][/a, b]refused'
+  assert_equal "$(calls | cut -d ' ' -f 2 | paste -sd ' ')" 'ps container container'
+}
+
+@test "the table follows the changes" {
+  docker fake image web:1
+  docker run --detach --name=a web:1
+  docker run --detach --name=b web:1
+  run_bash docker/containers '
+    list_containers; id=${container_named[a]}; inspect_containers "$id"
+    rename_container a b || rename_container a c
+    change_container stop c; inspect_containers "$id"
+    remove_container b || remove_container --force b
+    docker start c; reinspect_container "${container_named[c]}"; await_container_event "$id" 5
+    echo "${container[$id.name]} ${container[$id.state]} ${#container_ids[@]} [${container_named[a]}]"'
+  assert_equal "$stdout" 'c running 1 []'
+  assert_equal "$(calls 'docker container inspect*' | wc -l)" 3
+  assert_containers c:running:no:web:1
+}
+
+check_client() { # RULE CODE STATUS TEXT
+  clear_docker_rules
+  on_docker '*' "$1"
+  run_bash 'docker/images docker/networks' "$2"
+  assert_status "$3"
+  assert_output "$4"
+}
+
+@test "an engine that does not respond is not mistaken for an empty one" {
+  each_row check_client <<'END'
+    fail down           | image_id_of web:1 || true         | 2 | not responding: Error response from daemon: down
+    exit 124            | image_id_of web:1 || true         | 2 | the request timed out; see the log of dockerd
+    fail down           | list_containers || echo "$REPLY"  | 0 | daemon: down
+    :                   | PATH=/none require_docker         | 2 | Docker is not installed on this host
+    fail $'\e[2J'       | docker_quiet stop a               | 1 | ^[[2J
+    :                   | docker_version() { false; }; wait_for_docker | 1 | not responding after 60 attempts
+    :                   | print_bridge_address              | 0 | 172.17.0.1
+    echo; exit          | print_bridge_address              | 0 | 127.0.0.1
+END
+}
+
+@test "limits are converted to the units of docker inspect, and back" {
+  run_bash docker/flags '
+    for flag in memory=1536m memory=2048g memory=1000b memory= cpus=0.25 cpus=10 cpus= restart= restart=always; do
+      to_inspected_unit "${flag%=*}" "${flag#*=}"; printf "%s=" "$REPLY"
+      from_inspected_unit "${flag%=*}" "$REPLY"; printf "%s " "$REPLY"
+    done
+    is_updatable --cpus=1 && ! is_updatable --env=cpus && ! is_updatable cpus'
+  assert_status 0
+  assert_equal "$output" \
+    "1610612736=1536m 2199023255552=2048g 1000=1000b 0=none 250000000=0.25 10000000000=10 0=none no=no always=always "
+}
+
+# write_bundle CONTENTS ID [SUFFIX]: the bundle contains the image CONTENTS, and claims to contain ID.
+write_bundle() {
+  local file=$GENERATED/images/bundle/web${3-}.tar
+  write_file "$file" "r.example/web:1 id=$1"
+  write_file "$file.sha256" "# $2 r.example/web:1" "$(sha256sum <"$file")"
+}
+
+damage_bundle() { echo >>"$GENERATED/images/bundle/web.tar"; }
+
+# publish FIELD=VALUE...
+publish() { docker fake registry r.example/web@sha256:d "$@"; }
+
+check_fetch() { # PREPARATION fetch|plan ARCHITECTURE STATUS OUTPUT
+  : >"$FAKE/docker.state"
+  rm -rf "$GENERATED/images" "$FAKE/reachable"
+  eval "$1"
+  run_bash docker/fetch '"$1_image" r.example/web:1 sha256:a sha256:d "$2"; echo "found [$REPLY]"' "$2" "$3"
+  assert_status "$4"
+  assert_output "${5//\\n/$'\n'}"
+}
+
+@test "an image is found by its ID: locally, in the registry, or in a bundle" {
+  each_row check_fetch <<'END'
+    docker fake image other id=sha256:a           | fetch | amd64 | 0 | found [sha256:a]
+    docker fake image r.example/web:1 id=sha256:b | fetch | amd64 | 1 | web.tar or its .sha256 file not found
+    publish id=sha256:c                           | fetch | amd64 | 0 | pull r.example/web@sha256:d\nfound [sha256:c]
+    write_file "$FAKE/reachable" r.example:443    | plan  | amd64 | 0 | pull r.example/web@sha256:d\nfound []
+    write_bundle sha256:a sha256:a @arm64         | fetch | arm64 | 0 | /web@arm64.tar\nfound [sha256:a]
+    write_bundle sha256:b sha256:b                | plan  | amd64 | 1 | a different image, r.example/web:1 (sha256:b)
+    write_bundle sha256:b sha256:a                | fetch | amd64 | 1 | did not produce image sha256:a
+    write_bundle sha256:a sha256:a; damage_bundle | plan  | amd64 | 1 | is corrupt
+END
+}
+
+@test "the containerd store finds an image by the digest of its configuration" {
+  local digest
+  printf -v digest %064d 7
+  docker fake info DriverStatus '[[driver-type io.containerd.snapshotter.v1]]'
+  docker fake image built id=sha256:manifest
+  write_file "$FAKE/manifest.json" "[{\"Config\":\"blobs/sha256/$digest\"}]"
+  on_docker 'save *' 'exec tar -cC "$FAKE" manifest.json'
+  XDG_CACHE_HOME=$HERD_ROOT/cache run_bash docker/images '
+    find_local_image web:1 sha256:other || find_local_image web:1 "sha256:$1"
+    echo "$REPLY"; tag_image "$REPLY" web:1; forget_image web:1; image_id_of web:1; echo "$REPLY"' "$digest"
+  assert_equal "$output" $'sha256:manifest\nsha256:manifest'
+  assert_equal "$(calls 'docker save *')" 'docker save sha256:manifest'
+}
+
+@test "a password exists only while the command runs" {
+  write_file "$FAKE/secrets/pw" secret
+  HERD_SECRETS=$FAKE/secrets run_bash docker/fetch 'logins=(r.example me pw)
+    show() { cat "$DOCKER_CONFIG/config.json" >&2; echo "$DOCKER_CONFIG"; return 5; }
+    with_login r.example show'
+  assert_status 5
+  assert_equal "$stderr" '{"auths":{"r.example":{"auth":"bWU6c2VjcmV0"}}}'
+  refute_file "$stdout"
+}
+
+check_exec_check() { # RESPONSE EXPECTED
+  clear_docker_rules
+  on_docker 'system dial-stdio' "IFS= read -r -d '{' head; printf %s \"\$head\" >\$FAKE/head; printf '$1'; exit"
+  run_bash docker/exec_check 'copy_with_exec_check template web "[\"CMD\",\"/check\"]"'
+  assert_equal "$status ${output:0:12}" "$2"
+  [[ $(<"$FAKE/head") == 'POST /containers/create?name=web HTTP/1.0'* ]]
+}
+
+@test "a health check without a shell is created through the engine's API" {
+  stub jq 'read -r; echo "{}"' # the default tier need not have jq
+  docker fake image web:1
+  docker create --name=template web:1
+  each_row check_exec_check <<'END'
+    HTTP/1.0 201 Created\r\n\r\n{"Id":"%064d"} | 0 000000000000
+    HTTP/1.0 409 Conflict\r\n\r\nname in use   | 1 name in use
+END
+}

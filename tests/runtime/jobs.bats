@@ -1,0 +1,189 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The scripts of jobs.
+load harness
+
+state=$HERD_ROOT/var/lib/herd
+files=$state/jobs/migrate
+units=$HERD_ROOT/etc/systemd/system
+
+# write_job KIND WORDS [SETTINGS]: like write_service. By default the job's process ends at once, with status 0.
+write_job() {
+  write_file "$GENERATED/core/migrate.sh" 'set -euo pipefail' 'source "$GENERATED/runtime/import.sh"' \
+    'import job/main' \
+    "definition() { run_command=(docker run --detach --name=migrate --restart=no --env=FAKE=exit-0 $2); }" \
+    "service=migrate hosts=(ops1) job=$1" 'at_host() { :; }' "${3-}" 'job_main "$@"'
+}
+
+job() { run_script core/migrate.sh "$@"; }
+
+setup_file() {
+  new_host
+  docker fake image app:1 id=sha256:1 volumes=/scratch
+  write_file "$state/owners/shop/history" 'shop ops1 shop::ID'
+  write_file "$state/owners/shop/services/migrate"
+  save_host empty
+  write_job once 'app:1 up'
+  job
+  save_host succeeded
+}
+
+setup() { :; } # each test or row restores the host that it needs
+
+check_key() { # SETTINGS WORDS KEY
+  run_bash job/definition "load_project; set_host ops1; service=migrate image_id=sha256:1; require_ownership; $1
+    definition() { run_command=(docker run --detach --name=migrate --pull=never --restart=no $2); }
+    load_definition; list_inputs; describe_job; echo \$job_key"
+  assert_equal "$output" "$3"
+}
+
+@test "the key of a definition never changes, because every job would run again" {
+  restore_host empty
+  write_file "$GENERATED/core/migrate/app.ini" 'a = 1'
+  check_key : app:1 6b67970b47062241f637d808166fdb2c57603e299a8f68e2971ba27f06c12c84
+  check_key "image_source=abc secret_env=(TOKEN=token) secret_env_files=('') config_files=(core/migrate/app.ini)" \
+    "--network=herd-shop --memory=2g --env=B='x y' --user=7 --mount=type=volume,source=v,target=/v --workdir=/w
+      --entrypoint=/e --env=A=1 app:1 up --env=C ''" b98187b2a78c3ca3a5b412c1a4f2407345fb399ca7fe24bd13c54c456f2a8578
+}
+
+check_redeployment() { # WORDS OPTIONS STARTS MESSAGE
+  restore_host succeeded
+  write_job once "$1"
+  # shellcheck disable=SC2086 # the options are split on purpose
+  job $2
+  assert_status 0
+  assert_equal "$(calls 'docker start *')" "${3:+docker start migrate}"
+  assert_output "$4"
+}
+
+@test "a job without a schedule runs once for each definition" {
+  each_row check_redeployment <<'END'
+    app:1 up             | --json          |     | {"kind":"service","resource":"migrate","action":"keep"}
+    app:1 up             | --status --json |     | "health":"succeeded","image":"sha256:1","last_run":"2
+    --memory=1g app:1 up |                 |     | this definition has already succeeded, so the job does not run again
+    app:1 down           |                 | yes | argument 1: up -> down
+    app:1 up             | --run -- more   | yes | ops1 migrate: succeeded 2
+END
+}
+
+@test "a failure is reported and repeated, and an earlier success still counts" {
+  restore_host succeeded
+  write_job once '--env=FAKE=exit-3 app:1 up'
+  job
+  assert_status 1
+  assert_output 'job migrate failed 2' 'UTC (exit code 3)'
+  assert_called 'docker rm --volumes migrate'
+  job --status
+  assert_status 1
+  assert_output 'migrate: run' 'the last run failed 2'
+  HERD_BOOT=1 job
+  assert_output 'job migrate has not succeeded, and jobs do not run at boot'
+
+  write_job once 'app:1 up'
+  job --status
+  assert_output 'succeeded; last run succeeded 2' 'does not run again'
+}
+
+check_lost_script() { # WHAT_THE_RUN_DOES STATUS RESULT
+  restore_host running
+  on_docker 'wait *' "$1"
+  job
+  assert_status "$2"
+  assert_output 'waiting for the run that started at' "$3"
+  refute_called 'docker start *'
+  [[ $(<"$files/last") == *"${3#* }"* ]]
+}
+
+@test "a run outlives its script, and the next one records its result" {
+  restore_host empty
+  write_job once '--env=FAKE=run app:1' 'timeout_seconds=60; unset -f timeout' # a stub would silence the trap
+  on_docker 'wait *' 'signal_script TERM'
+  job
+  assert_status 1
+  assert_output 'interrupted; job migrate keeps running'
+  clear_docker_rules
+  save_host running
+
+  job --run -- more
+  assert_status 3
+  on_docker --nth=1 --after 'container inspect *' 'put "${db[name.migrate]}.state" exited' # just before the run lock
+  on_docker 'wait *' 'put "$2.state" exited'
+  job --run
+  assert_called 'docker start migrate'
+  each_row check_lost_script <<'END'
+    put "$2.state" exited                       | 0 | migrate: succeeded
+    exit 124                                    | 1 | UTC (timed out after 60 s)
+    put containers '' name.migrate ''; exit 1   | 1 | UTC (the container was removed)
+END
+}
+
+check_no_start() { # WORDS SETTINGS STATUS
+  restore_host succeeded
+  write_job manual "$1" "$2"
+  job --run
+  assert_status "$3"
+  [[ $(<"$files/last") == *' failed 2'*' (could not start)' ]]
+}
+
+@test "a run that cannot start is recorded" {
+  each_row check_no_start <<'END'
+    --env=FAKE=no-start app:1 |                                                           | 1
+    app:1                     | directories() { directory /none 0:0 0755 mounted=/disk; } | 2
+END
+}
+
+@test "a job that replaces a service keeps its anonymous volumes, and its data" {
+  restore_host empty
+  write_file "$HERD_ROOT/data/table" rows
+  write_file "$state/owners/shop/services/migrate" \
+    "$(docker run --detach --name=migrate "--mount=type=bind,source=$HERD_ROOT/data,target=/data" app:1)"
+  write_job manual app:1
+  job
+  assert_status 2
+  assert_output 'would no longer have its data'
+
+  job "--allow-data-change=$HERD_ROOT/data"
+  assert_containers migrate:created:no:app:1
+  refute_called 'docker rm *--volumes*'
+}
+
+@test "a scheduled job has a timer until it loses its schedule" {
+  restore_host empty
+  export HERD_RELEASE=release
+  write_job scheduled app:1 'calendar=(daily)'
+  job --dry-run
+  assert_output 'job migrate has a schedule, which needs systemd'
+
+  mkdir -p "$HERD_ROOT/run/systemd/system"
+  stub systemd-analyze 'echo "  Next elapse: Mon 2001-01-01 00:00:00 UTC"'
+  stub systemctl '[[ $1 != show ]] || echo "Tue 2999-01-01 00:00:00 UTC"'
+  job
+  assert_called 'systemctl enable --quiet --now herd-shop-job-migrate.timer'
+  refute_called 'docker start *'
+  grep -qx OnCalendar=daily "$units/herd-shop-job-migrate.timer"
+  grep -qx "ExecStart=$state/releases/shop/services/migrate/core/migrate.sh --run" "$units"/*.service
+  job --status
+  assert_equal "$status $output" '1 ops1 migrate: overdue; next run 2999-01-01 00:00:00 UTC'
+
+  write_job manual app:1
+  job
+  assert_output 'schedule: daily -> none'
+  refute_file "$units/herd-shop-job-migrate.timer"
+}
+
+check_usage() { # OPTIONS STATUS MESSAGE
+  # shellcheck disable=SC2086 # the options are split on purpose
+  job $1
+  assert_status "$2"
+  assert_output "$3"
+}
+
+@test "the options of a job" {
+  restore_host empty
+  write_job once app:1
+  each_row check_usage <<'END'
+    --help    | 0 | Deploy job migrate on ops1.
+    --restart | 2 | --restart does not apply to a job
+    -- more   | 2 | unexpected words after --
+END
+}

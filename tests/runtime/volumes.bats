@@ -1,0 +1,187 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The guards that keep a service from starting without its data, or on data that it would damage.
+load harness
+
+state=$HERD_ROOT/var/lib/herd
+owners=$state/owners
+docker_volumes=$HERD_ROOT/var/lib/docker/volumes
+export data=$HERD_ROOT/srv/db
+marker=$HERD_ROOT/srv/.db.herd-volume
+
+# guard SETTINGS [OPTION...]: does what the script of `db` does before it changes a container. By default `db` has one
+# volume. `at PATH` moves it, and `steps` replaces what is done.
+guard() {
+  run_bash service/data_guards 'load_project; set_host ops1; service=db desired_digest=new
+    at() { path=$1; flags=("--mount=type=bind,source=$1,target=/data"); }
+    at "$data"
+    directories() { directory "$path" 70:70 0700 volume=pg "${notes[@]}"; }
+    steps() { check_volumes; require_kept_data; require_only_writer; create_volumes; }
+    eval "$1"; parse_options "${@:2}"; require_ownership db; load_volumes; read_service_containers; steps' "$@"
+}
+
+# deploy [FLAG...]: starts a managed container.
+deploy() { write_file "$owners/shop/services/db" "$(docker run --detach --name=db "$@" db:1)"; }
+
+setup_file() {
+  new_host
+  docker fake image db:1 user=999 env.AUTH=md5
+  write_file "$owners/shop/history" 'old old1 old::ID' 'shop ops1 shop::ID'
+  write_file "$owners/shop/services/db"
+  save_host empty
+
+  guard ''
+  write_file "$data/table" rows
+  deploy "--mount=type=bind,source=$data,target=/data" --mount=target=/extra --env=USER=me
+  write_file "$docker_volumes/$(docker fake get db mount./extra)/_data/file" rows
+  guard 'steps() { inspect_role db; record_anonymous_volumes "$REPLY"; record_filled_volumes; }'
+  save_host deployed
+}
+
+setup() { :; } # each test or row restores the host that it needs
+
+# check_guard PREPARATION SETTINGS OPTIONS MESSAGE: starts from the host $from. Without a message, the guards must pass.
+check_guard() {
+  restore_host "$from"
+  eval "$1" >/dev/null
+  # shellcheck disable=SC2086 # the options are split on purpose
+  guard "$2" $3
+  if [[ -z ${4-} ]]; then
+    assert_status 0
+  else
+    assert_status 2
+    assert_output "$4"
+    refute_output created
+  fi
+}
+
+@test "new volumes are planned, created, marked and recorded" {
+  restore_host empty
+  local settings='image_id=db:1; directories() {
+    directory "$data" 70:70 0700 volume=pg; directory "$data.ro" 0:0 0755 read-only; named_volume v 0:0 0755; }'
+  guard "$settings; steps() { check_volumes; log_missing_volumes; }"
+  assert_equal "$output" "add: the directory $data"$'\n'"add: the directory $data.ro"$'\nadd: the Docker volume v'
+  refute_file "$data"
+
+  guard "$settings"
+  assert_equal "$(calls 'chown *')" "chown -- 70:70 $data.herd-new
+chown -- 0:0 $data.ro.herd-new
+chown -- 999:0 $docker_volumes/v/_data"
+  assert_equal "$(stat --format=%a "$data")" 700
+  assert_file "$marker" 'shop db ops1'
+  refute_file "$HERD_ROOT/srv/.db.ro.herd-volume"
+  assert_file "$state/volumes/db" "$data"$'\nv'
+  assert_equal "$(sort "$owners/shop/volumes/db")" $'- v\n'"pg $data"
+}
+
+@test "a marker names the main writer, follows a take-over, and is inside a mount point" {
+  restore_host empty
+  guard 'job=once notes=(shared=main,db)'
+  assert_file "$marker" 'shop main ops1'
+
+  write_file "$FAKE/mounts" "$data"
+  write_file "$data/.herd-volume" 'old main old1'
+  guard 'notes=(shared=main,db)'
+  assert_file "$data/.herd-volume" 'shop main ops1'
+  refute_called 'chown *'
+}
+
+give_parent_away() {
+  write_file "$owners/blog/volumes/wiki" "- $HERD_ROOT/srv"
+  write_file "$HERD_ROOT/.srv.herd-volume" 'blog wiki ops1'
+}
+
+@test "a path that is not what the source declares is refused" {
+  from=empty
+  each_row check_guard <<'END'
+    :                  | notes=(mounted=/disk)      |  | no disk is mounted at /disk
+    :                  | notes=(file)               |  | srv/db does not exist on this host
+    write_file "$data" |                            |  | exists and is not a directory
+    mkdir -p "$data"   | is_adopting=yes            |  | but db runs as user 70; nothing was changed. Run chown -R 70:70
+    give_parent_away   |                            |  | overlaps with the data of service wiki of blog
+END
+}
+
+@test "a missing, foreign or emptied disk is refused" {
+  from=deployed
+  each_row check_guard <<'END'
+    rm -r "$HERD_ROOT/srv"              | |               | the disk is not mounted or is a different one
+    rm -r "$HERD_ROOT/srv"              | | --init-volume
+    rm -r "$data"                       | |               | of db no longer exists
+    : >"$marker"                        | | --init-volume | is empty, possibly after a power failure
+    echo shop db ops2 >"$marker"        | | --init-volume | contains data of service db on ops2 in cluster shop
+    rm "$data/table"                    | |
+    rm "$data/table"; mkdir "$data/lost+found"; docker stop db | | | which is now empty
+END
+}
+
+@test "a container that would lack its data is refused" {
+  from=deployed
+  each_row check_guard <<'END'
+    :                          | at "$data.new"     |  | move the data, or use --allow-data-change=pg
+    :                          | at "$data.new"     | --allow-data-change=pg
+    :                          | flags=(); directories() { :; } | --allow-data-change=p | in volume pg
+    rm "$data/table"           | at "$data.new"     |
+    docker rename db db.prev   | at "$data.new"     |  | in volume pg
+    docker fake set db label.org.herdc.digest=new | at "$data.new" |
+
+    # Anonymous volumes:
+    :                          | flags+=(--tmpfs=/extra:rw) |  | in volume /extra
+    docker rm --force db       | flags+=(--mount=type=volume,source=v,target=/extra) |  | in volume /extra
+    docker rm --force --volumes db |                |  | db had data in /extra, but its Docker volume
+END
+}
+
+@test "the next container receives the anonymous volumes, even if the present one was removed" {
+  restore_host deployed
+  local name
+  name=$(docker fake get db mount./extra)
+  docker rm --force db
+  guard 'steps() { check_volumes; anonymous_mount_flags anonymous_volumes words; echo "${words[@]}"; }'
+  assert_equal "$output" "--mount=type=volume,source=$name,\"target=/extra\""
+}
+
+check_named_volume() { check_guard "$1" "directories() { named_volume v 0:0 0700 $2; }" '' "${3-}"; }
+
+@test "a Docker volume must be the declared one" {
+  from=empty
+  each_row check_named_volume <<'END'
+    write_file "$state/volumes/db" v    |            | had data in the Docker volume v, which no longer exists
+    write_file "$state/volumes/db" v    | driver=nfs
+    docker volume create --opt=o=a v    | option=o=b | exists with another driver or other options
+    docker volume create v; write_file "$owners/blog/volumes/wiki" '- v' |  | holds data of another deployment
+END
+}
+
+# stranger MOUNT
+stranger() { docker run --detach --name=other "--mount=$1,target=/x" db:1; }
+
+@test "no stranger may write to a volume" {
+  from=deployed
+  each_row check_guard <<'END'
+    stranger "type=bind,source=$HERD_ROOT/srv"           |  |  | the running container other writes to
+    stranger "type=bind,source=$data"                    | notes=(other-writers) |
+    stranger "type=bind,source=$data,readonly"           |  |
+    stranger source=v | directories() { named_volume v 0:0 0700; } | --allow-data-change=pg | db cannot use v
+END
+}
+
+check_init_env() { # PREPARATION SETTINGS [MESSAGE]
+  check_guard "$1" "image_id_of db:1; image_id=\$REPLY; steps() { require_same_init_env; }; $2" '' "${3-}"
+}
+
+mount_old_secret() {
+  docker fake set db env.FILE=/run/secrets/pw
+  write_file "$state/secrets/db/pw" old
+}
+
+@test "a variable that only initialization reads must not change" {
+  local new_secret='flags=(--env=FILE=/run/secrets/pw) secret_names=(pw) secret_files=("$data/table")'
+  from=deployed
+  each_row check_init_env <<END
+    :                                 | init_env=(USER AUTH UNSET) flags=(--env=USER=me)
+    :                                 | init_env=(USER) flags=(--env=USER=you) | USER has changed, but the image of db
+    docker fake set db env.AUTH=trust | init_env=(AUTH)                        | AUTH has changed
+    mount_old_secret                  | init_env=(FILE) $new_secret            | the secret in FILE has changed
+END
+}
