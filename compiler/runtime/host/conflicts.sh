@@ -113,9 +113,12 @@ find_unrecorded() {
     done
   done
 
-  if has_docker_client && read_inventory; then
-    find_unrecorded_containers
+  if [[ -n $has_inventory ]]; then
+    assign_owners # a probe lists the containers once for all services; only the records are read again
+  elif ! has_docker_client || ! read_inventory; then
+    return 0
   fi
+  find_unrecorded_containers
 }
 
 # Labels only nominate a container for a take-over, and only if herdc can have set them.
