@@ -1,0 +1,163 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The probe.
+load harness
+load deploy
+
+ALL=('service:web=core/web.sh --plan' 'service:api=core/api.sh --plan' 'service:db=core/db.sh --plan')
+
+setup_file() {
+  local name
+  new_locked_host
+  docker fake image app:1
+  for name in web api db; do
+    write_service $name '--restart=always app:1'
+    run_script core/$name.sh
+    assert_status 0
+  done
+  save_host deployed
+}
+
+setup() { restore_host deployed; }
+
+# probe ENTRY...: without taking the lock.
+probe() { deploy probe '' '' R "$@"; }
+
+# assert_call_count GLOB COUNT
+assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
+
+@test "Docker is asked once about all services, and a difference is still found" {
+  write_service api '--restart=always --env=A=1 app:1'
+  docker stop db
+  probe "${ALL[@]}"
+  assert_status 0
+  assert_report_has service web '"action":"keep"'
+  assert_report_has service api '"action":"replace"'
+  assert_report_has service db '"health":"exited"'
+  assert_report container web '"service":"web","running":true,"health":"running","image":"app:1"'
+  assert_report container db '"service":"db","health":"exited","image":"app:1"'
+  assert_call_count 'docker ps *' 1
+  assert_call_count 'docker container inspect *' 1
+  assert_call_count 'docker *' 3
+}
+
+@test "services that are new to the host do not list the containers again" {
+  write_service new1 app:1
+  write_service new2 app:1
+  probe 'service:new1=core/new1.sh --plan' 'service:new2=core/new2.sh --plan'
+  assert_report_has service new1 '"action":"add"'
+  assert_report_has service new2 '"action":"add"'
+  assert_call_count 'docker ps *' 2 # the admission precedes the wait for the lock, and needs a list of its own
+  assert_call_count 'docker container inspect *' 1
+}
+
+@test "health checks run concurrently" {
+  docker fake set web 'label.org.herdc.check=TCP 1 1000 0 1 web /'
+  docker fake set api 'label.org.herdc.check=TCP 2 1000 0 1 api /'
+  mkfifo "$FAKE"/port{1,2}
+  # Each of the two requests succeeds only while the other one is in progress.
+  stub timeout '[[ $3 == */send_request.sh ]] || { "${@:2}"; return; }
+    { echo >&6 && read -r -t 20 <&5; } 5<>"$FAKE/port$6" 6<>"$FAKE/port$((3 - $6))"'
+  probe "${ALL[@]::2}"
+  assert_report_has service web '"health":"healthy"'
+  assert_report_has service api '"health":"healthy"'
+}
+
+@test "a script that fails is reported, without its secrets, and the others still run" {
+  local kind entries=()
+  write_file "$WORK/secrets/key" hunter2
+  write_file "$GENERATED/errexit.sh" 'set -euo pipefail' false 'echo "{\"kind\":\"went on\"}"'
+  write_file "$GENERATED/noisy.sh" 'echo "key: $(<"$HERD_SECRETS/key") $*" >&2; exit 2'
+  write_file "$GENERATED/reported.sh" 'echo "{\"kind\":\"own\",\"resource\":\"r\",\"error\":\"hunter2\"}"; exit 1'
+  for kind in service members; do # the first kind runs in a fork, and the second in a new Bash
+    entries+=("$kind:a=errexit.sh" "$kind:b=noisy.sh 'x  y'" "$kind:c=reported.sh")
+  done
+  probe "${entries[@]}" "${ALL[0]}"
+  assert_status 0
+  for kind in service members; do
+    assert_report $kind a '"error":"the script exited with status 1"'
+    assert_report $kind b '"error":"key: ******** --json x  y"'
+  done
+  assert_report own r '"error":"********"'
+  assert_report_has service web '"action":"keep"'
+  refute_output '"resource":"c"'
+  refute_output 'went on'
+  refute_output hunter2
+}
+
+@test "more services than run at once are reported in their order" {
+  local name entries=() expected=''
+  write_file "$GENERATED/say.sh" 'echo "{\"n\":$2}"'
+  for name in {1..10}; do
+    entries+=("service:s$name=say.sh $name")
+    expected+="{\"n\":$name}"$'\n'
+  done
+  probe "${entries[@]}"
+  assert_output "$expected"
+}
+
+@test "what is skipped without Docker, or before the first launch" {
+  stub curl
+  stub jq
+  write_file "$RELEASES/launched-old"
+  write_file "$GENERATED/say.sh" 'echo "{\"said\":\"$2\"}"'
+  write_file "$GENERATED/prepare.sh" 'echo "{\"needs_docker\":true}"'
+  probe setup:ops=prepare.sh {service:web,members:web,launcher:new}'=say.sh no' 'launcher:old=say.sh old' \
+    'agent:pool=say.sh agent'
+  assert_output '"said":"old"' '"said":"agent"'
+  refute_output '"said":"no"'
+  refute_output '"kind":"container"'
+
+  fail_docker 'ps *'
+  probe
+  assert_status 0
+  assert_report_has container docker 'out of luck'
+}
+
+@test "the files, the data, the strangers and the proxies of the host" {
+  write_file "$GENERATED/file" a
+  (cd "$GENERATED" && sha256sum file >SHA256SUMS)
+  deploy deliver R web
+  write_file "$OWNER/drained"
+  write_file "$HERD_ROOT/run/herd/shop.drained" lb/web/ops2
+  write_file "$HERD_ROOT/srv/full/row"
+  write_file "$OWNER/volumes/store" "rows $HERD_ROOT/srv/full"
+  docker run --detach --name=store --mount=type=bind,source="$HERD_ROOT/srv/full",target=/a \
+    --mount=type=bind,source="$HERD_ROOT/etc",target=/b,readonly --mount=source=empty,target=/c app:1 \
+    >"$OWNER/services/store"
+  docker run --detach --name=lb app:1
+  docker run --detach --name=mesos-1 app:1
+  docker create --name=stopped app:1
+  mkdir "$GENERATED/haproxy"
+  touch "$GENERATED"/haproxy/{lb.cfg,lb.settings,stopped.cfg}
+  use_fake_haproxy
+  set_haproxy servers=web/ops1 web/ops1.health=DOWN 'exec.haproxy-certificates=0 expired'
+
+  probe
+  assert_report files ops1 '"action":"keep","linked":["web"],"drained":["lb/web/ops2"],"is_drained":true'
+  assert_report_has container store '"service":"store","volumes":["rows"],'
+  assert_report container lb '"running":true,"health":"running","image":"app:1"'
+  assert_report routes lb '"notes":["web"]'
+  assert_report certificates lb '"notes":["expired"]'
+  refute_output mesos-1
+  refute_output stopped
+  assert_call_count 'docker container inspect *' 1
+
+  deploy measure
+  assert_report usage web '"summary":"10MiB, 1.50% CPU"'
+  refute_output lb
+}
+
+@test "a probe takes the lock, and previews a take-over without changing the records" {
+  rm "$LOCK"
+  write_file "$OWNER/history" 'shop ops1 shop::OLD'
+  deploy probe '{}' '' R "${ALL[0]}"
+  assert_status 5
+  refute_file "$LOCK"
+
+  deploy probe --take-over '{}' '' R "${ALL[0]}"
+  assert_report files ops1 '"action":"update"'
+  assert_report_has service web '"action":"keep"'
+  assert_file "$LOCK" $'mine {}\nshop::ID'
+  assert_file "$OWNER/history" 'shop ops1 shop::OLD'
+}

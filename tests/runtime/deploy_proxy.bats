@@ -1,0 +1,252 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The checks of a proxy, and the draining of servers and hosts.
+load harness
+load deploy
+
+CONFIG=$STATE/config/lb/lb.cfg
+DRAINED=$HERD_ROOT/run/herd/shop.drained
+
+setup() {
+  new_locked_host
+  mkdir -p "$STATE/data/lb"
+  write_config "$CONFIG" 80
+}
+
+# write_config FILE PORT [LINE]: the backend `web`, with an HTTP check and the servers ops1 and ops2.
+write_config() {
+  write_file "$1" 'backend web' "  ${3-}" \
+    "  http-check send meth GET uri '/up' ver HTTP/1.1 hdr Host shop.test" '  http-check expect status 200-299,404' \
+    "  server ops1 10.0.0.1:$2 check inter 4s weight 5" "  server ops2 10.0.0.2:$2 check"
+}
+
+# start_proxy [SETTINGS]: resets the fake and the time. SETTINGS is Bash text with the arguments of set_haproxy.
+start_proxy() {
+  use_fake_haproxy
+  echo '1000.00 0.00' >"$HERD_ROOT/proc/uptime"
+  eval "set_haproxy 'servers=web/ops1 web/ops2' ${1-}"
+}
+
+# assert_changes [COMMAND;...]: these are all commands that have changed the proxy, without `set server `.
+assert_changes() {
+  local line changes=''
+  while read -r line; do
+    [[ $line == 'haproxy '* && $line != 'haproxy show '* ]] || continue
+    line=${line#haproxy }
+    changes+="; ${line#set server }"
+  done <"$FAKE/calls"
+  assert_equal "${changes#; }" "${1-}"
+}
+
+# assert_waited SECONDS
+assert_waited() { assert_file "$HERD_ROOT/proc/uptime" "$((1000 + $1)).00 0.00"; }
+
+@test "routes without a healthy server" {
+  start_proxy
+  set_haproxy "servers=$(echo {one_up,drained,failing,checking,unchecked}/{a,b} slots/a.task1)" \
+    {one_up,drained,failing,checking,unchecked}/a.health=DOWN \
+    drained/b.admin=maint failing/b.check=L7STS 'checking/b.check=* L7OK' 'unchecked/b.health=no check' \
+    slots/a.task1.check=
+  deploy routes lb
+  assert_report routes lb '"notes":["drained","failing","slots"]'
+
+  write_file "$STATE/data/lb/drained" ops3 '"forged"'
+  start_proxy
+  deploy routes lb 7 web # waits for the longest interval between checks
+  assert_report routes lb '"drained":["ops3"]'
+  assert_waited 5
+  start_proxy "web/ops1.health=DOWN 'web/ops2.check=* L7OK'" # this result is from before the reload
+  stub sleep 'SECONDS=$((SECONDS + 60))'
+  deploy routes lb 60 web
+  assert_called 'sleep 0.5'
+
+  start_proxy state=deaf
+  deploy routes lb
+  assert_equal "$status$stdout" 0
+}
+
+check_reload() { # SERVER_LINE ACCEPTS OPTION STATUS
+  start_proxy 'web/ops2.health=DOWN web/ops2.address=10.0.0.2:80'
+  write_file "$RELEASES/R/haproxy/lb.cfg" 'backend web' "  $1"
+  stub xargs "[[ $2 == yes ]] && echo accepted"
+  deploy update R lb "$3"
+  assert_status "$4"
+  if (($4 == 3)); then
+    assert_report_has service lb '"waiting":"route web keeps its servers, because no new one accepts connections: 10.'
+    refute_called reloaded
+  fi
+}
+
+@test "a reload must not move a working route to servers that refuse connections" {
+  write_file "$OWNER/services/lb"
+  write_file "$RELEASES/R/core/lb.sh" 'log_call reloaded'
+  mkdir "$RELEASES/services"
+  each_row check_reload <<'END'
+    server ops1 10.0.0.1:80 check          | no  | --wait=1 | 0
+    server ops1 10.0.0.1:81 check          | no  | --wait=1 | 3
+    server ops2 10.0.0.2:80 check          | no  | --wait=1 | 3
+    server ops1 10.0.0.1:81 check          | yes | --wait=1 | 0
+    server ops1 10.0.0.1:81 check          | no  | --force  | 0
+    server local web:81 check              | no  | --wait=1 | 0
+END
+}
+
+check_hand_over() { # SETTINGS STATUS
+  start_proxy "$1"
+  deploy hand_over 5 lb
+  assert_status "$2"
+}
+
+@test "hand-over and certificates" {
+  each_row check_hand_over <<'END'
+    exec.haproxy-start=2   | 1
+    exec.haproxy-start=127 | 0
+    state=exited           | 0
+END
+  start_proxy "'exec.haproxy-certificates=0 a has expired\nb is missing'"
+  deploy certificates lb 0
+  assert_report certificates lb '"notes":["a has expired","b is missing"]'
+}
+
+check_drain() { # SETTINGS STATUS CHANGES [TEXT]
+  rm -rf "$DRAINED"*
+  start_proxy "$1"
+  deploy drain ops2 lb/web/ops1
+  assert_status "$2"
+  assert_changes "${3#none}"
+  assert_output "${4-}"
+}
+
+@test "which servers are drained" {
+  each_row check_drain <<'END'
+    web/ops2.health=DOWN                      | 3 | none | "waiting":"ops2 fails the health check of route lb/web"
+    web/ops2.health=DOWN web/ops1.health=DOWN | 0 | web/ops1 state drain
+    web/ops2.admin=maint                      | 0 | none
+    web/ops1.admin=maint                      | 0 | none
+    'servers=web/local web/ops2'              | 0 | web/local state drain
+    state=exited                              | 0 | none
+    state=deaf                                | 1 | none | cannot reach the runtime API of proxy lb
+END
+  stub sleep 'SECONDS=$((SECONDS + 30))'
+  check_drain web/ops1.busy=99 0 'web/ops1 state drain' 'still has connections after 30 s'
+  : >"$FAKE/stubs"
+  write_config "$CONFIG" 80 'cookie server insert'
+  check_drain web/ops1.busy=2 0 'web/ops1 state maint'
+  assert_waited 2
+}
+
+check_resume() { # LIST SETTINGS STATUS CHANGES
+  write_file "$DRAINED${1#drained}" lb/web/ops1
+  start_proxy "$2"
+  deploy resume 0
+  assert_status "$3"
+  assert_changes "${4#none}"
+  refute_file "$DRAINED${1#drained}"
+}
+
+@test "a server returns after a new check, or after the timeout" {
+  start_proxy
+  deploy drain ops2 lb/web/ops1
+  assert_changes 'web/ops1 state drain'
+  deploy recheck
+  assert_changes 'web/ops1 state drain; web/ops1 health down'
+  deploy resume 60
+  assert_status 0
+  assert_changes 'web/ops1 state ready'
+  assert_waited 1
+
+  each_row check_resume <<'END'
+    drained         | web/ops1.health=DOWN       | 1 | web/ops1 state ready
+    drained         | 'web/ops1.health=DOWN 1/2' | 0 | web/ops1 state ready
+    drained         | state=deaf                 | 1 | none
+    drained         | state=exited               | 0 | none
+    drained.watched | 'web/ops1.health=UP 2/3'   | 1 | none
+END
+
+  write_file "$DRAINED" lb/web/ops2 # left by an interrupted deployment
+  start_proxy 'web/ops2.admin=drain'
+  deploy drain '' lb/web/ops1
+  assert_changes 'web/ops2 state ready; web/ops1 state drain'
+}
+
+@test "an update that changes the port" {
+  write_config "$WORK/haproxy/lb.cfg" 81
+  start_proxy "web/ops2.health=DOWN 'exec.curl=0 404' 'servers=web/ops1 web/ops2 web/ops3'"
+  deploy drain ops2 lb/web/ops1 # ops2 has been updated, and only waits for the proxy
+  assert_status 0
+  save_host drained
+  deploy resume 0
+  assert_called 'docker exec lb curl * Host: shop.test http://10.0.0.1:81/up'
+  assert_changes 'web/ops1 addr 10.0.0.1 port 81; disable health web/ops1; web/ops1 health up; web/ops1 state ready'
+  deploy restore_routes lb/web/ops1
+  assert_changes 'web/ops1 addr 10.0.0.1 port 80; enable health web/ops1'
+
+  restore_host drained
+  set_haproxy 'exec.curl=0 300'
+  deploy resume 0
+  assert_status 1
+  assert_output 'ops1 fails the new health check of route lb/web at 10.0.0.1:81'
+  assert_changes 'web/ops1 state ready'
+
+  restore_host drained
+  deploy recheck failed
+  deploy resume 2
+  assert_changes 'web/ops1 state ready'
+  refute_called '* curl *'
+}
+
+@test "a surge container takes the requests of the only server" {
+  local surge=web/ops1.surge
+  start_proxy "servers=web/ops1 'exec.curl=0 500'"
+  deploy drain --wait=0 '' lb/web/ops1=local:80=172.18.0.9:80,host:80=10.0.0.1:3080
+  assert_status 1
+  assert_output 'the new version fails the health check of route lb/web; the existing container was not changed'
+  assert_changes ''
+
+  set_haproxy 'exec.curl=0 200'
+  deploy drain --wait=0 '' lb/web/ops1=local:80=172.18.0.9:80,host:80=10.0.0.1:3080
+  assert_changes \
+    "add server $surge 10.0.0.1:3080 weight 5; $surge addr 10.0.0.1 port 3080; $surge state ready; web/ops1 state drain"
+  deploy resume 0
+  assert_changes "web/ops1 state ready; $surge state maint; del server $surge"
+}
+
+@test "draining a host spares leaders, private ports and the last healthy server" {
+  printf '%s\n' 'backend master' '  http-check expect string elected_time' '  server ops2 10.0.0.2:5050' \
+    'backend own' '  server a:local a:80' 'backend last' '  server a:ops2 10.0.0.2:90' >>"$CONFIG"
+  start_proxy "'servers=web/ops1 web/ops2 master/ops1 master/ops2 own/a:local own/b last/a:ops2'"
+  deploy exclude 60 lb '' ops2 local
+  assert_changes 'web/ops2 state maint'
+  assert_report routes lb '"notes":["route lb/last still uses ops2, because it has no other healthy server"]'
+  assert_file "$STATE/data/lb/drained" $'ops2\nlocal'
+
+  deploy exclude 60 lb ''
+  assert_status 0
+  assert_changes 'web/ops2 state drain; web/ops2 health down; web/ops2 state ready'
+  assert_file "$STATE/data/lb/drained" ''
+
+  deploy mark drained
+  assert_file "$OWNER/drained" ''
+  deploy mark serving
+  refute_file "$OWNER/drained"
+}
+
+@test "a drained host releases the virtual address, and accepts connections again in any case" {
+  local rule='PREROUTING --table mangle --destination 10.0.0.9 --protocol tcp --syn --jump DROP'
+  local rules="iptables --wait --insert $rule"$'\n'"iptables --wait --delete $rule"
+  start_proxy
+  stub sleep 'SECONDS=$((SECONDS + 15))'
+  stub ip '[[ -e $FAKE/released ]] || echo "2: eth0 inet 10.0.0.9/32"'
+  deploy exclude 60 lb 10.0.0.9 ops1
+  assert_status 1
+  assert_output 'this host still holds 10.0.0.9; deploy lb-address first'
+  assert_equal "$(calls 'iptables *')" "$rules"
+
+  rm "$STATE/data/lb/drained"
+  on_docker 'exec lb-address keepalived-start check' 'cp "$HERD_ROOT/var/lib/herd/data/lb/drained" "$FAKE/released"'
+  deploy exclude 60 lb 10.0.0.9 ops1
+  assert_status 0
+  assert_file "$FAKE/released" ops1
+  assert_called 'docker exec lb /bin/sh -c kill -s USR2 1'
+  assert_equal "$(calls 'iptables *')" "$rules"
+}

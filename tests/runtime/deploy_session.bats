@@ -1,0 +1,184 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The command line of machines/deploy.sh, admission, the lock, the record, the history, and the two small programs.
+load harness
+load deploy
+
+setup() { new_locked_host; }
+
+check_command_line() { # WORDS STATUS TEXT
+  eval "run_script machines/deploy.sh $1"
+  assert_status "$2"
+  assert_output "$3"
+}
+
+check_precondition() { # HISTORY TOKEN OPERATION STATUS
+  write_file "$OWNER/history" "shop ops1 $1"
+  write_file "$LOCK" "$2 {}" shop::ID
+  eval "deploy $3"
+  assert_status "$4"
+}
+
+@test "the command line, and the preconditions of operations" {
+  each_row check_command_line <<'END'
+    --help                          | 0 | DEPLOYMENT IDENTITY HOST TOKEN OPERATION
+    shop shop::ID ops1 mine         | 2 | expected a deployment
+    ../shop shop::ID ops1 mine lock | 2 | expected a deployment
+    shop shop::ID ops1 mine die     | 2 | unknown operation die
+END
+  each_row check_precondition <<'END'
+    shop::ID    | other | read_log     | 0
+    shop::OTHER | mine  | read_log     | 5
+    shop::ID    | other | mark drained | 2
+    shop::OTHER | mine  | mark drained | 5
+    shop::ID    | other | pull R       | 2
+    shop::OTHER | mine  | pull R       | 5
+    shop::ID    | other | take_over    | 2
+END
+}
+
+@test "identify describes a new host and a known one" {
+  rm "$OWNER/history"
+  deploy identify web
+  assert_report_has host ops1 '"action":"keep"'
+  assert_output '"is_new":true' '10.0.0.1"]'
+
+  write_file "$OWNER/history" 'shop ops1 shop::ID'
+  write_file "$OWNER/record" '7 first' second
+  write_file "$OWNER/drained"
+  write_file "$HERD_ROOT/etc/hosts" '10.9.9.9 other' '# herd begin shop' '10.0.0.2 ops2 ops2.lan' '# herd end shop'
+  write_file "$HERD_ROOT/etc/herd/firewall/web.rules" '@shop -A HERD-INPUT'
+  run_script machines/deploy.sh shop shop::ID OPS1 mine identify
+  assert_report_has host ops1 '"record":"7 first"'
+  assert_output '"is_drained":true' '"admits":["ops2","ops2.lan"]'
+  refute_output is_new
+}
+
+@test "a renamed cluster is refused until it takes the host over" {
+  mv "$OWNER" "$STATE/owners/store"
+  write_file "$STATE/owners/store/history" 'store ops1 store::ID'
+  write_file "$STATE/owners/store/services/web"
+  write_file "$STATE/owners/store/record" '3 old'
+  local reason='web on this host belongs to cluster store (project ID ID)'
+
+  deploy identify web
+  assert_status 5
+  assert_report host ops1 "\"error\":\"$reason\",\"changes\":[\"$reason\"],\"claimable\":true"
+  deploy identify --take-over web
+  assert_report_has host ops1 "\"action\":\"take over\",\"changes\":[\"$reason\"],\"record\":\"3 old\""
+  deploy record web
+  assert_equal "$stdout" '3 old'
+  refute_file "$OWNER"
+
+  deploy take_over web
+  assert_status 0
+  assert_file "$OWNER/history" $'store ops1 store::ID\nshop ops1 shop::ID'
+}
+
+check_lock() { # HOLDER IDENTITY IDLE_MINUTES ARGUMENTS STATUS NEW_HOLDER
+  write_file "$LOCK" "$1 {}" "$2"
+  touch --date="-$3 minutes" "$LOCK"
+  eval "deploy lock $4"
+  assert_status "$5"
+  read -r holder _ <"$LOCK"
+  assert_equal "$holder" "$6"
+}
+
+@test "who gets the lock" {
+  each_row check_lock <<'END'
+    other | shop::ID    | 29 | {} ''              | 4 | other
+    other | shop::ID    | 32 | {} ''              | 0 | mine
+    other | shop::ID    | 0  | {} third           | 4 | other
+    other | shop::ID    | 0  | {} other           | 0 | mine
+    other | shop::OTHER | 0  | {} any             | 5 | other
+    other | shop::OTHER | 0  | --take-over {} any | 0 | mine
+END
+
+  rm "$LOCK"
+  run_script machines/deploy.sh shop shop::ID ops1 other lock \
+    '{"user": "a \"b\"", "machine": "m", "pid": "12", "since": "noon"}' ''
+  deploy lock '{}' ''
+  assert_report lock ops1 '"user":"a \"b\"","machine":"m","pid":"12","since":"noon","token":"other"'
+
+  # An operation keeps the lock from expiring.
+  write_file "$LOCK" 'mine {}' shop::ID
+  touch --date='-32 minutes' "$LOCK"
+  deploy pull R
+  run_script machines/deploy.sh shop shop::ID ops1 other lock '{}' ''
+  assert_status 4
+}
+
+check_unlock() { # HOLDER SENT_RECORD STATUS STORED_RECORD LOCK
+  write_file "$LOCK" "$1 {}" shop::ID
+  write_file "$OWNER/record" '1 old'
+  case $2 in
+    none) rm -f "$WORK/record" ;;
+    empty) write_file "$WORK/record" ;;
+    *) write_file "$WORK/record" "$2" ;;
+  esac
+  deploy unlock
+  assert_status "$3"
+  assert_file "$OWNER/record" "$4"
+  if [[ $5 == released ]]; then
+    refute_file "$LOCK"
+  else
+    assert_file "$LOCK" "$1 {}"$'\nshop::ID'
+  fi
+}
+
+@test "unlock stores the record" {
+  each_row check_unlock <<'END'
+    mine  | 2 new | 0 | 2 new       | released
+    mine  | empty | 0 | 1 stale old | released
+    other | none  | 0 | 1 old       | kept
+    other | 2 new | 2 | 1 old       | kept
+END
+  write_file "$OWNER/history" 'shop ops1 shop::OTHER' # the run has ended before its take-over
+  check_unlock mine '2 new' 0 '1 old' released
+}
+
+@test "the history keeps 2000 lines and 30 sources" {
+  local digest
+  write_file "$OWNER/commands/log" {1..2000}
+  touch --date='-2 days' "$OWNER"/commands/{log,0000000000}
+  touch --date='-1 day' "$OWNER"/commands/00000000{01..29}
+  write_file "$WORK/entry" '{"new":1}'
+  write_file "$WORK/sources" 'cluster shop'
+  read -r digest _ < <(sha256sum "$WORK/sources")
+
+  deploy unlock
+  assert_status 0
+  refute_file "$OWNER/commands/0000000000"
+  assert_file "$OWNER/commands/0000000001" ''
+  assert_equal "$(stat --format=%a "$OWNER/commands/log")" 600
+  deploy read_log
+  assert_equal "$stdout" "$(printf '%s\n' {2..2000} '{"new":1}')"
+  deploy read_log "$digest"
+  assert_equal "$stdout" 'cluster shop'
+  deploy read_log ../history
+  assert_status 2
+
+  rm -r "$OWNER" # nothing is written before the deployment owns the host
+  deploy log_command
+  assert_status 0
+  refute_file "$OWNER"
+}
+
+@test "the programs of herdc exec and herdc logs" {
+  run_script runtime/deploy/run_deployed.sh shop web ops1 --exec
+  assert_status 2
+  assert_output 'it has not been deployed to this host'
+  write_file "$RELEASES/services/web/core/web.sh" '#!/bin/sh' 'echo "$HERD_HOST $*"; exit 7'
+  chmod +x "$RELEASES/services/web/core/web.sh"
+  run_script runtime/deploy/run_deployed.sh shop web ops1 --exec -- ls
+  assert_status 7
+  assert_equal "$stdout" 'ops1 --exec -- ls'
+
+  write_file "$OWNER/services/web"
+  on_docker 'logs *' 'echo "$*"; exit'
+  run_script runtime/deploy/show_logs.sh web 'shop ops1 shop::ID' --tail=5
+  assert_equal "$stdout" 'logs --tail=5 web'
+  run_script runtime/deploy/show_logs.sh web 'shop ops1 shop::OTHER'
+  assert_status 2
+  assert_equal "$output" 'web on this host belongs to another deployment: shop ops1 shop::ID'
+}
