@@ -209,7 +209,7 @@ change_container() {
 rename_container() {
   local name=$1 new_name=$2
   local id=${container_named[$name]-}
-  docker_quiet rename "$name" "$new_name" || return
+  docker_quiet rename "$name" "$new_name" || return 1
   container_named[$name]=''
   container_named[$new_name]=$id
   container[$id.name]=$new_name
@@ -219,7 +219,7 @@ rename_container() {
 remove_container() {
   local name=${*: -1} id
   local -a remaining=()
-  docker_quiet rm "$@" || return
+  docker_quiet rm "$@" || return 1
   for id in "${container_ids[@]}"; do
     if [[ $id != "${container_named[$name]-}" ]]; then
       remaining+=("$id")

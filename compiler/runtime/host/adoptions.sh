@@ -18,10 +18,10 @@ record_predecessor() {
 end_adoptions() {
   local outcome=$1 records=$owners/$deployment/adopted
   [[ -d $records ]] || return 0
-  read_inventory || return
+  read_inventory || return 1
   case $outcome in
     completed) has_all_successors "$records"/* || return 0 ;;
-    restore) restore_predecessors "$records"/* || return ;;
+    restore) restore_predecessors "$records"/* || return 1 ;;
   esac
   rm -r -- "$records"
 }
@@ -45,7 +45,7 @@ restore_predecessors() {
     fi
   done
   for file in "${records[@]}"; do
-    remove_successor "${file##*/}" || return
+    remove_successor "${file##*/}" || return 1
   done
 
   for file in "${records[@]}"; do
@@ -64,7 +64,7 @@ restore_predecessors() {
 # start_oldest_first ID...: starts containers in the order of their creation, in which Compose has started them.
 start_oldest_first() {
   local id status=0
-  inspect_containers "$@" || return
+  inspect_containers "$@" || return 1
   while read -r _ id; do
     change_container start "$id" || status=1
   done < <(for id in "$@"; do echo "${container[$id.created]} $id"; done | sort)
@@ -76,7 +76,7 @@ remove_successor() {
   local name=$1 id
   for id in "${!service_of[@]}"; do
     if [[ ${service_of[$id]} == "$name" ]]; then
-      change_container stop "$id" && remove_container "${container[$id.name]}" || return
+      change_container stop "$id" && remove_container "${container[$id.name]}" || return 1
     fi
   done
   rm -f -- "$state_root/state/$name.adoption" "$state_root/releases/$deployment"/{services,former}/"$name"

@@ -10,7 +10,7 @@ has_inventory=''
 # Lists the containers and sets the variables above. Fails like list_containers.
 read_inventory() {
   has_inventory=''
-  list_containers || return
+  list_containers || return 1
   assign_owners
   has_inventory=yes
 }
