@@ -1,0 +1,143 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
+# The options of a service's script, --print, --exec, its image, and its health checks.
+load service
+
+setup_file() {
+  new_host
+  add_images
+  save_host empty
+}
+
+setup() { restore_host empty; }
+
+check_options() { # WORDS EXPRESSION VALUE
+  # shellcheck disable=SC2086 # several words
+  HERD_SECRETS=kept run_bash service/options "parse_options \"\$@\"; reject_further_args; echo \"$2\"" $1
+  assert_equal "$output" "$3"
+}
+
+@test "options" {
+  each_row check_options <<'END'
+                                 | ${options[mode]} ${options[wait]}       | up 60
+    --wait 08 --gate-wait=0      | ${options[wait]} ${options[gate_wait]}  | 8 0
+    --dry-run --leave            | ${options[mode]}                        | plan
+    --status --plan              | ${options[mode]}                        | status
+    --json --dry-run             | ${options[mode]} ${HERD_SECRETS-}       | describe kept
+    --status --json              | ${options[mode]} ${HERD_SECRETS-unset}  | describe unset
+    --help --unknown             | ${options[mode]}                        | help
+    --restart=a=b --adopt=any    | ${options[restart]} ${options[adopt]}   | a=b any
+    --drop-mount=a --force       | ${dropped_mounts[*]} ${options[force]}  | a yes
+    --exec -- ls --help          | ${options[mode]} ${further_args[*]}     | execute ls --help
+    -- ls                        | | snippet.sh: unexpected words after --; see --help
+    --restart=                   | | snippet.sh: unknown option --restart=; see --help
+    --wait=1m                    | | snippet.sh: --wait requires a number of seconds, got 1m
+END
+}
+
+@test "--help works on any machine" {
+  write_service web web:1
+  HERD_HOST=laptop web --help
+  assert_status 0
+  assert_output 'Usage: web.sh' 'Hosts: ops1'
+}
+
+@test "the command of --print creates the same container when it is pasted" {
+  local hostile=$'a "b\' $(c)\n\\'
+  write_service web "--network=herd-shop --network-alias=www --publish=\$address:80:80/tcp ${hostile@Q}" '
+    hosts=(ops1 ops2) networks=(default external:other)
+    more() { run_command=("${run_command[@]::8}" "--env=A=${run_command[8]}" web:1 "" "*") secret_env=(P=p); }'
+  HERD_HOST=ops2 web --print
+  assert_status 0
+  assert_output '# Docker takes these secrets from your environment: P' 'docker network connect --alias=www other web'
+
+  docker network create herd-shop
+  docker network create other
+  P=secret eval "$stdout"
+  assert_equal "$(docker fake get web env.A)" "$hostile"
+  assert_equal "$(docker fake get web env.P)" secret
+  assert_equal "$(docker fake get web arguments)" ,%2A,
+  assert_equal "$(docker fake get web networks)" ' herd-shop other'
+  assert_output --publish=10.0.0.2:80:80/tcp
+}
+
+@test "--exec" {
+  deploy '--restart=always --publish=10.0.0.1:80:80/tcp --env=A=1 web:1 serve'
+  on_docker 'exec *' 'echo "${*: -2}"; exit 7'
+  web --exec --tty -- ls -l
+  assert_status 7
+  assert_equal "$output" 'ls -l'
+  assert_called "docker exec --interactive --tty $(docker fake get web id) *"
+
+  docker stop web
+  web --exec
+  assert_status 2
+  assert_output 'web is not running on ops1; --rm runs the command in a new container'
+
+  web --exec --rm -- ls -l
+  assert_called 'docker create --name=web.exec-* --env=A=1 --rm *--entrypoint=ls sha256:* -l'
+  refute_called 'docker create *--@(publish|restart)*'
+  assert_called 'docker start --attach --interactive web.exec-*'
+}
+
+# --- The image ---
+
+check_image() { # REFERENCE REFERENCE_OF_THE_CONTAINER
+  restore_host empty
+  docker fake registry web@sha256:d id=sha256:recorded
+  docker fake registry web:3@sha256:d id=sha256:recorded
+  on_docker 'tag * *@*' 'fail refusing to create a tag with a digest reference'
+  deploy "--restart=always $1" 'recorded_id=sha256:recorded recorded_digest=sha256:d'
+  assert_containers "web:running:always:$2"
+  assert_equal "$(docker fake get web image)" sha256:recorded
+  assert_file "$HERD_ROOT/var/lib/herd/state/web.images" sha256:recorded
+}
+
+@test "the recorded image runs, wherever its tag points" {
+  each_row check_image <<'END'
+    web:3          | web:3
+    web:1          | sha256:recorded
+    web:3@sha256:d | web:3@sha256:d
+END
+}
+
+@test "--pull reports each image that a deployment has to send" {
+  write_service web web:1 'gate=(gate) gate_image=gate:1'
+  web --pull --json
+  assert_status 2
+  assert_equal "$stdout" '{"kind":"image","resource":"gate:1","summary":"no digest in herd.lock"}'
+}
+
+# --- Health checks ---
+
+@test "a container gets its whole start period, even if --wait is shorter" {
+  write_service web '--restart=always --env=FAKE=starting checked:1'
+  on_docker --after 'start *' 'put "$id.check_timing" "2000000000 1000000000"'
+  web --wait=1
+  assert_status 1
+  assert_output 'container web is unhealthy (state: running, health starting)'
+  assert_file "$HERD_ROOT/proc/uptime" '1003.00 0.00'
+}
+
+@test "the host sends the requests of an HTTP check" {
+  stub timeout 'if [[ $3 != */send_request.sh ]]; then "${@:2}"; elif ((SECONDS < 2)); then echo refused && false; fi'
+  deploy "--restart=always --network=host '--label=org.herdc.check=HTTP 80 500 0 2 example.com /up' web:1"
+  assert_called 'timeout 500e-3 bash * HTTP 10.0.0.1 80 example.com /up'
+
+  : >"$FAKE/stubs"
+  rm "$FAKE/bin/timeout"
+  docker fake set web networks=' bridge' ip=127.0.0.1 'label.org.herdc.check=TCP 1 500 0 2 - /'
+  web --status
+  assert_status 3
+  assert_output 'TCP check of 127.0.0.1:1: cannot connect'
+}
+
+@test "a health check without a shell is set through the Engine API" {
+  on_docker 'system dial-stdio' 'read -r _ path _; read -r; read -r _ length; read -r
+    read -r -N "${length%?}" body && echo "$body" >"$FAKE/request"
+    parse "--name=${path#*=}" checked:1 && create_container
+    printf "HTTP/1.0 201 Created\r\n\r\n{\"Id\":\"%s\"}" "$id"; exit'
+  deploy web:1 "more() { health_command='[\"CMD\",\"check\"]'; }"
+  assert_containers web:running:no:checked:1
+  [[ $(<"$FAKE/request") == *'"Healthcheck":{"Test":["CMD","check"]}'* ]]
+}

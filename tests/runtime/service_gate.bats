@@ -1,0 +1,168 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
+# Services on several hosts: the rolling-update gate, waiting for peers, leaving, and changing the members.
+load service
+
+ensemble='hosts=(ops1 ops2 ops3) ready_port=2181 settle_seconds=0'
+gated="$ensemble gate=(gate) gate_image=web:1 leader_check=(is-leader)"
+run_flags='--restart=always --network=host'
+
+setup_file() {
+  new_host
+  add_images
+  write_service web "$run_flags web:1" "$gated"
+  save_host empty
+  web
+  assert_status 0
+  assert_gate data join works
+  save_host deployed
+}
+
+setup() { restore_host deployed; }
+
+# gate_says OPERATION STATUS
+gate_says() { on_docker "run * $1 web ops1 *" "echo 'ops2 is down'; exit $2"; }
+
+# assert_gate OPERATION...: the last run has asked the gate for exactly these.
+assert_gate() {
+  local call operations=''
+  while read -r call; do
+    call=${call%% web ops1 *}
+    operations+=" ${call##* }"
+  done < <(calls 'docker run *--entrypoint=gate *')
+  assert_equal "${operations# }" "$*"
+}
+
+check_gate() { # HOST WORDS RULE OPTION STATUS OPERATIONS CONTAINERS MESSAGE
+  restore_host "$1"
+  write_service web "$run_flags $2" "$gated"
+  eval "$3"
+  web ${4:+"$4"}
+  assert_status "$5"
+  assert_gate "$6"
+  assert_containers "$7"
+  assert_output "$8"
+}
+
+@test "the gate decides about a first start" {
+  each_row check_gate <<'END'
+    empty | web:1 | gate_says data 3 | | 2 | data      | | nothing was changed: ops2 is down
+    empty | web:1 | gate_says join 1 | | 3 | data join | | not started: ops2 is down; use --force to start it anyway
+END
+}
+
+@test "the gate decides about a replacement, and learns its outcome" {
+  local old=web:running:always:web:1 new=web:running:always:web:2
+  each_row check_gate <<END
+    deployed | web:1 | docker stop web  |         | 0 | data       | $old | web: restart
+    deployed | web:2 | gate_says take 3 |         | 3 | data take  | $old | update postponed: ops2 is down
+    deployed | web:2 | gate_says take 3 | --force | 0 | data works | $new | bypassing the rolling-update gate (--force)
+    deployed | web:2 | on_docker --nth=1 'stop *' 'signal_script HUP' | | 1 | data take back | $old | interrupted
+END
+}
+
+@test "the lock is held until the gate releases it, also across runs" {
+  write_service web "$run_flags web:2" "$gated"
+  gate_says works 3
+  web --gate-wait=7
+  assert_status 3
+  assert_output 'replace (gated)' 'still holding the rolling-update lock: ops2 is down'
+  assert_called 'docker run *--network=host --env=HERD_IS_LEADER=true * take web ops1 * 7 ops1@10.0.0.1:2181,ops2@*'
+  assert_file "$HERD_ROOT/var/lib/herd/roll/web" waits
+
+  web --status --json
+  assert_output '"unfinished":true' '"leader":true'
+
+  clear_docker_rules
+  web
+  assert_status 0
+  assert_gate works
+  assert_untouched
+}
+
+@test "a gated member waits for missing peers, and is rolled back once they are there" {
+  write_service web "$run_flags --env=FAKE=unhealthy checked:1" "$gated"
+  write_file "$FAKE/reachable" 10.0.0.2:2181
+  web --wait=0 --json
+  assert_status 3
+  assert_report '"waiting":"1 of 3 hosts are reachable on port 2181, but not ops3"'
+  assert_containers web.prev:exited:no:web:1 web:running:always:checked:1
+
+  write_file "$FAKE/reachable" 10.0.0.{2,3}:2181
+  web --wait=0
+  assert_status 1
+  assert_gate failed
+  assert_containers web:running:always:web:1 web.failed:exited:no:checked:1
+}
+
+@test "without a gate, missing peers are no excuse, and --require-peers postpones the update" {
+  write_service web "$run_flags --env=FAKE=unhealthy checked:1" "$ensemble"
+  web --wait=0 --require-peers
+  assert_status 3
+  assert_output 'update postponed: port 2181 is unreachable on ops2 ops3'
+  assert_containers web:running:always:web:1
+
+  web --wait=0
+  assert_status 1
+  assert_output 'the previous container is running again'
+}
+
+@test "--break-lock" {
+  gate_says break 0
+  web --break-lock
+  assert_log 'the rolling-update lock is released; ops2 is down'
+}
+
+check_former_host() { # OPTION STATUS MESSAGE
+  web ${1:+"$1"}
+  assert_status "$2"
+  assert_output "$3"
+  assert_untouched
+}
+
+@test "a former host removes its container only with --leave and the gate's approval" {
+  check_former_host --leave 2 'ops1 is still a host of web; remove it from the source first'
+  write_service web "$run_flags web:1" "$gated hosts=(ops2 ops3) former_hosts=(ops1)"
+  gate_says leave 3
+  each_row check_former_host <<'END'
+            | 3 | still has its container; run core/web.sh --leave
+    --leave | 3 | web was not removed: ops2 is down; use --force to remove it anyway
+END
+
+  web --leave --force
+  assert_status 0
+  assert_gate leave
+  assert_log 'removed; data is kept'
+  assert_containers
+  refute_file "$HERD_ROOT/var/lib/herd/roll/web"
+  refute_file "$HERD_ROOT/var/lib/herd/owners/shop/services/web"
+}
+
+check_members() { # CODE OPTIONS STATUS TEXT
+  clear_docker_rules
+  on_docker 'exec web members *' "$1"
+  # shellcheck disable=SC2086 # several options
+  web $2
+  assert_status "$3"
+  assert_output "$4"
+}
+
+@test "the script that changes the members" {
+  write_service web web:1 "$ensemble networks=(default)"'
+    import service/members
+    members=(members)
+    members_main "$@"
+    exit'
+  write_file "$HERD_ROOT/var/lib/herd/hosts/web" '10.0.0.9 ops9'
+  each_row check_members <<'END'
+                                   | --help        | 0 | declared hosts: ops1 ops2 ops3.
+    echo "add $4"; echo remove b c | --json        | 0 | "remove b c"],"joining":["apply"],"leaving":["b"]}
+    echo "$4 later"; exit 3        | --plan --json | 0 | "waiting":"plan later","action":"keep"}
+    echo broken; exit 1            | --dry-run     | 1 | ops1 web: broken
+END
+  output=$(<"$HERD_ROOT/var/lib/herd/hosts/web")
+  assert_output '10.0.0.3 ops3' '10.0.0.9 ops9'
+
+  docker stop web
+  check_members '' '' 2 'web is not running on this host (exited, exit code 0)'
+}

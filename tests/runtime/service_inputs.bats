@@ -1,0 +1,155 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
+# Configuration files, secrets and templates.
+load service
+
+state=$HERD_ROOT/var/lib/herd
+source_file=$GENERATED/core/web/app.conf
+copy=$state/config/web/app.conf
+configured="--restart=always --mount=type=bind,source=$state/config/web,target=/etc/app,readonly web:1"
+files='config_files=(core/web/app.conf) config_directory=/etc/app'
+reloadable="$files config_reload=SIGHUP config_validate=(validate) config_verify=(verify)"
+
+setup_file() {
+  new_host
+  add_images
+  save_host empty
+  write_file "$source_file" old
+  deploy "$configured" "$files"
+  write_file "$source_file" new
+  save_host edited
+}
+
+setup() { restore_host edited; }
+
+# assert_copy TEXT: the service has this file, and nothing is left of another version.
+assert_copy() {
+  assert_file "$copy" "$1"
+  assert_equal "$(echo "$state"/{config,secrets}/*)" "$state/config/web $state/secrets/web"
+}
+
+@test "a changed file is reloaded if the service can do that" {
+  write_service web "$configured" "$reloadable"
+  on_docker 'exec web verify' 'echo "manual step: push the zones"'
+  web --json
+  assert_report '"running":true,"action":"reload","changes":["config app.conf: changed"],"notes":["push the zones"]'
+  assert_called "docker run *source=$state/config/web.next,target=/etc/app,readonly *--entrypoint=validate web:1"
+  assert_called 'docker exec web /bin/sh -c kill * HUP'
+  refute_called 'docker @(create|stop|start) *'
+  assert_copy new
+
+  web --dry-run
+  assert_log keep
+  rm -f "$copy"
+  web --dry-run
+  assert_log reload "a previous run was interrupted, or the copies in $state were modified"
+}
+
+@test "otherwise the container is stopped before it gets the file" {
+  on_docker 'stop web' "cp '$copy' '$FAKE/at-stop'"
+  web
+  assert_log restart 'config app.conf: changed' healthy
+  assert_file "$FAKE/at-stop" old
+  assert_containers web:running:always:web:1
+  assert_copy new
+}
+
+check_rollback() { # SETTINGS RULE MESSAGE [WORDS]
+  restore_host edited
+  write_service web "${4-} $configured" "$1"
+  eval "$2"
+  web
+  assert_status 1
+  assert_output "$3"
+  assert_equal "$(docker fake get web state)" running
+  assert_copy old
+}
+
+@test "the previous file comes back after a failure" {
+  local crash="on_docker --nth=1 'exec *' 'restart_container web'"
+  each_row check_rollback <<END
+    $reloadable                 | fail_docker 'run *'                   | the new configuration is invalid
+    $reloadable                 | fail_docker --nth=1 'exec web verify' | reloaded with the previous files
+    $files config_reload=SIGHUP | $crash                                | web failed to reload the new files
+    $files                      | fail_docker 'start *'                 | restoring the previous files
+    $files                      |                                       | kept as web.failed | --env=FAKE=exit-1
+END
+}
+
+@test "directories, executable files and mount points are copied, and other files are deleted" {
+  write_file "$GENERATED/dns/zones/a.zone" zone
+  write_file "$GENERATED/core/web/ops1/hook" hook
+  chmod +x "$GENERATED/core/web/ops1/hook"
+  deploy "--tmpfs=/etc/app/cache:rw $configured" "$files config_files=(dns/zones/ 'core/web/{host}/hook')"
+  assert_output 'config zones/: new' 'config hook: new' 'config app.conf: gone'
+  assert_equal "$(find "$state/config/web" -mindepth 1 -printf '%P:%m\n' | sort | paste -sd ' ')" \
+    'cache:755 hook:555 zones/a.zone:644 zones:755'
+}
+
+# --- Secrets ---
+
+with_secrets="$files"' assembled_files=(app.conf) assembled_env=(URL) assembled_args=(0) secret_names=(key)
+  secret_files=("")
+  more() { secret_env=(PASSWORD=password KEY=key =password) secret_env_files=("" "" ""); }'
+templates="--restart=always '--env=URL=db://\${secret:password|url}' app:1 '--password=\${secret:password}'"
+
+@test "secrets reach the container, but neither its labels nor its log" {
+  restore_host empty
+  docker fake image app:1 user=app passwd=app:x:70:70
+  export HERD_SECRETS=$FAKE/secrets
+  write_file "$HERD_SECRETS/password" 'p@ss word'
+  write_file "$HERD_SECRETS/key" first second
+  write_file "$source_file" 'password = ${secret:password}'
+  deploy "$templates" "$with_secrets"
+  assert_equal "$(docker fake get web env.PASSWORD)" 'p@ss word'
+  assert_equal "$(docker fake get web env.URL)" db://p%40ss%20word
+  assert_equal "$(docker fake get web env.KEY)" $'first\nsecond'
+  assert_called 'docker create * app:1 --password=p@ss word'
+  refute_called 'docker create *@(p@ss|p%40ss|second)* app:1 *'
+  assert_file "$copy" 'password = p@ss word'
+  assert_equal "$(stat --format=%a "$copy" "$state/secrets/web/key")" $'400\n400'
+  assert_called "chown -- +70 $state/secrets/web.next/key"
+
+  HERD_SECRETS='' web --dry-run # as at boot
+  assert_log keep
+
+  write_file "$HERD_SECRETS/password" 'n@w one'
+  fail_docker --nth=1 'start *'
+  on_docker 'logs *' 'echo "tried p@ss word and n%40w%20one"'
+  web
+  assert_output 'web: replace' 'env-secret password: changed' 'tried [secret] and [secret]'
+  assert_file "$state/env-secrets/web/password" 'p@ss word'
+}
+
+check_secret() { # VARIABLE VALUE MESSAGE
+  printf %b "$2" >"$FAKE/secret"
+  run_bash service/secrets 'secret_env=("$1=s") secret_env_files=("$FAKE/secret"); read_secret_values strict' "$1"
+  assert_status 2
+  assert_output "secret s cannot be the value of $1: $3"
+}
+
+@test "a secret that Docker cannot pass unchanged is refused" {
+  each_row check_secret <<'END'
+    A          | a\0b  | it contains a NUL byte
+    A          | a\xff | it is not valid UTF-8
+    HTTP_PROXY | a\nb  | it is not a single line
+END
+}
+
+check_missing() { # DIRECTORY HOST_FILE MESSAGE
+  write_service web "$configured" "secret_names=(key) secret_files=('$2')"
+  HERD_SECRETS=$1 web
+  assert_status 2
+  assert_output "$3"
+  assert_untouched
+}
+
+@test "a missing secret stops a run before it changes anything, but not a status" {
+  each_row check_missing <<'END'
+          |         | secret key has not been delivered to this host
+    /none |         | secret key is missing: cannot read /none/key
+          | /none/k | file /none/k for secret key is missing or unreadable
+END
+  web --status
+  assert_status 0
+}
