@@ -110,16 +110,24 @@ remove_service() {
   rm -f -- "$releases"/{services,former}/"$name"
 }
 
-# pull_for_services RELEASE SERVICE...: fetches their images. Services that need the same ones share one attempt.
+# pull_for_services RELEASE SERVICE...: fetches their images. Skips a service if all of its images have been attempted.
 pull_for_services() {
-  local release=$1 name needed status=0
+  local release=$1 name needed line has_new_image status=0
   local -A is_attempted=()
   for name in "${@:2}"; do
     # If this fails, --pull reports why.
-    needed=$(bash "$release/core/$name.sh" --images 2>/dev/null </dev/null) || needed=$name
-    [[ -z ${is_attempted[$needed]-} ]] || continue
-    is_attempted[$needed]=yes
-    run_script "$release" "core/$name.sh" --pull || status=$?
+    needed=$(bash "$release/core/$name.sh" --images 2>/dev/null </dev/null) || needed=''
+    has_new_image=''
+    while read -r line; do
+      if [[ -z ${is_attempted[$line]-} ]]; then
+        is_attempted[$line]=yes
+        has_new_image=yes
+      fi
+    done <<<"${needed:-$name}"
+
+    if [[ -n $has_new_image ]]; then
+      run_script "$release" "core/$name.sh" --pull || status=$?
+    fi
   done
   return "$status"
 }

@@ -71,7 +71,7 @@ run_job_command() {
   if [[ $mode == run ]]; then
     trap 'record_early_exit "$?"' EXIT
   fi
-  if [[ ! $mode =~ ^(status|describe|images)$ ]]; then
+  if [[ ! $mode =~ ^(status|describe)$ ]]; then
     require_pins "$service" || exit "$failed"
   fi
   identify_service

@@ -74,7 +74,7 @@ service_main() {
 
 run_service_command() {
   local mode=${options[mode]}
-  if [[ $mode =~ ^(up|plan|pull)$ ]]; then
+  if [[ $mode =~ ^(up|plan|images|pull)$ ]]; then
     require_pins "$service" || exit "$failed"
   fi
   identify_service
