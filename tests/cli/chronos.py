@@ -123,10 +123,12 @@ class Launcher(Compiled):
     def build(self, jobs):
         """Copies the launcher, without its wait for a new leader."""
         super().build(jobs)
-        self.script = shutil.copytree(self.directory / "generated/demo/chronos", self.directory / "copy",
-                                      dirs_exist_ok=True) / "launch.sh"
-        self.script.write_text(self.script.read_text().replace("loading_seconds=5", "loading_seconds=0")
-                               .replace("offer_seconds=15", "offer_seconds=1"))
+        for folder in ("chronos", "runtime"):
+            shutil.copytree(self.directory / "generated/demo" / folder, self.directory / "copy" / folder,
+                            dirs_exist_ok=True)
+        self.script = self.directory / "copy/chronos/launch.sh"
+        self.script.write_text(
+            self.script.read_text().replace("\nlaunch_main ", "\nloading_seconds=0 offer_seconds=1\nlaunch_main "))
 
     def start(self, fake, *words):
         process = self.enterContext(

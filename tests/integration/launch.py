@@ -251,7 +251,7 @@ def case_one_of_three(fixture):
 
 def case_unreachable(fixture):
     fixture.close()
-    fixture.script.write_text(fixture.script.read_text().replace("retry_seconds=60", "retry_seconds=1"))
+    fixture.script.write_text(fixture.script.read_text().replace("\nlaunch_main ", "\nretry_seconds=1\nlaunch_main "))
     check("Marathon is unreachable" in fixture.launch(code=2), "the outage is not reported")
 
 

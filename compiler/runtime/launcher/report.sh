@@ -1,66 +1,59 @@
 # shellcheck shell=bash
-# --- Reports ---
-# With --json, descriptor 3 receives the report, and everything else goes to standard error.
+# The log and the JSON report. With --json, descriptor 3 receives the report, and everything else goes to the standard
+# error.
+import common/messages launcher/current launcher/json launcher/options launcher/process launcher/state
 
-is_read_only() { $plan || [[ $mode == status ]]; }
+# The members of the current line that are not in state.sh.
+notes=''
+error=''     # why the app or job cannot be launched
+claimable='' # set if --take-over would overcome that
+has_data=''  # set if an undeclared app stays because of its volumes
 
-add_change() { printf '%s\n' "$*" >>"$work/changes"; }
+reset_report() { notes='' error='' claimable='' has_data=''; }
+set_notes() { notes=$1; }
+set_error() { error=$1; }
+mark_claimable() { claimable=yes; }
+mark_has_data() { has_data=yes; }
+
+begin_report() {
+  if [[ -n $json ]]; then
+    exec 3>&1 >&2
+  fi
+}
 
 # Writes the report line of the current app or job to $work/line.
 describe() {
-  local member
-  local -a members=()
-  for member in kind scheduler id method health summary drift notes error last_run next_run; do
-    members+=(--arg "$member" "${!member}")
-  done
-  if is_read_only && [[ $kind == app ]]; then members+=(--arg hosts "$hosts"); fi
-  query changes -cRs "${members[@]}" --arg resource "$name" --argjson has_data "$has_data" --argjson claimable "$claimable" '
-    def lines: split("\n") - [""];
-    $ARGS.named + {changes: lines, drift: ($drift | lines), notes: ($notes | lines)}
-    | .hosts |= (. // "" | split(" "))
-    | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
-      else .action = if $health == "absent" then "add" else "update" end end
-    | with_entries(select(.value | IN("", [], false) | not))' >"$work/line"
-}
-
-# Prints $work/line for a person.
-render() {
-  query line --arg mode "$mode" --argjson prune "$prune" --argjson plan "$plan" '
-    def status: if .health == "absent" then .health
-      else "\(.summary // .health), \(if .action == "keep" then "up to date" else "out of date" end)"
-        + (if .health == "starting" then ", deployment in progress" else "" end)
-        + ("; last run \(.last_run | values)" // "") + ("; next run \(.next_run | values)" // "") end;
-    def removal:
-      if .has_data then "keep: no longer declared, but has persistent volumes (--prune --destroy=\(.id) deletes it and its data)"
-      elif $prune | not then "remove: no longer declared (--prune removes it)"
-      elif $plan then "remove: no longer declared" else "remove" end;
-    "\(.id): \(.error // if $mode == "status" then status elif .action == "remove" then removal else .method // .action end)",
-    "    \(.changes[]?, .drift[]?, .notes[]?)"' | print_lines ''
+  local -a members=(
+    --arg kind "$kind" --arg scheduler "$scheduler" --arg id "$id" --arg method "$method" --arg health "$health"
+    --arg summary "$summary" --arg drift "$drift" --arg notes "$notes" --arg error "$error"
+    --arg last_run "$last_run" --arg next_run "$next_run"
+  )
+  if is_read_only && [[ $kind == app ]]; then
+    members+=(--arg hosts "$hosts")
+  fi
+  members+=(--arg resource "$name" --arg has_data "$has_data" --arg claimable "$claimable")
+  query changes -cRs "${members[@]}" launcher/describe.jq >"$work/line"
 }
 
 # Prints the pending action, unless the JSON report is the only output.
 announce() {
-  if $json && is_read_only; then return 0; fi
+  if [[ -n $json ]] && is_read_only; then
+    return 0
+  fi
   describe
-  render
+  query line --arg mode "$mode" --arg prune "$prune" --arg plan "$plan" launcher/render.jq | print_lines ''
 }
 
 # Adds the current app or job to the JSON report.
 report() {
-  $json || return 0
+  [[ -n $json ]] || return 0
   describe
   cat "$work/line" >&3
 }
 
-# Ends the report, and cleans up.
-finish() {
-  local code=$?
-  ((${#streams[@]} == 0)) || kill -- "${streams[@]}" 2>/dev/null || true
-  if $json; then
-    query error -cRs --arg resource "$scheduler" --argjson code "$code" --argjson waiting "$waiting" '{kind: "launcher", $resource}
-      + if $code == 0 then {} else {(if $code == $waiting then "waiting" else "error" end):
-        (split("\n")[0] // "the launcher exited with status \($code)")} end' >&3 || code=$failed
-  fi
-  rm -rf -- "$work"
-  exit "$code"
+# end_report EXIT_STATUS
+end_report() {
+  [[ -n $json ]] || return 0
+  query error -cRs --arg resource "$scheduler" --argjson code "$1" --argjson waiting "$waiting" \
+    launcher/last_line.jq >&3
 }

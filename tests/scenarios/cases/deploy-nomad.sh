@@ -140,9 +140,9 @@ deploy --prune
 assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" \
   "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
 
-on worker130 sh -c \
-  "cp -r /var/lib/herd/tree/e2e/slaves/workers /tmp/ && sed -i 's/^package_sha256=/&0/' /tmp/workers/provision.sh"
-expect 1 worker130 /tmp/workers/provision.sh
+on worker130 cp -r /var/lib/herd/tree/e2e/. /tmp/altered
+on worker130 sed -i 's/^package_sha256=/&0/' /tmp/altered/slaves/workers/provision.sh
+expect 1 worker130 /tmp/altered/slaves/workers/provision.sh
 assert_output "does not match its checksum"
 
 assert_equal "the tasks" "$running" "$(tasks)"

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
-# --- Settings in /etc/default ---
+# The settings in /etc/default, and those of the host, that can prevent the agent from starting.
+# shellcheck disable=SC2016 # a quoted `$` is literal
+import agent/log agent/services agent/values mesos/differences mesos/init mesos/package
 
 setting_location='' setting_value=''
 
@@ -34,7 +36,8 @@ check_duplicate_flags() {
   for pair in IP:ip ISOLATION:isolation LOGS:log_dir; do
     find_setting "${pair%:*}"
     if [[ -n ${setting_value//[\"\']/} && -n ${desired[${pair#*:}]+x} ]]; then
-      manual_step "remove ${pair%:*}= from $setting_location: it duplicates the flag ${pair#*:}, which prevents the agent from starting"
+      manual_step "remove ${pair%:*}= from $setting_location: it duplicates the flag ${pair#*:}," \
+        "which prevents the agent from starting"
     fi
   done
 }
@@ -43,7 +46,8 @@ check_masters() {
   find_setting MASTER
   if [[ -n $setting_location ]]; then
     reads_address "$setting_value" ||
-      manual_step "set MASTER=\`cat /etc/mesos/zk\` in $setting_location: MASTER=$setting_value overrides the masters of this pool"
+      manual_step "set MASTER=\`cat /etc/mesos/zk\` in $setting_location:" \
+        "MASTER=$setting_value overrides the masters of this pool"
   elif [[ -s /etc/default/$program ]]; then
     manual_step "add the line MASTER=\`cat /etc/mesos/zk\` to /etc/default/$program, which herdc does not manage"
   fi
@@ -52,7 +56,9 @@ check_masters() {
 # Reports an agent that runs under the package's other service name. Both would use the same port and work directory.
 check_other_agent() {
   local other=mesos-slave
-  [[ $program != "$other" ]] || other=mesos-agent
+  if [[ $program == "$other" ]]; then
+    other=mesos-agent
+  fi
   if is_active "$other" && [[ $init != systemd || $(unit_of "$other") != "$(unit_of "$program")" ]]; then
     manual_step "stop and disable $other, then run this script again: $program replaces it"
   fi
@@ -61,33 +67,48 @@ check_other_agent() {
 # Reports flags with which the agent does not start on this host's version of cgroups. Source: src/docker/docker.cpp,
 # src/linux/{systemd,cgroups2}.cpp and the cgroups isolators of Mesos 1.11.0 and of ClusterD.
 check_cgroups() {
-  local systemd_support=yes isolator
-  if [[ ! -e /sys/fs/cgroup/cgroup.controllers ]]; then
-    [[ $program == mesos-slave ]] || check_cgroup_v1
-    return 0
+  if [[ -e /sys/fs/cgroup/cgroup.controllers ]]; then
+    check_cgroup_v2
+  elif [[ $program != mesos-slave ]]; then
+    check_cgroup_v1
   fi
-  [[ -z ${desired["?no-systemd_enable_support"]+x} ]] || systemd_support=''
+}
+
+check_cgroup_v2() {
+  local systemd_support=yes isolator effect='prevents the agent from starting'
+  if [[ -n ${desired["?no-systemd_enable_support"]+x} ]]; then
+    systemd_support=''
+  fi
   if [[ $program == mesos-slave ]]; then
-    [[ -z $systemd_support && ${desired[containerizers]-} != *docker* ]] ||
+    if [[ -n $systemd_support || ${desired[containerizers]-} == *docker* ]]; then
       manual_step "boot with systemd.unified_cgroup_hierarchy=0, or use ClusterD: Mesos does not start on cgroup v2"
+    fi
     return 0
   fi
-  [[ -z $systemd_support ]] ||
-    manual_step "remove systemd_enable_support: this host uses cgroup v2, where the flag prevents the agent from starting"
-  [[ -z ${desired["?cgroups_limit_swap"]+x} ]] ||
-    manual_step "remove cgroups_limit_swap: this host uses cgroup v2, where the flag prevents the agent from starting"
+
+  if [[ -n $systemd_support ]]; then
+    manual_step "remove systemd_enable_support: this host uses cgroup v2, where the flag $effect"
+  fi
+  if [[ -n ${desired["?cgroups_limit_swap"]+x} ]]; then
+    manual_step "remove cgroups_limit_swap: this host uses cgroup v2, where the flag $effect"
+  fi
   for isolator in cgroups/{blkio,net_cls,net_prio}; do
-    [[ ,${desired[isolation]-}, != *,$isolator,* ]] ||
-      manual_step "remove $isolator from isolation: this host uses cgroup v2, where it prevents the agent from starting"
+    if [[ ,${desired[isolation]-}, == *,$isolator,* ]]; then
+      manual_step "remove $isolator from isolation: this host uses cgroup v2, where it $effect"
+    fi
   done
 }
 
 check_cgroup_v1() {
   [[ ${desired[containerizers]-mesos} == *mesos* ]] || return 0
-  ! grep -qE '^[^ ]+ [^ ]+ cgroup2 ' /proc/mounts ||
-    manual_step "boot with systemd.unified_cgroup_hierarchy=1: ClusterD does not start if cgroup v1 and v2 are both mounted"
-  [[ ${desired[launcher]-} == posix || ${desired[isolation]-} =~ cgroups/|^file:// ]] ||
-    manual_step "add cgroups/cpu and cgroups/mem to isolation: this host uses cgroup v1, where ClusterD does not start without them"
+  if grep -qE '^[^ ]+ [^ ]+ cgroup2 ' /proc/mounts; then
+    manual_step "boot with systemd.unified_cgroup_hierarchy=1:" \
+      "ClusterD does not start if cgroup v1 and v2 are both mounted"
+  fi
+  if [[ ${desired[launcher]-} != posix && ! ${desired[isolation]-} =~ cgroups/|^file:// ]]; then
+    manual_step "add cgroups/cpu and cgroups/mem to isolation:" \
+      "this host uses cgroup v1, where ClusterD does not start without them"
+  fi
 }
 
 # Reports settings that would prevent the agent from starting or from reaching its masters. Fails if there are any.
@@ -103,5 +124,7 @@ check_defaults() {
 # Adds the MASTER line, which passes /etc/mesos/zk to the agent, if the package did not provide it.
 declare_masters() {
   find_setting MASTER
-  [[ -n $setting_location ]] || put_file "/etc/default/$program" 'MASTER=`cat /etc/mesos/zk`'
+  if [[ -z $setting_location ]]; then
+    put_file "/etc/default/$program" 'MASTER=`cat /etc/mesos/zk`'
+  fi
 }

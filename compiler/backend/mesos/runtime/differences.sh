@@ -1,12 +1,27 @@
 # shellcheck shell=bash
-# --- Comparing flags ---
+# The desired, the present and the running flags of the agent, and their differences.
+import agent/address agent/log agent/values common/messages common/this_host mesos/values
 
 # Flag values by file name, plus two pseudo-flags: `zk-address` (/etc/mesos/zk) and `package-version`.
-declare -A desired=() present=() running=()
+declare -gA desired=() present=() running=()
+declare -gA baseline=() # the flags of the running agent or, if those are unknown, the flags on disk
+
 has_running='' # set if the flags of the running agent are known
 is_linked=''   # set if /etc/$program and /etc/mesos/zk are the current version
 
-readonly store=/etc/herd/$program
+store='' # the directory with the versions of the flags; see versions.sh
+
+locate_store() { store=/etc/herd/$program; }
+
+# Tests whether /etc/$program has the flags of the current version.
+has_current_flags() {
+  if [[ $program == mesos-agent ]]; then
+    [[ ! -L /etc/$program ]] &&
+      diff --recursive --no-dereference "/etc/$program/" "$store/current/$program/" &>/dev/null
+  else
+    [[ $(readlink "/etc/$program") == "$store/current/$program" ]]
+  fi
+}
 
 one_line() {
   local text
@@ -17,7 +32,8 @@ one_line() {
 read_desired() {
   local name i
   for name in ${flags[@]+"${flags[@]}"}; do
-    [[ -f $tree/etc/$program/$name ]] || die "$could_not_run" "$tree/etc/$program/$name is missing: the generated directory is incomplete"
+    [[ -f $tree/etc/$program/$name ]] ||
+      abort "$could_not_run" "$tree/etc/$program/$name is missing: the generated directory is incomplete"
     desired[$name]=$(one_line "$tree/etc/$program/$name")
   done
   for ((i = 0; i < ${#host_flags[@]}; i += 2)); do
@@ -25,9 +41,11 @@ read_desired() {
   done
   desired[ip]=$ip
   # Routes and constraints refer to the declared name. The agent's own choice would depend on DNS and on the domain.
-  [[ -n ${desired[hostname]+x}${desired["?hostname_lookup"]+x}${desired["?no-hostname_lookup"]+x} ]] || desired[hostname]=$host
-  desired[zk-address]=$(one_line "$tree/etc/mesos/zk")
-  desired[package-version]=$package_version
+  if [[ -z ${desired[hostname]+x}${desired["?hostname_lookup"]+x}${desired["?no-hostname_lookup"]+x} ]]; then
+    desired[hostname]=$host
+  fi
+  desired['zk-address']=$(one_line "$tree/etc/mesos/zk")
+  desired['package-version']=$package_version
 }
 
 # Joins a directory of attributes or resources into one value, as the init wrapper does.
@@ -44,8 +62,9 @@ joined() {
 # Fills `present` with the flags that the init wrapper would read now.
 read_present() {
   local file
+  present=() is_linked=''
   has_current_flags && [[ $(readlink /etc/mesos/zk) == "$store/current/zk" ]] && is_linked=yes
-  present[package-version]=$package_version # has no file
+  present['package-version']=$package_version # has no file
   for file in "/etc/$program"/*; do
     case $file in
       */'?'*) present[${file##*/}]='' ;;
@@ -59,24 +78,44 @@ read_present() {
         ;;
     esac
   done
-  [[ ! -f /etc/mesos/zk ]] || present[zk-address]=$(one_line /etc/mesos/zk)
+  if [[ -f /etc/mesos/zk ]]; then
+    present['zk-address']=$(one_line /etc/mesos/zk)
+  fi
 }
 
 # Fills `running` with the flags that this script last started the agent with.
 read_running() {
   local text corrupt=''
-  running=([package-version]='')
-  [[ ! -d $store/running ]] || die "$could_not_run" "$store/running is a directory, but must be a file; remove it"
+  running=(['package-version']='')
+  [[ ! -d $store/running ]] || abort "$could_not_run" "$store/running is a directory, but must be a file; remove it"
   [[ -f $store/running ]] || return 0
   has_running=yes
   while IFS= read -r text || [[ -n $text ]]; do
-    if [[ $text =~ ^(\??[a-z0-9_-]+)=(.*)$ ]]; then running[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}; else corrupt=yes; fi
+    if [[ $text =~ ^(\??[a-z0-9_-]+)=(.*)$ ]]; then
+      running[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}
+    else
+      corrupt=yes
+    fi
   done <"$store/running"
   if [[ -n $corrupt || -z ${running[ip]-} ]]; then
     log_change "$store/running is corrupt, so the flags of the running $program are unknown"
-    has_running='' running=([package-version]='')
+    has_running='' running=(['package-version']='')
   fi
 }
+
+choose_baseline() {
+  local name
+  if [[ -n $has_running ]]; then
+    for name in "${!running[@]}"; do baseline[$name]=${running[$name]}; done
+  else
+    for name in "${!present[@]}"; do baseline[$name]=${present[$name]}; done
+  fi
+}
+
+work_directory() { printf '%s\n' "${baseline[work_dir]:-/var/lib/mesos}"; }
+
+# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
+checkpoint() { printf '%s\n' "$(work_directory)/meta/slaves/latest"; }
 
 write_running() {
   local name
@@ -96,7 +135,9 @@ find_differences() {
   local name
   different=()
   while IFS= read -rd '' name; do
-    [[ ${desired[$name]+x}${desired[$name]-} == "${old[$name]+x}${old[$name]-}" ]] || different+=("$name")
+    if [[ ${desired[$name]+x}${desired[$name]-} != "${old[$name]+x}${old[$name]-}" ]]; then
+      different+=("$name")
+    fi
   done < <(printf '%s\0' "${!desired[@]}" "${!old[@]}" | sort -zu)
   ((${#different[@]}))
 }
@@ -130,7 +171,9 @@ draining_differences() {
     plain=${name#\?}
     plain=${plain#no-}
     for flag in "${draining[@]}"; do
-      [[ $flag != "$plain" ]] || printf '%s\n' "$plain"
+      if [[ $flag == "$plain" ]]; then
+        printf '%s\n' "$plain"
+      fi
     done
   done | sort -u
 }

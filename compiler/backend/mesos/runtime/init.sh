@@ -1,27 +1,18 @@
 # shellcheck shell=bash
-# --- systemd and Upstart ---
+# Starting and disabling services, with systemd or Upstart.
+import agent/log agent/private_files agent/services agent/values common/messages mesos/package
 
-init=''
+settle_seconds=5 # how long the agent must stay up after a restart
+
+set_settle_seconds() { settle_seconds=$1; }
 
 find_init() {
   if [[ -d /run/systemd/system ]]; then
-    command -v systemctl >/dev/null || die "$could_not_run" "systemd is running, but systemctl is not installed"
-    init=systemd
+    command -v systemctl >/dev/null || abort "$could_not_run" "systemd is running, but systemctl is not installed"
   elif command -v initctl >/dev/null; then
-    init=upstart
-  elif command -v systemctl >/dev/null; then
-    init=systemd
-  else
-    die "$could_not_run" "this host has neither systemd nor Upstart"
-  fi
-}
-
-is_active() {
-  local state
-  if [[ $init == systemd ]]; then
-    systemctl is-active --quiet "$1.service"
-  else
-    state=$(initctl status "$1" 2>/dev/null) && [[ $state != *\ stop/* ]]
+    use_upstart
+  elif ! command -v systemctl >/dev/null; then
+    abort "$could_not_run" "this host has neither systemd nor Upstart"
   fi
 }
 
@@ -29,7 +20,11 @@ is_active() {
 unit_of() { systemctl show --property=Id "$1.service"; }
 
 stop_service() {
-  if [[ $init == systemd ]]; then systemctl stop "$1.service"; else initctl stop "$1"; fi
+  if [[ $init == systemd ]]; then
+    systemctl stop "$1.service"
+  else
+    initctl stop "$1"
+  fi
 }
 
 start_agent() {
@@ -47,7 +42,9 @@ start_agent() {
 # Fails if the agent is not running. With Upstart, prints its status and PID, so that a respawn can be detected.
 agent_state() {
   is_active "$program" || return 1
-  if [[ $init == upstart ]]; then initctl status "$program" 2>/dev/null; fi
+  if [[ $init == upstart ]]; then
+    initctl status "$program" 2>/dev/null
+  fi
 }
 
 stays_up() {
@@ -61,7 +58,11 @@ stays_up() {
 
 # Disables a service. The Mesos package includes a ZooKeeper server and a master, which start automatically.
 disable_service() {
-  if [[ $init == systemd ]]; then disable_systemd_service "$1"; else disable_upstart_service "$1"; fi
+  if [[ $init == systemd ]]; then
+    disable_systemd_service "$1"
+  else
+    disable_upstart_service "$1"
+  fi
 }
 
 # Equivalent to `systemctl mask`, but also works before the unit is installed.
@@ -73,7 +74,9 @@ disable_systemd_service() {
     return 0
   fi
   begin_change "add: disable the service $1" || return 0
-  if is_active "$1"; then stop_service "$1"; fi
+  if is_active "$1"; then
+    stop_service "$1"
+  fi
   mkdir -p /etc/systemd/system
   ln -sfn /dev/null "$unit"
   systemctl daemon-reload
@@ -81,47 +84,38 @@ disable_systemd_service() {
 
 disable_upstart_service() {
   local override=/etc/init/$1.override
-  if [[ -f $override ]] && grep -qx manual "$override"; then return 0; fi
+  if [[ -f $override ]] && grep -qx manual "$override"; then
+    return 0
+  fi
   begin_change "add: disable the service $1" || return 0
   mkdir -p /etc/init
   {
-    if [[ -f $override ]]; then cat "$override"; fi
-    if [[ -s $override && -n $(tail -c 1 "$override") ]]; then printf '\n'; fi # the file has no final newline
+    if [[ -f $override ]]; then
+      cat "$override"
+    fi
+    if [[ -s $override && -n $(tail -c 1 "$override") ]]; then
+      printf '\n' # the file has no final newline
+    fi
     printf 'manual\n'
   } >"/etc/init/.$1.herd-new"
   mv -T "/etc/init/.$1.herd-new" "$override"
-  if is_active "$1"; then stop_service "$1"; fi
+  if is_active "$1"; then
+    stop_service "$1"
+  fi
 }
 
-# Prints a script that creates the directories which ClusterD expects after each boot: without its root cgroup, the first
-# task aborts the agent. Source: ClusterD 1.11.0-0.9.0, `Cgroups2IsolatorProcess::prepare` and src/slave/main.cpp.
-print_preparation() {
-  cat <<'END'
-set -e
-flag() { cat "/etc/mesos-agent/$1" 2>/dev/null || echo "$2"; }
-mkdir -p -- "$(flag runtime_dir /var/run/mesos)"
-[ -e /sys/fs/cgroup/cgroup.controllers ] || exit 0
-controllers='+cpu +memory'
-for name in cpuset hugetlb io pids; do
-  case ,$(flag isolation), in
-    *,cgroups/$name,* | *,cgroups/all,*) ! grep -qw "$name" /sys/fs/cgroup/cgroup.controllers || controllers="$controllers +$name" ;;
-  esac
-done
-root=/sys/fs/cgroup/$(flag cgroups_root mesos)
-mkdir -p -- "$root"
-echo "$controllers" >/sys/fs/cgroup/cgroup.subtree_control
-echo "$controllers" >"$root/cgroup.subtree_control"
-END
-}
-
-# The agent exits if Docker does not respond yet.
+# The agent exits if Docker does not respond yet. The script prepare-mesos-agent creates the directories that ClusterD
+# expects after each boot: without its root cgroup, the first task aborts the agent. Any change of that file restarts
+# all agents. Source: ClusterD 1.11.0-0.9.0, `Cgroups2IsolatorProcess::prepare` and src/slave/main.cpp.
 install_drop_in() {
   local count=${#changes[@]}
   [[ $init == systemd && $program == mesos-agent ]] || return 0
-  put_file /etc/herd/prepare-mesos-agent "$(print_preparation)"
+  put_file /etc/herd/prepare-mesos-agent "$(<"$generated_directory/runtime/mesos/prepare-mesos-agent")"
   put_file /etc/systemd/system/mesos-agent.service.d/herd.conf \
     "$(printf '%s\n' '[Unit]' After=docker.service '' '[Service]' 'ExecStartPre=/bin/sh /etc/herd/prepare-mesos-agent')"
   ((${#changes[@]} > count)) || return 0
-  private_changed=yes
-  [[ $mode != up ]] || systemctl daemon-reload
+  mark_private_changed
+  if [[ $mode == up ]]; then
+    systemctl daemon-reload
+  fi
 }

@@ -1,24 +1,33 @@
 # shellcheck shell=bash
-# --- Installing the Mesos package ---
+# Installing the Mesos package.
+import agent/log agent/values common/messages mesos/differences mesos/values
 
-installed_version() { # PACKAGE
+# installed_version PACKAGE
+installed_version() {
   local state version
   read -r state version < <(dpkg-query --show --showformat='${db:Status-Abbrev} ${Version}\n' "$1" 2>/dev/null) || true
-  if [[ ${state-} == ?i* ]]; then printf '%s\n' "$version"; fi
+  if [[ ${state-} == ?i* ]]; then
+    printf '%s\n' "$version"
+  fi
 }
 
 require_mesos() {
   local name
   for name in mesos-init-wrapper "$program" mesos-agent mesos-slave; do
-    if PATH=$PATH:/usr/sbin:/usr/local/sbin command -v "$name" >/dev/null; then return 0; fi
+    if PATH=$PATH:/usr/sbin:/usr/local/sbin command -v "$name" >/dev/null; then
+      return 0
+    fi
   done
-  die "$could_not_run" "Mesos is not installed on this host; install it, or declare \`package { … }\` in \`slaves $pool\`"
+  abort "$could_not_run" \
+    "Mesos is not installed on this host; install it, or declare \`package { … }\` in \`slaves $pool\`"
 }
 
 # put_file PATH CONTENT: writes a file atomically. apt ignores the temporary name.
 put_file() {
   local directory=${1%/*} name=${1##*/}
-  if [[ -f $1 && $(cat "$1") == "$2" ]]; then return 0; fi
+  if [[ -f $1 && $(cat "$1") == "$2" ]]; then
+    return 0
+  fi
   begin_change "update in place: $1" || return 0
   mkdir -p "$directory"
   printf '%s\n' "$2" >"$directory/.$name.herd-new"
@@ -30,7 +39,9 @@ same_bytes() { [[ -f $2 && $(sha256sum <"$1") == "$(sha256sum <"$2")" ]]; }
 
 put_key() {
   local directory=/${package_key%/*}
-  if same_bytes "$tree/$package_key" "/$package_key"; then return 0; fi
+  if same_bytes "$tree/$package_key" "/$package_key"; then
+    return 0
+  fi
   begin_change "update in place: /$package_key" || return 0
   mkdir -p "$directory"
   cp "$tree/$package_key" "$directory/.key.herd-new"
@@ -48,9 +59,12 @@ apt_supports_signed_by() {
 
 declare_source() {
   local signed_by=''
-  [[ -f $tree/$package_key ]] || die "$could_not_run" "$tree/$package_key is missing: the generated directory is incomplete"
+  [[ -f $tree/$package_key ]] ||
+    abort "$could_not_run" "$tree/$package_key is missing: the generated directory is incomplete"
   put_key
-  if apt_supports_signed_by; then signed_by="[signed-by=/$package_key] "; fi
+  if apt_supports_signed_by; then
+    signed_by="[signed-by=/$package_key] "
+  fi
   put_file "/etc/apt/sources.list.d/herd-$program.list" "deb $signed_by$package_source"
   # Priority 1001 allows a downgrade to the pinned version.
   put_file "/etc/apt/preferences.d/herd-$program" \
@@ -61,10 +75,12 @@ declare_source() {
 is_held() { grep -qxF "$package_name" <<<"$(apt-mark showhold 2>/dev/null)"; }
 
 hold_package() {
-  if is_held || ! begin_change "update in place: hold the package $package_name"; then return 0; fi
+  if is_held || ! begin_change "update in place: hold the package $package_name"; then
+    return 0
+  fi
   apt-mark hold "$package_name" >/dev/null || true # verified on the next line
-  is_held || die "$failed" "failed to hold $package_name, so the next upgrade would replace it; check the output of" \
-    "\`apt-mark hold $package_name\` and run this script again. The flags were not changed"
+  is_held || abort "$failed" "failed to hold $package_name, so the next upgrade would replace it;" \
+    "check the output of \`apt-mark hold $package_name\` and run this script again. The flags were not changed"
   unheld=''
 }
 
@@ -74,13 +90,14 @@ unhold_package() {
   is_held || return 0
   unheld=yes
   apt-mark unhold "$package_name" >/dev/null || true
-  ! is_held || die "$failed" "failed to release the hold on $package_name, so its version cannot change; check the output of" \
-    "\`apt-mark unhold $package_name\` and run this script again. The flags were not changed"
+  ! is_held || abort "$failed" "failed to release the hold on $package_name, so its version cannot change;" \
+    "check the output of \`apt-mark unhold $package_name\` and run this script again. The flags were not changed"
 }
 
 # Restores the hold after a failed installation.
 restore_hold() {
-  [[ -z $unheld ]] || apt-mark hold "$package_name" >/dev/null || log_error "$package_name is no longer held"
+  [[ -n $unheld ]] || return 0
+  apt-mark hold "$package_name" >/dev/null || log_error "$package_name is no longer held"
 }
 
 # Runs apt-get with the lock closed, because a daemon that a package starts would inherit it.
@@ -91,8 +108,12 @@ install_tools() {
   local name
   local -a missing=()
   for name in curl jq; do "$name" --version &>/dev/null || missing+=("$name"); done
-  [[ -z ${desired[credential]+x} || -n $(installed_version libsasl2-modules) ]] || missing+=(libsasl2-modules)
-  if ((${#missing[@]} == 0)) || ! begin_change "add: the package ${missing[*]}"; then return 0; fi
+  if [[ -n ${desired[credential]+x} && -z $(installed_version libsasl2-modules) ]]; then
+    missing+=(libsasl2-modules)
+  fi
+  if ((${#missing[@]} == 0)) || ! begin_change "add: the package ${missing[*]}"; then
+    return 0
+  fi
   run_apt update
   run_apt install --yes --no-install-recommends ca-certificates "${missing[@]}"
 }
@@ -101,18 +122,23 @@ install_tools() {
 download_package() {
   mkdir -p "${1%/*}"
   curl --fail --silent --show-error --location --retry 3 --output "$1" --url "$package_url" ||
-    die "$failed" "cannot download $package_url; if it was withdrawn, run \`herdc lock --refresh $package_name\`"
+    abort "$failed" "cannot download $package_url; if it was withdrawn, run \`herdc lock --refresh $package_name\`"
   [[ $(sha256sum <"$1") != "$package_sha256  -" ]] || return 0
   rm -f "$1"
-  die "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"
+  abort "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"
 }
 
+# install_version INSTALLED_VERSION
 install_version() {
   local target=$package_name=$package_version
-  if [[ -n $package_url ]]; then target=/var/cache/herd/$package_name.deb && download_package "$target"; fi
+  if [[ -n $package_url ]]; then
+    target=/var/cache/herd/$package_name.deb && download_package "$target"
+  fi
   local options=(--yes --no-install-recommends -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
   local problem=''
-  if [[ -n $1 ]] && dpkg --compare-versions "$1" gt "$package_version"; then options+=(--allow-downgrades); fi
+  if [[ -n $1 ]] && dpkg --compare-versions "$1" gt "$package_version"; then
+    options+=(--allow-downgrades)
+  fi
   unhold_package
   if ! { run_apt update && run_apt install "${options[@]}" "$target"; }; then
     problem='apt-get failed (see the error above)'
@@ -121,24 +147,32 @@ install_version() {
   fi
   [[ -n $problem ]] || return 0
   restore_hold
-  die "$failed" "$package_name $package_version is not installed: $problem. When \`apt-get install" \
+  abort "$failed" "$package_name $package_version is not installed: $problem. When \`apt-get install" \
     "$target\` succeeds on this host, run this script again. The flags were not changed"
 }
 
 require_pinned_package() {
-  [[ -z $package_name || -n $package_key$package_url ]] ||
-    die "$failed" "$pool is skipped: herd.lock does not pin package $package_name; run \`herdc lock\` and then \`herdc build\`"
+  if [[ -n $package_name && -z $package_key$package_url ]]; then
+    abort_without_pin
+  fi
 }
 
 install_package() {
-  local version
-  [[ -n $package_name ]] || require_mesos
+  local version verb=update
+  if [[ -z $package_name ]]; then
+    require_mesos
+  fi
   install_tools
   [[ -n $package_name ]] || return 0
-  [[ -z $package_key ]] || declare_source
+  if [[ -n $package_key ]]; then
+    declare_source
+  fi
   version=$(installed_version "$package_name")
-  if [[ $version != "$package_version" ]]; then
-    if begin_change "$([[ -n $version ]] && printf update || printf add): the package $package_name $package_version"; then install_version "$version"; fi
+  if [[ -z $version ]]; then
+    verb=add
+  fi
+  if [[ $version != "$package_version" ]] && begin_change "$verb: the package $package_name $package_version"; then
+    install_version "$version"
   fi
   hold_package
 }

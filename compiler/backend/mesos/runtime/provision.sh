@@ -1,14 +1,16 @@
 # shellcheck shell=bash
-# --- Provisioning an agent ---
+# The code of slaves/POOL/provision.sh for a Mesos agent.
+import agent/address agent/log agent/private_files agent/services agent/values common/files common/messages
+import common/project common/report common/this_host mesos/defaults mesos/differences mesos/init mesos/package
+import mesos/registration mesos/values mesos/versions
 
-settle_seconds=5
 spread=0
 drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS] [--timeout SECONDS]
-       [--spread SECONDS]
+Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS]
+       [--timeout SECONDS] [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
@@ -25,7 +27,8 @@ Options:
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
   --wait SECONDS    Time that the agent must stay up after a restart (default: $settle_seconds)
-  --timeout SECONDS Time that the agent may take to register with the masters; 0 skips that check (default: $registration_seconds)
+  --timeout SECONDS Time that the agent may take to register with the masters; 0 skips that check
+                    (default: $registration_seconds)
   --spread SECONDS  Stagger the restarts of the pool's agents over this period
   --help            Show this help and exit
 
@@ -41,22 +44,22 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --dry-run | --plan) mode=plan ;;
-      --status) mode=status ;;
+      --dry-run | --plan) set_mode plan ;;
+      --status) set_mode status ;;
       --json) start_reports ;;
       --drained) drained=yes ;;
-      --prune) prune=yes ;;
+      --prune) enable_prune ;;
       --app)
-        [[ -n ${2-} ]] || die "$could_not_run" "--app requires the name of an app"
-        only_apps+=("$2")
+        [[ -n ${2-} ]] || abort "$could_not_run" "--app requires the name of an app"
+        select_app "$2"
         shift
         ;;
       --wait | --spread | --timeout)
-        [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "$1 requires a number of seconds"
+        [[ ${2-} =~ ^[0-9]{1,6}$ ]] || abort "$could_not_run" "$1 requires a number of seconds"
         case $1 in # base 10, even with a leading zero
-          --wait) settle_seconds=$((10#$2)) ;;
+          --wait) set_settle_seconds $((10#$2)) ;;
           --spread) spread=$((10#$2)) ;;
-          --timeout) registration_seconds=$((10#$2)) ;;
+          --timeout) set_registration_seconds $((10#$2)) ;;
         esac
         shift
         ;;
@@ -64,7 +67,7 @@ read_options() {
         provision_usage
         finish "$converged"
         ;;
-      *) die "$could_not_run" "unknown option $1; see --help" ;;
+      *) abort "$could_not_run" "unknown option $1; see --help" ;;
     esac
     shift
   done
@@ -72,22 +75,20 @@ read_options() {
 
 # --- Draining ---
 
-work_directory() { printf '%s\n' "${baseline[work_dir]:-/var/lib/mesos}"; }
-
-# Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
-checkpoint() { printf '%s\n' "$(work_directory)/meta/slaves/latest"; }
-
 # Lists the IDs of the containers in which an executor or a Docker task runs. The checkpoint cannot show that: it omits
-# frameworks without checkpointing, and a stopped agent does not update it. The last component of an executor's sandbox is
-# its ID. Source: ClusterD 1.11.0-0.9.0, `executorEnvironment` in src/slave/slave.cpp.
+# frameworks without checkpointing, and a stopped agent does not update it. The last component of an executor's sandbox
+# is its ID. Source: ClusterD 1.11.0-0.9.0, `executorEnvironment` in src/slave/slave.cpp.
 executors() {
-  local sandboxes
+  local sandboxes sandbox
   sandboxes=$(realpath -m -- "$(work_directory)")/slaves/
   {
     grep -zhs ^MESOS_DIRECTORY= /proc/[0-9]*/environ | while IFS='=' read -rd '' _ sandbox; do
-      [[ $(realpath -m -- "$sandbox") != "$sandboxes"* ]] || printf '%s\n' "${sandbox##*/}"
+      if [[ $(realpath -m -- "$sandbox") == "$sandboxes"* ]]; then
+        printf '%s\n' "${sandbox##*/}"
+      fi
     done || true
-    docker ps --format '{{.Names}}' 2>/dev/null | sed -nE 's/^mesos-(.*\.)?([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/\2/p' || true
+    docker ps --format '{{.Names}}' 2>/dev/null |
+      sed -nE 's/^mesos-(.*\.)?([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$/\2/p' || true
   } | sort -u
 }
 
@@ -96,7 +97,9 @@ may_change() {
   local names count
   names=$(draining_differences baseline)
   [[ -n $names ]] || return 0
-  if [[ ! -e $(checkpoint) ]] && { [[ -z $has_running ]] || ! is_active "$program"; }; then return 0; fi
+  if [[ ! -e $(checkpoint) ]] && { [[ -z $has_running ]] || ! is_active "$program"; }; then
+    return 0
+  fi
   names=${names//$'\n'/, }
   if [[ -z $drained ]]; then
     manual_step "drain this agent, then run ${0##*/} --drained: a running agent cannot change $names"
@@ -117,9 +120,13 @@ stopped='' # set when this run stopped the agent
 # executors, so no task can start in between.
 delete_checkpoint() {
   [[ -n $needs_drain ]] || return 0
-  [[ $mode != up ]] || stagger_restart # wait while the agent is still running
+  if [[ $mode == up ]]; then
+    stagger_restart # wait while the agent is still running
+  fi
   begin_change "drain: delete the checkpoint of $program" || return 0
-  if is_active "$program"; then stopped=yes && stop_service "$program"; fi
+  if is_active "$program"; then
+    stopped=yes && stop_service "$program"
+  fi
   if [[ -n $(executors) ]]; then
     start_agent
     manual_step "a task started before $program was stopped; drain the agent first"
@@ -130,22 +137,12 @@ delete_checkpoint() {
 
 # --- Applying changes ---
 
-declare -A baseline=()
-
-# Sets `baseline` to the flags of the running agent or, if those are unknown, to the flags on disk.
-choose_baseline() {
-  local name
-  if [[ -n $has_running ]]; then
-    for name in "${!running[@]}"; do baseline[$name]=${running[$name]}; done
-  else
-    for name in "${!present[@]}"; do baseline[$name]=${present[$name]}; done
-  fi
-}
-
 make_directories() {
   local directory
   for directory in "${desired[work_dir]-}" "${desired[network_cni_config_dir]-}"; do
-    if [[ -n $directory && ! -d $directory ]] && begin_change "add: the directory $directory"; then mkdir -p "$directory"; fi
+    if [[ -n $directory && ! -d $directory ]] && begin_change "add: the directory $directory"; then
+      mkdir -p "$directory"
+    fi
   done
 }
 
@@ -154,10 +151,12 @@ is_different() { [[ -z $is_linked ]] || find_differences present; }
 
 change_files() {
   local before=''
-  step="writing the flags to $store"
+  set_step "writing the flags to $store"
   adopt
   before=$(readlink "$store/current") || true
-  if [[ -n $before && ! -e $store/untried ]]; then replace_link "$store/previous" "$before"; fi
+  if [[ -n $before && ! -e $store/untried ]]; then
+    replace_link "$before" "$store/previous"
+  fi
   mkdir -p "$store"
   : >"$store/untried" # removed once the agent has stayed up with these flags
   write_version
@@ -166,7 +165,7 @@ change_files() {
 
 stagger_restart() {
   ((spread > 0)) || return 0
-  log "waiting $((spread * host_index / host_count)) s before the restart (--spread)"
+  log_progress "waiting $((spread * host_index / host_count)) s before the restart (--spread)"
   sleep "$((spread * host_index / host_count))" 9>&- # an orphaned sleep must not hold the lock
   spread=0
 }
@@ -178,7 +177,7 @@ roll_back() {
     return 0
   fi
   log_error "rolled back to the previous flags; the failed ones are in $store/$(readlink "$store/current")"
-  replace_link "$store/current" "$before"
+  replace_link "$before" "$store/current"
   link
   rm -f "$store/untried"
   start_agent || true
@@ -187,9 +186,10 @@ roll_back() {
 restart_agent() {
   begin_change "restart: $program" || return 0
   stagger_restart
-  registered=''
+  forget_registration
   # Missing masters are no reason to roll back.
-  if start_agent && stays_up && { await_registration || { [[ $registered != unlisted ]] && is_active "$program"; }; }; then
+  if start_agent && stays_up &&
+    { await_registration || { [[ $registered != unlisted ]] && is_active "$program"; }; }; then
     write_running
     accept_agent_files
     return 0
@@ -200,8 +200,14 @@ restart_agent() {
     log_error "$program did not stay up; see its log"
   fi
   local restored=''
-  if restore_agent_files; then restored=yes; fi
-  if [[ -n $changed || -e $store/untried ]]; then roll_back; elif [[ -n $restored ]]; then start_agent || true; fi
+  if restore_agent_files; then
+    restored=yes
+  fi
+  if [[ -n $changed || -e $store/untried ]]; then
+    roll_back
+  elif [[ -n $restored ]]; then
+    start_agent || true
+  fi
   finish "$failed"
 }
 
@@ -215,7 +221,9 @@ apply_changes() {
   disable_service mesos-master
   install_drop_in
   install_package
-  if [[ $mode == up ]]; then present=() && is_linked='' && read_present; fi # the package may have installed files
+  if [[ $mode == up ]]; then
+    read_present # the package may have installed files
+  fi
   make_directories
   check_defaults || return 0 # again, with the files that the package installed
   declare_masters
@@ -223,7 +231,9 @@ apply_changes() {
   delete_checkpoint
   if is_different; then
     changed=yes
-    if [[ $mode == up ]]; then change_files; fi
+    if [[ $mode == up ]]; then
+      change_files
+    fi
   fi
   if [[ -n $changed$private_changed || -z $has_running || $registered == unlisted ]] || find_differences running ||
     ! is_active "$program"; then
@@ -231,14 +241,14 @@ apply_changes() {
   fi
   [[ $mode == up ]] || return 0
   remove_old_versions
-  [[ $registered != 'no leader' ]] || die "$failed" "$(registration_problem)"
+  [[ $registered != 'no leader' ]] || abort "$failed" "$(registration_problem)"
 }
 
 # Prints the status of a running agent. Must be called after apply_changes has reported any pending changes.
 status_of_running() {
   if [[ -n $(registration_problem) ]]; then
     print_line "$host: $program is running, but $(registration_problem)"
-    notes+=("$(registration_problem)")
+    add_note "$(registration_problem)"
     conclude "$failed"
   elif [[ -z $quiet ]]; then
     print_line "$host: $program is running, but out of date (see --plan)"
@@ -248,53 +258,62 @@ status_of_running() {
   conclude "$converged"
 }
 
-lock() {
-  mkdir -p /run/herd
-  exec 9>"/run/herd/$program.lock"
-  flock -n 9 || die "$could_not_run" "another run of this script is in progress"
-}
-
 # Cleans up after an interrupted run.
 repair() {
   rm -rf "$store/new"
-  if [[ ! -e /etc/$program && -L $store/current ]]; then link; fi
+  if [[ ! -e /etc/$program && -L $store/current ]]; then
+    link
+  fi
 }
 
 # shellcheck disable=SC2317  # called by the trap
 at_exit() {
   restore_hold
-  log_error "step failed: $step. Fix the error above and run this script again"
-  [[ -z $stopped ]] || is_active "$program" || start_agent || log_error "$program IS NOT RUNNING on $host"
+  log_failed_step
+  if [[ -n $stopped ]] && ! is_active "$program"; then
+    start_agent || log_error "$program IS NOT RUNNING on $host"
+  fi
   exit "$failed"
 }
 
 provision_main() {
   trap at_exit EXIT
   trap '' PIPE
+  locate_pool
+  locate_store
   read_options "$@"
   require_pinned_package
-  find_host
+  find_agent_host
   find_ip
   find_init
   if [[ $mode == up ]]; then
-    ((EUID == 0)) || die "$could_not_run" "run this script as root"
-    lock
+    lock_agent
     repair
   fi
   read_desired
   read_present
   read_running
   choose_baseline
-  if [[ $mode == status ]]; then status_of_stopped; fi
+  if [[ $mode == status ]]; then
+    status_of_stopped
+  fi
   read_private_entries
   install_app_secrets
   if ((${#only_apps[@]} == 0)); then
     report_differences present
-    if is_active "$program"; then registered=$(registration); fi
+    if is_active "$program"; then
+      read_registration
+    fi
     apply_changes
   fi
-  if [[ $mode == status ]]; then status_of_running; fi
-  [[ -z $quiet ]] || log keep
-  if [[ $mode != up ]]; then conclude "$converged"; fi
+  if [[ $mode == status ]]; then
+    status_of_running
+  fi
+  if [[ -n $quiet ]]; then
+    log_progress keep
+  fi
+  if [[ $mode != up ]]; then
+    conclude "$converged"
+  fi
   conclude "$result"
 }

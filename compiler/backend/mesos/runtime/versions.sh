@@ -1,29 +1,16 @@
 # shellcheck shell=bash
-# --- Configuration versions ---
-
+# The versions of the configuration.
+#
 # A version consists of $store/N/$program and $store/N/zk. /etc/$program and /etc/mesos/zk link to it through
 # $store/current, so a single rename switches all files. No temporary file is written to the init wrapper's directory,
 # because the wrapper treats every file there as a flag.
 #
 # ClusterD's wrapper lists /etc/mesos-agent with `find`, which follows no symlinks, so that directory is a copy instead.
+import agent/log agent/values common/files mesos/differences
 
-# Tests whether /etc/$program has the flags of the current version.
-has_current_flags() {
-  if [[ $program == mesos-agent ]]; then
-    [[ ! -L /etc/$program ]] && diff --recursive --no-dereference "/etc/$program/" "$store/current/$program/" &>/dev/null
-  else
-    [[ $(readlink "/etc/$program") == "$store/current/$program" ]]
-  fi
-}
-
-# replace_link LINK TARGET: replaces a symlink atomically.
-replace_link() {
-  ln -sfn "$2" "$1.herd-new"
-  mv -T "$1.herd-new" "$1"
-}
-
-# Like replace_link, but with a hidden temporary name, for directories that the init wrapper or dpkg read.
-replace_link_in() { # DIRECTORY NAME TARGET
+# replace_link_in DIRECTORY NAME TARGET: like replace_link, but with a hidden temporary name, for directories that the
+# init wrapper or dpkg read.
+replace_link_in() {
   ln -sfn "$3" "$1/.$2.herd-new"
   mv -T "$1/.$2.herd-new" "$1/$2"
 }
@@ -40,7 +27,7 @@ finish_version() {
   while [[ -e $store/$number ]]; do number=$((number + 1)); done
   sync -f "$store/new" 2>/dev/null || sync
   mv -T "$store/new" "$store/$number"
-  replace_link "$store/current" "$number"
+  replace_link "$number" "$store/current"
 }
 
 # Writes `desired` as a new version.
@@ -64,7 +51,9 @@ adopt() {
   if [[ -d /etc/$program ]] && ! has_current_flags; then
     begin_version
     cp -a "/etc/$program/." "$store/new/$program/"
-    if [[ -f /etc/mesos/zk ]]; then cp /etc/mesos/zk "$store/new/zk"; fi
+    if [[ -f /etc/mesos/zk ]]; then
+      cp /etc/mesos/zk "$store/new/zk"
+    fi
     finish_version
   fi
 }
@@ -72,7 +61,8 @@ adopt() {
 # Fails if a directory is in the way of a symlink.
 check_link_paths() {
   if [[ -d /etc/mesos/zk && ! -L /etc/mesos/zk ]]; then
-    manual_step "move the directory /etc/mesos/zk away: that path is needed for the file with the address of the masters"
+    manual_step "move the directory /etc/mesos/zk away:" \
+      "that path is needed for the file with the address of the masters"
     return 1
   fi
 }
@@ -90,10 +80,14 @@ link() {
     else
       ln -s "$store/current/$program" "$new"
     fi
-    if [[ -e /etc/$program && ! (-L /etc/$program && -L $new) ]]; then mv -T "/etc/$program" "$store/original"; fi
+    if [[ -e /etc/$program && ! (-L /etc/$program && -L $new) ]]; then
+      mv -T "/etc/$program" "$store/original"
+    fi
     mv -T "$new" "/etc/$program"
   fi
-  if [[ $(readlink /etc/mesos/zk) != "$store/current/zk" ]]; then replace_link_in /etc/mesos zk "$store/current/zk"; fi
+  if [[ $(readlink /etc/mesos/zk) != "$store/current/zk" ]]; then
+    replace_link_in /etc/mesos zk "$store/current/zk"
+  fi
 }
 
 # Deletes all versions except the current and the previous one.
@@ -103,11 +97,14 @@ remove_old_versions() {
   remove_path "$store/original"
   for entry in "$store"/*; do
     name=${entry##*/}
-    if [[ $name =~ ^[0-9]+$ && $kept != *" $name "* ]]; then remove_path "$entry"; fi
+    if [[ $name =~ ^[0-9]+$ && $kept != *" $name "* ]]; then
+      remove_path "$entry"
+    fi
   done
 }
 
 # Removes a path. If that fails, for example because of a mount or a file attribute, the next run tries again.
 remove_path() {
-  [[ ! -e $1 && ! -L $1 ]] || rm -rf "$1" || manual_step "remove $1, which is no longer needed but could not be deleted"
+  [[ -e $1 || -L $1 ]] || return 0
+  rm -rf "$1" || manual_step "remove $1, which is no longer needed but could not be deleted"
 }

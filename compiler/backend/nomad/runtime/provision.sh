@@ -1,11 +1,15 @@
 # shellcheck shell=bash
-# --- Provisioning a Nomad client ---
+# The code of slaves/POOL/provision.sh for a Nomad client.
 #
 # The configuration and the start script are in $private beside the secrets, so that they are rolled back together.
+import agent/address agent/log agent/private_files agent/services agent/values common/messages common/project
+import common/report common/this_host
 
-readonly program=nomad unit=/etc/systemd/system/nomad.service binaries=/var/lib/herd/nomad
-readonly binary=$binaries/$package_sha256
-own_files+=(config start)
+# The script sets these, in addition to those of agent/values.sh.
+http_port='' certificate='' directories=() host_config=''
+
+readonly unit=/etc/systemd/system/nomad.service binaries=/var/lib/herd/nomad
+binary='' # the pinned one
 wait_seconds=60
 
 provision_usage() {
@@ -37,12 +41,12 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --dry-run | --plan) mode=plan ;;
-      --status) mode=status ;;
+      --dry-run | --plan) set_mode plan ;;
+      --status) set_mode status ;;
       --json) start_reports ;;
-      --prune) prune=yes ;;
+      --prune) enable_prune ;;
       --wait)
-        [[ ${2-} =~ ^[0-9]{1,6}$ ]] || die "$could_not_run" "--wait requires a number of seconds"
+        [[ ${2-} =~ ^[0-9]{1,6}$ ]] || abort "$could_not_run" "--wait requires a number of seconds"
         wait_seconds=$((10#$2))
         shift
         ;;
@@ -50,19 +54,19 @@ read_options() {
         provision_usage
         finish "$converged"
         ;;
-      *) die "$could_not_run" "unknown option $1; see --help" ;;
+      *) abort "$could_not_run" "unknown option $1; see --help" ;;
     esac
     shift
   done
 }
 
-is_active() { systemctl is-active --quiet "$1.service"; }
-
 # Fails if another program on this host would compete with the client.
 may_change() {
   local other
   for other in mesos-agent mesos-slave; do
-    ! is_active "$other" || manual_step "drain this host, then run systemctl disable --now $other"
+    if is_active "$other"; then
+      manual_step "drain this host, then run systemctl disable --now $other"
+    fi
   done
   if is_active nomad && ! grep -qsF "$private/start" "$unit"; then
     manual_step "herdc did not install the running Nomad agent; drain this host, then run systemctl disable --now nomad"
@@ -73,20 +77,24 @@ may_change() {
 # --- The binary ---
 
 install_tools() {
-  if { command -v curl && command -v jq; } >/dev/null || ! begin_change 'add: the packages curl and jq'; then return 0; fi
+  if { command -v curl && command -v jq; } >/dev/null || ! begin_change 'add: the packages curl and jq'; then
+    return 0
+  fi
   apt-get update 9>&-
   DEBIAN_FRONTEND=noninteractive apt-get install --yes curl jq 9>&- # curl recommends ca-certificates
 }
 
 # Installs only the binary from the package, under the package's checksum, so that a rollback needs no download.
 install_binary() {
-  if [[ -x $binary ]] || ! begin_change "add: $package_name $package_version"; then return 0; fi
+  if [[ -x $binary ]] || ! begin_change "add: $package_name $package_version"; then
+    return 0
+  fi
   mkdir -p "$binaries"
   curl --fail --silent --show-error --location --retry 3 --output "$binary.deb" --url "$package_url" ||
-    die "$failed" "cannot download $package_url; if it was withdrawn, run \`herdc lock --refresh $package_name\`"
+    abort "$failed" "cannot download $package_url; if it was withdrawn, run \`herdc lock --refresh $package_name\`"
   if [[ $(sha256sum <"$binary.deb") != "$package_sha256  -" ]]; then
     rm -f "$binary.deb"
-    die "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"
+    abort "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"
   fi
   dpkg-deb --fsys-tarfile "$binary.deb" | tar --extract --to-stdout --wildcards '*usr/bin/nomad' >"$binary.new"
   chmod 0755 "$binary.new"
@@ -113,51 +121,50 @@ make_directories() {
 print_network() {
   local interface
   read -r _ interface _ < <(ip -o addr show to "$ip/32")
-  [[ $interface =~ ^[A-Za-z0-9_.-]+$ ]] || die "$could_not_run" "cannot use the interface $interface, which has the address $ip"
-  printf '{"advertise": {"http": "%s", "rpc": "%s", "serf": "%s"}, "client": {"network_interface": "%s"}}' "$ip" "$ip" "$ip" "$interface"
+  [[ $interface =~ ^[A-Za-z0-9_.-]+$ ]] ||
+    abort "$could_not_run" "cannot use the interface $interface, which has the address $ip"
+  printf '{"advertise": {"http": "%s", "rpc": "%s", "serf": "%s"}, "client": {"network_interface": "%s"}}' \
+    "$ip" "$ip" "$ip" "$interface"
 }
 
 # Prints client.json with the permissions of the installed one added, or nothing if those add none.
 print_widened() {
   [[ -f $private/config/client.json ]] && command -v jq >/dev/null || return 0
-  jq --sort-keys --slurpfile installed "$private/config/client.json" '
-    def keep(setting; combine): path(setting) as $path | ($installed[0] | getpath($path)) as $old
-      | if $old == null then . else setpath($path; if getpath($path) == null then $old else [getpath($path), $old] | combine end) end;
-    def milliseconds: try (rtrimstr("ms") | tonumber) catch infinite;
-    . as $desired
-    | keep(.plugin.docker.config.volumes.enabled; .[0])
-    | keep(.plugin.docker.config.allow_privileged; .[0])
-    | keep(.plugin.raw_exec.config.enabled; .[0])
-    | keep(.plugin.docker.config.allow_caps; if .[1] - .[0] == [] then .[0] else add | unique end)
-    | keep(.client.max_kill_timeout; reverse | max_by(milliseconds))
-    | select(. != $desired)' "$tree/client.json"
+  jq --sort-keys --slurpfile installed "$private/config/client.json" \
+    --from-file "$generated_directory/runtime/nomad/widened.jq" "$tree/client.json"
 }
 
 # Without --prune, permissions stay: an app that has moved away or is no longer declared may still have to restart.
 choose_config() {
   local widened removal='remove: the permissions that no app needs any more'
   widened=$(print_widened)
-  [[ -z $widened || -n $prune ]] || removals+=("$removal")
   if [[ -z $widened || -n $prune ]]; then
-    [[ -z $widened ]] || log_change "$removal"
-    private_sources["config/client.json"]=$tree/client.json
-  elif [[ $widened == "$(jq --sort-keys . "$private/config/client.json")" ]]; then
-    private_sources["config/client.json"]=$private/config/client.json
+    if [[ -n $widened ]]; then
+      log_change "$removal"
+    fi
+    add_private_copy config/client.json "$tree/client.json"
+    return 0
+  fi
+
+  add_removal "$removal"
+  if [[ $widened == "$(jq --sort-keys . "$private/config/client.json")" ]]; then
+    add_private_copy config/client.json "$private/config/client.json"
   else
-    private_environments["config/client.json"]=$widened$'\n'
+    add_private_text config/client.json "$widened"$'\n'
   fi
 }
 
 install_files() {
+  local network
   choose_config
-  private_environments["config/host.json"]=$host_config
-  private_environments["config/network.json"]=$(print_network)
-  private_environments["start"]="[ ! -f $private/environment ] || . $private/environment
+  network=$(print_network)
+  add_private_text config/host.json "$host_config"
+  add_private_text config/network.json "$network"
+  add_private_text start "[ ! -f $private/environment ] || . $private/environment
 exec $binary agent -config $private/config
 "
   install_private '*'
-  remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
-  [[ ! -d $private/previous ]] || private_changed=yes
+  remove_unused_own_files
 }
 
 # KillMode keeps the tasks running during a restart. Source: Nomad 1.11, .release/linux/package.
@@ -186,7 +193,7 @@ END
 
 install_unit() {
   if [[ ! -f $unit || $(<"$unit") != "$(print_unit)" ]]; then
-    private_changed=yes
+    mark_private_changed
     begin_change "add: $unit" || return 0
     print_unit >"$unit.herd-new"
     mv -T "$unit.herd-new" "$unit"
@@ -207,7 +214,9 @@ is_registered() {
   state=$(jq --raw-output .data_dir "$private/config/client.json" 2>/dev/null)/client
   [[ -s $state/client-id && -s $state/secret-id ]] || return 1
   target=("http://127.0.0.1:$http_port/v1/node/$(<"$state/client-id")")
-  [[ -z $certificate ]] || target=(--insecure --cert "$certificate" "${target[0]/http/https}")
+  if [[ -n $certificate ]]; then
+    target=(--insecure --cert "$certificate" "${target[0]/http/https}")
+  fi
   [[ $(printf 'X-Nomad-Token: %s\n' "$(<"$state/secret-id")" |
     curl --silent --fail --noproxy '*' --max-time 5 --header @- "${target[@]}" | jq --raw-output .Status) == ready ]]
 }
@@ -228,7 +237,7 @@ restart_client() {
     return 0
   fi
   log_error "the client stopped, or did not register with the servers within $wait_seconds s; its log ends with:"
-  journalctl --unit nomad.service --output cat --lines 15 --no-pager | sed 's/^/  | /' >&2 || true
+  journalctl --unit nomad.service --output cat --lines 15 --no-pager | log_quoted || true
   if [[ -e $private/previous/start ]] && restore_agent_files 2>/dev/null; then
     log_error "rolled back to the previous configuration, secrets and binary"
     systemctl restart nomad.service || true
@@ -245,19 +254,22 @@ warn_of_expiry() {
 }
 
 provision_main() {
-  trap 'log_error "step failed: $step. Fix the error above and run this script again"; exit "$failed"' EXIT
+  trap 'log_failed_step; exit "$failed"' EXIT
   trap '' PIPE
+  set_program nomad
+  locate_pool
+  add_own_files config start
+  binary=$binaries/$package_sha256
+
   read_options "$@"
-  [[ -n $package_url ]] ||
-    die "$failed" "$pool is skipped: herd.lock does not pin package $package_name; run \`herdc lock\` and then \`herdc build\`"
-  find_host
+  if [[ -z $package_url ]]; then
+    abort_without_pin
+  fi
+  find_agent_host
   find_ip
-  command -v systemctl >/dev/null || die "$could_not_run" "this host does not have systemd"
+  command -v systemctl >/dev/null || abort "$could_not_run" "this host does not have systemd"
   if [[ $mode == up ]]; then
-    ((EUID == 0)) || die "$could_not_run" "run this script as root"
-    mkdir -p /run/herd
-    exec 9>/run/herd/nomad.lock
-    flock -n 9 || die "$could_not_run" "another run of this script is in progress"
+    lock_agent
   elif [[ $mode == status ]]; then
     status_of_stopped
   fi
@@ -269,12 +281,22 @@ provision_main() {
     install_files
     install_app_secrets
     install_unit
-    if [[ -n $private_changed ]] || ! is_active nomad || { [[ $mode != status ]] && ! is_registered; }; then restart_client; fi
+    if [[ -n $private_changed ]] || ! is_active nomad || { [[ $mode != status ]] && ! is_registered; }; then
+      restart_client
+    fi
   fi
-  if [[ $mode == status ]]; then report_status; fi
-  [[ -z $quiet ]] || log keep
-  [[ -z $certificate ]] || warn_of_expiry
-  if [[ $mode != up ]]; then conclude "$converged"; fi
+  if [[ $mode == status ]]; then
+    report_status
+  fi
+  if [[ -n $quiet ]]; then
+    log_progress keep
+  fi
+  if [[ -n $certificate ]]; then
+    warn_of_expiry
+  fi
+  if [[ $mode != up ]]; then
+    conclude "$converged"
+  fi
   conclude "$result"
 }
 
@@ -284,7 +306,7 @@ report_status() {
     conclude "$waiting"
   elif ! is_registered; then
     print_line "$host: nomad is running, but the servers do not list it as ready"
-    notes+=("the servers do not list this client as ready")
+    add_note "the servers do not list this client as ready"
     conclude "$failed"
   fi
   print_line "$host: nomad is running and up to date, with ip $ip"

@@ -55,7 +55,8 @@ create_authority() {
   put ca.pem "$(expiry_of ca.pem)"
 }
 
-# create_certificate FILE NAME USAGE. Nomad derives the role of a caller from NAME. Source: Nomad 1.11, nomad/auth/auth.go.
+# create_certificate FILE NAME USAGE. Nomad derives the role of a caller from NAME.
+# Source: Nomad 1.11, nomad/auth/auth.go.
 create_certificate() {
   [[ -n $renew ]] || is_missing "$1" || return 0
   ! is_missing ca-key.pem || die 2 "cannot sign $1: $directory/ca-key.pem is missing"
@@ -105,7 +106,9 @@ trap 'rm -rf -- "$work"' EXIT
 printf '%s\n' '[req]' 'distinguished_name = subject' '[subject]' '[authority]' 'basicConstraints = critical, CA:TRUE' \
   'keyUsage = critical, keyCertSign' 'subjectKeyIdentifier = hash' >"$work/config"
 
-! is_missing ca.pem || create_file .gitignore echo '*'
+if is_missing ca.pem; then
+  create_file .gitignore echo '*'
+fi
 create_authority
 create_certificate server.pem server.global.nomad 'serverAuth, clientAuth'
 create_certificate client.pem client.global.nomad 'serverAuth, clientAuth'

@@ -1,9 +1,6 @@
-# shellcheck shell=bash
-# --- Comparing app definitions ---
-
-# Marathon returns more than it received: defaults, assigned ports, counters and legacy fields. These jq definitions
+# Marathon returns more than it received: defaults, assigned ports, counters and legacy fields. These functions
 # normalize both sides, to describe a change and to examine an app that was edited or has no record.
-definitions+='
+
 def is_empty: . == null or . == [] or . == {};
 def without_empty: walk(if type == "object" then with_entries(select(.value | is_empty | not)) else . end);
 
@@ -41,7 +38,8 @@ def normal:
 # Matches the paths whose value Marathon assigns if it is absent or 0.
 def assigned: . == ".portDefinitions[].port" or . == ".container.portMappings[].servicePort";
 
-# Default values by path. A path has several if they differ between Marathon versions.
+# Default values by path. A path has several if they differ between Marathon versions. `herdc plan` also reads this
+# table.
 def defaults: {
   ".instances": [1], ".cpus": [1], ".mem": [128], ".disk": [0], ".gpus": [0], ".executor": [""], ".tty": [false],
   ".backoffFactor": [1.15], ".backoffSeconds": [1], ".maxLaunchDelaySeconds": [300, 3600], ".requirePorts": [false],
@@ -49,7 +47,8 @@ def defaults: {
   ".upgradeStrategy": [{minimumHealthCapacity: 1, maximumOverCapacity: 1}, {minimumHealthCapacity: 1}],
   ".unreachableStrategy": [{inactiveAfterSeconds: 0, expungeAfterSeconds: 0},
     {inactiveAfterSeconds: 300, expungeAfterSeconds: 600}, {inactiveAfterSeconds: 900, expungeAfterSeconds: 604800}],
-  ".unreachableStrategy.inactiveAfterSeconds": [0, 300, 900], ".unreachableStrategy.expungeAfterSeconds": [0, 600, 604800],
+  ".unreachableStrategy.inactiveAfterSeconds": [0, 300, 900],
+  ".unreachableStrategy.expungeAfterSeconds": [0, 600, 604800],
   ".container.type": ["DOCKER"], ".container.linuxInfo.seccomp.unconfined": [false],
   ".container.docker.forcePullImage": [false], ".container.docker.privileged": [false],
   ".container.portMappings[].containerPort": [0], ".container.portMappings[].hostPort": [0],
@@ -60,7 +59,8 @@ def defaults: {
   ".healthChecks[].protocol": ["HTTP"], ".healthChecks[].path": ["/"], ".healthChecks[].portIndex": [0],
   ".healthChecks[].delaySeconds": [15, 2], ".healthChecks[].ipProtocol": ["IPv4"],
   ".healthChecks[].ignoreHttp1xx": [false],
-  ".check.intervalSeconds": [60], ".check.timeoutSeconds": [20], ".check.delaySeconds": [15], ".check.http.scheme": ["HTTP"],
+  ".check.intervalSeconds": [60], ".check.timeoutSeconds": [20], ".check.delaySeconds": [15],
+  ".check.http.scheme": ["HTTP"],
   ".fetch[].extract": [true], ".fetch[].executable": [false], ".fetch[].cache": [false],
   ".readinessChecks[].name": ["readinessCheck"], ".readinessChecks[].protocol": ["HTTP"],
   ".readinessChecks[].path": ["/"], ".readinessChecks[].portName": ["http-api"],
@@ -108,4 +108,3 @@ def differences($desired):
     elif $old | has($key) | not then $key + ": none -> " + ($new[$key] | abbreviated)
     elif $new | has($key) | not then $key + ": " + ($old[$key] | abbreviated) + " -> none"
     else $key + ": " + ($old[$key] | abbreviated) + " -> " + ($new[$key] | abbreviated) end;
-'

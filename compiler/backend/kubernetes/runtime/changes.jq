@@ -1,0 +1,9 @@
+# Prints the differences between the objects in $live and the result of a dry run.
+($live[0] | INDEX(reference)) as $old
+| .[] | reference as $object
+| if $old[$object] == null then "\($object): add"
+  else ($old[$object] | leaves) as $before
+    | leaves as $after
+    | ($before + $after | keys[]) | select($before[.] != $after[.])
+    | "\($object) \(.): \($before[.] | shown) -> \($after[.] | shown)"
+  end
