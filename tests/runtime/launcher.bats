@@ -1,0 +1,146 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The steps that all launchers share. Each call of jq costs 30 ms, so most rows handle a single app.
+load harness
+
+launch() { run_script "$BATS_TEST_DIRNAME/launcher_engine.bash" "$@"; }
+
+# deployed NAME HEALTH [MEMBER...]: by default, the app is up to date and belongs to this deployment.
+deployed() {
+  local IFS=, members='"exists": true, "marker": "shop", "owner": "shop/production/ID", "recorded_digest": "new"'
+  members+=', "recorded_count": 2, "live_count": 2'
+  write_file "$FAKE/scheduler/$1" "{$members${3:+,${*:3}}}"
+  write_file "$FAKE/scheduler/$1.health" "$2"
+}
+
+assert_changes() { assert_equal "$(calls 'scheduler *' | cut -d ' ' -f 2- | paste -s -d ,)" "$1"; }
+
+check_usage() { # OPTIONS STATUS TEXT
+  # shellcheck disable=SC2086
+  launch $1
+  assert_status "$2"
+  assert_output "$3"
+}
+
+@test "the command line" {
+  each_row check_usage <<'END'
+    --help            | 0 | --address=URL
+    --logs db         | 2 | unknown option --logs; see --help
+    --status --run db | 2 | --status and --run are mutually exclusive
+    --wait soon       | 2 | --wait requires a number, got soon
+    --rollback        | 2 | --rollback requires a name
+    --restart=cache   | 2 | unknown app or job cache
+END
+}
+
+check_launch() { # HEALTH MEMBERS INSTANCES OPTIONS STATUS CHANGES TEXT
+  deployed db "$1" "$2"
+  printf %b "${3:+$3\n}" >"$FAKE/scheduler/db.instances"
+  # shellcheck disable=SC2086
+  launch --monitor=0 db $4
+  assert_status "$5"
+  assert_changes "$6"
+  assert_output "$7"
+}
+
+@test "a launch changes only what it owns, and keeps the count of a scaled app" {
+  each_row check_launch <<'END'
+    healthy | "live_count": 5, "recorded_digest": "old" | | | 0 | replace db 5 | instances: 5 live, 2 declared
+    healthy | "owner": "shop/staging/ID" | | | 2 | | belongs to cluster shop, environment staging, project ID
+    healthy | "marker": "" | | | 2 | | use --adopt
+    healthy | "marker": "", "owner": "" | | --adopt | 0 | update in place db 2 | owner: cluster shop
+END
+}
+
+@test "an app never starts on other data" {
+  each_row check_launch <<'END'
+    healthy | | i1 cow1 lost data | | 1 | | `--destroy=i1` starts a new task with an empty volume
+    healthy | | - - missing data | | 1 | | --allow-data-change=data starts it with an empty one
+    healthy | | a h used d\nb h used d\nc cow3 unused d | --restart=db | 1 | | copies on cow3 with `--destroy=c`
+    healthy | | c cow3 unused d | --destroy=c | 0 | destroy c,update in place db 2 | delete the instance c on cow3
+END
+}
+
+@test "an app that keeps crashing is rolled back, and those that depend on it are skipped" {
+  deployed db crashing '"recorded_digest": "old"'
+  launch db web
+  assert_status 1
+  assert_changes 'replace db 2,restore db 2'
+  assert_output '/db keeps crashing' '/db was rolled back' '/web is skipped, because it depends on db'
+}
+
+@test "the other commands" {
+  each_row check_launch <<'END'
+    unhealthy | | | --status | 3 | | no room
+    healthy | "recorded_digest": "" | | --rollback | 2 | | cannot roll back /db: there is no other version
+    healthy | | | --exec -- ls -l | 0 | exec ls -l |
+    healthy | | | --drain=127.0.0.1 | 0 | drain 127.0.0.1 | 127.0.0.1: drain
+END
+  deployed report scheduled
+  launch --run report
+  assert_changes 'run report'
+}
+
+@test "an undeclared app with data is only reported" {
+  deployed old healthy
+  deployed store healthy
+  write_file "$FAKE/scheduler/store.instances"
+  write_file "$FAKE/scheduler/list" 'old app' 'store app'
+  launch --remove=old --remove=store
+  assert_changes 'remove old'
+  assert_output '/store: keep: no longer declared, but has persistent volumes'
+}
+
+@test "a dry run reports another owner as JSON" {
+  deployed db healthy '"marker": "bank"'
+  launch --plan --json db
+  assert_status 0
+  assert_output '{"kind":"app","scheduler":"main","id":"/db","error":"belongs to cluster bank; use --take-over' \
+    '"resource":"db","claimable":true}'$'\n''{"kind":"launcher","resource":"main"}'
+}
+
+# with_curl RESPONSES CODE: runs CODE with a curl that answers with each STATUS=BODY in turn, and then repeats the last.
+with_curl() {
+  tr ' ' '\n' <<<"$1" >"$FAKE/responses"
+  stub curl 'local response; read -r response <"$FAKE/responses"; sed -i "1{\$!d}" "$FAKE/responses"
+    printf %s "${response#*=}" >"$work/response"; printf %s "${response%%=*}"'
+  run_bash launcher/http 'work=$FAKE; provide_hooks engine_ping; use_server Fake /leader; set_id /db
+    reset_login "log in"; use_addresses "" "http://a http://b"; '"$2"
+}
+
+check_http() { # RESPONSES CODE STATUS TEXT LAST_URL
+  with_curl "$1" "$2"
+  assert_status "$3"
+  assert_output "$4"
+  assert_equal "$(calls 'curl *' | sed -n '$s/.* //p')" "$5"
+}
+
+@test "requests survive an election, unless they must not be repeated" {
+  each_row check_http <<'END'
+    000 000 200 200=7 | fetch x /app; cat "$work/x" | 0 | 7 | http://b/app
+    404=gone | fetch x /app; cat "$work/x" | 0 | null | http://a/app
+    401 | api PUT /app | 2 | Fake denied access (HTTP 401); log in | http://a/app
+    422={"message":"bad"} | api PUT /app?force | 1 | Fake rejected PUT /app: HTTP 422: bad | http://a/app?force
+    000 | start_once PUT /run | 1 | /db may have been started | http://a/run
+    000 | retry_seconds=2; api GET /app | 2 | Fake is unreachable at http://a http://b | http://b/leader
+END
+}
+
+check_snippet() { # CODE STATUS TEXT
+  run_bash 'launcher/http launcher/secrets' "scheduler=main; set_id /db; HERD_SECRETS=$FAKE/secrets; $1"
+  assert_status "$2"
+  assert_output "$3"
+}
+
+@test "credentials, secrets, digests and deadlines" {
+  write_file "$FAKE/secrets/key" 'a:b"c'
+  chmod 0640 "$FAKE/secrets/key"
+  each_row check_snippet <<'END'
+    use_credentials login key; echo "$login" | 0 | user = "a:b\"c"
+    given[login]=$HERD_SECRETS/key; use_credentials login - | 2 | accessible to other users (mode 640)
+    secret_templates[url]='x${secret:key|url}'; delivers_secrets && print_secret url | 0 | xa%3Ab%22c
+    print_secret other | 2 | cannot read the secret other of /db
+    start_deadline 2; while :; do pause 'it hangs'; done | 3 | timed out after 2 seconds: it hangs
+    work=$FAKE; echo 1.0 >"$work/x"; edit x '{b: ., a: 2}'; digest_of x . | 0 | 81103aa69250ea56e887eaab3cd9bf36
+END
+}

@@ -1,0 +1,87 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2016,SC2034,SC2154 # jq has its own variables, and the launcher shares the others
+# A launch.sh for launcher.bats, with an engine whose scheduler is the directory $FAKE/scheduler. It has these files for
+# each app or job:
+#
+#   NAME            The live state, as an object for `load`
+#   NAME.health     Its health, or `crashing`. A launch does not change it, but a rollback makes it healthy.
+#   NAME.instances  The output of engine_instances
+#
+# The engine logs each change as a call of `scheduler`.
+set -euo pipefail
+# shellcheck source=/dev/null # the runtime is checked separately
+source "$GENERATED/runtime/import.sh"
+import launcher/health launcher/main
+
+live=$FAKE/scheduler
+changed() { echo "scheduler $*" >>"$FAKE/calls"; }
+
+engine_prepare() { :; }
+engine_connect() { :; }
+engine_ping() { :; }
+engine_select() { set_id "/$name"; }
+engine_read() { set_declared new 2; }
+engine_instances() { cat "$live/$name.instances" 2>/dev/null || true; }
+engine_destroy() { changed destroy "$1"; }
+engine_explain() { set_causes 'no room'; }
+engine_abandon() { :; }
+engine_was_healthy() { false; }
+engine_list() { cat "$live/list"; }
+engine_has_data() { [[ -e $live/$name.instances ]]; }
+engine_remove() { changed remove "$name"; }
+engine_run() { changed run "$name"; }
+engine_exec() { changed exec "$@"; }
+engine_drain() { changed drain "$id"; }
+
+engine_fetch() {
+  cp "$live/$name" "$work/live" 2>/dev/null || echo '{"marker": "shop"}' >"$work/live"
+  load live .
+}
+
+engine_compare() {
+  if has_source_changed; then set_method replace; else set_method keep; fi
+}
+
+engine_health() {
+  set_health "$(<"$live/$name.health")"
+  set_summary "$health"
+  if [[ $health == crashing ]]; then
+    printf -v crashes %s "exit$SECONDS" # `load` would cost a process for each poll
+  fi
+}
+
+engine_apply() {
+  if [[ $method != keep ]]; then
+    changed "$method" "$name" "$count"
+  fi
+}
+
+engine_wait() {
+  if [[ $kind == app ]]; then
+    await_healthy true
+  fi
+}
+
+engine_previous() {
+  if [[ -z $recorded_digest ]]; then
+    set_obstacle 'there is no other version'
+  fi
+}
+
+engine_restore() {
+  changed restore "$name" "$count"
+  echo healthy >"$live/$name.health"
+  engine_wait
+}
+
+cluster=shop deployment_name=shop-production identity=shop/production/ID
+schedulers=('main -')
+workloads=('db main app' 'web main app' 'report main job')
+dependencies=([web]=db)
+
+describe_engine fake Fake bash
+remove_options logs
+add_options 'address=URL Use this address'
+# shellcheck disable=SC2046 # one word for each function
+provide_hooks $(compgen -A function engine_)
+run_launcher "$@"
