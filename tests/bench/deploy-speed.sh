@@ -14,7 +14,7 @@ on ops100 install /dev/stdin /usr/local/bin/bash <<'END'
 case $6 in
   identify) read -r line <"/run/record.$4"; echo "{\"kind\": \"host\", \"record\": \"$line\"}" ;;
   record) cat "/run/record.$4" || true ;;
-  unlock) [ ! -e "${1%/*}/record" ] || mv "${1%/*}/record" "/run/record.$4" ;;
+  unlock) [ ! -e "${1%tree/*}record" ] || mv "${1%tree/*}record" "/run/record.$4" ;;
   probe)
     read -r action </run/action
     echo '{"kind": "files", "linked": ["web"]}'

@@ -10,7 +10,7 @@ source "${self%/*}/../integration/ownership/lib.sh"
 services=(db web{1..9}) commands=('setup:box=machines/box/prepare.sh --plan')
 compile production "/^job dump/,\$c $(printf 'service web%d from sleeper { ports { http = 808%d } }\\n' {1..9}{,})"
 # `herdc deploy` records the ID of each image.
-sed -i "/^image=[a-z]/a recorded_id=$("$docker" inspect --format '{{.Id}}' tiny)" "$sent"/tree/core/*.sh
+sed -i "/^service=/a recorded_id=$("$docker" inspect --format '{{.Id}}' tiny)" "$sent"/tree/core/*.sh
 (cd "$sent/tree" && sha256sum core/*.sh >SHA256SUMS)
 deploy "${services[@]}"
 for name in "${services[@]}"; do commands+=("service:$name=core/$name.sh --plan"); done

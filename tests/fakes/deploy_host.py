@@ -17,7 +17,7 @@ import zlib
 from pathlib import Path
 
 words = shlex.split(sys.argv[-1])
-host, _, operation, *arguments = words[words.index("deploy.sh") + 3:]
+host, _, operation, *arguments = words[words.index("tree/machines/deploy.sh") + 3:]
 archive = tarfile.open(fileobj=io.BytesIO(zlib.decompressobj(31).decompress(sys.stdin.buffer.read())))
 files = {entry.name: archive.extractfile(entry).read() for entry in archive}
 state = Path(os.environ["STATE"])

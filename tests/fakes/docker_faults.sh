@@ -26,7 +26,7 @@ if [[ "$1 $2" == 'container inspect' && -e /tmp/hiccup-now ]]; then
   exit 1
 fi
 if [[ "$1 $2" == 'container inspect' && -e /tmp/unhealthy ]]; then
-  /usr/bin/docker "$@" | sed '2s/^healthy$/unhealthy/'
+  /usr/bin/docker "$@" | sed 's/^health healthy$/health unhealthy/'
   exit
 fi
 if [[ $1 == run && -x /tmp/bin/gate ]]; then # a fake gate replaces the container

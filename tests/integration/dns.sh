@@ -141,12 +141,17 @@ build factual
 tree=$WORK/factual/generated/factual-mesosphere d=prod.example.com
 ops=(10.0.0.100 10.0.0.110 10.0.0.120)
 # The expected hosts and routes come from the output of other backends.
-sed -n "/^names=(/,/^)/s/^  '\(.*\)'$/\1/p" "$tree/machines/ops/prepare.sh" >hosts
+bash -ec 'source "$1/runtime/import.sh"
+  import common/cluster_hosts
+  load_cluster_hosts
+  for name in "${cluster_hosts[@]}"; do
+    echo "${host_address[$name]} $name.$cluster_domain"
+  done' - "$tree" >hosts
 assert_equal "the number of hosts" 203 "$(wc -l <hosts)"
 mapfile -t names < <(grep -o "^[a-z]*\.$d" "$tree/haproxy/edge.map")
 for script in "$tree"/core/*.sh; do
   name=$(basename "$script" .sh)
-  if [[ $name != @(lib|*-up|*-members|boot-*) ]]; then
+  if [[ $name != @(*-up|*-members|boot-*) ]]; then
     names+=("$name.$d") # nothing connects to the publishers of host images
   fi
 done

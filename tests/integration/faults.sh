@@ -29,7 +29,7 @@ variant long-new "s/LEVEL = \"old\"/LEVEL = \"new\"$long/"
 variant recorded ''
 tree=$WORK/recorded/generated/faults
 jq --arg digest "sha256:$(printf '%064d' 8)" --arg id "sha256:$(printf '%064d' 7)" \
-  --arg reference "$(sed -n 's/^image=//p' "$tree/core/web.sh")" '.images.faults.tool = {$digest, $id, $reference}' \
+  --arg reference "$(script_image "$tree/core/web.sh")" '.images.faults.tool = {$digest, $id, $reference}' \
   "$WORK/recorded/herd.lock" >"$WORK/herd.lock"
 mv "$WORK/herd.lock" "$WORK/recorded/"
 "$HERDC" build "$WORK/recorded/cluster.herd" >"$WORK/build.out" 2>&1 || fail "$(cat "$WORK/build.out")"

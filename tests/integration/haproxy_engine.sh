@@ -30,7 +30,7 @@ tree() {
 }
 tree first ''
 tree route 's|^  route "wiki.*|&\n  route "second.test.example.com" { servers = ["10.78.0.7:9002"] }|'
-tree larger 's|128MiB|160MiB|'
+tree smaller 's|128MiB|112MiB|'
 acme='{ email = "ops@example.com", account_key = account, directory = "https://10.78.0.7:14000/dir", ca = pebble }'
 tree acme 's|certificates = \[certificate\]|acme = '"$acme"'|
   /^machines/a secret account { from_env = "ACCOUNT_KEY" }\nsecret pebble { file = "/etc/herd/pebble.pem" }'

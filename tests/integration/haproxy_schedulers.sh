@@ -26,7 +26,7 @@ build weighted "$(weights 3 1)"
 build only-nomad "$(weights 1 0)"
 build only-kubernetes "$(weights 0 1)"
 
-definition() { sed -n '/^image=/p; /^definition()/,/^}/p' "$WORK/$1/core/edge.sh"; }
+definition() { sed -n '/^definition()/,/^}/p' "$WORK/$1/core/edge.sh"; }
 diff <(definition tree) <(definition kubernetes) || fail "a move would replace the proxy's container"
 
 "$here/machine.sh" --name edge1 --address 10.88.0.1/24 --work "$WORK" -- \

@@ -65,7 +65,7 @@ record_builds() { here herdc lock --built "$project/cluster.herd"; }
 service=$tree/core/work.sh
 image_of() { "$docker" container inspect --format '{{.Image}}' work; }
 recorded() { sed -n 's/^recorded_id=//p' "$service"; }
-reference() { sed -n 's/^image=//p' "$service"; }
+reference() { script_image "$service"; }
 images() { "$docker" image ls --all --quiet --no-trunc | sort -u; }
 without_image() { # simulates a host that never had the image
   "$docker" rm --force work >/dev/null 2>&1 || true
@@ -161,7 +161,7 @@ expect 0 here "$tree/images/build.sh"
 [[ $(stat --format '%i %Y' "$tree/images/built.json") == "$before" ]] || fail "built.json was written again"
 
 log "the tag is overwritten locally and in the registry: the recorded ID takes precedence"
-other=$(sed -n 's/^image=//p' "$tree/core/rest.sh")
+other=$(script_image "$tree/core/rest.sh")
 here "$docker" tag "$other" "$(reference)"
 here "$docker" push --quiet "$(reference)" >/dev/null
 here "$docker" rm --force work >/dev/null

@@ -13,6 +13,7 @@ for version in old new; do
   mkdir "$WORK/$version"
   cp "$root/examples/factual/cluster.herd" "$root/examples/factual/herd.lock" "$WORK/$version/"
 done
+# The variable with the heap size follows the limit. A higher limit alone would be applied in place.
 sed -i 's/^  memory = 2GiB/  memory = 3GiB/' "$WORK/new/cluster.herd"
 if cmp -s "$WORK/old/cluster.herd" "$WORK/new/cluster.herd"; then fail "the example has no memory of 2GiB to change"; fi
 for version in old new; do

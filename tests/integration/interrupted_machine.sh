@@ -197,7 +197,7 @@ chmod +x "${old%.sh}-recorded.sh"
 run_until 0 "${old%.sh}-recorded.sh" || fail "another image under the tag: $(cat /tmp/out)"
 grep -q 'points to a different image on this host' /tmp/out || fail "the tag is not mentioned: $(cat /tmp/out)"
 known=$(</var/lib/herd/roll/zookeeper)
-"$docker" tag "sha256:$(printf '%064d' 7)" "$(sed -n 's/^image=//p' "$old")"
+"$docker" tag "sha256:$(printf '%064d' 7)" "$(script_image "$old")"
 run_until 0 "${old%.sh}-recorded.sh" || fail "the recorded image under the tag: $(cat /tmp/out)"
 ! grep -q 'points to a different image' /tmp/out || fail "the tag was not moved: $(cat /tmp/out)"
 [[ $(</var/lib/herd/roll/zookeeper) == "$known" ]] || fail "another image under the tag changed the gate's digest"
@@ -206,7 +206,7 @@ run_until 0 "${old%.sh}-recorded.sh" || fail "the recorded image under the tag: 
 fresh_engine
 id_under() { "$docker" image inspect --format '{{.Id}}' "$1"; }
 for version in 1 2 3; do
-  sed "s/^image=.*/image=tool:$version/" "$old" >"${old%.sh}-$version.sh"
+  sed "s|^    $(script_image "$old")\$|    tool:$version|" "$old" >"${old%.sh}-$version.sh"
   chmod +x "${old%.sh}-$version.sh"
   if [[ $version == 2 ]]; then
     touch /tmp/no-new-start

@@ -106,6 +106,17 @@ build_projects() {
   done
 }
 
+# script_image SCRIPT…: prints the image in the `docker run` command of each script of a service or a job. The command
+# has one word per line, and only flags precede the image.
+script_image() {
+  local script image
+  for script in "$@"; do
+    image=$(sed -En "/^  run_command=\(/,/^  \)/ { s/^    '?([[:alnum:]][^ ']*)'?\$/\1/p; T; q }" "$script")
+    [[ -n $image ]] || fail "$script has no image"
+    printf '%s\n' "$image"
+  done
+}
+
 # start NAME COMMAND…: runs a command in the background, with its output in $WORK/NAME.log. Sets $started to its PID.
 start() {
   local name=$1

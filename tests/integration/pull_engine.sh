@@ -162,7 +162,7 @@ mail_stays 192.0.2.3
 
 log "without the git server, replaced nginx containers still serve"
 on ops1 docker rm --force origin >/dev/null
-edit 's/^  on          = ops/&\n  memory = 200MiB/'
+edit 's/^  on          = ops/&\n  env { ROUND = "2" }/'
 deploy git
 all_log git "serving commit $commit"
 all_log git 'cannot fetch branch main'

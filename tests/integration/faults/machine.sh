@@ -46,7 +46,7 @@ assert_status() { ((code == $1)) || fail "$description: exit status $code, expec
 containers() {
   local format='{{.Name}} {{.State.Status}} {{.HostConfig.RestartPolicy.Name}}{{range .Config.Env}} {{.}}{{end}}'
   "$docker" ps --all --quiet | xargs --no-run-if-empty "$docker" inspect --format "$format" |
-    sed -E 's/^\/([^ ]+ [^ ]+ [^ ]+).* LEVEL=([^ ]+).*/\1 \2/; s/^\///; s/ PATH=.*//' | LC_ALL=C sort | paste -sd ,
+    sed -E 's/^\/([^ ]+ [^ ]+ [^ ]*).* LEVEL=([^ ]+).*/\1 \2/; s/^\///; s/ PATH=.*//' | LC_ALL=C sort | paste -sd ,
 }
 assert_containers() {
   [[ $(containers) == "$1" ]] ||
@@ -65,10 +65,9 @@ edited() {
   mv "$draft" "$scripts/$2.sh"
 }
 
-# Prints a hook that filters the output of `docker inspect` through SED.
+# filter_inspect SED: prints a hook that edits the lines of runtime/docker/container.template, which are "KEY VALUE".
 filter_inspect() {
-  printf '[[ $* != "container inspect --format {{.State.Status}}"* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' \
-    "$1"
+  printf '[[ $* != "container inspect --format id "* ]] || { /usr/bin/docker "$@" | sed "%s"; exit; }' "$1"
 }
 
 # Restores the engine's socket two seconds after a hook has moved it away.
@@ -140,8 +139,7 @@ test_crashes_after_a_power_cut() {
   run_variant new web
   assert_containers "web running always new,web.prev exited no old"
   # The container has no health check, and its restart count increases with every poll.
-  inject 'restarts=$(date +%s); [[ $* != "container inspect --format {{.State.Status}}"* ]] || {
-    /usr/bin/docker "$@" | sed "2s/.*/none/; 3s/.*/$restarts/"; exit; }'
+  inject "$(filter_inspect 's/^health .*/health none/; s/^restarts .*/restarts $(date +%s)/')"
   run_variant new web
   assert_status 1
   assert_containers "web running always old,web.failed exited no new"
@@ -183,8 +181,7 @@ test_adopted_and_unhealthy() {
   description="an adopting container is unhealthy while other hosts are down: "
   description+="the rollback is deferred until they are reachable"
   "$docker" run --detach --name keeper --restart always --env LEVEL=theirs by-hand >/dev/null
-  inject '[[ $* != "container inspect --format {{.State.Status}}"* ]] ||
-    { /usr/bin/docker "$@" | sed "2s/.*/unhealthy/"; exit; }'
+  inject "$(filter_inspect 's/^health .*/health unhealthy/')"
   run_variant old keeper --adopt --wait 1
   assert_status 3
   assert_containers "keeper running always old,keeper.pre-herd exited no theirs"
@@ -279,7 +276,7 @@ test_left_while_stopped() {
   run_variant old keeper-left --leave
   assert_status 3
   assert_containers "keeper exited always old"
-  inject "$(filter_inspect '1s/.*/paused/')"
+  inject "$(filter_inspect 's/^state .*/state paused/')"
   run_variant old keeper-left --leave --force
   assert_status 2
   assert_containers "keeper exited always old"
@@ -315,16 +312,18 @@ test_interrupted_group() {
 test_killed_in_a_group() {
   description="one service is waiting and the script of another is killed: the group fails"
   local codes
-  codes=$(bash -c '. "$1" && worse_of 3 137 && worse_of 126 2 && worse_of 3 2 && worse_of 0 3 && worse_of 0 0' - \
-    "$trees/old/generated/faults/core/lib.sh" | tr '\n' ' ')
+  codes=$(bash -c '. "$1" && import common/messages &&
+    for pair in "3 137" "126 2" "3 2" "0 3" "0 0"; do worse_status $pair && printf "%s " "$REPLY"; done' - \
+    "$trees/old/generated/faults/runtime/import.sh")
   [[ $codes == "1 1 2 3 0 " ]] || fail "$description: $codes"
 }
 
 test_adopted_without_policy() {
   description="a failed adoption restores a container that has no restart policy; a container with --rm is not adopted"
-  "$docker" run --detach --name web --env LEVEL=theirs by-hand >/dev/null
-  inject "$(filter_inspect 's/^no:0$/:0/')"'
-    [[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; exit 1; }'
+  # Docker 20.10 shows the empty policy of a container from the Engine API or Compose as it is.
+  "$docker" run --detach --name web --restart '' --env LEVEL=theirs by-hand >/dev/null
+  assert_containers "web running  theirs"
+  inject '[[ $* != "start web" || -e /tmp/out.once ]] || { touch /tmp/out.once; exit 1; }'
   run_variant old web --adopt
   assert_status 1
   assert_containers "web running no theirs"
@@ -341,7 +340,8 @@ test_slow_start() {
   description="a container is still starting when --wait expires: its start period is honoured"
   run_variant old web
   inject '[[ $* != "start web" ]] || date +%s >/tmp/out.started
-    [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) || '"$(filter_inspect '2s/.*/starting/')"
+    [[ ! -e /tmp/out.started ]] || (($(date +%s) > $(</tmp/out.started) + 4)) ||
+    '"$(filter_inspect 's/^health .*/health starting/')"
   run_variant new web --wait 1
   assert_status 0
   assert_containers "web running always new"
@@ -351,7 +351,9 @@ test_full_disk_after_it_works() {
   description="the disk fills up after the new container is healthy: the script warns, and reports success to the gate"
   run_variant old keeper
   mkdir /var/lib/herd/state/keeper.images.herd-new
-  edited keeper keeper-image 's/^image=.*/image=tool:2/; s/LEVEL=old/LEVEL=new/'
+  local image
+  image=$(script_image "$trees/old/generated/faults/core/keeper.sh")
+  edited keeper keeper-image "s|^    $image\$|    tool:2|; s/LEVEL=old/LEVEL=new/"
   run_variant old keeper-image
   assert_status 0
   assert_output "cannot write to /var/lib/herd/state"
@@ -405,7 +407,7 @@ test_broken_while_another_is_down() {
   edited keeper alone-old '/^gate=(/,/^)/d'
   edited keeper alone-new '/^gate=(/,/^)/d; s/LEVEL=old/LEVEL=new/'
   run_variant old alone-old
-  inject "$(filter_inspect '2s/.*/unhealthy/')"
+  inject "$(filter_inspect 's/^health .*/health unhealthy/')"
   run_variant old alone-new --wait 1
   assert_status 1
   assert_containers "keeper running always old,keeper.failed exited no new"

@@ -127,10 +127,10 @@ restarted() { [[ $("$docker" inspect --format '{{.RestartCount}} {{.State.Runnin
 wait_for 30 "a restart by docker" restarted
 wait_for 30 "wiki after the restart" is_served wiki
 
-log "a new memory limit replaces the container"
+log "a lower memory limit replaces the container"
 before=$(container)
-sed -i 's/^  bind :80$/&\n  # changed as well/' "$WORK/larger/haproxy/edge.cfg"
-expect_script 0 larger
+sed -i 's/^  bind :80$/&\n  # changed as well/' "$WORK/smaller/haproxy/edge.cfg"
+expect_script 0 smaller
 assert_output ': replace'
 [[ $(container) != "$before" ]] || fail "the container was not replaced"
 serves wiki

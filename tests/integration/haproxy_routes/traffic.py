@@ -110,18 +110,19 @@ def test_drain(proxy, _):
                   if entry.get("prefix", "").startswith("drain/") and entry["name"] == "web")
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)
+    (tree.parent / "haproxy").symlink_to(tree / "haproxy")  # the next configurations, which the caller sends
 
     def call(command):
-        subprocess.run(["bash", "-euc", f"""source <(sed '/^deploy_main /d' {tree}/machines/deploy.sh); work={tree}
+        subprocess.run(["bash", "-euc", f"""source {tree}/runtime/import.sh; import deploy/drain; locate_drain_files
             docker() {{ echo running; }}
             haproxy_command() {{ socat -t 5 - UNIX-CONNECT:{proxy.run}/admin.sock <<<"$2"; }}
             {command}"""], check=True)
 
     first = next(answer for answer in (get("a.example.com", "/x", 80) for _ in range(8)) if "127.0.4.1" in answer.body)
     cookie = {"Cookie": first.headers["Set-Cookie"].partition(";")[0]}
-    call(f"drain web1,web2 {prefix}web1")
+    call(f"drain_servers web1,web2 {prefix}web1")
     check("127.0.4.1" not in count("a.example.com", 8, "address", path="/x", headers=cookie), "it still gets requests")
-    call("recheck; resume 15")
+    call("recheck_servers; resume_servers 15")
     check(set(count("a.example.com", 4, "address", path="/x", headers=cookie)) == {"127.0.4.1"}, "it is not enabled")
 
 

@@ -66,7 +66,7 @@ echo 1 >/proc/sys/net/ipv4/ip_forward # Docker then leaves the policy of FORWARD
 start_docker
 trap '"$docker" ps --all --quiet | xargs -r "$docker" rm --force >/dev/null || true; stop "$dockerd"' EXIT
 compile
-"$docker" import "$(<"$WORK/debian")" "$(sed -n 's/^image=//p' "$core/web.sh")" >/dev/null
+"$docker" import "$(<"$WORK/debian")" "$(script_image "$core/web.sh")" >/dev/null
 expect_script 0 "web: healthy" box-up
 expect_script 0 "web: keep" box-up --plan
 [[ $(<"$WORK/out") != *update* ]] || fail "a second run would change something: $(<"$WORK/out")"
@@ -75,7 +75,7 @@ check_isolation() {
   reaches web db 5432 db
   blocked stranger 10.80.0.1 5432
   blocked box2 "$(address_of db herd-net)" 5432
-  ! "$docker" run --rm --entrypoint timeout "$(sed -n 's/^image=//p' "$core/web.sh")" 1 bash \
+  ! "$docker" run --rm --entrypoint timeout "$(script_image "$core/web.sh")" 1 bash \
     -c ": </dev/tcp/$(address_of db herd-net)/5432" ||
     fail "a container outside the cluster can connect to a private port"
   reaches stranger 10.80.0.1 3000 web

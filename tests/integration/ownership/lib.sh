@@ -20,6 +20,7 @@ holder='{"user":"ada","machine":"desk","pid":"7","since":"today"}'
 
 # compile ENVIRONMENT [SED]: compiles an edited copy of the source, and sends the result to $sent.
 compile() {
+  local -a scripts
   rm -rf /tmp/project "$sent"
   mkdir -p /tmp/project "$sent/secrets"
   sed -E "${2-}" "$here/ownership/cluster.herd" >/tmp/project/cluster.herd
@@ -27,12 +28,12 @@ compile() {
     "$root/examples/factual/herd.lock" >/tmp/project/herd.lock
   "$WORK/herdc" build --env "$1" /tmp/project/cluster.herd >/tmp/log 2>&1 || fail "$(</tmp/log)"
   cp -r /tmp/project/generated/*/ "$sent/tree"
-  cp "$sent/tree/machines/deploy.sh" "$sent/"
   mapfile -t owner < <(jq --raw-output '.name, .identity' "$sent/tree/ansible/cluster.json")
   printf '%s\n' keep service hunt 'hunter2' >"$sent/secrets/password"
-  (cd "$sent/tree" && sha256sum core/*.sh core/project.conf >SHA256SUMS)
+  (cd "$sent/tree" && sha256sum core/*.sh ./*.conf runtime/*/* >SHA256SUMS)
   release=$(sha256sum <"$sent/tree/SHA256SUMS" | cut -c -16)
-  "$docker" tag tiny "$(sed -n 's/^image=\([a-z]\)/\1/p' "$sent"/tree/core/*.sh | sort -u)"
+  mapfile -t scripts < <(grep -l '^definition()' "$sent"/tree/core/*.sh)
+  "$docker" tag tiny "$(script_image "${scripts[@]}" | sort -u)"
 }
 
 # Makes `run` and `expect` write standard output to /tmp/reports, and standard error to /tmp/log.
@@ -43,7 +44,8 @@ capture() {
   return "$status"
 }
 
-call() { expect "$1" bash "$sent/deploy.sh" "${owner[@]}" "$host" "$token" "${@:2}"; } # STATUS OPERATION [ARG…]
+# call STATUS OPERATION [ARG…]
+call() { expect "$1" bash "$sent/tree/machines/deploy.sh" "${owner[@]}" "$host" "$token" "${@:2}"; }
 
 logged() { grep -qF -- "$1" /tmp/log /tmp/reports || fail "the output lacks \`$1\`: $(cat /tmp/reports /tmp/log)"; }
 

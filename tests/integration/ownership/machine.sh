@@ -31,7 +31,7 @@ reported '.kind == "lock" and .token == "first" and .user == "ada"'
 printf 'one\ntwo\n' >"$sent/record"
 token=second call 2 unlock && logged "lost its lock"
 expect 1 test -e "$state"
-expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/deploy.sh" \
+expect 0 flock /run/herd/shop-production.deployment.busy timeout 20 bash "$sent/tree/machines/deploy.sh" \
   "${owner[@]}" box1 first unlock
 call 0 record
 cmp /tmp/reports "$sent/record"
@@ -192,7 +192,7 @@ expect 0 "$core/db.sh" --json --allow-data-change=rows --allow-data-change=unkno
 reported '.action == "replace"'
 
 log "a missing image is reported, and loaded from the standard input"
-reference=$(sed -n 's/^image=//p' "$core/db.sh")
+reference=$(script_image "$core/db.sh")
 "$docker" save "$reference" >/tmp/image.tar
 "$docker" rmi "$reference" >/dev/null
 call 0 lock "$holder" ''

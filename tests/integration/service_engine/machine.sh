@@ -24,7 +24,7 @@ start dockerd dockerd --exec-root /run/docker-exec --cgroup-parent "/${WORK##*/}
 dockerd=$started
 trap '"$docker" rm --force web reader client site >/dev/null 2>&1 || true; stop "$dockerd"' EXIT
 wait_for 60 "dockerd" "$docker" version
-"$docker" import "$(<"$WORK/debian")" "$(sed -n 's/^image=//p' "$script")" >/dev/null
+"$docker" import "$(<"$WORK/debian")" "$(script_image "$script")" >/dev/null
 
 log "the service does not start without its disk"
 expect_script 2 "no disk is mounted at /disk" --plan

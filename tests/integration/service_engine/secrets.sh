@@ -17,7 +17,7 @@ variant() {
 log "a secret that was never delivered is reported"
 script=$tree/core/reader.sh
 image=$("$docker" inspect --format '{{.Image}}' web)
-"$docker" build --quiet --tag "$(sed -n 's/^image=//p' "$script")" - <<<"FROM $image
+"$docker" build --quiet --tag "$(script_image "$script")" - <<<"FROM $image
 USER daemon" >/dev/null
 echo from-the-host >/etc/on-host
 expect_script 2 "run \`herdc deploy\`, or set HERD_SECRETS"

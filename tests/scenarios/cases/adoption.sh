@@ -12,8 +12,8 @@ echo "$ZK_SERVER_ID" >/data/myid
 } >/tmp/zoo.cfg
 exec java -cp /usr/share/java/zookeeper.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg
 START
-  on "$1" sh -e >/dev/null <<'TYPED'
-image=$(sed -n 's/^image=//p' core/zookeeper.sh) base=$(sed -n 's/^image=//p' core/beacon.sh)
+  on "$1" env image="$(script_image "$tree/core/zookeeper.sh")" base="$(script_image "$tree/core/beacon.sh")" \
+    sh -e >/dev/null <<'TYPED'
 mkdir -p /disk/ssd/data/zookeeper /disk/ssd/log/zookeeper
 docker run -d -v /disk/ssd/data/zookeeper/data:/data --name zookeeper-data $base true
 docker run -d -v /disk/ssd/log/zookeeper:/data-log --name zookeeper-data-log $base true

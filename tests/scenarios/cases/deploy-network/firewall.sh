@@ -31,7 +31,7 @@ refused "on ops100 do not admit ops110 yet" herdc deploy --yes --limit ops110
 
 log "prepare.sh admits it before the service is updated"
 compile
-tar -C "$tree" -c machines | on ops100 tar -C /root -x
+tar -C "$tree" -c machines runtime project.conf hosts.conf | on ops100 tar -C /root -x
 on ops100 /root/machines/ops/prepare.sh
 connects ops100 2181 on ops110 || fail "the new host is blocked"
 deploy --limit ops110
@@ -52,7 +52,8 @@ service masters from std.mesos.master { on = ops, memory = 1GiB, cpus = 1, zooke
 slaves cattle { hosts = ["ops120"], address = "10.77.0.120", masters = masters, flags { port = 5052 } }
 END
 prepare_agent() {
-  compile && tar -C "$tree" -c machines | on ops120 tar -C /root -x && on ops120 /root/machines/cattle/prepare.sh "$@"
+  compile && tar -C "$tree" -c machines runtime project.conf hosts.conf | on ops120 tar -C /root -x &&
+    on ops120 /root/machines/cattle/prepare.sh "$@"
 }
 on ops120 tee /etc/systemd/system/mesos-agent.service >/dev/null <<'END'
 [Service]

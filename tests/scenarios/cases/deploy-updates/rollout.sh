@@ -1,5 +1,4 @@
-# The web service is updated under load, and reverted with Git. Then a server reboots, and another is changed
-# manually.
+# The web service is updated under load, and reverted with Git. Then a server reboots.
 first_image=$(on ops100 docker inspect --format '{{.Image}}' web)
 others=$(instances beacon edge)
 
@@ -22,7 +21,7 @@ for kind in new kept slow; do grep -q "$kind v2" "$requests" || fail "no $kind r
 
 # The change to beacon is not selected, so the reboot must not apply it either.
 change web/server.pl "'v1'" "'v4'"
-change cluster.herd 32MiB 48MiB
+change cluster.herd 'ready = 1s,' 'ready = 1s, env { ROUND = "2" },'
 deploy --limit ops110 --only web
 assert_equal "the versions with --limit" "v1 v4 v1" "$(versions)"
 assert_equal "another service" "$others" "$(instances beacon edge)"
@@ -34,17 +33,7 @@ wait_for 60 "the page" page ops110
 assert_equal "the versions after the reboot" "v1 v4 v1" "$(versions)"
 assert_equal "a container after the reboot" "$deployed" "$(instances beacon web edge | cut -d ' ' -f 1-3)"
 
-change cluster.herd 48MiB 32MiB
+change cluster.herd ' env { ROUND = "2" },' ''
 set_version v1 # updates one host instead of two
 deploy
 expect 0 workstation herdc status
-on ops120 docker update --memory 64m --memory-swap 64m web >/dev/null
-on ops100 docker run --detach --name stranger "$first_image" >/dev/null
-refused stranger herdc status
-assert_matches '^ops120 +web .*memory'
-assert_matches '^ops100 +stranger '
-refused stranger bash -o pipefail -c 'herdc status --format json | tee /root/status.json'
-jq --exit-status '.. | select(. == "stranger")' "$home/status.json" ||
-  fail "the JSON status lacks the foreign container"
-on ops100 docker rm --force stranger >/dev/null
-on ops120 docker update --memory 128m --memory-swap 128m web >/dev/null

@@ -1,4 +1,4 @@
-# ZooKeeper's memory limit changes, and the script starts on all three hosts at the same time.
+# ZooKeeper's memory limit and heap size change, and the script starts on all three hosts at the same time.
 
 begin_section
 first_leader=$(leader)

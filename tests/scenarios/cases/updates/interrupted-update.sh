@@ -1,6 +1,8 @@
 # The script is killed after each mutating docker call and run again. One up-to-date container must remain.
 
 begin_section
+# A higher limit alone would be applied in place, so a variable follows it, as ZooKeeper's heap size does.
+edit '= 32MiB' '= 32MiB, env { MEMORY_MIB = mib(self.memory) }'
 
 # killed_at_every_call SERVICE MIB HOST: replaces the service repeatedly, killing the script after call 1, 2, 3 and so
 # on.
