@@ -43,7 +43,10 @@ for_each_image() {
 }
 
 # Implements --pull.
-pull_images() { for_each_image fetch_or_report || return "$could_not_run"; }
+pull_images() {
+  for_each_image fetch_or_report || return "$could_not_run"
+  find_service_image fetch # this tags it, so that the update finds it with one call
+}
 
 # fetch_or_report REFERENCE ID DIGEST ARCHITECTURE: the report makes `herdc deploy` send the image.
 fetch_or_report() {

@@ -3,20 +3,18 @@
 # docker/flags.tsv lists them.
 #
 # The label of a container cannot change, so it has the values from its creation. Once a script has applied others, they
-# are in state/SERVICE.updated: the container's ID, and then one flag per line.
-import common/files common/messages common/paths docker/client docker/containers docker/flags
+# are in state/SERVICE.updated, as one line "ID --NAME=VALUE" for each container and flag.
+import common/files common/lists common/messages common/paths docker/client docker/containers docker/flags
 import service/changes service/definition service/settings
 
 # applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
 # container's present value may differ, after a manual change or during a replacement.
 applied_setting() {
-  local id=$1 name=$2 file=$state_root/state/$service.updated
-  local text=${container[$id.label.org.herdc.definition]-} pattern=$'\n'"--$name=([^"$'\n'"]*)"
-  if [[ -r $file && $(<"$file") == "$id"$'\n'* ]]; then
-    text=$(<"$file")
-  fi
+  local id=$1 name=$2 file=$state_root/state/$service.updated value=$'([^\n]*)'
   REPLY=''
-  if [[ $text =~ $pattern ]]; then
+  if [[ -r $file && $(<"$file") =~ "$id --$name="$value ]]; then
+    REPLY=${BASH_REMATCH[1]}
+  elif [[ ${container[$id.label.org.herdc.definition]-} =~ $'\n'"--$name="$value ]]; then
     REPLY=${BASH_REMATCH[1]}
   fi
 }
@@ -80,14 +78,22 @@ update_in_place() {
 
 # record_applied_settings ID: makes the script's values the applied ones.
 record_applied_settings() {
-  local id=$1 name text=$1 differs=''
+  local id=$1 file=$state_root/state/$service.updated name other flag differs=''
+  local -a lines=()
   for name in "${updatable_flags[@]}"; do
-    text+=$'\n'--$name=${flag_value[$name]-}
+    lines+=("$id --$name=${flag_value[$name]-}")
     applied_setting "$id" "$name"
     if [[ $REPLY != "${flag_value[$name]-}" ]]; then
       differs=yes
     fi
   done
   [[ -n $differs ]] || return 0
-  make_state_directory state && write_durably "$state_root/state/$service.updated" 0600 "$text"
+
+  while read -r other flag; do
+    if [[ $other != "$id" ]] && is_listed "$other" "${container_ids[@]}"; then # a rollback may need it
+      lines+=("$other $flag")
+    fi
+  done < <(print_files "$file")
+  join_with $'\n' "${lines[@]}"
+  make_state_directory state && write_durably "$file" 0600 "$REPLY"
 }
