@@ -29,7 +29,9 @@ Status copy_builds(const std::string& from, const std::string& to) {
 Status write_build_directory(const artifact::Tree& tree, const std::string& directory,
                              const std::string& copy) {
   for (const auto& [path, file] : tree.artifacts) {
-    if (!path.starts_with("images/")) continue;
+    if (!path.starts_with("images/") && !path.starts_with("runtime/") && path != backend::project_settings) {
+      continue;
+    }
     if (auto written = write_file(join_path(copy, path), {file.bytes, file.executable}); !written) {
       return written;
     }
