@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The images of the cluster, as the generated files in images/bases.d and images/build.d describe them. An image is
 # named after its directory in images/. The other modules work on one image at a time, which select_image chooses.
-import common/entries common/messages
+import common/entries common/messages common/pins
 
 readonly images_directory=$generated_directory/images
 
@@ -37,6 +37,7 @@ ignore_rules=()      # triples: `ignore` or `keep`, regex for paths, regex for d
 
 read_images() {
   local row
+  missing_pins=() # the files fill this table too
   source_entries images/bases.d
   source_entries images/build.d
   if [[ -n $ignores_recorded_builds ]]; then
