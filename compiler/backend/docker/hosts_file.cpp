@@ -22,6 +22,12 @@ struct Sequence {
   std::string number_at(std::size_t index) const { return fmt::format("{:0{}}", first + index, width); }
   std::string at(std::size_t index) const { return prefix + number_at(index) + suffix; }
 
+  /// Returns whether `text` can be the string at `index`. Bash pads all numbers to the width of the longest
+  /// one, so a range ends where the numbers outgrow their padding.
+  bool has_at(std::size_t index, const std::string& text) const {
+    return text == at(index) && (width == 0 || number_at(index).size() == width);
+  }
+
   /// Returns a brace expansion of Bash for the first `count` strings.
   std::string expansion(std::size_t count) const {
     const auto quoted = [](const std::string& text) { return text.empty() ? text : runtime::literal(text); };
@@ -43,7 +49,7 @@ std::optional<Sequence> sequence_of(const std::string& first, const std::string&
   return Sequence{.prefix = first.substr(0, begin),
                   .suffix = first.substr(end),
                   .first = std::stoul(number),
-                  .width = number.starts_with('0') ? number.size() : 0};
+                  .width = number.size() > 1 && number.starts_with('0') ? number.size() : 0};
 }
 
 /// The first `count` hosts of a list, as words of Bash. `addresses` is empty if they have none.
@@ -67,8 +73,8 @@ HostRange first_range(std::span<const HostAddress> hosts) {
   if (!names || (has_addresses && !addresses)) return single;
 
   std::size_t count = 1;
-  while (count < hosts.size() && hosts[count].name == names->at(count) &&
-         hosts[count].address == (has_addresses ? addresses->at(count) : "")) {
+  while (count < hosts.size() && names->has_at(count, hosts[count].name) &&
+         (has_addresses ? addresses->has_at(count, hosts[count].address) : hosts[count].address.empty())) {
     ++count;
   }
   if (count < shortest_range) return single;
