@@ -166,3 +166,13 @@ END
   docker stop web
   check_members '' '' 2 'web is not running on this host (exited, exit code 0)'
 }
+
+@test "a failure after the gate's approval releases its lock" {
+  write_file "$GENERATED/core/web/web.conf" new
+  write_service web "$run_flags web:1" "$gated config_files=(core/web/web.conf)"
+  fail_docker 'update *'
+  web
+  assert_status 1
+  assert_gate data take failed
+  assert_containers web:running:always:web:1
+}

@@ -213,3 +213,13 @@ END
     kill $$'
   assert_equal "$stdout" failed
 }
+
+@test "the previous files are kept as long as the previous container" {
+  restore_host outdated
+  write_file "$GENERATED/core/web/web.conf" new
+  write_service web "$run_flags checked:1" 'config_files=(core/web/web.conf)'
+  fail_docker 'rm web.prev'
+  web
+  assert_status 1
+  [[ -d $HERD_ROOT/var/lib/herd/config/web.prev ]] || fail 'a later rollback would start it with the new files'
+}

@@ -19,7 +19,7 @@ find_anonymous_volumes() {
     role=$service.prev
   elif ! exists "$service" && is_adoption_unfinished; then
     role=$service.pre-herd
-  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $is_adopting ]] && ! is_adoption_unfinished; then
+  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $may_adopt ]] && ! is_adoption_unfinished; then
     return 0 # `decide` refuses it
   fi
 
