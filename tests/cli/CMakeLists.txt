@@ -41,6 +41,7 @@ herdc_cli_tests(
   git_workflow
   graph
   host_names
+  hosts_file
   image_settings
   importing
   installation
@@ -69,6 +70,7 @@ herdc_cli_tests(
   plan_dhcp
   plan_examples
   plan_layers
+  plan_limits
   plan_moves
   plan_names
   plan_reasons
@@ -81,6 +83,7 @@ herdc_cli_tests(
   reads
   reference
   replication
+  run_command
   safe_fixes
   secrets
   settings

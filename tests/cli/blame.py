@@ -180,7 +180,7 @@ service parts {
         self.cluster(more="service user { image = tool, on = ops, memory = 64MiB, cpus = 0.1 }\n"
                           "image tool {\n  base = std.debian.base\n  env { COLOR = \"red\" }\n}\n")
         self.assert_code(self.herdc("build"), 0)
-        place = f"core/user.sh:{self.line_of('core/user.sh', 'image=')}"
+        place = f"core/user.sh:{self.line_of('core/user.sh', '/tool:')}"
         through, = self.blamed(place)["through"]
         text = self.herdc("blame", place).out
         _, found, below = text.partition(f"  and all inputs of image `tool` ({len(through['lines'])} source lines):\n")
@@ -240,8 +240,8 @@ service parts {
         result = self.herdc("blame", "core/web.sh:0")
         self.assert_code(result, 2)
         self.assertRegex(result.err, r"line number out of range: core/web.sh has \d+ lines")
-        result = self.herdc("blame", "lib.sh:1")
-        self.assertIn("core/lib.sh, images/lib.sh or machines/ops/lib.sh", result.err)
+        result = self.herdc("blame", "main.sh:1")
+        self.assertIn("runtime/group/main.sh, runtime/job/main.sh", result.err)
         self.assert_code(self.herdc("blame"), 2)
 
     def test_all_lines_of_a_file(self):

@@ -20,7 +20,7 @@ DOCKER = """#!/bin/bash
 case "$1 $2" in
   version*) [[ $3 == *Arch* ]] && echo amd64 || echo "$VERSION" ;;
   buildx*) exit "$BUILDX" ;;
-  'image inspect') [[ ${!#} == *sha256:* ]] && echo "${!#}" ;;
+  'image inspect') [[ ${!#} == *sha256:* ]] && printf 'id %s\\n' "${@:5}" ;;
   build*)
     printf '%s\\n' "$DOCKER_BUILDKIT" "$@" >"${0%/*}/arguments"
     rm -rf "${0%/*}/context" && cp -a "${!#}" "${0%/*}/context"

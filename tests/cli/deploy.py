@@ -117,6 +117,11 @@ class Remote(Case):
         """Makes ops1 answer an operation with further reports, a `log`, a `status` or a delay of `seconds`."""
         self.write(f"{self.state}/hosts/10.0.0.1/{operation}.json", json.dumps({"reports": reports, **more}))
 
+    def assert_only_the_host_script(self, calls):
+        """Checks that each of the three hosts received nothing but machines/deploy.sh and its modules."""
+        self.assertEqual([[name for name in call["files"] if not name.startswith("tree/runtime/")] for call in calls],
+                         [["tree/machines/deploy.sh"]] * 3)
+
     def assert_no_change(self):
         self.assertLessEqual({call["operation"] for call in self.calls()},
                              {"identify", "lock", "probe", "record", "read_log", "unlock"})
@@ -264,7 +269,7 @@ class Files(Remote):
         before = self.files()
         self.assertIn("No changes.", self.deploy().out)
         self.assert_no_change()
-        self.assertEqual([call["files"] for call in self.calls("unlock")], [["deploy.sh"]] * 3)
+        self.assert_only_the_host_script(self.calls("unlock"))
         self.deploy("--locked")
         self.assertEqual(self.files(), before)
         self.assertEqual(self.docker(), [])
@@ -473,7 +478,7 @@ service safe { image = debian, on = edge, memory = 64MiB, cpus = 0.1, secrets = 
         self.replace("on = ops", "on = ops, secrets = [token]")
         self.answer("identify", {"kind": "host", "error": "it was renamed", "claimable": True}, status=5)
         self.assertIn("--take-over ops1", self.deploy(code=1).err)
-        self.assertEqual([call["files"] for call in self.calls()], [["deploy.sh"]] * 3)
+        self.assert_only_the_host_script(self.calls())
 
 
 class Images(Remote):

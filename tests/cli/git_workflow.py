@@ -200,7 +200,7 @@ class ImagesAndServices(Repository):
         self.assert_pairs_merge_cleanly(
             {"job": ("cluster.herd", "# first", 'job seed { image = aa, on = "ops1", after = [two], before = [one] }'),
              "user": ("cluster.herd", "# second", self.service("api", "aa", "after = [one]"))})
-        script = ('. generated/demo/core/lib.sh; directory=generated/demo/core group=ops host=ops1; find_services; '
+        script = ('. generated/demo/runtime/import.sh; import group/main; group=ops host=ops1; find_host_services; '
                   'echo "${host_services[@]}"')
         order = subprocess.run(["bash", "-euc", script], cwd=self.directory, capture_output=True, text=True)
         self.assertEqual((order.stdout, order.stderr), ("four three two web seed one api\n", ""))
@@ -367,21 +367,18 @@ class LineEndings(Repository):
         for path, mark in zip(paths, marks):
             text = (self.directory / path).read_text(errors="replace")
             if mark.endswith(": set") and not path.endswith("herd.manifest.json"):
-                kind = re.sub(r".*/examples/[^/]*/((machines|slaves)/)?([^/]*/)?",
-                              lambda found: found[1] or found[3] or "", path)
-                collapsed.setdefault((kind, "Nomad client" in text), set()).add(text)
+                collapsed.setdefault(re.sub(r".*/examples/[^/]*/", "", path), set()).add(text)
             elif not mark.endswith(": set") and path.endswith(".sh") and "/images/" not in path:
                 self.assertNotIn("\ndie() {", text, f"{path} has runtime code")
-        self.assertIn(("machines/lib.sh", False), collapsed)
-        self.assertEqual([kind for kind, versions in collapsed.items() if len(versions) > 1], [])
+        self.assertIn("runtime/service/main.sh", collapsed)
+        self.assertEqual([path for path, versions in collapsed.items() if len(versions) > 1], [])
 
     def test_an_incomplete_copy_is_refused(self):
         (self.directory / "generated/demo/herd.manifest.json").unlink()
         shutil.rmtree(self.directory / "generated/demo/core/ops-up.d")
-        script = """source <(sed '/^group_main /d; s|^\\. .*|. generated/demo/core/lib.sh|' \
-generated/demo/core/ops-up.sh)
-            directory=generated/demo/core; find_services"""
-        result = subprocess.run(["bash", "-c", script], cwd=self.directory, capture_output=True, text=True)
+        script = self.directory / "generated/demo/core/ops-up.sh"
+        script.write_text(script.read_text().replace('group_main "$@"', "find_host_services"))
+        result = subprocess.run(["bash", script], capture_output=True, text=True)
         self.assertEqual(result.returncode, 2, result.stderr)
         self.assertIn("ops-up.d is missing", result.stderr)
 

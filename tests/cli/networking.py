@@ -41,7 +41,9 @@ class Changes(Plan):
     def test_a_name_is_in_the_hosts_file_only_where_the_service_does_not_run(self):
         self.edit(("env { B = 1 }", "links = [db], env { B = 1 }"))
         for address in "10.0.0.1", "10.0.0.2":
-            self.assertIn(f"\n  [[ $address == 10.0.0.1 ]] || flags+=(--add-host=db:{address})\n", self.script("mixed"))
+            self.assertIn(f"\n    ${{remote_db:+db:{address}}}\n", self.script("mixed"))
+        self.assertIn("ops1) address=10.0.0.1 remote_db='' ;;", self.script("mixed"))
+        self.assertIn("web1) address=10.0.1.1 remote_db=yes ;;", self.script("mixed"))
 
     def test_after_warns_if_the_name_occurs_but_does_not_resolve_on_every_host(self):
         self.edit(("env { B = 1 }", 'after = [db], env { DB_SERVER = "db" }'))
@@ -60,24 +62,23 @@ class Changes(Plan):
         self.edit(("B = 1", 'B = join(db.ports.sql.endpoints, ","), KIND = "db"'),
                   ('"web1"],', '"web1"], labels { of = db.name },'))
         for name in ("db", "mixed"):
-            self.assertNotIn("add-host=db", self.script(name))
+            self.assertNotIn("db:10.0.0.1", self.script(name))
 
     def test_after_reaches_across_hosts_only_if_the_name_is_used(self):
         self.edit(("env { B = 1 }", 'after = [db], args = ["-d", "db"]'))
-        self.assertNotIn("add-host=db", self.script("mixed"))
+        self.assertNotIn("db:10.0.0.1", self.script("mixed"))
         self.edit(('"-d"', '"-h"'))
-        self.assertIn("add-host=db", self.script("mixed"))
+        self.assertIn("db:10.0.0.1", self.script("mixed"))
 
     def test_the_name_of_an_ensemble_leads_to_all_members(self):
         self.edit(("sql = 5432 }", "sql = 5432 }, ensemble {}"), ("A = 1", "A = db.ports.sql.endpoint"))
         for address in "10.0.0.1", "10.0.0.2":
-            self.assertIn(f"\n  flags+=(--add-host=db:{address})\n", self.script("shop"))
+            self.assertIn(f"\n    db:{address}\n", self.script("shop"))
 
     def test_allow_from_changes_in_place(self):
         self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "cluster" }'))
         self.assertEqual(self.actions(), {"db@ops1": "update in place", "db@ops2": "update in place"})
-        self.assertEqual(re.findall(r"\S+/32", self.script("db")),
-                         ["10.0.0.1/32", "10.0.0.2/32", "10.0.1.1/32", "10.0.1.2/32"])
+        self.assertIn('\n  restrict "$address" tcp 5432 5432 cluster\n', self.script("db"))
 
     def test_peers_are_not_probed_on_a_port_that_excludes_them(self):
         self.edit(("sql = 5432", 'sql = { listen = 5432, allow_from = "10.0.0.0/24" }'))
@@ -107,7 +108,7 @@ class Compose(Case):
         published = {}
         for script in self.directory.glob("generated/*/core/*.sh"):
             if "\nservice_main " in (text := script.read_text()):
-                self.assertIn("\ncluster_network=herd-", text)
+                self.assertIn("\n    --network=herd-", text)
                 published[script.stem] = re.findall(r'--publish=(?:"\$address":)?(\S+)/tcp', text)
         return published
 

@@ -70,7 +70,7 @@ class DnsNames(Remote):
             self.resolve(address, *words)
             self.assertEqual(self.locked()["addresses"], {"edge1.example.org": expected})
         self.run_command("build")
-        self.assertIn("10.0.1.8", (self.directory / "generated/demo/machines/edge/prepare.sh").read_text())
+        self.assertIn("10.0.1.8", (self.directory / "generated/demo/hosts.conf").read_text())
 
     def test_a_name_must_identify_one_host(self):
         for address in "", "127.0.1.1", "10.0.1.7 10.0.1.8":

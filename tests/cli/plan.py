@@ -173,7 +173,7 @@ class Changes(Plan):
     def test_the_summary_comes_first(self):
         """A long summary is wrapped for a terminal and becomes a list in Markdown."""
         names = [f"a-service-with-a-much-longer-name-{number}" for number in (1, 2, 3)]
-        self.write("cluster.herd", self.source().replace("cpus   = 1", "cpus   = 2") + "".join(
+        self.write("cluster.herd", self.source().replace("heap = 512MiB", "heap = 768MiB") + "".join(
             f"service {name} {{ image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1 }}\n" for name in names))
         summary = self.herdc("plan").out.split("\n\n")[0]
         self.assertEqual(summary, """\
@@ -401,7 +401,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
     def test_a_group_of_another_name(self):
         self.assertEqual(set(self.change("slaves cattle", "slaves cows")),
                          {("keep", "cows", "slaves"), ("keep", "cows", "machines"),
-                          *(("keep", path, path) for path in ("ansible/cluster.json", "ansible/inventory.yml"))})
+                          *(("keep", path, path)
+                            for path in ("ansible/cluster.json", "ansible/inventory.yml", "hosts.conf"))})
 
     def test_images(self):
         mode = self.change('"0755"', '"0644"')

@@ -4,6 +4,7 @@ scenarios/deploy-registry uses real engines and a registry.
 """
 import base64
 import json
+import re
 import subprocess
 
 from herdc import ROOT, main
@@ -52,7 +53,7 @@ class Architectures(Pins):
         self.assertIn("linux/amd64: dockerfile, linux/arm64: dockerfile", self.run_lock().out)
         self.assert_builds()
         self.assertIn("architectures=(amd64 arm64)", self.generated("images/build.d/web.conf"))
-        reference = self.generated("core/site.sh").split("\nimage=")[1].split()[0]
+        reference = re.search(r"^    (\S*web:[0-9a-f]{32})$", self.generated("core/site.sh"), re.MULTILINE)[1]
         builds = {key: {"reference": reference, "id": "sha256:" + digit * 64}
                   for key, digit in (("web", "a"), ("web@arm64", "b"))}
         self.write("herd.lock", json.dumps({**self.locked(), "images": {"demo": builds}}))

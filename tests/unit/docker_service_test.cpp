@@ -81,7 +81,7 @@ TEST_CASE("per-host values go into the host table") {
   CHECK(script.bytes.find("    cow2) address=10.0.0.2 env_ID='it'\\''s' arg_2='b c' ;;\n") !=
         std::string::npos);
   CHECK(script.bytes.find("    --env=ID=\"$env_ID\"\n    --env=X=y\n") != std::string::npos);
-  CHECK(script.bytes.find("  args=(\n    -v\n    \"$arg_2\"\n  )\n") != std::string::npos);
+  CHECK(script.bytes.find("\n    -v\n    \"$arg_2\"\n  )\n") != std::string::npos);
   CHECK(farm.flags(id).back() == "--env=X=y");
 }
 
@@ -223,33 +223,33 @@ TEST_CASE("the boot unit names each directory once, as systemd reads it") {
 
 TEST_CASE("two scripts cannot have one name") {
   Services farm;
-  farm.service("lib", {});
   farm.service("cows-up", {});
   farm.tree();
-  CHECK(farm.codes() == std::vector{6009, 6009});
+  CHECK(farm.codes() == std::vector{6009});
 }
 
-TEST_CASE("the output has service scripts, group scripts, libraries and setup scripts") {
+TEST_CASE("the output has service scripts, group scripts, the runtime and setup scripts") {
   Services farm;
   farm.service("db", {});
   farm.image("app", {{field::image::base, value(farm.base)}});
   std::vector<std::string> paths;
   const auto tree = farm.tree();
   for (const auto& [path, artifact] : tree.artifacts) {
-    paths.push_back(path);
-    CHECK(artifact.executable == (path.ends_with(".sh") && !path.ends_with("/lib.sh")));
+    if (!path.starts_with("runtime/")) paths.push_back(path);
+    CAPTURE(path);
+    CHECK(artifact.executable == artifact.bytes.starts_with("#!"));
     const auto feeds = std::count(artifact.bytes.begin(), artifact.bytes.end(), '\n');
     CHECK(artifact.origins.size() == static_cast<std::size_t>(feeds));
   }
-  CHECK(paths == std::vector<std::string>{
-                     "core/cows-up.d/db.conf", "core/cows-up.sh", "core/db.sh", "core/lib.sh",
-                     "core/project.conf", "images/app/Dockerfile", "images/bases.d/debian.conf",
-                     "images/build.d/app.conf", "images/build.sh", "images/gc.sh", "images/lib.sh",
-                     "images/project.conf", "machines/cows/herd-farm-cows.service", "machines/cows/lib.sh",
-                     "machines/cows/prepare.sh", "machines/deploy.sh"});
+  CHECK(paths == std::vector<std::string>{"core/cows-up.d/db.conf", "core/cows-up.sh", "core/db.sh",
+                                          "hosts.conf", "images/app/Dockerfile", "images/bases.d/debian.conf",
+                                          "images/build.d/app.conf", "images/build.sh", "images/gc.sh",
+                                          "machines/cows/herd-farm-cows.service", "machines/cows/prepare.sh",
+                                          "machines/deploy.sh", "project.conf"});
+  CHECK(tree.artifacts.contains("runtime/service/main.sh"));
   CHECK(tree.artifacts.at("core/cows-up.d/db.conf").bytes.find("services+=('db cow1 cow2')\n") !=
         std::string::npos);
-  CHECK(tree.artifacts.at("machines/cows/prepare.sh").bytes.find("  '10.0.0.2 cow2'\n") != std::string::npos);
+  CHECK(tree.artifacts.at("hosts.conf").bytes.find("hosts_of cows cow2 at 10.0.0.2\n") != std::string::npos);
 }
 
 }  // namespace
