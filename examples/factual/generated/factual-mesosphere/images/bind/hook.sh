@@ -21,7 +21,8 @@ serial_of() { awk '$2 == "SOA" { print $5; exit }' "$1"; }
 with_serial() { sed -E "0,/^(@ +SOA +[^ ]+ +[^ ]+ +)[0-9]+/s//\1$1/" "$2"; }
 
 # Keeps the serial of each zone that is unchanged, and gives the others the current time or else the next number. A new
-# named.conf counts as a change, so that the serials show whether named has loaded it. The generated serial is a minimum.
+# named.conf counts as a change, so that the serials show whether named has loaded it. The generated serial is a
+# minimum.
 set_serials() { # DIR
   local file old serial minimum
   for file in "$1"/zones/db.*; do
@@ -31,7 +32,9 @@ set_serials() { # DIR
     if ! cmp -s "$1/named.conf" "$current/named.conf" || ! with_serial "$serial" "$file" | cmp -s - "$old"; then
       serial=$((serial < EPOCHSECONDS ? EPOCHSECONDS : serial + 1))
     fi
-    ((serial >= minimum)) || serial=$minimum
+    if ((serial < minimum)); then
+      serial=$minimum
+    fi
     with_serial "$serial" "$file" >"$file.new"
     mv "$file.new" "$file"
     [[ $(serial_of "$file") == "$serial" ]] || die "zones/${file##*/} lacks the generated SOA record"

@@ -10,13 +10,15 @@ readonly grace_seconds=300 seen=/tmp/chronos-registered
 
 get() { # HOST:PORT PATH
   # shellcheck disable=SC2016 # the inner shell expands these
-  timeout 3 bash -c 'exec 3<>"/dev/tcp/${0/://}" && printf "GET %s HTTP/1.0\r\nHost: %s\r\n\r\n" "$1" "$0" >&3 && cat <&3' "$@" 2>/dev/null
+  timeout 3 bash -c 'exec 3<>"/dev/tcp/${0/://}" &&
+    printf "GET %s HTTP/1.0\r\nHost: %s\r\n\r\n" "$1" "$0" >&3 && cat <&3' "$@" 2>/dev/null
 }
 
 fail() { echo "$1" && exit 1; }
 
 # With a password, every path responds with 401.
-[[ $(get "${SETTING_http_address:-127.0.0.1}:$PORT0" /ping) =~ ^HTTP/1\..\ (200|401) ]] || fail "Chronos does not respond"
+[[ $(get "${SETTING_http_address:-127.0.0.1}:$PORT0" /ping) =~ ^HTTP/1\..\ (200|401) ]] ||
+  fail "Chronos does not respond"
 [[ -n ${CHRONOS_MASTERS-} ]] || exit 0
 
 for master in ${CHRONOS_MASTERS//,/ }; do
@@ -24,11 +26,13 @@ for master in ${CHRONOS_MASTERS//,/ }; do
   [[ ! $answer =~ ^HTTP/1\..\ 40[13] ]] || exit 0 # the list cannot be read without a login
   [[ $answer =~ ^HTTP/1\..\ 200 ]] || continue    # the others redirect to the leader
   # A framework's `active` follows its `name`. Source: ClusterD 1.11.0-0.9.0, src/master/readonly_handler.cpp.
-  if grep -qP "\"name\":\"\\Q${SETTING_mesos_framework_name:-chronos}\\E\"((?!\"active\":).)*\"active\":true" <<<"$answer"; then
+  if grep -qP "\"name\":\"\\Q${SETTING_mesos_framework_name:-chronos}\\E\"((?!\"active\":).)*\"active\":true" \
+    <<<"$answer"; then
     touch "$seen"
     exit 0
   fi
-  [[ -n $(find "$seen" -newermt "-$grace_seconds seconds" 2>/dev/null) ]] || fail "Chronos is not registered with the master $master"
+  [[ -n $(find "$seen" -newermt "-$grace_seconds seconds" 2>/dev/null) ]] ||
+    fail "Chronos is not registered with the master $master"
   exit 0
 done
 [[ -e $seen ]] || fail "no leading master responds at $CHRONOS_MASTERS"

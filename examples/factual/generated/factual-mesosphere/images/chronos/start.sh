@@ -33,8 +33,10 @@ source_address() {
   exec 3<>"/dev/udp/${1%:*}/${1##*:}" || return
   socket=$(readlink /proc/self/fd/3)
   while read -r _ local_address _ _ _ _ _ _ _ inode _; do
-    [[ $socket != "socket:[$inode]" ]] ||
-      printf '%d.%d.%d.%d\n' "0x${local_address:6:2}" "0x${local_address:4:2}" "0x${local_address:2:2}" "0x${local_address:0:2}"
+    if [[ $socket == "socket:[$inode]" ]]; then
+      printf '%d.%d.%d.%d\n' "0x${local_address:6:2}" "0x${local_address:4:2}" "0x${local_address:2:2}" \
+        "0x${local_address:0:2}"
+    fi
   done </proc/net/udp
 }
 
@@ -57,10 +59,15 @@ read -ra options <<<"${CHRONOS_JAVA_OPTIONS-}"
 flags=(--master "$MESOS_ZK" --zk_hosts "$CHRONOS_ZK" --http_port "$PORT0" --hostname "$HOST")
 if [[ -n ${CHRONOS_CLUSTER_NAME-} ]]; then flags+=(--cluster_name "$CHRONOS_CLUSTER_NAME"); fi
 # Chronos also reads these two passwords from its environment, which keeps them out of the process list.
-[[ -z ${SETTING_http_credentials-} ]] || export MESOSPHERE_HTTP_CREDENTIALS=$SETTING_http_credentials
-[[ -z ${SETTING_ssl_keystore_password-} ]] || export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
+if [[ -n ${SETTING_http_credentials-} ]]; then
+  export MESOSPHERE_HTTP_CREDENTIALS=$SETTING_http_credentials
+fi
+if [[ -n ${SETTING_ssl_keystore_password-} ]]; then
+  export MESOSPHERE_KEYSTORE_PASS=$SETTING_ssl_keystore_password
+fi
 unset SETTING_http_credentials SETTING_ssl_keystore_password
-# A new leader knows no running task until it reconciles, and would start a second run. Chronos's default is 600 seconds.
+# A new leader knows no running task until it reconciles, and would start a second run. Chronos's default is 600
+# seconds.
 : "${SETTING_reconciliation_interval:=1}"
 for name in "${!SETTING_@}"; do
   case ${!name} in

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Obtains certificates by ACME with lego, loads them into the running HAProxy, and checks all certificates of a proxy.
 #
-#   haproxy-certificates prepare DIRECTORY   Write the files that HAProxy loads, and print lines for its `global` section
+#   haproxy-certificates prepare DIRECTORY   Write the files that HAProxy loads, and print its `global` lines
 #   haproxy-certificates renew               Order and renew certificates until stopped
 #   haproxy-certificates report [SECONDS]    Print one line per problem, after waiting up to SECONDS for first orders
 #   haproxy-certificates retry               Repeat failed orders now
@@ -69,10 +69,13 @@ sort_names() {
   for secret in "${supplied[@]}"; do
     while read -r name; do
       covered[${name,,}]=yes
-    done < <(openssl x509 -in "$secrets/$secret" -noout -ext subjectAltName 2>/dev/null | grep -o 'DNS:[^, ]\+' | cut -c 5-)
+    done < <(openssl x509 -in "$secrets/$secret" -noout -ext subjectAltName 2>/dev/null | grep -o 'DNS:[^, ]\+' |
+      cut -c 5-)
   done
   for name in "${names[@]}"; do
-    [[ -z $directory || $name == '*'* ]] || is_covered "$name" || automatic+=("$name")
+    if [[ -n $directory && $name != '*'* ]] && ! is_covered "$name"; then
+      automatic+=("$name")
+    fi
   done
 }
 
@@ -106,11 +109,14 @@ public_key() {
       "$(from_hex <<<"${point:0:${#point}/2}")" "$(from_hex <<<"${point:${#point}/2}")"
   elif [[ $text =~ Exponent:\ ([0-9]+) ]]; then
     printf -v exponent %X "${BASH_REMATCH[1]}"
-    ((${#exponent} % 2 == 0)) || exponent=0$exponent
+    if ((${#exponent} % 2 != 0)); then
+      exponent=0$exponent
+    fi
     modulus=$(openssl rsa -in "$secrets/$account_key" -noout -modulus)
     printf '{"e":"%s","kty":"RSA","n":"%s"}' "$(from_hex <<<"$exponent")" "$(from_hex <<<"${modulus#*=}")"
   else
-    die "secret $account_key is not an unencrypted P-256, P-384 or RSA key; create one with \`openssl ecparam -name prime256v1 -genkey -noout\`"
+    die "secret $account_key is not an unencrypted P-256, P-384 or RSA key;" \
+      "create one with \`openssl ecparam -name prime256v1 -genkey -noout\`"
   fi
 }
 
@@ -121,12 +127,15 @@ prepare() { # DIRECTORY
   [[ -z $ca ]] || openssl x509 -in "$secrets/$ca" -noout 2>/dev/null || die "secret $ca contains no certificate"
   mkdir -p "$1"
   # HAProxy does not start without a certificate, and it has to run before the first one can be ordered.
-  [[ -s $1/placeholder.pem ]] ||
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj /CN=no-certificate.invalid \
-      -keyout - -out - 2>/dev/null >"$1/placeholder.pem"
+  if [[ ! -s $1/placeholder.pem ]]; then
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 \
+      -subj /CN=no-certificate.invalid -keyout - -out - 2>/dev/null >"$1/placeholder.pem"
+  fi
   printf '%s\n' "$1/placeholder.pem" >"$1/certificates"
   for name in "${automatic[@]}"; do
-    [[ ! -f $store/$name.pem ]] || printf '%s\n' "$store/$name.pem" >>"$1/certificates"
+    if [[ -f $store/$name.pem ]]; then
+      printf '%s\n' "$store/$name.pem" >>"$1/certificates"
+    fi
   done
   printf '%s\n' "${automatic[@]}" >"$1/names"
   printf '  setenv HERD_ACME %s\n' "$1"
@@ -187,7 +196,8 @@ save() { # NAME WORK
     echo "the certificate was issued for the key of another host"
     return 1
   fi
-  grep -h . "$issued.crt" "$issued.key" >"$store/$1.new" && sync "$store/$1.new" && mv "$store/$1.new" "$store/$1.pem" ||
+  grep -h . "$issued.crt" "$issued.key" >"$store/$1.new" && sync "$store/$1.new" &&
+    mv "$store/$1.new" "$store/$1.pem" ||
     return 1
   # Without a delay, a wrong clock would use up the rate limit within seconds.
   (($(renewal_time "$store/$1.pem") > EPOCHSECONDS)) && return 0
@@ -198,7 +208,9 @@ save() { # NAME WORK
 # Sets `failures`, `next_attempt` and `reason` for a name.
 read_failure() {
   failures=0 next_attempt=0 reason=''
-  [[ ! -s $failed/$1 ]] || read -r failures next_attempt reason <"$failed/$1"
+  if [[ -s $failed/$1 ]]; then
+    read -r failures next_attempt reason <"$failed/$1"
+  fi
 }
 
 # Let's Encrypt allows five failed validations per name and hour, so the delay grows quickly and outlasts restarts.
@@ -206,9 +218,12 @@ record_failure() { # NAME OUTPUT
   local delay
   read_failure "$1"
   delay=$((first_retry_seconds * 5 ** (failures < 8 ? failures : 8)))
-  ((delay < longest_retry_seconds)) || delay=$longest_retry_seconds
+  if ((delay >= longest_retry_seconds)); then
+    delay=$longest_retry_seconds
+  fi
   delay=$((delay + RANDOM % (delay / 4 + 1))) # separates the hosts
-  reason=$(grep . <<<"$2" | tail -n 1 | tr -cd '[:print:]' | sed 's|^[0-9/]\{10\} [0-9:]\{8\} ||' | cut -c 1-400) || true
+  reason=$(grep . <<<"$2" | tail -n 1 | tr -cd '[:print:]' |
+    sed 's|^[0-9/]\{10\} [0-9:]\{8\} ||' | cut -c 1-400) || true
   log "the order for $1 failed, and is repeated in $delay s: $reason"
   printf '%s %s %s\n' "$((failures + 1))" "$((EPOCHSECONDS + delay))" "$reason" >"$failed/$1"
 }
@@ -243,7 +258,8 @@ renew() {
   # The shell runs this trap only after the current command, so that an issued certificate is never lost.
   trap 'stopping=yes' TERM INT
   exec 9>"$data/lock"
-  flock 9 # the process from before a reload may still be finishing an order
+  # The process from before a reload may still be finishing an order.
+  flock 9
   key_text=$(openssl pkey -in "$secrets/$account_key" -traditional) # lego does not read PKCS #8
   while [[ -z $stopping ]]; do
     for name in "${automatic[@]}"; do
@@ -269,7 +285,9 @@ report_automatic() { # NAME
   read_failure "$1"
   if ! end=$(validity "$store/$1.pem" enddate); then
     state="$1 has no certificate yet"
-    ((failures > 0)) || state+="; the order is pending"
+    if ((failures == 0)); then
+      state+="; the order is pending"
+    fi
   elif ((end <= EPOCHSECONDS)); then
     state="the certificate for $1 expired on $(show_time "$end")"
   elif ((failures > 0)); then
@@ -279,7 +297,9 @@ report_automatic() { # NAME
   else
     return 0
   fi
-  ((failures == 0)) || state+="; the order failed, and is repeated at $(show_time "$next_attempt"): $reason"
+  if ((failures > 0)); then
+    state+="; the order failed, and is repeated at $(show_time "$next_attempt"): $reason"
+  fi
   printf '%s\n' "$state"
 }
 
@@ -291,7 +311,9 @@ report() { # [SECONDS]
     fi
   done
   for name in "${names[@]}"; do
-    [[ -n $directory && $name != '*'* ]] || is_covered "$name" || printf 'no certificate covers %s\n' "$name"
+    if [[ -z $directory || $name == '*'* ]] && ! is_covered "$name"; then
+      printf 'no certificate covers %s\n' "$name"
+    fi
   done
   for name in "${automatic[@]}"; do
     until has_result "$name" || ((SECONDS >= deadline)); do sleep 0.5; done

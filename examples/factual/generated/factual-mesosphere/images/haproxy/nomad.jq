@@ -9,7 +9,8 @@ def is_valid:
   and (.Port | type == "number" and . == floor and . >= 1 and . <= 65535);
 
 [inputs]
-| if length == $count and all(.[]; type == "array") then [.[][] | select(is_valid)] else error("no list of services") end
+| if length == $count and all(.[]; type == "array") then [.[][] | select(is_valid)]
+  else error("no list of services") end
 | (group_by(.ServiceName) | map({key: .[0].ServiceName, value: .}) | from_entries) as $registrations
 | $table | split("\n")[] | select(startswith("app ")) | split(" ") | select(.[2] == $nomad)
 | . as [$_, $group, $_, $service, $_, $_, $check_service]
@@ -17,5 +18,6 @@ def is_valid:
   ($registrations[$service][]? as $task
    # A version without the check port is checked on the port that serves the requests.
    | (if $check_service == null then ""
-      else " \(first($registrations[$check_service][]? | select(.AllocID == $task.AllocID)).Port // $task.Port)" end) as $check_port
+      else " \(first($registrations[$check_service][]? | select(.AllocID == $task.AllocID)).Port // $task.Port)" end)
+        as $check_port
    | "\($group) task \($task.Address) \($task.Port) unchecked\($check_port)")

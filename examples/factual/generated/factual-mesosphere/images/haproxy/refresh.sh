@@ -27,15 +27,17 @@ log() { printf 'haproxy-refresh: %s\n' "$*" >&2; }
 # Logs a message unless it repeats the last one for the same topic.
 declare -A last_message=()
 log_once() { # TOPIC SENTENCE
-  [[ ${last_message[$1]-} == "$2" ]] || log "$1: $2"
+  if [[ ${last_message[$1]-} != "$2" ]]; then
+    log "$1: $2"
+  fi
   last_message[$1]=$2
 }
 
 # --- The app table ---
 
 declare -A schedulers=() # addresses by name, the most recently responsive one first
-declare -A engine_of=() # "marathon" or "nomad", by name
-declare -A tls_of=() # "SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", by name
+declare -A engine_of=()  # "marathon" or "nomad", by name
+declare -A tls_of=()     # "SERVER-NAME CA-SECRET [CERTIFICATE-SECRET]", by name
 declare -A address_of=() # by host name, for the hosts that are not in the table
 
 read_table() {
@@ -49,7 +51,11 @@ read_table() {
         engine_of[$first]=$kind
         ;;
       tls) tls_of[$first]="$second $rest" ;;
-      app) [[ $rest =~ ^[A-Za-z0-9./-]+\ [^\ ]+\ [0-9]+(\ [^\ ]+)?$ ]] || bad_table "$number" ;;
+      app)
+        if [[ ! $rest =~ ^[A-Za-z0-9./-]+\ [^\ ]+\ [0-9]+(\ [^\ ]+)?$ ]]; then
+          bad_table "$number"
+        fi
+        ;;
       *) bad_table "$number" ;;
     esac
   done <"$table"
@@ -76,7 +82,8 @@ fetch() { # ADDRESS PATH FILE
     --header 'Accept: application/json' --output "$3" "http://$1$2"
 }
 
-# Definitions of app versions other than the current one, as JSON, by "MARATHON APP-ID VERSION". A version never changes.
+# Definitions of app versions other than the current one, as JSON, by "MARATHON APP-ID VERSION". A version never
+# changes.
 declare -A definitions=()
 
 # Runs tasks.jq on the fetched apps and tasks and on the cached definitions, and sets `answer` to its output.
@@ -84,7 +91,9 @@ answer=''
 select_tasks() { # NAME
   local key
   for key in "${!definitions[@]}"; do
-    [[ $key != "$1 "* ]] || printf '%s\n' "${definitions[$key]}"
+    if [[ $key == "$1 "* ]]; then
+      printf '%s\n' "${definitions[$key]}"
+    fi
   done >"$scratch/versions"
   answer=$(jq -rn --arg marathon "$1" --rawfile table "$table" --slurpfile apps "$scratch/apps" \
     --slurpfile tasks "$scratch/tasks" --slurpfile versions "$scratch/versions" \
@@ -108,14 +117,19 @@ fetch_versions() { # NAME ADDRESS
     fi
   done < <(grep '^@version ' <<<"$answer" | sort -u)
   for key in "${!definitions[@]}"; do
-    [[ $key != "$1 "* || -n ${used[$key]-} ]] || unset 'definitions[$key]'
+    if [[ $key == "$1 "* && -z ${used[$key]-} ]]; then
+      unset 'definitions[$key]'
+    fi
   done
-  [[ -z $fetched ]] || select_tasks "$1"
+  if [[ -n $fetched ]]; then
+    select_tasks "$1"
+  fi
 }
 
 query_marathon() { # NAME ADDRESS
   rm -f "$scratch/apps" "$scratch/tasks"
-  fetch "$2" '/v2/apps?embed=apps.readiness' "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" && select_tasks "$1" &&
+  fetch "$2" '/v2/apps?embed=apps.readiness' "$scratch/apps" && fetch "$2" /v2/tasks "$scratch/tasks" &&
+    select_tasks "$1" &&
     fetch_versions "$1" "$2"
 }
 
@@ -165,7 +179,9 @@ poll_scheduler() { # NAME
 prefer_address() { # NAME ADDRESS
   local address order=$2
   for address in ${schedulers[$1]}; do
-    [[ $address == "$2" ]] || order+=" $address"
+    if [[ $address != "$2" ]]; then
+      order+=" $address"
+    fi
   done
   schedulers[$1]=$order
 }
@@ -189,7 +205,8 @@ resolve_hosts() {
     if [[ -z ${address_of[$host]-} ]]; then
       # An agent may have registered as NAME.DOMAIN.
       if ! found=$(timeout 5 getent ahostsv4 "$host") &&
-        ! found=$(awk -v name="${host%%.*}" '$1 == "host" && $2 == name { print $3; ok = 1 } END { exit !ok }' "$table"); then
+        ! found=$(awk -v name="${host%%.*}" \
+          '$1 == "host" && $2 == name { print $3; ok = 1 } END { exit !ok }' "$table"); then
         log_once "host $host" "cannot be resolved"
         continue
       fi
@@ -224,16 +241,24 @@ poll() {
     case $kind in
       run) change_servers "$rest" && changed=yes ;;
       log) log "$rest" ;;
-      settled) [[ -n ${settled[$rest]-} ]] || { printf '%s\n' "$rest" >>"$settled_file" && settled[$rest]=yes; } ;;
+      settled)
+        if [[ -z ${settled[$rest]-} ]]; then
+          printf '%s\n' "$rest" >>"$settled_file" && settled[$rest]=yes
+        fi
+        ;;
       once) log_once "${rest%% *}" "${rest#* }" ;;
     esac
   done <"$scratch/plan"
-  [[ -z $changed ]] || save_state
+  if [[ -n $changed ]]; then
+    save_state
+  fi
 }
 
 # Saves the server state, so that HAProxy can start while a scheduler is down.
 save_state() {
-  if ! { admin_command 'show servers state' >"$state_file.new" && mv "$state_file.new" "$state_file"; }; then log "cannot write $state_file"; fi
+  if ! { admin_command 'show servers state' >"$state_file.new" && mv "$state_file.new" "$state_file"; }; then
+    log "cannot write $state_file"
+  fi
 }
 
 # --- Command line ---
@@ -258,8 +283,10 @@ trap 'rm -rf "$scratch"' EXIT
 trap 'exit 0' TERM INT
 while :; do
   # The interval includes the duration of the poll.
-  [[ -n $once ]] || sleep "$interval" &
-  timer=$!
+  if [[ -z $once ]]; then
+    sleep "$interval" &
+    timer=$!
+  fi
   poll
   [[ -z $once ]] || break
   wait "$timer"

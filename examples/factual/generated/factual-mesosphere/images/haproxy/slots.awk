@@ -87,8 +87,8 @@ function keep_placed(group,    i, slot, address) {
   }
 }
 
-# Returns the slot that has been in the same state as `first` for the longest time. HAProxy does not reschedule the check
-# of a slot that gets another address, so a slot that was recently up could stay unchecked for a whole `interval`.
+# Returns the slot that has been in the same state as `first` for the longest time. HAProxy does not reschedule the
+# check of a slot that gets another address, so a slot that was recently up could stay unchecked for a whole `interval`.
 function oldest_like(group, first,    i, best) {
   best = group first
   for (i = first + 1; i <= size[group]; ++i)

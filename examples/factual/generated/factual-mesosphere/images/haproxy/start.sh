@@ -75,7 +75,8 @@ user_list() {
     [[ $user =~ ^[A-Za-z0-9][A-Za-z0-9._@+-]*$ ]] ||
       die "line $number of $file: a user name may contain only letters, digits and . _ @ + -"
     [[ $hash =~ $known_hash ]] ||
-      die "line $number of $file: unsupported password hash for $user; use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} work only in Apache)"
+      die "line $number of $file: unsupported password hash for $user;" \
+        "use \`mkpasswd -m sha-512\`, \`openssl passwd -6\` or \`htpasswd -B\` (\$apr1\$ and {SHA} work only in Apache)"
     printf '  user %s password %s\n' "$user" "$hash"
   done <"$file"
 }
@@ -83,7 +84,11 @@ user_list() {
 # --- Settings from secrets ---
 
 # setting KIND: prints the rest of that line of NAME.settings, if there is one.
-setting() { [[ ! -f ${config%.cfg}.settings ]] || sed -n "s/^$1 //p" "${config%.cfg}.settings"; }
+setting() {
+  if [[ -f ${config%.cfg}.settings ]]; then
+    sed -n "s/^$1 //p" "${config%.cfg}.settings"
+  fi
+}
 
 # Prints the `user:password` for Marathon, if the proxy has one.
 marathon_login() {
@@ -103,8 +108,12 @@ secret_config() {
   user_lists "$1"
   (umask 077 && printf 'global\n' >"$1.global")
   login=$(marathon_login) || return 1
-  [[ -z $login ]] || printf '  setenv HERD_MARATHON_LOGIN %s\n' "$(printf %s "$login" | base64 --wrap=0)" >>"$1.global"
-  [[ -z $(setting acme) ]] || "$certificates" prepare "${1%/*}/acme" >>"$1.global"
+  if [[ -n $login ]]; then
+    printf '  setenv HERD_MARATHON_LOGIN %s\n' "$(printf %s "$login" | base64 --wrap=0)" >>"$1.global"
+  fi
+  if [[ -n $(setting acme) ]]; then
+    "$certificates" prepare "${1%/*}/acme" >>"$1.global"
+  fi
 }
 
 # --- The running process ---
@@ -123,7 +132,9 @@ files_digest() {
 # the configuration are kept.
 save_state() {
   local dump
-  dump=$(admin_command 'show servers state' 2>/dev/null) && [[ $dump == 1$'\n'* ]] || dump=''
+  if ! dump=$(admin_command 'show servers state' 2>/dev/null) || [[ $dump != 1$'\n'* ]]; then
+    dump=''
+  fi
   printf '%s\n' "$dump" >"$run/dump"
   if [[ -z $dump && -f $data/servers ]]; then cp "$data/servers" "$run/dump"; fi
   awk -v fresh="$1" -v handover="$run/handover" -v unproven="$run/unproven" -v drained="$data/drained" \
@@ -209,18 +220,24 @@ start_master() {
 # share_secret FILE: copies standard input to a new file for the unprivileged user, who cannot read a delivered secret.
 share_secret() {
   (umask 077 && set -o noclobber && cat >"$1") || return
-  ((EUID != 0)) || chown --no-dereference "$account" "$1"
+  if ((EUID == 0)); then
+    chown --no-dereference "$account" "$1"
+  fi
 }
 
 # Starts haproxy-refresh as the unprivileged user, because the responses of schedulers are untrusted.
 start_refresher() {
-  [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
+  if [[ -n $refresher_pid ]]; then
+    kill -TERM "$refresher_pid" 2>/dev/null || true
+  fi
   refresher_pid=''
   rm -f "$run/marathon" "$run"/secret.*
   local table=${config%.cfg}.apps
   [[ -f $table && -z $stopping ]] || return 0
   local -a as_account=(setpriv "--reuid=$account" "--regid=$account" --clear-groups --no-new-privs --)
-  ((EUID == 0)) || as_account=()
+  if ((EUID != 0)); then
+    as_account=()
+  fi
   local name login credentials=''
   if login=$(marathon_login) && [[ -n $login ]]; then
     credentials=$run/marathon
@@ -235,7 +252,9 @@ start_refresher() {
 }
 
 start_renewer() {
-  [[ -z $renewer_pid ]] || kill -TERM "$renewer_pid" 2>/dev/null || true
+  if [[ -n $renewer_pid ]]; then
+    kill -TERM "$renewer_pid" 2>/dev/null || true
+  fi
   renewer_pid=''
   [[ -n $(setting acme) && -z $stopping ]] || return 0
   "$certificates" renew &
@@ -305,8 +324,12 @@ reload() {
 
 stop() {
   stopping=yes
-  [[ -z $refresher_pid ]] || kill -TERM "$refresher_pid" 2>/dev/null || true
-  [[ -z $renewer_pid ]] || kill -TERM "$renewer_pid" 2>/dev/null || true
+  if [[ -n $refresher_pid ]]; then
+    kill -TERM "$refresher_pid" 2>/dev/null || true
+  fi
+  if [[ -n $renewer_pid ]]; then
+    kill -TERM "$renewer_pid" 2>/dev/null || true
+  fi
   # Stop gracefully. The signal is repeated, because HAProxy ignores it during a reload.
   (while kill -USR1 "$master"; do sleep 1; done) 2>/dev/null &
   (sleep "${HAPROXY_STOP_SECONDS:-50}" && kill -TERM "$master") 2>/dev/null &
@@ -314,7 +337,9 @@ stop() {
 
 prepare_directories() {
   mkdir -p "$run" "$data"
-  ((EUID != 0)) || chown "$account:$account" "$run" "$data"
+  if ((EUID == 0)); then
+    chown "$account:$account" "$run" "$data"
+  fi
   chmod 0750 "$run"
   rm -f "$run"/*.sock "$run/loaded"
 }
@@ -338,7 +363,9 @@ main() {
     wait -n || code=$?
     if [[ $wake == reload ]]; then
       wake=''
-      [[ -n $stopping ]] || reload
+      if [[ -z $stopping ]]; then
+        reload
+      fi
       continue
     fi
     kill -0 "$master" 2>/dev/null || break

@@ -6,8 +6,8 @@
 # - If a backend would have only empty slots, because its route has moved to another app, port or scheduler, they take
 #   over its previous servers, which serve until the refresher replaces them. Such groups of slots are written to the
 #   file `handover`.
-# - A static server is up before its first check. A backend that has some, and loses a server that was in use, is written
-#   to the file `unproven`.
+# - A static server is up before its first check. A backend that has some, and loses a server that was in use, is
+#   written to the file `unproven`.
 # - An unseen server of a leader-only backend starts as down, so that it receives no requests before its first check.
 # - A server on a host in the file `drained` is in maintenance, unless its backend is leader-only.
 # - A check that a deployment has disabled, because the route was about to change, is enabled again.

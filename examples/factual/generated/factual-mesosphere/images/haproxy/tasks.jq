@@ -60,7 +60,8 @@ def declared_ports:
 # own address. Source: Marathon 1.11, NetworkInfo.computePortAssignments.
 def endpoint($definition; $selector):
   ($definition | declared_ports) as $declared
-  | (if $selector | startswith("@") then $selector[1:] | tonumber else $declared | map(.name) | index($selector) end) as $at
+  | (if $selector | startswith("@") then $selector[1:] | tonumber
+     else $declared | map(.name) | index($selector) end) as $at
   | if $at == null or $at >= ($declared | length) or (.ports | length) != ($declared | map(select(.on_host)) | length)
     then []
     elif $declared[$at].on_host then [.host, .ports[$declared[:$at] | map(select(.on_host)) | length]]

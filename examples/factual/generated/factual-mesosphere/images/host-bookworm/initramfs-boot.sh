@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154
-# With the kernel argument boot=herd, /init calls this function instead of mounting a root file system. It runs install.sh,
-# which `herdc reinstall` has added to the initramfs, or which the boot server at $herd_url has. It never starts a shell.
+# With the kernel argument boot=herd, /init calls this function instead of mounting a root file system. It runs
+# install.sh, which `herdc reinstall` has added to the initramfs, or which the boot server at $herd_url has. It never
+# starts a shell.
 
 mountroot() {
   export PATH="/usr/lib/herd/bin:$PATH"

@@ -15,5 +15,7 @@ manual_add_modules ext4 xfs raid1 vfat nls_ascii nls_cp437 nls_utf8
 
 # /init reads this file before it starts udev. Assembling an array can write to its disks.
 cat >"$DESTDIR/conf/conf.d/herd" <<'END'
-if grep -qw boot=herd /proc/cmdline; then rm -f /usr/lib/udev/rules.d/*-md-*assembly.rules /usr/lib/udev/rules.d/*-lvm*.rules; fi
+if grep -qw boot=herd /proc/cmdline; then
+  rm -f /usr/lib/udev/rules.d/*-md-*assembly.rules /usr/lib/udev/rules.d/*-lvm*.rules
+fi
 END

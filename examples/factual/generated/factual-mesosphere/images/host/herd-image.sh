@@ -23,9 +23,15 @@ readonly excluded=(
 
 log() { printf 'herd-image: %s\n' "$*" >&2; }
 
-newest_kernel() { find /boot -maxdepth 1 -name 'vmlinuz-*' -printf '%f\n' | cut -d - -f 2- | sort --version-sort | tail -n 1; }
+newest_kernel() {
+  find /boot -maxdepth 1 -name 'vmlinuz-*' -printf '%f\n' | cut -d - -f 2- | sort --version-sort | tail -n 1
+}
 
-require() { [[ -s $2 ]] || echo "it has no $1 ($2)"; } # NOUN PATH
+require() { # NOUN PATH
+  if [[ ! -s $2 ]]; then
+    echo "it has no $1 ($2)"
+  fi
+}
 
 list_problems() {
   local file version
@@ -33,15 +39,22 @@ list_problems() {
   require kernel "/boot/vmlinuz-${version:-*}"
   if [[ -n $version ]]; then
     require 'kernel modules' "/usr/lib/modules/$version/modules.dep"
-    [[ $(lsinitramfs "/boot/initrd.img-$version" 2>&1) == *scripts/herd* ]] ||
+    if [[ $(lsinitramfs "/boot/initrd.img-$version" 2>&1) != *scripts/herd* ]]; then
       echo "it has no initramfs with the installer (/boot/initrd.img-$version)"
+    fi
   fi
   require init /sbin/init
-  for file in /usr/sbin/grub-install /usr/lib/grub/{i386-pc/boot.img,x86_64-efi/kernel.img}; do require 'boot loader' "$file"; done
+  for file in /usr/sbin/grub-install /usr/lib/grub/{i386-pc/boot.img,x86_64-efi/kernel.img}; do
+    require 'boot loader' "$file"
+  done
   require 'SSH server' /usr/sbin/sshd
-  for file in /etc/ssh/ssh_host_*key; do echo "it contains an SSH host key, which all hosts would share; delete $file"; done
+  for file in /etc/ssh/ssh_host_*key; do
+    echo "it contains an SSH host key, which all hosts would share; delete $file"
+  done
   for file in /etc/machine-id /var/lib/dbus/machine-id; do
-    ! grep -qsE '^[0-9a-f]{32}$' "$file" || echo "it contains a machine ID, which all hosts would share; empty $file"
+    if grep -qsE '^[0-9a-f]{32}$' "$file"; then
+      echo "it contains a machine ID, which all hosts would share; empty $file"
+    fi
   done
 }
 
@@ -53,7 +66,10 @@ check() {
 
 describe_files() { echo "$IMAGE_ID" && stat --format '%n %s %y' "$volume"/current/*; }
 
-health() { [[ $(describe_files 2>&1) == "$(cat "$volume/verified" 2>/dev/null)" ]] || { log "the image is not published" && return 1; }; }
+health() {
+  [[ $(describe_files 2>&1) == "$(cat "$volume/verified" 2>/dev/null)" ]] ||
+    { log "the image is not published" && return 1; }
+}
 
 verify() {
   [[ $(head -n 1 "$volume/current/SHA256SUMS") == "# $IMAGE_NAME $IMAGE_ID" ]] &&
@@ -66,16 +82,24 @@ publish() {
   check >&2 && remove_unused && new=$(mktemp -d "$volume/files.XXXXXX") && chmod 0755 "$new" || return
   log "packing the image"
   version=$(newest_kernel)
-  install -m 0644 "/boot/vmlinuz-$version" "$new/vmlinuz" && install -m 0644 "/boot/initrd.img-$version" "$new/initrd.img" &&
-    tar --create --directory / --one-file-system --numeric-owner --xattrs --xattrs-include='*' --xattrs-exclude=security.selinux \
-      --warning=no-xdev --no-check-device --anchored "${excluded[@]/#/--exclude=./}" . | zstd --quiet -o "$new/root.tar.zst" &&
+  install -m 0644 "/boot/vmlinuz-$version" "$new/vmlinuz" &&
+    install -m 0644 "/boot/initrd.img-$version" "$new/initrd.img" &&
+    tar --create --directory / --one-file-system --numeric-owner --xattrs --xattrs-include='*' \
+      --xattrs-exclude=security.selinux \
+      --warning=no-xdev --no-check-device --anchored "${excluded[@]/#/--exclude=./}" . |
+    zstd --quiet -o "$new/root.tar.zst" &&
     (cd "$new" && echo "# $IMAGE_NAME $IMAGE_ID" && sha256sum vmlinuz initrd.img root.tar.zst) >"$new/SHA256SUMS" &&
-    ln -sfn "${new##*/}" "$volume/next" && mv -T "$volume/next" "$volume/current" && verify && log "serving $IMAGE_NAME $IMAGE_ID"
+    ln -sfn "${new##*/}" "$volume/next" && mv -T "$volume/next" "$volume/current" && verify &&
+    log "serving $IMAGE_NAME $IMAGE_ID"
 }
 
 remove_unused() {
   local directory
-  for directory in "$volume"/files.*; do [[ $directory -ef $volume/current ]] || rm -rf "$directory"; done
+  for directory in "$volume"/files.*; do
+    if [[ ! $directory -ef $volume/current ]]; then
+      rm -rf "$directory"
+    fi
+  done
 }
 
 serve() {
@@ -83,7 +107,9 @@ serve() {
   trap 'exit 0' TERM INT
   chmod 0755 "$volume"
   echo 'Signature: 8a477f597d28d172789f06886806bc55' >"$volume/CACHEDIR.TAG" # see https://bford.info/cachedir/
-  [[ -n $IMAGE_ID ]] || rm -f "$volume/current"                             # nothing shows whether it is this image
+  if [[ -z $IMAGE_ID ]]; then
+    rm -f "$volume/current" # nothing shows whether it is this image
+  fi
   while :; do
     if ((SECONDS >= verify_at)) || ! health 2>/dev/null; then
       verify 2>/dev/null || { rm -f "$volume/verified" && publish; } || { log "cannot publish the image" && sleep 60; }

@@ -42,7 +42,8 @@ render() { # DIR
     | .Dhcp4 |= (
       .subnet4 |= map(.pools = [{pool: ($server.pools[.subnet] // empty)}])
       | ."client-classes" |= $server."client-classes" + .
-      | ."interfaces-config".interfaces = if $name == "" then [] else ."interfaces-config".interfaces // interfaces([.subnet4[].subnet]) end
+      | ."interfaces-config".interfaces =
+          if $name == "" then [] else ."interfaces-config".interfaces // interfaces([.subnet4[].subnet]) end
       | ."lease-database" = {type: "memfile", name: "leases.csv"}
       | ."control-socket" = {"socket-type": "unix", "socket-name": "control.sock"}
       | ."hooks-libraries" |= [{library: $library}] + [.[]? | select(.library != $library)]
@@ -54,7 +55,8 @@ prepare() { # DIR
   local output
   render "$1" >"$1/kea-dhcp4.conf"
   [[ -s $1/kea-dhcp4.conf ]] || die "kea-dhcp4.json is empty"
-  output=$(kea-dhcp4 -t "$1/kea-dhcp4.conf" 2>&1) || die "Kea rejects the configuration: $(grep -v ' INFO ' <<<"$output")"
+  output=$(kea-dhcp4 -t "$1/kea-dhcp4.conf" 2>&1) ||
+    die "Kea rejects the configuration: $(grep -v ' INFO ' <<<"$output")"
 }
 
 # Writes the effective configuration. It is rendered again, because interfaces may have changed since `prepare`.
@@ -72,12 +74,14 @@ activate() {
 # Sends a command to Kea and prints the `arguments` of the response. Result 3 is an empty list, which is no error.
 request() { # COMMAND [ARGUMENTS]
   local response
-  response=$(printf '{"command": "%s"%s}' "$1" "${2:+, \"arguments\": $2}" | socat -t 60 - UNIX-CONNECT:control.sock) || return
-  jq -ne 'input | if .result == 0 or .result == 3 then .arguments // {} else "\(.text)\n" | halt_error(1) end' <<<"$response"
+  response=$(printf '{"command": "%s"%s}' "$1" "${2:+, \"arguments\": $2}" | socat -t 60 - UNIX-CONNECT:control.sock) ||
+    return
+  jq -ne \
+    'input | if .result == 0 or .result == 3 then .arguments // {} else "\(.text)\n" | halt_error(1) end' <<<"$response"
 }
 
-# Deletes each lease of an address that is now reserved for another MAC address. Kea would otherwise withhold the address
-# from a replacement machine until the lease of the dead one expires.
+# Deletes each lease of an address that is now reserved for another MAC address. Kea would otherwise withhold the
+# address from a replacement machine until the lease of the dead one expires.
 release_replaced() {
   local addresses address
   addresses=$(request lease4-get-all | jq -r --slurpfile config kea-dhcp4.conf '
@@ -119,7 +123,8 @@ reload() {
 
 health() {
   cd "$data"
-  request status-get | jq -e '.sockets.status == "ready"' >/dev/null || die "Kea does not respond or cannot open its sockets"
+  request status-get | jq -e '.sockets.status == "ready"' >/dev/null ||
+    die "Kea does not respond or cannot open its sockets"
 }
 
 case ${1-} in

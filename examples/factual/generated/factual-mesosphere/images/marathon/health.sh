@@ -1,11 +1,13 @@
 #!/bin/bash
-# Health check: succeeds if Marathon's API names a leader, and prints the response. /ping would respond even while the API
-# hangs. A follower proxies the request.
+# Health check: succeeds if Marathon's API names a leader, and prints the response. /ping would respond even while the
+# API hangs. A follower proxies the request.
 set -euo pipefail
 
 # With credentials, every path requires a login. Source: mesosphere/marathon 9ee9f3c, api/HttpModule.scala.
 credentials=${MARATHON_HTTP_CREDENTIALS:-${MESOSPHERE_HTTP_CREDENTIALS-}} login=''
-[[ -z $credentials ]] || login="Authorization: Basic $(printf %s "$credentials" | base64 --wrap=0)"$'\r\n'
+if [[ -n $credentials ]]; then
+  login="Authorization: Basic $(printf %s "$credentials" | base64 --wrap=0)"$'\r\n'
+fi
 
 address=${MARATHON_HTTP_ADDRESS:-0.0.0.0}
 if [[ $address == 0.0.0.0 ]]; then address=127.0.0.1; fi

@@ -6,13 +6,14 @@ set -euo pipefail
 for name in "${!MARATHON_@}"; do
   case $name=${!name} in
     "$name"=true) export "$name=" ;;
-    MARATHON_DISABLE_*=false | MARATHON_LEADER_PROXY_SSL_IGNORE_HOSTNAME=false) unset "$name" ;; # these have no negation
+    # These have no negation.
+    MARATHON_DISABLE_*=false | MARATHON_LEADER_PROXY_SSL_IGNORE_HOSTNAME=false) unset "$name" ;;
     "$name"=false) unset "$name" && export "MARATHON_DISABLE_${name#MARATHON_}=" ;;
   esac
 done
 
-# With one CPU, the Mesos driver blocks the only thread of Scala's pool, and the API hangs. Marathon sets these two limits
-# itself, but only after the pool has been created (Main.scala, MarathonSchedulerService.scala).
+# With one CPU, the Mesos driver blocks the only thread of Scala's pool, and the API hangs. Marathon sets these two
+# limits itself, but only after the pool has been created (Main.scala, MarathonSchedulerService.scala).
 defaults=(-Dscala.concurrent.context.{minThreads=5,maxThreads=64} -Dlogback.configurationFile=/etc/marathon-logback.xml)
 export JAVA_TOOL_OPTIONS="${defaults[*]} ${JAVA_TOOL_OPTIONS-}"
 exec /marathon/bin/marathon "$@"

@@ -10,6 +10,8 @@ printf 'GET %s HTTP/1.0\r\nHost: %s\r\n\r\n' "${1:-/master/health}" "$address" >
 IFS= read -r -t 4 answer <&3
 printf '%s\n' "${answer%$'\r'}"
 while IFS= read -r -t 4 header <&3 && [[ $header != $'\r' ]]; do
-  [[ $header != Location:* ]] || printf '%s\n' "${header%$'\r'}"
+  if [[ $header == Location:* ]]; then
+    printf '%s\n' "${header%$'\r'}"
+  fi
 done
 [[ $answer == HTTP/1.?\ 200* ]]

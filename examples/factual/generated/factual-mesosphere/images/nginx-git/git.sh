@@ -40,7 +40,9 @@ die() {
 # Logs a message unless it repeats the previous one.
 reported=''
 report() {
-  [[ $1 == "$reported" ]] || log "$1"
+  if [[ $1 != "$reported" ]]; then
+    log "$1"
+  fi
   reported=$1
 }
 
@@ -57,7 +59,8 @@ health() {
 configure_ssh() {
   printf '%s\n' "${KNOWN_HOSTS-}" >"$run/known_hosts"
   export GIT_SSH_COMMAND="ssh -F none -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 \
-    -o StrictHostKeyChecking=yes -o UpdateHostKeys=no -o GlobalKnownHostsFile=none -o UserKnownHostsFile=$run/known_hosts"
+    -o StrictHostKeyChecking=yes -o UpdateHostKeys=no -o GlobalKnownHostsFile=none \
+    -o UserKnownHostsFile=$run/known_hosts"
   # ssh rejects a key that other users can read, or that has lost its final newline, as in "$(cat FILE)".
   (umask 077 && { cat -- "$DEPLOY_KEY_FILE" && echo; } >"$run/deploy-key")
   GIT_SSH_COMMAND+=" -o IdentitiesOnly=yes -i $run/deploy-key"
@@ -122,7 +125,8 @@ check() {
 extract() (
   [[ ! -d $data/trees/$1 ]] || exit 0
   export GIT_INDEX_FILE=$data/index GIT_WORK_TREE=$data/trees/new
-  rm -rf "$GIT_INDEX_FILE" "$GIT_INDEX_FILE.lock" "$GIT_WORK_TREE" && mkdir -p "$GIT_WORK_TREE" && cd "$GIT_WORK_TREE" &&
+  rm -rf "$GIT_INDEX_FILE" "$GIT_INDEX_FILE.lock" "$GIT_WORK_TREE" && mkdir -p "$GIT_WORK_TREE" &&
+    cd "$GIT_WORK_TREE" &&
     git ls-tree -r -z "$1" | grep -az '^100' | git update-index -z --index-info &&
     git checkout-index --all && mv -T "$GIT_WORK_TREE" "$data/trees/$1"
 )
@@ -130,7 +134,8 @@ extract() (
 # check_manifest DIR: prints the reason and fails unless DIR has every file of its manifest. Servers download only the
 # files whose checksums have changed, so they would not notice a file that was edited manually.
 check_manifest() (
-  cd "$1" && { jq -r '.files[] | to_entries[] | "\(.value.sha256)  \(.key)"' herd.manifest.json >"$run/listed"; } 2>&1 || exit 1
+  cd "$1" &&
+    { jq -r '.files[] | to_entries[] | "\(.value.sha256)  \(.key)"' herd.manifest.json >"$run/listed"; } 2>&1 || exit 1
   path=$(find . -type f -printf '%P\0' | xargs -0 sha256sum --zero -- | tr '\0' '\n' | sort |
     comm -13 - <(sort "$run/listed") | sed -n '1s/^[^ ]*  //p')
   [[ -n $path ]] || exit 0

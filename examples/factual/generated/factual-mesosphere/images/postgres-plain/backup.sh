@@ -1,8 +1,10 @@
 #!/bin/bash
 # Entry point of the backup jobs. pgbackrest.sh lists their variables.
 #
-#   postgres-backup backup [OPTION...]  Back up the server in /data, or the primary among BACKUP_MEMBERS, and delete expired backups
-#   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes, and delete them
+#   postgres-backup backup [OPTION...]  Back up the server in /data, or the primary among BACKUP_MEMBERS, and delete
+#                                       expired backups
+#   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
+#                                       and delete them
 #
 # BACKUP_MEMBERS has the ADDRESS:PORT of each member's pgBackRest server, which accepts a certificate from CA_KEY_FILE.
 # shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
@@ -18,19 +20,24 @@ back_up() {
     stanza=()
     for member in $BACKUP_MEMBERS; do
       index=$((index + 1))
-      stanza+=("pg$index"-{"path=$data","host=${member%:*}"} "pg$index"-host-{type=tls,"port=${member#*:}","ca-file=$tls/ca.pem"})
+      stanza+=(
+        "pg$index"-{"path=$data","host=${member%:*}"}
+        "pg$index"-host-{type=tls,"port=${member#*:}","ca-file=$tls/ca.pem"}
+      )
       stanza+=("pg$index"-host-{"cert-file=$tls/certificate.pem","key-file=$tls/key.pem"})
     done
   fi
   configure_pgbackrest "${stanza[@]}"
   # `stanza-upgrade` would also accept an unrelated database, so it runs only for another major version.
-  if pgbackrest info --output=json | jq --exit-status --arg version "$version" '.[0].db[-1] | . and .version != $version' >/dev/null; then
+  if pgbackrest info --output=json |
+    jq --exit-status --arg version "$version" '.[0].db[-1] | . and .version != $version' >/dev/null; then
     pgbackrest stanza-upgrade
   fi
   pgbackrest stanza-create
   # After a failure, the server retries archiving only once a minute, or when it has the next segment.
   pgbackrest check --archive-timeout=120
-  type=$(list_backups | jq --raw-output 'if any(.type == "full" and .timestamp.start > now - 6.5 * 86400) then "diff" else "full" end')
+  type=$(list_backups |
+    jq --raw-output 'if any(.type == "full" and .timestamp.start > now - 6.5 * 86400) then "diff" else "full" end')
   pgbackrest backup --type="$type" --log-level-console=info "$@" | grep -v ' command begin '
   pgbackrest info
 }
@@ -43,7 +50,8 @@ test_restore() {
   recover
   pg_amcheck --host=/tmp --all --install-missing --heapallindexed
   psql --host=/tmp --no-psqlrc --tuples-only --no-align \
-    --command="SELECT 'restored and checked the transactions up to ' || coalesce(pg_last_xact_replay_timestamp()::text, 'the backup')"
+    --command="SELECT 'restored and checked the transactions up to '
+      || coalesce(pg_last_xact_replay_timestamp()::text, 'the backup')"
   stop_recovered
   trap - EXIT
   rm -rf "$new_data"

@@ -27,7 +27,9 @@ password_in() { # FILE
 # Sets `password` to that of PG_USER, which may be empty if the database exists.
 read_password() {
   password=${PG_PASSWORD-}
-  [[ -z ${password_on_stdin-} ]] || IFS= read -r password
+  if [[ -n ${password_on_stdin-} ]]; then
+    IFS= read -r password
+  fi
   if [[ -n ${PG_PASSWORD_FILE-} ]]; then
     [[ -z $password ]] || die "both PG_PASSWORD and PG_PASSWORD_FILE are set"
     password=$(password_in "$PG_PASSWORD_FILE")
@@ -41,16 +43,23 @@ literal() { printf "'%s'" "${1//\'/\'\'}"; }
 # Prints the statements that create the user and its database.
 user_statements() {
   local database=${PG_DATABASE:-$user}
-  [[ $user == postgres ]] || echo "CREATE ROLE $(identifier "$user") LOGIN"
-  [[ $database == postgres ]] || echo "CREATE DATABASE $(identifier "$database")"
+  if [[ $user != postgres ]]; then
+    echo "CREATE ROLE $(identifier "$user") LOGIN"
+  fi
+  if [[ $database != postgres ]]; then
+    echo "CREATE DATABASE $(identifier "$database")"
+  fi
   echo "ALTER DATABASE $(identifier "$database") OWNER TO $(identifier "$user")"
 }
 
 # Prints a psql script that sets all passwords. A role that has left the roles file can no longer log in.
 password_statements() {
   local file role value comment="'listed in $roles_file'"
-  echo "SELECT format('ALTER ROLE %I NOLOGIN', rolname) FROM pg_roles WHERE shobj_description(oid, 'pg_authid') = $comment \\gexec"
-  [[ -z $password ]] || echo "ALTER ROLE $(identifier "$user") PASSWORD $(literal "$password");"
+  echo "SELECT format('ALTER ROLE %I NOLOGIN', rolname) FROM pg_roles" \
+    "WHERE shobj_description(oid, 'pg_authid') = $comment \\gexec"
+  if [[ -n $password ]]; then
+    echo "ALTER ROLE $(identifier "$user") PASSWORD $(literal "$password");"
+  fi
   [[ -f $roles_file ]] || return 0
   while read -r file role; do
     [[ -n $file ]] || continue
@@ -70,7 +79,8 @@ set_passwords() {
   local statements
   [[ ! -e $data/standby.signal ]] || return 0
   statements=$(password_statements) || return
-  PGOPTIONS='-c log_statement=none -c log_min_error_statement=panic -c log_min_duration_statement=-1 -c standard_conforming_strings=on
+  PGOPTIONS='-c log_statement=none -c log_min_error_statement=panic -c log_min_duration_statement=-1
+    -c standard_conforming_strings=on
     -c default_transaction_read_only=off -c synchronous_commit=local -c role=none' \
     psql --host=/run/postgresql --username=postgres --dbname=postgres --no-psqlrc --quiet --single-transaction \
     --set=ON_ERROR_STOP=1 --set=VERBOSITY=terse --file=- <<<"$statements" >/dev/null
@@ -111,7 +121,8 @@ claim_data() {
   if [[ ! -e $data ]]; then
     create_data
   elif [[ $(<"$data/PG_VERSION") != "$version" ]]; then
-    die "$data was created by PostgreSQL $(printf %q "$(<"$data/PG_VERSION")"), but this is version $version; migrate it with std.postgres.upgrade"
+    die "$data was created by PostgreSQL $(printf %q "$(<"$data/PG_VERSION")"), but this is version $version;" \
+      "migrate it with std.postgres.upgrade"
   fi
   require_restored
 }
@@ -123,7 +134,8 @@ write_access() { # TYPE
   IFS=, read -r -a networks <<<"${WHITELIST_NETWORKS:-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16}"
   printf 'local all all peer\nhost all all 127.0.0.1/32 scram-sha-256\n'
   for network in "${networks[@]}"; do
-    [[ $network =~ ^[0-9a-fA-F.:]+/[0-9]{1,3}$ ]] || die "$(printf %q "$network") in WHITELIST_NETWORKS is not a valid network"
+    [[ $network =~ ^[0-9a-fA-F.:]+/[0-9]{1,3}$ ]] ||
+      die "$(printf %q "$network") in WHITELIST_NETWORKS is not a valid network"
     printf '%s all all %s scram-sha-256\n' "$1" "$network"
   done
 }

@@ -10,7 +10,9 @@
 readonly tls=/run/postgresql/tls certificate_user=herd_replicator
 
 # Under `herdc up`, a copy of the database must not touch the backups of production.
-[[ -z ${HERD_LOCAL-} ]] || unset BACKUP_TYPE PG_RESTORE
+if [[ -n ${HERD_LOCAL-} ]]; then
+  unset BACKUP_TYPE PG_RESTORE
+fi
 
 print_repository() {
   local access_key secret_key bucket
@@ -19,14 +21,16 @@ print_repository() {
     sftp)
       printf '%s\n' "$(<"$BACKUP_CREDENTIALS_FILE")" >/run/postgresql/ssh_key
       tr ';' '\n' <<<"$BACKUP_KNOWN_HOSTS" >/run/postgresql/known_hosts
-      printf '%s\n' type=sftp "path=$BACKUP_PATH/$BACKUP_NAME" sftp-host{"=$BACKUP_HOST","-port=$BACKUP_PORT","-user=$BACKUP_USER"} \
+      printf '%s\n' type=sftp "path=$BACKUP_PATH/$BACKUP_NAME" \
+        sftp-host{"=$BACKUP_HOST","-port=$BACKUP_PORT","-user=$BACKUP_USER"} \
         sftp-{host-key-hash-type=sha256,private-key-file=/run/postgresql/ssh_key,known-host=/run/postgresql/known_hosts}
       ;;
     s3)
       IFS=: read -r access_key secret_key <<<"$(<"$BACKUP_CREDENTIALS_FILE")"
       IFS=/ read -r _ bucket _ <<<"$BACKUP_PATH"
       printf '%s\n' type=s3 "path=${BACKUP_PATH#"/$bucket"}/$BACKUP_NAME" "storage-port=$BACKUP_PORT" \
-        s3-{"endpoint=$BACKUP_HOST","bucket=$bucket","region=$BACKUP_REGION",uri-style=path,"key=$access_key","key-secret=$secret_key"} \
+        s3-{"endpoint=$BACKUP_HOST","bucket=$bucket","region=$BACKUP_REGION",uri-style=path} \
+        s3-{"key=$access_key","key-secret=$secret_key"} \
         ${BACKUP_CA_FILE:+"storage-ca-file=$BACKUP_CA_FILE"}
       ;;
   esac
@@ -38,15 +42,20 @@ configure_pgbackrest() { # [LINE...]
   [[ -n ${BACKUP_TYPE-} ]] || return 0
   export PGBACKREST_STANZA=$BACKUP_NAME
   passphrase=$(password_in "$BACKUP_KEY_FILE")
-  (($# > 0)) || set -- "pg1-path=$data"
+  if (($# == 0)); then
+    set -- "pg1-path=$data"
+  fi
   (
     umask 077
     { # The last value of an option counts, because pgBackRest refuses a second one.
       printf '%s\n' log-level-{console=warn,file=off} compress-type=zst start-fast=y \
-        repo1-{bundle=y,cipher-type=aes-256-cbc,"cipher-pass=$passphrase",retention-full-type=time,"retention-full=$BACKUP_KEEP_DAYS"}
+        repo1-{bundle=y,cipher-type=aes-256-cbc,"cipher-pass=$passphrase"} \
+        repo1-{retention-full-type=time,"retention-full=$BACKUP_KEEP_DAYS"}
       print_repository | sed 's/^/repo1-/'
-      [[ ! -d $tls ]] || printf 'tls-server-%s\n' 'address=*' "auth=$certificate_user=$BACKUP_NAME" \
-        "ca-file=$tls/ca.pem" "cert-file=$tls/certificate.pem" "key-file=$tls/key.pem"
+      if [[ -d $tls ]]; then
+        printf 'tls-server-%s\n' 'address=*' "auth=$certificate_user=$BACKUP_NAME" \
+          "ca-file=$tls/ca.pem" "cert-file=$tls/certificate.pem" "key-file=$tls/key.pem"
+      fi
       tr ';' '\n' <<<"${BACKUP_OPTIONS-}"
     } | tac | awk -F = 'BEGIN { print "[global]" } NF && !seen[$1]++' >/run/postgresql/pgbackrest.conf
     printf '%s\n' "[$BACKUP_NAME]" "$@" >>/run/postgresql/pgbackrest.conf
@@ -65,14 +74,16 @@ require_no_backup() {
   [[ -n ${BACKUP_TYPE-} ]] || return 0
   backups=$(list_backups) || die "cannot tell whether there is a backup to restore"
   [[ $backups == '[]' ]] ||
-    die "the volume is empty, but $BACKUP_NAME has backups; set \`restore = \"latest\"\`, or move them away to start an empty database"
+    die "the volume is empty, but $BACKUP_NAME has backups;" \
+      "set \`restore = \"latest\"\`, or move them away to start an empty database"
 }
 
 # Starts a private server on `new_data`, and waits until it has replayed the WAL. Sets `server`.
 recover() { # [OPTION...]
   local prepared
   prepared=$(pg_controldata "$new_data" | sed -n 's/^max_prepared_xacts setting: *//p')
-  postgres -D "$new_data" -c config_file=/dev/null -c listen_addresses= -c unix_socket_directories=/tmp -c hot_standby=off \
+  postgres -D "$new_data" -c config_file=/dev/null -c listen_addresses= \
+    -c unix_socket_directories=/tmp -c hot_standby=off \
     -c dynamic_shared_memory_type=mmap -c max_prepared_transactions="$prepared" -c log_checkpoints=off "$@" &
   server=$!
   until grep -qs '^ready' "$new_data/postmaster.pid"; do
@@ -83,14 +94,15 @@ recover() { # [OPTION...]
 
 stop_recovered() { kill -s INT "$server" && wait "$server"; }
 
-# Prints the timeline that was current at a time. PostgreSQL would follow the latest one, which an earlier restore may have forked
-# off before that time. Each timeline after the first begins with the archiving of its history file.
+# Prints the timeline that was current at a time. PostgreSQL would follow the latest one, which an earlier restore may
+# have forked off before that time. Each timeline after the first begins with the archiving of its history file.
 timeline_at() { # TIME
   local seconds name
   seconds=$(date --date="$1" +%s) || return
   name=$(pgbackrest repo-ls "archive/$BACKUP_NAME" --recurse --filter='\.history$' --output=json |
     jq --raw-output --argjson seconds "$seconds" --arg version "$version-" \
-      '[to_entries[] | select((.key | startswith($version)) and .value.time <= $seconds) | .key[-16:-8]] | max // "1"') || return
+      '[to_entries[] | select((.key | startswith($version)) and .value.time <= $seconds) | .key[-16:-8]]
+        | max // "1"') || return
   echo $((16#$name))
 }
 
@@ -100,12 +112,16 @@ restore_database() {
   local -a target=()
   if [[ $PG_RESTORE != latest ]]; then
     target=(--type=time --target="$PG_RESTORE" --target-action=promote)
-    [[ -n $timeline ]] || timeline=$(timeline_at "$PG_RESTORE")
+    if [[ -z $timeline ]]; then
+      timeline=$(timeline_at "$PG_RESTORE")
+    fi
   fi
   target+=(${timeline:+"--target-timeline=$timeline"})
   pgbackrest restore --pg1-path="$new_data" --log-level-console=info "${target[@]}"
   # Patroni's files would not suit a single server, and a member writes them again.
-  [[ ! -e $new_data/postgresql.base.conf ]] || mv "$new_data"/postgresql{.base,}.conf
+  if [[ -e $new_data/postgresql.base.conf ]]; then
+    mv "$new_data"/postgresql{.base,}.conf
+  fi
   rm -f "$new_data/patroni.dynamic.json"
   recover -c archive_mode=on # without a command, so that the real server archives the new timeline
   printf 'ALTER SYSTEM RESET %s;\n' restore_command recovery_target_{time,action,timeline} |

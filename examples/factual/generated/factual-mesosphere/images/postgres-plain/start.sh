@@ -9,7 +9,8 @@
 #   SHARED_BUFFERS      Size of the page cache, such as 2GB (default: 128MB)
 #   MAX_CONNECTIONS     Maximum number of concurrent clients (default: 100)
 #   WHITELIST_NETWORKS  Networks that may connect with a password, comma-separated (default: the private networks)
-#   PG_RESTORE          `latest` or a time, to which an empty volume is restored; pgbackrest.sh lists the other variables
+#   PG_RESTORE          `latest` or a time, to which an empty volume is restored; pgbackrest.sh lists the other
+#                       variables
 #   SETTING_NAME        The parameter NAME of postgresql.conf
 #
 # Each line of the optional roles file is "FILE ROLE". The role logs in with the password in FILE, and acts as PG_USER.
@@ -25,25 +26,28 @@ readonly config=/run/postgresql/postgresql.conf
 # Takes ownership of the volume and drops privileges. Docker and Mesos create new volumes as root.
 drop_privileges() {
   ((EUID == 0)) || return 0
-  [[ $(stat --format %u /data) == 5432 ]] || {
+  if [[ $(stat --format %u /data) != 5432 ]]; then
     [[ ! -e $data || $(stat --format %u "$data") == 5432 ]] || die "$data is owned by another user"
     chown 5432:5432 /data
-  }
+  fi
   read_password # a delivered secret is readable only by the user that the container starts with
   unset PG_PASSWORD PG_PASSWORD_FILE
   password_on_stdin=yes exec setpriv --reuid=5432 --regid=5432 --clear-groups --no-new-privs "$0" "$@" <<<"$password"
 }
 
-# Prints postgresql.conf, where a later line overrides an earlier one. Settings may be secrets, so they are not passed as
-# arguments. Bash has no variables for names that contain a dot, such as those of extensions.
+# Prints postgresql.conf, where a later line overrides an earlier one. Settings may be secrets, so they are not passed
+# as arguments. Bash has no variables for names that contain a dot, such as those of extensions.
 write_config() {
   local entry value
   printf "include '%s'\n" "$data/postgresql.conf"
   # Parallel queries use files in the volume as shared memory, because Docker's 64 MB /dev/shm is too small.
-  printf '%s\n' "shared_buffers = $SHARED_BUFFERS" "max_connections = $MAX_CONNECTIONS" 'dynamic_shared_memory_type = mmap'
+  printf '%s\n' "shared_buffers = $SHARED_BUFFERS" "max_connections = $MAX_CONNECTIONS" \
+    'dynamic_shared_memory_type = mmap'
   # The backup job reaches the server through the socket in the volume.
-  [[ -z ${BACKUP_TYPE-} ]] || printf '%s\n' 'archive_mode = on' 'archive_timeout = 60' \
-    "archive_command = 'pgbackrest archive-push %p'" "unix_socket_directories = '/run/postgresql,/data'"
+  if [[ -n ${BACKUP_TYPE-} ]]; then
+    printf '%s\n' 'archive_mode = on' 'archive_timeout = 60' \
+      "archive_command = 'pgbackrest archive-push %p'" "unix_socket_directories = '/run/postgresql,/data'"
+  fi
   while IFS= read -r -d '' entry; do
     entry=${entry#SETTING_}
     value=${entry#*=} value=${value//\\/\\\\} value=${value//\'/\'\'}
@@ -94,7 +98,8 @@ done
 SHARED_BUFFERS=${SHARED_BUFFERS:-128MB} MAX_CONNECTIONS=${MAX_CONNECTIONS:-100}
 [[ $SHARED_BUFFERS =~ ^[1-9][0-9]{0,8}(kB|MB|GB)$ ]] ||
   die "SHARED_BUFFERS is $(printf %q "$SHARED_BUFFERS"); it must be a size such as 512MB or 2GB"
-[[ $MAX_CONNECTIONS =~ ^[1-9][0-9]{0,5}$ ]] || die "MAX_CONNECTIONS is $(printf %q "$MAX_CONNECTIONS"); it must be a number"
+[[ $MAX_CONNECTIONS =~ ^[1-9][0-9]{0,5}$ ]] ||
+  die "MAX_CONNECTIONS is $(printf %q "$MAX_CONNECTIONS"); it must be a number"
 access=$(write_access host)
 printf '%s\n' "$access" >/run/postgresql/pg_hba.conf
 (umask 077 && write_config >"$config")

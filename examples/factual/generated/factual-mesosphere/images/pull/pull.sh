@@ -10,7 +10,8 @@
 #   PULL_FOLDER     The folder of the generated directory, such as `dns`
 #   PULL_HOOK       The server's own script; see below
 #   PULL_URLS       Mirrors of the generated directory, separated by spaces; optional
-#   PULL_SIGNERS    Public SSH keys, one per line. If set, a version is accepted only from a commit that one of them signed.
+#   PULL_SIGNERS    Public SSH keys, one per line. If set, a version is accepted only from a commit that one of them
+#                   signed.
 #   PULL_DIRECTORY  The path of the generated directory in that commit
 #   PULL_INTERVAL   Seconds between pulls (default: 10)
 #   PULL_DELIVERED  The delivered copy of the folder (default: /etc/herd/delivered)
@@ -54,10 +55,13 @@ die() {
   exit 1
 }
 
-# report TOPIC MESSAGE: logs a message unless it repeats the previous one of its topic. An empty message resets the topic.
+# report TOPIC MESSAGE: logs a message unless it repeats the previous one of its topic. An empty message resets the
+# topic.
 declare -A reported=()
 report() {
-  [[ -z $2 || ${reported[$1]-} == "$2" ]] || log "$2"
+  if [[ -n $2 && ${reported[$1]-} != "$2" ]]; then
+    log "$2"
+  fi
   reported[$1]=$2
 }
 
@@ -81,7 +85,9 @@ is_pulled() { ((${#urls[@]} > 0)) && [[ -s $store/good/revision ]]; }
 remove_unused_versions() {
   local version
   for version in "$store"/versions/*; do
-    [[ $version -ef $store/good || $version/prepared -ef $PULL_STATE/current ]] || rm -rf -- "$version"
+    if [[ ! $version -ef $store/good && ! $version/prepared -ef $PULL_STATE/current ]]; then
+      rm -rf -- "$version"
+    fi
   done
 }
 
@@ -122,7 +128,9 @@ switch_to() { # VERSION DIR REVISION
 delivered_digest() { checksums "$PULL_DELIVERED" | sha256sum | cut -d ' ' -f 1; }
 
 # record DIGEST RESULT [DETAILS]: saves the outcome for `verify`.
-record() { printf '%s %s\n%s\n' "$1" "$2" "${3-}" >"$store/handled.new" && mv -T "$store/handled.new" "$store/handled"; }
+record() {
+  printf '%s %s\n%s\n' "$1" "$2" "${3-}" >"$store/handled.new" && mv -T "$store/handled.new" "$store/handled"
+}
 
 # Applies the delivered copy, unless a pulled version takes precedence. Fails if the copy is rejected.
 handle_delivered() {
@@ -143,7 +151,8 @@ handle_delivered() {
 # --- Pulling ---
 
 http() {
-  curl --disable --silent --show-error --fail --globoff --noproxy '*' --connect-timeout 3 --speed-limit 1 --speed-time 10 "$@"
+  curl --disable --silent --show-error --fail --globoff --noproxy '*' --connect-timeout 3 \
+    --speed-limit 1 --speed-time 10 "$@"
 }
 
 # revision_at URL: prints "POSITION COMMIT", where POSITION is the number of commits in the history. A server other than
@@ -167,7 +176,8 @@ describe() { # REVISION
 # curl's configuration, so only plain ones are accepted.
 manifest_checksums() {
   jq -r --arg prefix "$folder/" '
-    [.files[] | to_entries[] | select(.key | startswith($prefix)) | {path: (.key | ltrimstr($prefix)), sum: .value.sha256}]
+    [.files[] | to_entries[] | select(.key | startswith($prefix))
+      | {path: (.key | ltrimstr($prefix)), sum: .value.sha256}]
     | if length == 0 then "the manifest lists no files in \($prefix)\n" | halt_error else sort_by(.path)[] end
     | "\(.sum)  \(.path)"
     | if test("\\A[0-9a-f]{64}  \\w[\\w.:+@=-]*(/\\w[\\w.:+@=-]*)*\\z") then .
@@ -182,15 +192,18 @@ authenticate() (
   reject() { echo "$*" && exit 1; }
   rm -rf "$GIT_DIR" && git init --quiet --bare --template= --initial-branch=main || exit 1
   sed '/^$/d; s/^/* namespaces="git" /' <<<"$PULL_SIGNERS" >"$GIT_DIR/signers"
-  { [[ $commit =~ ^[0-9a-f]{40}$ ]] && http "$1/herd.history.pack" | git index-pack --stdin --max-input-size=268435456; } &>/dev/null ||
+  { [[ $commit =~ ^[0-9a-f]{40}$ ]] &&
+    http "$1/herd.history.pack" | git index-pack --stdin --max-input-size=268435456; } &>/dev/null ||
     reject "the mirror has no signed commit for it"
   git -c gpg.ssh.allowedSignersFile="$GIT_DIR/signers" -c gpg.minTrustLevel=fully -c gpg.openpgp.program=false \
     -c gpg.x509.program=false verify-commit "$commit" &>/dev/null || reject "it is not signed by one of the signers"
+  signed_manifest=$commit:${directory%/}/herd.manifest.json
   [[ $(git rev-list --count "$commit") == "${2% *}" &&
-    $(git rev-parse "$commit:${directory%/}/herd.manifest.json" 2>&1) == "$(git hash-object --no-filters "$store/manifest")" ]] ||
+  $(git rev-parse "$signed_manifest" 2>&1) == "$(git hash-object --no-filters "$store/manifest")" ]] ||
     reject "the mirror's files are not those of the signed commit"
   [[ ! -s $store/authenticated ]] || git merge-base --is-ancestor "$(<"$store/authenticated")" "$commit" 2>/dev/null ||
-    reject "it does not descend from commit $(cut -c -12 "$store/authenticated"); to accept a rewritten history, delete pull/authenticated in the volume"
+    reject "it does not descend from commit $(cut -c -12 "$store/authenticated");" \
+      "to accept a rewritten history, delete pull/authenticated in the volume"
   echo "$commit" >"$store/authenticated.new" && mv -T "$store/authenticated.new" "$store/authenticated"
 )
 
@@ -199,7 +212,9 @@ authenticate() (
 download() (
   cd "$store/cache" || exit 1
   served=$(http --output "$store/manifest" --write-out '%header{herd-revision}' "$1/herd.manifest.json") || exit 1
-  [[ -n $served ]] || served="0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)"
+  if [[ -z $served ]]; then
+    served="0 $(sha256sum <"$store/manifest" | cut -d ' ' -f 1)"
+  fi
   [[ $served == "$2" ]] || { echo "the mirror changed during the download" && exit 1; }
   [[ -z ${PULL_SIGNERS-} ]] || authenticate "$1" "$2" || exit 1
   manifest_checksums | sort >"$store/wanted" && [[ -s $store/wanted ]] && checksums . | sort >"$store/cached" || exit 1
@@ -210,8 +225,9 @@ download() (
   # One curl process keeps its connection open for all files.
   awk -v base="$1/$folder" '{ printf "url = \"%s/%s\"\noutput = \"%s\"\n", base, $2, $2 }' "$store/missing" |
     http --fail-early --create-dirs --config - || true
+  local hint="run \`herdc build\` and commit all of its output"
   sha256sum --check --quiet "$store/missing" 2>/dev/null |
-    sed -n "1s|^\(.*\): FAILED.*|$folder/\1 is missing or does not match herd.manifest.json; run \`herdc build\` and commit all of its output|p"
+    sed -n "1s|^\(.*\): FAILED.*|$folder/\1 is missing or does not match herd.manifest.json; $hint|p"
 )
 
 # Queries all mirrors in parallel. Sets `offers` to the revision of each mirror that responds, by URL.
@@ -225,11 +241,14 @@ query_mirrors() {
     queries+=($!)
   done
   for index in "${!urls[@]}"; do
-    while kill -0 "${queries[index]}" 2>/dev/null; do wait "${queries[index]}" || true; done # a signal interrupts `wait`
+    # A signal interrupts `wait`.
+    while kill -0 "${queries[index]}" 2>/dev/null; do wait "${queries[index]}" || true; done
     local url=${urls[index]}
     if [[ -s $store/offer.$index ]]; then
       offers[$url]=$(<"$store/offer.$index")
-      [[ -z ${reported[$url]-} ]] || log "$url is available again"
+      if [[ -n ${reported[$url]-} ]]; then
+        log "$url is available again"
+      fi
       report "$url" ''
     else
       report "$url" "$url is unavailable: $(sed -E 's/ after [0-9]+ m[a-z]*s//; q' "$store/error.$index")"
@@ -272,7 +291,9 @@ pull() {
     report version "serving $name"
   else
     # The output of a validator can contain times, so it cannot tell whether this rejection was logged.
-    [[ $newest == "$rejected" ]] || report version "rejected $name:"$'\n'"$reason"
+    if [[ $newest != "$rejected" ]]; then
+      report version "rejected $name:"$'\n'"$reason"
+    fi
     rejected=$newest retry_at=$((SECONDS + retry_seconds))
   fi
 }
@@ -291,12 +312,20 @@ update_forever() {
   done
   while :; do
     requested=''
-    ! rm "$store/request" 2>/dev/null || requested=yes
-    ((${#urls[@]} == 0)) || pull || true
-    [[ -z $requested ]] || handle_delivered || true
+    if rm "$store/request" 2>/dev/null; then
+      requested=yes
+    fi
+    if ((${#urls[@]} > 0)); then
+      pull || true
+    fi
+    if [[ -n $requested ]]; then
+      handle_delivered || true
+    fi
     sleep "$interval" &
     pause=$!
-    [[ ! -e $store/request ]] || kill "$pause"
+    if [[ -e $store/request ]]; then
+      kill "$pause"
+    fi
     wait "$pause" 2>/dev/null || true
     pause=''
   done
@@ -305,7 +334,9 @@ update_forever() {
 request_update() {
   rm -f "$store/handled"
   : >"$store/request"
-  [[ ! -e $store/listening ]] || kill -USR1 "$updater"
+  if [[ -e $store/listening ]]; then
+    kill -USR1 "$updater"
+  fi
 }
 
 # Chooses the version to start with. The last pulled one is prepared again, because the image or the host's address may
@@ -371,7 +402,8 @@ verify() {
   done
   [[ $result == "$digest accepted"* ]] || die "the delivered configuration was ${result#"$digest "}"
   if is_pulled && ! equals_good "$PULL_DELIVERED"; then
-    echo "manual step: commit and push the generated directory to apply $folder/; $(describe "$(good_revision)") differs from it and stays active"
+    echo "manual step: commit and push the generated directory to apply $folder/;" \
+      "$(describe "$(good_revision)") differs from it and stays active"
   fi
 }
 

@@ -30,7 +30,9 @@ require_port() { # VALUE
 # Bundler uses the same settings for gems from git.
 configure_ssh() {
   local checking=accept-new # the compiler has required a suppression for this
-  [[ ${GITHUB_REPO:-https://} != https://* ]] || checking=yes
+  if [[ ${GITHUB_REPO:-https://} == https://* ]]; then
+    checking=yes
+  fi
   export GIT_SSH_COMMAND="ssh -o BatchMode=yes -o StrictHostKeyChecking=$checking"
   if [[ -n ${GIT_KNOWN_HOSTS-} ]]; then
     printf '%s\n' "$GIT_KNOWN_HOSTS" >"$HOME/known-hosts"
@@ -45,7 +47,8 @@ configure_ssh() {
 # Clones into a temporary directory first, so that an interrupted clone is restarted from scratch.
 fetch() {
   local branch=${GIT_BRANCH:-master} copy=$HOME/clone
-  [[ $GITHUB_REPO == https://?* || $GITHUB_REPO =~ ^[a-z][a-z0-9_-]*@[A-Za-z0-9.-]+:[^:]+$ || $GITHUB_REPO == ssh://?* ]] ||
+  [[ $GITHUB_REPO == https://?* || $GITHUB_REPO =~ ^[a-z][a-z0-9_-]*@[A-Za-z0-9.-]+:[^:]+$ ||
+    $GITHUB_REPO == ssh://?* ]] ||
     die "GITHUB_REPO is $(printf %q "$GITHUB_REPO"); it must be https://..., ssh://... or git@host:path"
   [[ $branch != -* ]] || die "GIT_BRANCH is $(printf %q "$branch"); it must not start with a hyphen"
   rm -rf "$copy"
@@ -57,7 +60,8 @@ fetch() {
 
 enter() {
   local directory
-  directory=$(realpath -e -- "$app/${GIT_PATH-}" 2>/dev/null) || die "the repository has no directory $(printf %q "${GIT_PATH-}")"
+  directory=$(realpath -e -- "$app/${GIT_PATH-}" 2>/dev/null) ||
+    die "the repository has no directory $(printf %q "${GIT_PATH-}")"
   [[ $directory == "$app" || $directory == "$app"/* ]] || die "GIT_PATH points outside the repository"
   cd "$directory"
 }
@@ -84,7 +88,9 @@ exec_command() {
 }
 
 configure_ssh
-[[ -z ${GITHUB_REPO-} ]] || fetch
+if [[ -n ${GITHUB_REPO-} ]]; then
+  fetch
+fi
 enter
 install_gems
 if (($# == 0)); then serve; else exec_command "$@"; fi

@@ -50,15 +50,19 @@ check_servers() {
   local -A names=()
   while read -r number name; do
     require_number "a server ID in HOSTS" "$number" 1 255
-    [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$ ]] || die "$(printf %q "$name") in HOSTS is not a valid host name"
+    [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$ ]] ||
+      die "$(printf %q "$name") in HOSTS is not a valid host name"
     [[ -z ${names[$number]-} ]] || die "HOSTS assigns ID $number to both ${names[$number]} and $name"
     names[$number]=$name
-    [[ $name != "$HOSTNAME" ]] || mine=$number
+    if [[ $name == "$HOSTNAME" ]]; then
+      mine=$number
+    fi
   done < <(servers)
   [[ -n $mine ]] || die "HOSTS does not contain this server, $(printf %q "$HOSTNAME")"
   # The other servers take this server's ID from their own HOSTS, and inconsistent IDs would split the ensemble.
   ((mine == ZK_SERVER_ID)) ||
-    die "ZK_SERVER_ID is $ZK_SERVER_ID, but HOSTS assigns ID $mine to $HOSTNAME; use explicit IDs in HOSTS: 1@${names[$mine]},..."
+    die "ZK_SERVER_ID is $ZK_SERVER_ID, but HOSTS assigns ID $mine to $HOSTNAME;" \
+      "use explicit IDs in HOSTS: 1@${names[$mine]},..."
 }
 
 # Checks or writes /data/myid. Running existing data under another ID would let it vote twice.
@@ -92,14 +96,17 @@ find_members() {
     how=earlier # the data predates dynamic configuration
   fi
   mkdir -p "${config%/*}"
-  /usr/local/bin/zookeeper-members "$(servers | sed 's/ /@/' | paste -sd,)" "$how" "$ZK_SERVER_ID" >"$config.members.new"
+  /usr/local/bin/zookeeper-members "$(servers | sed 's/ /@/' | paste -sd,)" "$how" \
+    "$ZK_SERVER_ID" >"$config.members.new"
   rm -f "$config".dynamic*
   mv "$config.members.new" "$config.dynamic"
   printf '%s\n' "$config.dynamic"
 }
 
 # The defaults that a setting can override. The admin server is unused and would occupy port 8080.
-declare -A settings=([tickTime]=2000 [initLimit]=10 [syncLimit]=5 [autopurge.snapRetainCount]=3 [admin.enableServer]=false)
+declare -A settings=(
+  [tickTime]=2000 [initLimit]=10 [syncLimit]=5 [autopurge.snapRetainCount]=3 [admin.enableServer]=false
+)
 # Works around ZOOKEEPER-4925. In 3.9.3, a member that has caught up from a diff omits those writes from its own diffs.
 settings[forceSnapshotSync]=true
 
@@ -115,7 +122,8 @@ read_settings() {
   settings[$words]=srvr,mntr${settings[$words]:+,${settings[$words]}}
   # ZooKeeper overwrites the first property with the value in zoo.cfg, and never reads the second.
   [[ ! "${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-}" =~ -Dzookeeper\.(4lw\.commands\.whitelist|maxClientCnxns)= ]] ||
-    die "the JVM option -Dzookeeper.${BASH_REMATCH[1]} has no effect; set \"${BASH_REMATCH[1]}\" in the service's settings"
+    die "the JVM option -Dzookeeper.${BASH_REMATCH[1]} has no effect;" \
+      "set \"${BASH_REMATCH[1]}\" in the service's settings"
 }
 
 # Prints the settings as Java properties, in which a backslash is an escape character.
@@ -148,7 +156,8 @@ make_password() {
   password=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
   (umask 077 && printf '%s\n' "$password" >/run/zookeeper/password)
   # shellcheck disable=SC2059 # the format string contains the bytes of the hash
-  printf 'super:%s' "$(printf "$(printf 'super:%s' "$password" | sha1sum | cut -d ' ' -f 1 | sed 's/../\\x&/g')" | base64)"
+  printf 'super:%s' \
+    "$(printf "$(printf 'super:%s' "$password" | sha1sum | cut -d ' ' -f 1 | sed 's/../\\x&/g')" | base64)"
 }
 
 : "${ZK_SERVER_ID:?must be set}" "${HOSTS:?must be set}" "${HOSTNAME:?must be set}"

@@ -8,10 +8,10 @@
 #   decide      Print what would be done to each disk (dry run)
 #   partition   Only create the partitions and file systems
 #
-# The name of each GPT partition is its marker: herd:OWNER:GENERATION:ID, followed by ":new" until it is complete. A marker
-# is therefore written together with the partition table, and disappears when another program replaces the table. OWNER
-# identifies the cluster. The partitions of the operating system have "@MACHINE" after the ID, because that system is
-# configured for one MAC address.
+# The name of each GPT partition is its marker: herd:OWNER:GENERATION:ID, followed by ":new" until it is complete. A
+# marker is therefore written together with the partition table, and disappears when another program replaces the table.
+# OWNER identifies the cluster. The partitions of the operating system have "@MACHINE" after the ID, because that system
+# is configured for one MAC address.
 #
 # For a reinstallation, this directory already has all files, and `previous`, a copy of /etc/herd/os.
 #
@@ -47,12 +47,14 @@ refuse() { die "$host was not installed, and no disk was changed: $*"; }
 
 is_reinstallation() { [ -e "$here/previous" ]; }
 
-# Declares a file system on a disk, and is called twice for RAID 1. SELECTOR is described at `find_disk`. SIZE is in MiB or
-# "rest". ID is "root", "system" for another part of the operating system, or else identifies the mount point of a data
-# file system. WIPE is "wipe" or "keep". SERIALS are separated by commas, or "-".
+# Declares a file system on a disk, and is called twice for RAID 1. SELECTOR is described at `find_disk`. SIZE is in MiB
+# or "rest". ID is "root", "system" for another part of the operating system, or else identifies the mount point of a
+# data file system. WIPE is "wipe" or "keep". SERIALS are separated by commas, or "-".
 # shellcheck disable=SC2317 # settings.sh calls it
 disk() { # MOUNT SELECTOR SIZE TYPE ID WIPE SERIALS
-  ! is_reinstallation || set -- "$1" "$2" "$3" "$4" "$5" keep "$7"
+  if is_reinstallation; then
+    set -- "$1" "$2" "$3" "$4" "$5" keep "$7"
+  fi
   declared="$declared$*
 "
 }
@@ -63,7 +65,8 @@ ssh_key() { # LINE
 "
 }
 
-# A reinstallation also accepts the markers that the running system has written, because the cluster may have been renamed.
+# A reinstallation also accepts the markers that the running system has written, because the cluster may have been
+# renamed.
 load_settings() {
   # shellcheck source=/dev/null # generated for each role
   . "$here/settings.sh"
@@ -88,13 +91,14 @@ bytes_of() { blockdev --getsize64 "$1" 2>/dev/null || echo 0; } # DEVICE
 
 describe_disks() {
   for device in $(all_disks); do
-    printf '\n  %s: %s GB, serial number %s, %s' "$device" "$(($(bytes_of "$device") / 1000000000))" "$(serial_of "$device")" \
+    printf '\n  %s: %s GB, serial number %s, %s' "$device" "$(($(bytes_of "$device") / 1000000000))" \
+      "$(serial_of "$device")" \
       "$(udevadm info --query=property --name="$device" | sed -n 's|^ID_PATH=|/dev/disk/by-path/|p')"
   done
 }
 
-# Prints the disk that SELECTOR names. That is a path, serial:SERIAL, or size:MIN:MAX:INDEX:COUNT, which is in bytes, and
-# takes one of exactly COUNT disks of such a size.
+# Prints the disk that SELECTOR names. That is a path, serial:SERIAL, or size:MIN:MAX:INDEX:COUNT, which is in bytes,
+# and takes one of exactly COUNT disks of such a size.
 find_disk() { # SELECTOR
   IFS=: read -r kind least most index count <<END
 $1
@@ -114,7 +118,8 @@ END
       size) [ "$(bytes_of "$device")" -ge "$least" ] && [ "$(bytes_of "$device")" -le "$most" ] ;;
     esac && echo "$device"
   done) || true
-  [ "$(echo "$matches" | grep -c .)" = "$count" ] || refuse "exactly $count of these disks must have $wanted:$(describe_disks)"
+  [ "$(echo "$matches" | grep -c .)" = "$count" ] ||
+    refuse "exactly $count of these disks must have $wanted:$(describe_disks)"
   echo "$matches" | sed -n "${index}p"
 }
 
@@ -127,7 +132,12 @@ select_disks() {
     selected="$selected $selector=$device"
   done
   declared=$(printf %s "$declared" | awk -v selected="$selected" '
-    BEGIN { for (i = split(selected, pair, " "); i > 0; --i) { match(pair[i], /=[^=]*$/); disk[substr(pair[i], 1, RSTART - 1)] = substr(pair[i], RSTART + 1) } }
+    BEGIN {
+      for (i = split(selected, pair, " "); i > 0; --i) {
+        match(pair[i], /=[^=]*$/)
+        disk[substr(pair[i], 1, RSTART - 1)] = substr(pair[i], RSTART + 1)
+      }
+    }
     { $2 = disk[$2]; print }')
 }
 
@@ -152,10 +162,11 @@ layout() { # DEVICE
 
 # --- Reading a disk ---
 
-# Prints the partitions that DEVICE has: NODE GENERATION ID STATE LEVEL. The middle three are "-" without a marker of this
-# cluster. STATE is "new", "done", or "foreign" for the operating system of another machine.
+# Prints the partitions that DEVICE has: NODE GENERATION ID STATE LEVEL. The middle three are "-" without a marker of
+# this cluster. STATE is "new", "done", or "foreign" for the operating system of another machine.
 partitions() { # DEVICE
-  sfdisk --dump "$1" 2>/dev/null </dev/null | awk -v machine="$machine" -v owners="($owner|$former_owner)" -v raid="type=$raid_type" '
+  sfdisk --dump "$1" 2>/dev/null </dev/null |
+    awk -v machine="$machine" -v owners="($owner|$former_owner)" -v raid="type=$raid_type" '
     $2 != ":" { next }
     { level = index($0, raid) ? "raid" : "plain" }
     !match($0, "name=\"herd:" owners ":[0-9]+:[0-9a-z]+(@[0-9a-f]+)?(:new)?\"") { print $1, "- - -", level; next }
@@ -191,7 +202,8 @@ probe() { blkid -p -s "$2" -o value "$1"; } # NODE TAG
 
 serial_of() { # DEVICE
   udevadm info --query=property --name="$1" |
-    awk -F= '{ value[$1] = $2 } END { print (value["ID_SERIAL_SHORT"] != "" ? value["ID_SERIAL_SHORT"] : value["ID_SERIAL"]) }'
+    awk -F= '{ value[$1] = $2 }
+      END { print (value["ID_SERIAL_SHORT"] != "" ? value["ID_SERIAL_SHORT"] : value["ID_SERIAL"]) }'
 }
 
 has_declared_serial() { # DEVICE
@@ -236,15 +248,21 @@ decide_disk() { # DEVICE
   found=$(partitions "$1") serial=$(serial_of "$1") kept=''
   if ! echo "$found" | grep -q ' \(new\|done\|foreign\) '; then
     is_blank "$1" || has_declared_serial "$1" ||
-      refuse "$1 has content that this cluster did not install; to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
+      refuse "$1 has content that this cluster did not install;" \
+        "to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
     echo "create $1"
     return
   fi
   while read -r _ stored id state _; do
     ! is_disposable "$1" "$stored" "$id" "$state" || continue
     case $id:$state in
-      *:foreign) refuse "$1 has an operating system for another MAC address; to erase it, set overwrite_serial to its serial number (${serial:-it has none})" ;;
-      *:new | system:*) refuse "$1 has an interrupted installation of generation $stored; set install_generation to at least $stored" ;;
+      *:foreign)
+        refuse "$1 has an operating system for another MAC address;" \
+          "to erase it, set overwrite_serial to its serial number (${serial:-it has none})"
+        ;;
+      *:new | system:*)
+        refuse "$1 has an interrupted installation of generation $stored; set install_generation to at least $stored"
+        ;;
     esac
     kept=yes
   done <<END
@@ -257,17 +275,22 @@ END
   elif has_declared_serial "$1" && ! layout "$1" | grep -q ' keep [a-z]*$'; then
     echo "create $1"
   else
-    refuse "$1 has data for other mount points or another RAID level than the source declares; check that it is the right disk, or to erase the disk, set wipe and set overwrite_serial to its serial number (${serial:-it has none})"
+    refuse "$1 has data for other mount points or another RAID level than the source declares;" \
+      "check that it is the right disk, or to erase the disk," \
+      "set wipe and set overwrite_serial to its serial number (${serial:-it has none})"
   fi
 }
 
 require_space() { # DEVICE
-  needed=$(layout "$1" | awk '{ sum += ($3 != "rest" ? $3 : $2 == "root" ? 2048 : 300) } END { print sum + 2 }') # XFS needs 300 MiB
+  # XFS needs 300 MiB.
+  needed=$(layout "$1" | awk '{ sum += ($3 != "rest" ? $3 : $2 == "root" ? 2048 : 300) } END { print sum + 2 }')
   [ $(($(bytes_of "$1") >> 20)) -ge "$needed" ] || refuse "$1 is smaller than the $needed MiB that its partitions need"
 }
 
 # Prints the complete partitions with an ID on the given disks.
-find_partitions() { for device in $2; do partitions "$device"; done | awk -v id="$1" '$3 "" == id "" && $4 == "done" { print $1 }'; } # ID DEVICES
+find_partitions() { # ID DEVICES
+  for device in $2; do partitions "$device"; done | awk -v id="$1" '$3 "" == id "" && $4 == "done" { print $1 }'
+}
 
 # Refuses to create an empty file system while the existing one is on a disk that the source does not name, or to join
 # the halves of different arrays.
@@ -276,7 +299,8 @@ require_consistent_data() { # MOUNT ID
   other=$(find_partitions "$2" "$(all_disks)" | head -n 1)
   [ -n "$own" ] || [ -z "$other" ] ||
     refuse "the data of $1 is on $other, which the source does not name for it; correct its device, or remove that disk"
-  [ "$(for node in $own; do probe "$node" UUID; done | sort -u | wc -l)" -le 1 ] || refuse "the two disks of $1 belong to different arrays"
+  [ "$(for node in $own; do probe "$node" UUID; done | sort -u | wc -l)" -le 1 ] ||
+    refuse "the two disks of $1 belong to different arrays"
 }
 
 # Sets `decision` to "boot NODE...", or to the result of `decide_disk` for each disk. It writes nothing.
@@ -309,7 +333,12 @@ create_table() { # DEVICE
   {
     echo 'label: gpt'
     layout "$1" | while read -r _ id size type _ _ level; do
-      case $type:$level in bios:*) type=$bios_type ;; vfat:*) type=$efi_type ;; *:raid) type=$raid_type ;; *) type=$linux_type ;; esac
+      case $type:$level in
+        bios:*) type=$bios_type ;;
+        vfat:*) type=$efi_type ;;
+        *:raid) type=$raid_type ;;
+        *) type=$linux_type ;;
+      esac
       [ "$size" = rest ] || printf 'size=%sMiB, ' "$size"
       echo "type=$type, name=\"$(marker "$id" :new)\""
     done
@@ -321,14 +350,17 @@ create_table() { # DEVICE
 # the stored one, even if this installation is interrupted.
 mark_kept() { # DEVICE
   partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
-    is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" '' "$((stored > generation ? stored : generation))"
+    is_disposable "$1" "$stored" "$id" "$state" ||
+      set_marker "$1" "$number" "$id" '' "$((stored > generation ? stored : generation))"
   done
 }
 
 # Marks the partitions to erase before the first of them is erased.
 mark_disposable() { # DEVICE
   partitions "$1" | awk '{ print NR, $0 }' | while read -r number _ stored id state _; do
-    ! is_disposable "$1" "$stored" "$id" "$state" || set_marker "$1" "$number" "$id" :new
+    if is_disposable "$1" "$stored" "$id" "$state"; then
+      set_marker "$1" "$number" "$id" :new
+    fi
   done
 }
 
@@ -349,10 +381,16 @@ prepare_file_system() { # MOUNT TYPE ID
   copies=$(copies_of "$1") node=$(node_of "$1")
   kept=$(echo "$copies" | awk '$6 == "done" { print $3 }') fresh=$(echo "$copies" | awk '$6 != "done" { print $3 }')
   case $node:$kept in
-    /dev/md*:) mdadm --create "$node" --quiet --run --level=1 --raid-devices=2 --metadata=1.2 --bitmap=internal --homehost=any $fresh ;;
+    /dev/md*:)
+      mdadm --create "$node" --quiet --run --level=1 --raid-devices=2 --metadata=1.2 \
+        --bitmap=internal --homehost=any $fresh
+      ;;
     /dev/md*)
       mdadm --assemble "$node" --quiet --run $kept
-      [ -z "$fresh" ] || { mdadm --zero-superblock $fresh 2>/dev/null || true; mdadm "$node" --quiet --add $fresh; } || {
+      [ -z "$fresh" ] || {
+        mdadm --zero-superblock $fresh 2>/dev/null || true
+        mdadm "$node" --quiet --add $fresh
+      } || {
         log "warning: cannot add $fresh, so $1 has only one disk"
         copies=$(echo "$copies" | grep ' done ')
       }
@@ -440,10 +478,13 @@ boot_installed() { # NODE...
   mount_node "$node" "$root" ro
   mount_kernel_directories "$root"
   set +u
-  eval "set -- $(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1)" # GRUB quotes like a shell
+  # GRUB quotes like a shell.
+  eval "set -- $(grep '^[[:space:]]*linux[[:space:]]' "$root/boot/grub/grub.cfg" | head -n 1)"
   kernel=$2 arguments=''
   shift 2
-  for word; do case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac; done
+  for word; do
+    case $word in *' '*) arguments="$arguments \"$word\"" ;; *) arguments="$arguments $word" ;; esac
+  done
   initrd=$(awk '$1 == "initrd" { print $NF; exit }' "$root/boot/grub/grub.cfg")
   chroot "$root" kexec --kexec-syscall-auto --load "$kernel" --initrd="$initrd" --command-line="$arguments" &&
     chroot "$root" kexec --exec
@@ -483,7 +524,8 @@ configure_network() {
 configure_login() {
   if [ "$ssh_user" != root ]; then
     # Debian has groups without users, such as `operator`, so the user gets no group of its own name.
-    in_target id "$ssh_user" >/dev/null 2>&1 || in_target useradd --create-home --no-user-group --shell /bin/bash "$ssh_user"
+    in_target id "$ssh_user" >/dev/null 2>&1 ||
+      in_target useradd --create-home --no-user-group --shell /bin/bash "$ssh_user"
     echo "\"$ssh_user\" ALL=(ALL) NOPASSWD: ALL" | write /etc/sudoers.d/herd
     chmod 0440 "$target/etc/sudoers.d/herd"
   fi
@@ -492,7 +534,8 @@ configure_login() {
   in_target chown -R "$ssh_user:" "$home/.ssh"
   chmod 0700 "$target$home/.ssh"
   printf 'PasswordAuthentication no\nPort %s\n' "${ssh_port:-22}" | write /etc/ssh/sshd_config.d/10-herd.conf
-  [ -e "$target/etc/ssh/ssh_host_ed25519_key" ] || in_target ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+  [ -e "$target/etc/ssh/ssh_host_ed25519_key" ] ||
+    in_target ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
   fingerprint=$(in_target ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2)
   printf 'SSH host key: %s\n\n' "$fingerprint" | write /etc/issue.d/herd.issue
 }
@@ -502,6 +545,7 @@ configure_login() {
 configure_first_boot() {
   [ -n "$sources" ] && ! is_reinstallation || return 0
   write /usr/local/lib/herd/first_boot.sh <"$here/first_boot.sh"
+  write /usr/local/lib/herd/first_boot.jq <"$here/first_boot.jq"
   if ! in_target bash /usr/local/lib/herd/first_boot.sh fetch "$host" "$group" $sources; then
     log "warning: the first boot will start nothing; run \`herdc deploy\`"
     return
@@ -542,25 +586,33 @@ install_grub() {
 
 # --- The installation ---
 
-fetch() { is_reinstallation || timeout 3600 wget -q -O "$here/${1##*/}" "${herd_url-}/$1" || refuse "cannot download ${herd_url-}/$1"; } # PATH
+fetch() { # PATH
+  is_reinstallation || timeout 3600 wget -q -O "$here/${1##*/}" "${herd_url-}/$1" ||
+    refuse "cannot download ${herd_url-}/$1"
+}
 
 fetch_image() {
   log "downloading the image $image"
   fetch install/first_boot.sh
+  fetch install/first_boot.jq
   fetch "images/$image/current/SHA256SUMS"
   fetch "images/$image/current/root.tar.zst"
   (cd "$here" && grep ' root.tar.zst$' SHA256SUMS | sha256sum --status --check) ||
     refuse "the image is damaged: it does not match its checksum; see \`herdc status\`"
 }
 
-unpack() { tar --extract --file "$1" --directory "$target" --numeric-owner --same-permissions --xattrs --xattrs-include='*'; } # ARCHIVE
+unpack() { # ARCHIVE
+  tar --extract --file "$1" --directory "$target" --numeric-owner --same-permissions --xattrs --xattrs-include='*'
+}
 
 install_image() {
   log "unpacking the image"
   mount_system
   unpack "$here/root.tar.zst"
   rm "$here/root.tar.zst"
-  ! is_reinstallation || unpack "$here/kept.tar"
+  if is_reinstallation; then
+    unpack "$here/kept.tar"
+  fi
   mount_data
   mount_kernel_directories "$target"
   read -r _ _ id <"$here/SHA256SUMS"
@@ -577,7 +629,8 @@ install_image() {
 
 # Unmounts everything, so that the file systems and the arrays are clean after the restart.
 release_disks() {
-  awk -v target="$target" 'index($2 "/", target "/") == 1 { print $2 }' /proc/mounts | sort -r | while read -r directory; do umount "$directory"; done
+  awk -v target="$target" 'index($2 "/", target "/") == 1 { print $2 }' /proc/mounts | sort -r |
+    while read -r directory; do umount "$directory"; done
   mdadm --stop --scan --quiet
 }
 
@@ -593,7 +646,8 @@ start() {
   # shellcheck disable=SC2086 # the variable is a list
   case $decision in boot*) boot_installed ${decision#boot} ;; esac
   fetch_image
-  trap '[ $? = 0 ] || log "the installation of $host has failed; the next network boot repeats it"; release_disks || true' EXIT
+  trap '[ $? = 0 ] || log "the installation of $host has failed; the next network boot repeats it"
+    release_disks || true' EXIT
   partition
   install_image
 }

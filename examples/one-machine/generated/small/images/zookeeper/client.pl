@@ -15,7 +15,9 @@ sub uptime {
 
 # --- Wire protocol: length-prefixed messages of big-endian integers and strings ---
 
-my %operation = (create => 1, delete => 2, get => 4, set => 5, list => 8, reconfigure => 16, authenticate => 100, close => -11);
+my %operation = (
+    create => 1, delete => 2, get => 4, set => 5, list => 8, reconfigure => 16, authenticate => 100, close => -11
+);
 my %error     = (-101 => 'no node', -102 => 'not allowed', -110 => 'exists', -13 => 'no quorum for the new members');
 my $session;
 
@@ -123,14 +125,16 @@ sub members {
 
 # Returns HOST:PORT of each voter, by name. ZooKeeper 3.4 has no configuration node, so the given servers are used.
 sub voters {
-    my %voter = map { $_->{name} => $endpoint{$_->{name}} // "$_->{name}:$_->{port}" } grep { $_->{role} eq 'participant' } members();
+    my %voter = map { $_->{name} => $endpoint{$_->{name}} // "$_->{name}:$_->{port}" }
+        grep { $_->{role} eq 'participant' } members();
     return %voter ? %voter : %endpoint;
 }
 
 # Authenticates as the superuser, which `reconfigure` requires. start.sh creates the local server's password, and a
 # follower forwards the authenticated identity to the leader.
 sub authenticate {
-    open my $file, '<', '/run/zookeeper/password' or die "this server has no superuser password because it runs an older image\n";
+    open my $file, '<', '/run/zookeeper/password'
+        or die "this server has no superuser password because it runs an older image\n";
     chomp(my $password = <$file>);
     call('authenticate', pack('N', 0) . encode_string('digest') . encode_string("super:$password"));
 }
@@ -138,7 +142,9 @@ sub authenticate {
 sub reconfigure {
     my ($joining, $leaving) = @_;
     my $none = pack 'l>', -1;
-    call('reconfigure', ($joining ? encode_string($joining) : $none) . ($leaving ? encode_string($leaving) : $none) . $none . pack 'q>', -1);
+    call('reconfigure',
+         ($joining ? encode_string($joining) : $none) . ($leaving ? encode_string($leaving) : $none)
+         . $none . pack 'q>', -1);
 }
 
 # check_ensemble HOST...: returns the reason why no member may be stopped now (empty if one may), the leader, and the

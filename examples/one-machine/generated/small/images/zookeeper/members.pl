@@ -75,7 +75,8 @@ sub query_server {
 
 sub confirmed_empty {
     my ($id) = @_;
-    return query_server($id, "empty $own\n") eq "empty\n" || -e "$empty_marker.$id" && query_server($id, 'srvr') =~ /ZooKeeper/;
+    return query_server($id, "empty $own\n") eq "empty\n"
+        || -e "$empty_marker.$id" && query_server($id, 'srvr') =~ /ZooKeeper/;
 }
 
 # Prints the live member list, if a server is serving. This server is appended as an observer if it is not in the list.
@@ -105,7 +106,8 @@ sub first {
     until ($found = print_live_members()) {
         my @missing = grep { !($seen{$_} ||= confirmed_empty($_)) } @others or last;
         my $names = join ' ', map { $desired{$_} } @missing;
-        print STDERR "zookeeper: a new ensemble starts only when all of its servers are up; waiting for: $names\n" if $names ne $logged;
+        print STDERR "zookeeper: a new ensemble starts only when all of its servers are up; waiting for: $names\n"
+            if $names ne $logged;
         $logged = $names;
         sleep 1;
     }
@@ -121,10 +123,13 @@ sub first {
 sub changes {
     my ($leader) = @_;
     my %live = map { $_->{id} => $_ } grep { $_->{role} eq 'participant' } members();
-    my @add  = map { {how => 'add', id => $_, name => $desired{$_}} } grep { !$live{$_} } sort { $a <=> $b } keys %desired;
-    my @out  = map { {how => 'remove', id => $_, name => $live{$_}{name}} } grep { !$desired{$_} } sort { $a <=> $b } keys %live;
+    my @add  = map { {how => 'add', id => $_, name => $desired{$_}} }
+        grep { !$live{$_} } sort { $a <=> $b } keys %desired;
+    my @out  = map { {how => 'remove', id => $_, name => $live{$_}{name}} }
+        grep { !$desired{$_} } sort { $a <=> $b } keys %live;
     my @moved = grep { $live{$_} && $live{$_}{name} ne $desired{$_} } keys %desired;
-    exit_with(1, "server $_ is $live{$_}{name} in the ensemble, but is declared as $desired{$_}; a server ID cannot be reassigned") for @moved;
+    exit_with(1, "server $_ is $live{$_}{name} in the ensemble, but is declared as $desired{$_}; "
+        . 'a server ID cannot be reassigned') for @moved;
     return (@add, (grep { $_->{name} ne $leader } @out), (grep { $_->{name} eq $leader } @out));
 }
 
@@ -144,7 +149,8 @@ sub wait_until {
 sub new_server_problem {
     my ($name) = @_;
     return "cannot resolve $name; run the service's script on this host first" if !gethostbyname $name;
-    return read_metrics("$name:$client")->{zk_server_state} ? '' : "$name is not serving yet; run the service's script on that host first";
+    return read_metrics("$name:$client")->{zk_server_state}
+        ? '' : "$name is not serving yet; run the service's script on that host first";
 }
 
 sub change {
@@ -179,7 +185,8 @@ sub check_remaining_members {
 sub apply {
     create_node('/herd', '');
     create_node('/herd/lock', $lock) or (get_node('/herd/lock') // '') eq $lock
-        or exit_with(3, 'a member is being replaced (' . (get_node('/herd/lock') // 'another host') . ' holds the rolling-update lock); try again later');
+        or exit_with(3, 'a member is being replaced (' . (get_node('/herd/lock') // 'another host')
+            . ' holds the rolling-update lock); try again later');
     $locked = 1;
     while (1) {
         my ($problem, $leader);

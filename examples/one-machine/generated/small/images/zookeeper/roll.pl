@@ -78,14 +78,16 @@ sub required_new_members {
 sub stop_blocker {
     my ($problem, $leader, @voters) = check_ensemble($member ? $host : ());
     my @unknown = $member ? unknown_members(@voters) : ();
-    return "@unknown " . (@unknown > 1 ? 'are' : 'is') . ' in the ensemble but not in this script; use the latest generated directory, '
+    return "@unknown " . (@unknown > 1 ? 'are' : 'is')
+        . ' in the ensemble but not in this script; use the latest generated directory, '
         . "or run core/$service-members.sh first if the host was removed from the source" if @unknown;
     return $problem if $problem;
     # Hosts without a record are ignored: they are about to be added.
     for my $other (others()) {
         return departed_problem($other) if $quorum && !$peer{$other};
         return "$other is unreachable" if $peer{$other} && !connect_to($peer{$other});
-        return "the new definition failed on $other; fix it there first" if definition_on($other) eq "failed $definition";
+        return "the new definition failed on $other; fix it there first"
+            if definition_on($other) eq "failed $definition";
     }
     my @needed = $quorum ? required_new_members() : ();
     return "stopping $host would lose the quorum; run this script on @needed first" if @needed;
@@ -104,7 +106,8 @@ sub lock_problem {
     my ($owner) = @_;
     return 'the rolling-update lock was just released' if !$owner;
     return "$2 is being replaced on $1, which holds the rolling-update lock" if $owner =~ /^(\S+) (\S+)$/;
-    return "the $owner are being changed under the rolling-update lock; if that was interrupted, run core/*-members.sh again";
+    return "the $owner are being changed under the rolling-update lock; "
+        . 'if that was interrupted, run core/*-members.sh again';
 }
 
 # Checks before taking the lock, so that a waiting host does not block others, and checks again with the lock held.
@@ -144,7 +147,9 @@ sub check_join {
     my @departed = $quorum ? departed() : ();
     return departed_problem($departed[0]) if @departed;
     my @earlier = $quorum ? with_other_quorum(others()) : ();
-    return @earlier ? "@earlier must have the new quorum size before another member joins; run this script there first" : '';
+    return @earlier
+        ? "@earlier must have the new quorum size before another member joins; run this script there first"
+        : '';
 }
 
 # Deletes this host's record. A ZooKeeper member must have been removed from the ensemble first.
@@ -162,7 +167,8 @@ sub check_data {
     chomp(my $there = <$file> // '');
     return '' if !$member || $there eq $own;
     return "the data belongs to server $there (myid), but $host is server $own; mount the disk of server $own, or, if "
-        . "server $there is correct, give $host the number $there in herd.lock, delete the generated directory and rebuild";
+        . "server $there is correct, give $host the number $there in herd.lock, "
+        . 'delete the generated directory and rebuild';
 }
 
 sub break_lock {

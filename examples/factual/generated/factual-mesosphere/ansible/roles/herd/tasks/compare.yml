@@ -9,14 +9,12 @@
       umask 022
       mkdir tree secrets
       base64 --decode | tar -xzm --no-same-owner -C tree
-      mv tree/{{ herd_script }} deploy.sh
       ln -s tree/haproxy haproxy
     executable: /bin/bash
     stdin: >-
-      {{ lookup('ansible.builtin.pipe', (['tar', '-czf', '-', '-C', herd_tree, herd_script] + herd_paths) | map('quote') | join(' ') ~ ' | base64') }}
+      {{ lookup('ansible.builtin.pipe', (['tar', '-czf', '-', '-C', herd_tree] + herd_paths | union([herd_script])) | map('quote') | join(' ') ~ ' | base64') }}
   vars:
     herd_host: "{{ item }}"
-    herd_script: "{{ 'machines/deploy.sh' if herd_is_machine else 'ansible/roles/herd/files/local.sh' }}"
   loop: "{{ herd_targets }}"
   delegate_to: "{{ herd_delegate }}"
   become: "{{ herd_is_machine }}"

@@ -74,7 +74,7 @@
       {% if herd_secret_names and lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES') %}
       ANSIBLE_KEEP_REMOTE_FILES would leave the secrets on the host's disk.
       {% endif %}
-      {% for path in herd_manifest | select('match', 'ansible/cluster[.]|machines/deploy[.]sh$') if herd_is_first
+      {% for path in herd_manifest | select('match', 'ansible/cluster[.]|machines/deploy[.]sh$|runtime/') if herd_is_first
            and lookup('ansible.builtin.file', herd_tree ~ '/' ~ path, rstrip=false) | hash('sha256') != herd_manifest[path].sha256 %}
       {{ path }} differs from the manifest.
       {% endfor %}
@@ -88,6 +88,15 @@
       {% endfor %}
       {{ ' ' }}
 
+# Ansible removes its temporary directory when it exits.
+- name: Pack machines/deploy.sh and the runtime into one script # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    herd_packed_script: "{{ lookup('ansible.builtin.pipe', herd_pack | map('quote') | join(' ')) }}"
+  vars:
+    herd_pack: [bash, "{{ role_path }}/files/pack.sh", "{{ herd_tree }}", "{{ lookup('ansible.builtin.config', 'DEFAULT_LOCAL_TMP') }}"]
+  run_once: true
+  when: "'machines/deploy.sh' in herd_manifest"
+
 - name: Connect to the machines
   when: herd_is_machine
   become: true
@@ -96,7 +105,7 @@
   block:
     - name: Verify that the host belongs to this deployment, or is in herd_take_over
       ansible.builtin.script:
-        cmd: "{{ ([herd_tree ~ '/machines/deploy.sh'] + herd_call[2:] + ['identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
+        cmd: "{{ ([herd_packed_script] + herd_call[2:] + ['identify'] + herd_claim + herd_claims) | map('quote') | join(' ') }}"
         executable: bash
       loop: "{{ herd_targets }}"
       delegate_to: "{{ item }}"

@@ -1,0 +1,234 @@
+# shellcheck shell=bash
+# The secrets and environment variables on an agent.
+#
+# The agent has these files in $private, and each app has them in $private/apps/APP:
+#
+#   secrets/NAME      A secret file. The directory of an app is mounted at /run/secrets in its tasks.
+#   env-secrets/NAME  The value of a variable, for later runs without $HERD_SECRETS.
+#   environment       The variables: a shell script for the agent, and Docker's --env-file for an app.
+#
+# The agent also has the logins of the registries in docker/config.json.
+#
+# Only root can enter $private. The files in it are readable by all, because a task may run as any user.
+import agent/log agent/values common/logins common/messages common/paths common/this_host
+
+readonly private=$state_root/agent
+own_files=(secrets env-secrets environment docker) # those of the agent itself, which are rolled back together
+declare -gA private_sources=()                     # the file to copy, by path below $private
+declare -gA private_texts=()                       # the contents of the other files, by path below $private
+only_apps=()                                       # the values of --app
+prune=''
+private_changed='' # set if the agent must restart, because one of its own files changes
+
+add_own_files() { own_files+=("$@"); }
+select_app() { only_apps+=("$1"); }
+enable_prune() { prune=yes; }
+mark_private_changed() { private_changed=yes; }
+
+# add_private_copy PATH SOURCE
+add_private_copy() { private_sources[$1]=$2; }
+
+# add_private_text PATH TEXT
+add_private_text() { private_texts[$1]=$2; }
+
+# add_variable APP VARIABLE VALUE
+add_variable() {
+  if [[ -z $1 ]]; then
+    private_texts[environment]+="export $2=${3@Q}"$'\n'
+  else
+    private_texts["apps/$1/environment"]+=$2=$3$'\n'
+  fi
+}
+
+# add_secret APP VARIABLE NAME HOST_FILE: registers a secret. Exits if it is missing or cannot be the variable's value.
+add_secret() {
+  local app=$1 variable=$2 name=$3 source=$4 value
+  local path=${app:+apps/$app/}${variable:+env-}secrets/$name
+  if [[ -z $source && -n ${HERD_SECRETS-} ]]; then
+    source=$HERD_SECRETS/$name
+  fi
+  if [[ ! -f ${source:=$private/$path} || ! -r $source ]]; then
+    [[ $mode != status ]] || { log_change "secret $name is missing" && return 0; }
+    [[ $source == "$private/$path" ]] || abort "$could_not_run" "secret $name is missing: cannot read $source"
+    abort "$could_not_run" "secret $name has not been delivered to this host; run \`herdc deploy\`," \
+      "or set HERD_SECRETS to a directory that contains the file $name"
+  fi
+  private_sources[$path]=$source
+  [[ -n $variable ]] || return 0
+
+  ! IFS= read -r -d '' value <"$source" ||
+    abort "$could_not_run" "secret $name cannot be the value of $variable: it contains a NUL byte"
+  value=${value%$'\n'}
+  if [[ -n $app ]] && ! fits_env_file "$value" "$source"; then
+    abort "$could_not_run" "secret $name cannot be the value of $variable in app $app: it is not a single line of" \
+      "UTF-8; list it in \`secrets\` and read it as a file"
+  fi
+  add_variable "$app" "$variable" "$value"
+}
+
+# fits_env_file VALUE FILE: FILE has the value. Docker reads an environment file line by line, with a buffer of 64 KiB,
+# and prints invalid UTF-8 in its error.
+fits_env_file() {
+  [[ $1 != *[$'\r\n']* ]] && ((${#1} < 60000)) && iconv -f UTF-8 -t UTF-32 <"$2" &>/dev/null
+}
+
+read_private_entries() {
+  local i app variable secret text hosts
+  for ((i = 0; i < ${#private_entries[@]}; i += 5)); do
+    app=${private_entries[i]} variable=${private_entries[i + 1]} secret=${private_entries[i + 2]}
+    text=${private_entries[i + 3]} hosts=${private_entries[i + 4]}
+    [[ -z $hosts || " $hosts " == *" $host "* ]] || continue
+    ((${#only_apps[@]} == 0)) || [[ -n $app && " ${only_apps[*]} " == *" $app "* ]] || continue
+    if [[ -n $secret ]]; then
+      add_secret "$app" "$variable" "$secret" "$text"
+    else
+      add_variable "" "$variable" "$text"
+    fi
+  done
+  if ((${#only_apps[@]} == 0)) && text=$(print_docker_config "${HERD_SECRETS:-$private/secrets}"); then
+    private_texts["docker/config.json"]=$text
+  fi
+}
+
+# print_private PATH
+print_private() {
+  if [[ -n ${private_sources[$1]-} ]]; then
+    cat -- "${private_sources[$1]}"
+  else
+    printf %s "${private_texts[$1]}"
+  fi
+}
+
+# begin_private_change VERB PATH: like begin_change. Before the first change to the agent's own files, saves them in
+# $private/previous, whose presence means that the agent has not yet stayed up with the new ones.
+begin_private_change() {
+  local name
+  if [[ $2 != apps/* ]]; then
+    private_changed=yes
+  fi
+  begin_change "$1: $private/$2" || return 1
+  mkdir -p "${private%/*}" && install -d -m 0700 "$private" || exit
+  [[ $2 != apps/* && ! -d $private/previous ]] || return 0
+  rm -rf "$private/new" && mkdir "$private/new" || exit
+  for name in "${own_files[@]}"; do
+    if [[ -e $private/$name ]]; then
+      cp -a "$private/$name" "$private/new/" || exit
+    fi
+  done
+  mv -T "$private/new" "$private/previous" || exit
+}
+
+# request_restart PATH: reports the app that a file belongs to, if any.
+request_restart() {
+  if [[ $1 =~ ^apps/([^/]+)/ ]]; then
+    add_restart "${BASH_REMATCH[1]}"
+  fi
+}
+
+# has_older_task PATH: succeeds if the executor of one of the app's tasks started before a file of the app was
+# installed. The restart is thus requested until it has happened, however a deployment ends. Source for the fields of
+# `stat`: proc(5).
+has_older_task() {
+  local environment installed boot executor
+  local -a fields
+  [[ $1 =~ ^apps/([^/]+)/ ]] || return 1
+  executor="^MESOS_EXECUTOR_ID=${BASH_REMATCH[1]//./[.]}[.](instance-|marathon-)?[0-9a-f]{8}-"
+  installed=$(stat -c %Y "$private/$1") boot=$(sed -n 's/^btime //p' "$system_root/proc/stat")
+  while read -r environment; do
+    read -ra fields < <(sed 's/.*) //' "${environment%/*}/stat" 2>/dev/null) || continue
+    ((boot + fields[19] / $(getconf CLK_TCK) + 2 >= installed)) || return 0
+  done < <(grep -lszE "$executor" "$system_root"/proc/[0-9]*/environ)
+  return 1
+}
+
+# install_private PATTERN: replaces files one by one, because running tasks have their directories mounted.
+install_private() {
+  local path verb
+  while IFS= read -r path; do
+    # shellcheck disable=SC2053 # $1 is a pattern
+    [[ -n $path && $path == $1 ]] || continue
+    if cmp --silent <(print_private "$path" 2>/dev/null) "$private/$path"; then # cmp may close the pipe early
+      if has_older_task "$path"; then
+        request_restart "$path"
+      fi
+      continue
+    fi
+    verb=add
+    if [[ -e $private/$path ]]; then
+      verb=update && request_restart "$path"
+    fi
+    begin_private_change "$verb" "$path" || continue
+    mkdir -p "$(dirname "$private/$path")"
+    rm -rf "$private/new"
+    print_private "$path" >"$private/new"
+    chmod 0444 "$private/new"
+    sync "$private/new"
+    mv -T "$private/new" "$private/$path"
+  done < <(printf '%s\n' "${!private_sources[@]}" "${!private_texts[@]}" | sort)
+}
+
+# remove_unused_private FILE...: without --prune, the secrets of apps stay, because the previous version of an app, or
+# an undeclared app, may still need them.
+remove_unused_private() {
+  local file path
+  for file in "$@"; do
+    path=${file#"$private/"}
+    [[ -f $file && -z ${private_sources[$path]-}${private_texts[$path]-} ]] || continue
+    if [[ $path == apps/* && -z $prune ]]; then
+      add_removal "remove: $file"
+    elif begin_private_change remove "$path"; then
+      rm -f "$file"
+    fi
+  done
+}
+
+install_app_secrets() {
+  install_private 'apps/*'
+  [[ -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
+  remove_unused_private "$private"/apps/*/{{,env-}secrets/*,environment}
+  if [[ $mode == up && -n $prune ]]; then
+    find "$private/apps" -type d -empty -delete
+  fi
+}
+
+# Also notes a change that an earlier run has not finished.
+remove_unused_own_files() {
+  remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
+  if [[ -d $private/previous ]]; then
+    private_changed=yes
+  fi
+}
+
+# The init wrapper of every package sources /etc/default/$program.
+install_agent_files() {
+  local line="[ ! -f $private/environment ] || . $private/environment" defaults=$system_root/etc/default/$program
+  install_private environment
+  install_private 'env-secrets/*'
+  install_private 'secrets/*'
+  install_private 'docker/*'
+  remove_unused_own_files
+
+  if [[ -z ${private_texts[environment]-} ]] || grep -qsxF "$line" "$defaults"; then
+    return 0
+  fi
+  private_changed=yes
+  if begin_change "add: a line in $defaults that reads the agent's variables"; then
+    printf '\n%s\n' "$line" >>"$defaults"
+  fi
+}
+
+accept_agent_files() { rm -rf "$private/previous"; }
+
+# Restores the files that the agent last ran with. Fails if they have not changed.
+restore_agent_files() {
+  local name
+  [[ -d $private/previous ]] || return 1
+  for name in "${own_files[@]}"; do
+    rm -rf "${private:?}/$name"
+    if [[ -e $private/previous/$name ]]; then
+      cp -a "$private/previous/$name" "$private/"
+    fi
+  done
+  accept_agent_files
+  log_error "rolled back to the previous secrets and variables"
+}

@@ -1,0 +1,103 @@
+# shellcheck shell=bash
+# The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
+import common/messages host/adoptions
+import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
+import deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts deploy/session
+
+# "PRECONDITION FUNCTION" for each operation. The preconditions are:
+#
+#   none        The function checks its own.
+#   claiming    The same, and the first argument may be --take-over.
+#   admitted    The host does not belong to another deployment.
+#   locked      The caller holds the lock. The function checks that it is admitted.
+#   exclusive   Both `locked` and `admitted`.
+#   release     The same, and the first argument is the ID of a release. The function receives its directory.
+declare -gA operations=(
+  ['identify']='claiming identify'
+  ['record']='claiming print_record'
+  ['probe']='claiming probe'
+  ['lock']='claiming take_lock'
+  ['unlock']='none unlock'
+  ['take_over']='locked take_over'
+  ['deliver']='locked deliver'
+
+  ['run']='release run_script'
+  ['run_deployed']='release run_deployed'
+  ['update']='release update_service'
+  ['revert']='release revert_service'
+  ['remove']='release remove_service'
+  ['pull']='release pull_for_services'
+  ['load']='release load_sent_image'
+  ['launch']='release launch'
+  ['end_adoptions']='exclusive end_adoptions'
+  ['prune_adopted']='exclusive prune_adopted'
+  ['run_job']='admitted run_deployed_job'
+  ['run_script']='admitted run_sent_script'
+  ['member']='admitted report_member'
+  ['measure']='admitted report_usage'
+  ['count_layers']='admitted count_layers'
+
+  ['routes']='admitted report_routes'
+  ['certificates']='admitted report_certificates'
+  ['hand_over']='admitted hand_over'
+  ['drain']='admitted drain_servers'
+  ['recheck']='admitted recheck_servers'
+  ['resume']='admitted resume_servers'
+  ['restore_routes']='admitted restore_routes'
+
+  ['mark']='exclusive mark_host'
+  ['exclude']='exclusive exclude_hosts'
+  ['reboot']='exclusive reboot_host'
+  ['rebooted']='admitted confirm_reboot'
+  ['check_reinstall']='admitted check_reinstall'
+  ['read_os']='admitted read_os'
+  ['fetch_os']='exclusive fetch_os'
+  ['reinstall']='exclusive reinstall_host'
+
+  ['log_command']='admitted log_command'
+  ['read_log']='admitted read_log'
+)
+
+deploy_usage() {
+  cat <<END
+Usage: bash DIRECTORY/tree/machines/$script_name DEPLOYMENT IDENTITY HOST TOKEN OPERATION [ARG...]
+
+Run one step of a deployment on this host, and report the result as JSON lines. \`herdc deploy\` and the playbook copy
+this script and the runtime to a private directory and run it as root. See "Host reports" in herdc's reference.
+
+Exit status: that of the script that ran, 4 another deployment holds the lock, 5 the host belongs to another deployment.
+END
+}
+
+deploy_main() {
+  if [[ ${1-} == --help || ${1-} == -h ]]; then
+    deploy_usage
+    return 0
+  fi
+  [[ -n ${5-} && $1 =~ ^[^./][^/]*$ && $2 == *:*:* && -n $4 ]] ||
+    die "$could_not_run" "expected a deployment, its identity, a host, a token and an operation; see --help"
+  [[ -n ${operations[$5]-} ]] || die "$could_not_run" "unknown operation $5"
+
+  begin_session "$1" "$2" "$3" "$4"
+  locate_releases
+  locate_drain_files
+  run_operation "${operations[$5]% *}" "${operations[$5]#* }" "${@:6}"
+}
+
+# run_operation PRECONDITION FUNCTION [ARG...]
+run_operation() {
+  local precondition=$1 handler=$2
+  shift 2
+  case $precondition in
+    locked | exclusive | release) require_lock ;;&
+    admitted | exclusive | release) admit ;;&
+    release) set -- "$releases/$1" "${@:2}" ;;
+    claiming)
+      if [[ ${1-} == --take-over ]]; then
+        allow_take_over
+        shift
+      fi
+      ;;
+  esac
+  "$handler" "$@"
+}

@@ -1,0 +1,250 @@
+# shellcheck shell=bash
+# The probe, which compares this host with the files that the caller has sent, and changes nothing.
+#
+# Docker is asked once about all containers. The scripts of the services then run in forks of this process, where they
+# find those answers and the modules already loaded. Several run at once, because each may wait for a health check.
+import common/capture common/cluster_hosts common/messages common/paths common/project common/report
+import common/this_host docker/client docker/containers docker/volumes
+import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/takeover
+import deploy/lock deploy/proxy deploy/reinstall deploy/releases deploy/scripts deploy/session
+
+readonly concurrent_probes=8
+
+probed_services=()    # "PID SERVICE" for each fork whose output has not been printed yet, the oldest first
+probe_needs_docker='' # `yes` if Docker is not installed yet, so that no container can be examined
+
+# probe OWNER BREAK RELEASE_ID KIND:RESOURCE=COMMAND...: takes the lock unless OWNER is empty, and runs each COMMAND,
+# which is a generated script with its options, quoted for a shell.
+probe() {
+  local owner=$1 breakable=$2 entry
+  local -a claims=()
+  export HERD_RELEASE=$releases/$3
+  shift 3
+  for entry in "${@%%=*}"; do
+    if [[ $entry == service:* || $entry == agent:* ]]; then
+      claims+=("${entry#service:}")
+    fi
+  done
+  admit "${claims[@]}"
+  if [[ -n $owner ]]; then
+    take_lock "$owner" "$breakable"
+  fi
+  if [[ -n $conflict ]]; then
+    preview_take_over
+  fi
+
+  cd "$work/tree" || exit "$could_not_run"
+  report_files
+  report_os
+  run_probe_commands "$@"
+  if [[ -z $probe_needs_docker ]]; then
+    report_containers
+    report_proxies
+  fi
+}
+
+# Performs the take-over on a copy of the records, so that the scripts report as if it had happened.
+preview_take_over() {
+  local copy=$work/owners.$$
+  if [[ -d $owners ]]; then
+    cp -aT -- "$owners" "$copy"
+  fi
+  use_records "$copy"
+  move_records
+  append_owner
+}
+
+# --- Running the scripts ---
+
+# run_probe_commands KIND:RESOURCE=COMMAND...
+run_probe_commands() {
+  local entry subject
+  local -a words
+  if has_docker_client; then
+    share_answers "$@"
+  else
+    probe_needs_docker=yes
+  fi
+
+  for entry in "$@"; do
+    subject=${entry%%=*}
+    eval "words=(${entry#*=})"
+    case $subject:$probe_needs_docker in
+      service:*:yes | members:*:yes) ;;
+      service:*) start_service_probe "${subject#*:}" "${words[@]}" ;;
+      members:*) examine "$subject" "${words[@]}" ;;
+      *)
+        finish_service_probes 0
+        if [[ $subject != launcher:* ]] || has_launched "${subject#*:}"; then
+          examine "$subject" "${words[@]}"
+        fi
+        ;;
+    esac
+  done
+  finish_service_probes 0
+}
+
+# share_answers ENTRY...: finds out what all services would otherwise ask for themselves. They report any error.
+share_answers() {
+  if read_inventory; then
+    inspect_deployment
+  fi
+  [[ " $*" == *' service:'* ]] || return 0
+
+  import service/main job/main # only a release with services has these
+  read_own_addresses || true
+  find_cluster_blocks
+  snapshot_firewall
+  if owns; then
+    require_ownership
+    bridge_of "$first_name"
+  fi
+}
+
+# has_launched SCHEDULER: a launcher would wait a minute for a scheduler that this deployment has yet to start.
+has_launched() { has_launch_tools && [[ -e $state_root/releases/$present_name/launched-$1 ]]; }
+
+# examine KIND:RESOURCE SCRIPT [OPTION...]: runs a script in a process of its own, and prints its reports.
+examine() {
+  local status=0
+  collect run_with_json "${@:2}" || status=$?
+  print_examined "$1" "$status"
+  if [[ $captured_reports == *'"needs_docker":true'* ]]; then
+    probe_needs_docker=yes
+  fi
+}
+
+# start_service_probe SERVICE SCRIPT [OPTION...]: runs a script in a fork. It must not be called from a condition,
+# where the script would ignore `set -e`.
+start_service_probe() {
+  finish_service_probes "$((concurrent_probes - 1))"
+  (
+    stop_reports
+    set_script_name "${2##*/}"
+    # shellcheck source=/dev/null # generated for each service
+    source "$2" --json "${@:3}"
+  ) </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
+  probed_services+=("$! $1")
+}
+
+# finish_service_probes COUNT: waits for the oldest forks and prints their reports, until at most COUNT are left.
+finish_service_probes() {
+  local pid name status
+  while ((${#probed_services[@]} > $1)); do
+    read -r pid name <<<"${probed_services[0]}"
+    probed_services=("${probed_services[@]:1}")
+    status=0
+    wait "$pid" || status=$?
+    read_captured "$work/probe.$name"
+    print_examined "service:$name" "$status"
+  done
+}
+
+# print_examined KIND:RESOURCE STATUS: prints what was captured. If the script has failed without reporting an error,
+# its log becomes that error.
+print_examined() {
+  local subject=$1 status=$2 error=${captured_log%$'\n'}
+  print_captured
+  if [[ $status != 0 && $captured_reports != *'"error":'* ]]; then
+    report_string error "${error:-the script exited with status $status}"
+    print_report "${subject%%:*}" "${subject#*:}"
+  fi
+}
+
+# --- Reports about the host ---
+
+report_files() {
+  local link file=$run_root/$present_name.drained
+  local -a linked=() drained_servers=()
+  if [[ $current -ef $HERD_RELEASE ]] && is_intact "$HERD_RELEASE"; then
+    report_string action keep
+  else
+    report_string action update
+  fi
+  for link in "$releases"/services/*; do
+    if [[ $link -ef $HERD_RELEASE ]]; then
+      linked+=("${link##*/}")
+    fi
+  done
+  if [[ -f $file ]]; then
+    mapfile -t drained_servers <"$file"
+  fi
+
+  report_list linked "${linked[@]}"
+  report_list drained "${drained_servers[@]}"
+  if [[ -e $drained_marker ]]; then
+    report_flag is_drained
+  fi
+  print_report files "$host"
+}
+
+# Reports this deployment's containers, and the running ones that nothing manages.
+report_containers() {
+  local id state
+  if [[ -z $has_inventory ]] && ! read_inventory; then
+    report_string error "Docker is not responding: ${REPLY:-the request timed out}"
+    print_report container docker
+    return 0
+  fi
+
+  for id in "${container_ids[@]}"; do
+    state=${container[$id.state]}
+    if [[ -n ${service_of[$id]-} ]]; then
+      inspect_containers "$id" 2>/dev/null || continue # a job has replaced its container in the meantime
+      report_string service "${service_of[$id]}"
+      report_volumes "$id" "${service_of[$id]}"
+    elif [[ $state != running || -n ${owner_of[$id]-} ]] || is_scheduled "$id"; then
+      continue
+    fi
+    if [[ $state == running ]]; then
+      report_flag running
+    fi
+    report_string health "$state"
+    report_string image "${container[$id.reference]}"
+    print_report container "${container[$id.name]}"
+  done
+}
+
+# report_volumes ID SERVICE: adds the volumes of an inspected container that hold data.
+report_volumes() {
+  local id=$1 name=$2 number storage
+  local -a filled=()
+  for number in ${container[$id.mounts]}; do
+    [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
+    mounted_storage "$id" "$number"
+    storage=$REPLY
+    if find_data "$name" "$storage"; then
+      filled+=("$REPLY")
+    elif is_anonymous "$storage" && [[ -e $owners/$deployment/anonymous/$name ]]; then # those of jobs are not kept
+      if has_files "${container[$id.mount.$number.source]}"; then
+        filled+=("${container[$id.mount.$number.target]}")
+      fi
+    fi
+  done
+  report_list volumes "${filled[@]}"
+}
+
+report_proxies() {
+  local file
+  for file in haproxy/*.cfg; do
+    [[ -f $file ]] || continue
+    file=${file#*/}
+    report_routes "${file%.cfg}"
+  done
+  for file in haproxy/*.settings; do
+    [[ -f $file ]] || continue
+    file=${file#*/}
+    report_certificates "${file%.settings}" 0 || true
+  done
+}
+
+# Reports what the running containers of this deployment use. Docker takes two samples, a second apart.
+report_usage() {
+  local name cpu memory
+  read_inventory && ((${#service_of[@]} > 0)) || return 0
+  while read -r name cpu memory _; do
+    [[ $memory != 0B ]] || continue
+    report_string summary "$memory, $cpu CPU"
+    print_report usage "$name"
+  done < <(timeout 60 docker stats --no-stream --format '{{.Name}} {{.CPUPerc}} {{.MemUsage}}' "${!service_of[@]}")
+}

@@ -1,0 +1,68 @@
+# shellcheck shell=bash
+# Releases: the versions of the generated files on this host. /var/lib/herd/releases/DEPLOYMENT has:
+#
+#   ID             a release, named after its checksums
+#   previous       a link to the release before the current one, to which /var/lib/herd/tree/DEPLOYMENT links
+#   services/NAME  a link to the release that last deployed a service, so that a reboot starts that version
+#   former/NAME    a link to the release of the version before that
+import common/files common/messages common/paths common/project deploy/session host/ownership
+
+releases='' # that directory
+current=''  # the link to the current release
+
+locate_releases() {
+  releases=$state_root/releases/$deployment
+  current=$state_root/tree/$deployment
+}
+
+# is_intact DIRECTORY: tests whether a directory has exactly the files that the caller has sent.
+is_intact() {
+  local directory=$1
+  [[ -f $directory/SHA256SUMS && $(<"$directory/SHA256SUMS") == "$(<"$work/tree/SHA256SUMS")" ]] &&
+    (cd "$directory" && exec sha256sum --status --check SHA256SUMS 2>/dev/null)
+}
+
+# deliver RELEASE SERVICE...: installs the release and makes it current. The SERVICEs already match it.
+deliver() {
+  local release=$releases/$1 name
+  admit "${@:2}"
+  if [[ -e $current && -f $work/tree/images/gc.sh ]]; then
+    bash "$work/tree/images/gc.sh" >&2 9>&- || true # first, so that a deployment can repair a host whose disk is full
+  fi
+  claim
+  mkdir -p -- "$releases"/{services,former} "${current%/*}"
+  if ! is_intact "$release"; then
+    install_release "$release"
+  fi
+
+  if [[ ! $current -ef $release ]]; then
+    if [[ -e $current ]]; then
+      replace_link "$(readlink -- "$current")" "$releases/previous"
+    fi
+    replace_link "$release" "$current"
+  fi
+  for name in "${@:2}"; do
+    replace_link "$release" "$releases/services/$name"
+  done
+  remove_unused_releases
+}
+
+# install_release DIRECTORY
+install_release() {
+  rm -rf -- "$releases/new"
+  cp -a -- "$work/tree" "$releases/new"
+  is_intact "$releases/new" || die "$failed" "the delivered files do not match the manifest"
+  sync --file-system "$releases/new"
+  rm -rf -- "$1"
+  mv -T -- "$releases/new" "$1"
+}
+
+remove_unused_releases() {
+  local release used
+  used=$(find "$current" "$releases" -maxdepth 2 -type l -printf '%l\n')
+  for release in "$releases"/*; do
+    if [[ ${release##*/} =~ ^[0-9a-f]{16}$ && $used != *"$release"* ]]; then
+      rm -rf -- "$release"
+    fi
+  done
+}

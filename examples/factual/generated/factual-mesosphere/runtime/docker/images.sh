@@ -1,0 +1,124 @@
+# shellcheck shell=bash
+# Finding images in the local engine.
+#
+# herd.lock identifies an image by the digest of its configuration, which is its ID in Docker's classic image store. The
+# IDs of the containerd image store are digests of manifests, which differ with the way that the image has taken.
+import common/paths docker/client
+
+declare -gA image_named=() # the engine's ID for each reference or ID that has been found
+
+# The facts about each image that has been found, as ${image_details[ID.FIELD]}. The fields are `user`, `env.NAME`,
+# `label.NAME`, `has_check` if the image has a health check, `size` in bytes, and `digests`, which has
+# "REPOSITORY@DIGEST " for each registry that it was pulled from or pushed to.
+declare -gA image_details=()
+
+# inspect_images NAME...: adds images to the tables with one call. Fails, and adds none, if one is missing.
+inspect_images() {
+  local template details field value id='' status=0
+  template=$(<"$generated_directory/runtime/docker/image.template")
+  details=$(timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
+  if ((status == 124)); then
+    die_without_docker
+  fi
+  ((status == 0)) || return 1
+
+  while read -r field value; do
+    case $field in
+      '') ;;
+      id) # Docker prints the images in the order of the arguments.
+        id=$value
+        image_named[$1]=$id
+        image_named[$id]=$id
+        shift
+        ;;
+      env) url_decode "$value" && image_details[$id.env.${REPLY%%=*}]=${REPLY#*=} ;;
+      label) url_decode "${value#*,}" && image_details[$id.label.${value%%,*}]=$REPLY ;;
+      *) url_decode "$value" && image_details[$id.$field]=$REPLY ;;
+    esac
+  done <<<"$details"
+}
+
+# image_id_of NAME: returns the engine's ID of an image in REPLY. Fails if there is no such image, and exits if Docker
+# does not respond.
+image_id_of() {
+  local name=$1
+  if [[ -z ${image_named[$name]-} ]] && ! inspect_images "$name"; then
+    require_docker
+    return 1
+  fi
+  REPLY=${image_named[$name]}
+}
+
+# forget_image NAME: drops a reference from the table, after a command that may have moved or removed it.
+forget_image() { image_named[$1]=''; }
+
+# tag_image ID REFERENCE
+tag_image() {
+  local id=$1 reference=$2
+  docker_quiet tag "$id" "$reference" || return
+  image_named[$reference]=$id
+}
+
+# name_in_registry REFERENCE DIGEST: prints the reference to pull, pinned by digest. Fails if no digest is known.
+name_in_registry() {
+  local reference=$1 digest=$2
+  if [[ $reference == *@sha256:* ]]; then
+    printf '%s' "$reference"
+  elif [[ -n $digest ]]; then
+    printf '%s@%s' "${reference%:*}" "$digest"
+  else
+    return 1
+  fi
+}
+
+# find_local_image REFERENCE [ID [DIGEST]]: returns the engine's ID in REPLY. Tags are mutable, so REFERENCE counts only
+# if herd.lock records no ID. An image that was pulled by its digest is accepted with any ID.
+find_local_image() {
+  local reference=$1 id=${2-} digest=${3-}
+  if image_id_of "${id:-$reference}"; then
+    return 0
+  elif [[ -n $digest ]] && image_id_of "$(name_in_registry "$reference" "$digest")"; then
+    return 0
+  fi
+  find_by_configuration "${id:-$reference}"
+}
+
+# --- The containerd image store ---
+
+uses_containerd_store() { docker_setting DriverStatus && [[ $REPLY == *io.containerd.snapshotter* ]]; }
+
+# configuration_of ENGINE_ID: prints the digest of the configuration of a local image. In the containerd store that
+# takes a whole export, so the results are kept in files.
+configuration_of() {
+  local id=$1 digest manifest file
+  if ! uses_containerd_store; then
+    echo "$id"
+    return 0
+  fi
+
+  file=${XDG_CACHE_HOME:-~/.cache}/herdc/image-ids/${id#*:}
+  if ((EUID == 0)); then
+    file=$system_root/var/cache/herd/image-ids/${id#*:}
+  fi
+  if ! read -r digest 2>/dev/null <"$file"; then
+    manifest=$(docker save "$id" | tar -xO manifest.json) || return 1
+    [[ $manifest =~ \"Config\":\"blobs/sha256/([0-9a-f]{64})\" ]] || return 1
+    digest=sha256:${BASH_REMATCH[1]}
+    { mkdir -p -- "${file%/*}" && echo "$digest" >"$file"; } 2>/dev/null || true
+  fi
+  echo "$digest"
+}
+
+# find_by_configuration ID: returns in REPLY the engine's ID of an image that images/build.sh has built.
+find_by_configuration() {
+  local id=$1 candidates candidate
+  [[ $id == sha256:* ]] && uses_containerd_store || return 1
+  candidates=$(docker image ls --all --quiet --no-trunc --filter label=org.herdc.built-for) || return 1
+  for candidate in $candidates; do
+    if [[ $(configuration_of "$candidate" 2>/dev/null) == "$id" ]] && image_id_of "$candidate"; then
+      image_named[$id]=$REPLY
+      return 0
+    fi
+  done
+  return 1
+}

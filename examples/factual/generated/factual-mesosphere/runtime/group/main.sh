@@ -1,0 +1,131 @@
+# shellcheck shell=bash
+# core/GROUP-up.sh, which runs the scripts of all services on this host.
+import common/entries common/lists common/messages common/paths common/project common/report common/this_host
+import docker/client group/orphans host/ownership service/options
+
+# Set by the script.
+group=''        # the name of the group of machines
+has_services='' # `yes` if GROUP-up.d must exist
+
+# Set by the files in GROUP-up.d.
+services=()      # "SERVICE HOST..."
+blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
+
+host_services=() # the services of this host, in start order
+
+group_usage() {
+  cat <<END
+Usage: $script_name [--dry-run | --status] [OPTION...]
+
+Run the script of each service that machine group $group has on this host, in start order. Options are passed on to
+each script. If a job fails, the remaining services are skipped.
+
+If a service sets rolling_update.gate, that program, the rolling-update gate, must approve each replacement of its
+container. It keeps too many members of an ensemble from stopping at once.
+
+Options:
+  --dry-run       Show what would be done; --plan is an alias
+  --status        Print the status of each container
+  --json          Print reports as JSON, and the log on the standard error
+  --wait SECONDS  Timeout for each service to become healthy (default: 60)
+  --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
+  --remove NAME   Remove only the containers of that undeclared service, and run no other script
+  --force         Bypass the rolling-update gates, for example when the other members are permanently lost
+  --help          Show this help and exit
+
+Environment:
+  HERD_HOST       Name of this host (default: the short host name)
+
+The exit status is the worst among the scripts. From best to worst: 0 success, 3 waiting for other hosts, 2 could not
+run, 1 failure.
+END
+}
+
+group_main() {
+  local orphan_task=list only='' worst status=0
+  local -a passed=()
+  while (($# > 0)); do
+    case $1 in
+      --help | -h) group_usage && return ;;
+      --prune) orphan_task=prune ;;
+      --remove)
+        [[ -n ${2-} ]] || die "$could_not_run" "--remove requires the name of a service"
+        orphan_task=prune only=$2
+        shift
+        ;;
+      --init-volume)
+        die "$could_not_run" "--init-volume applies to a single service; pass it to the script of that service"
+        ;;
+      *) passed+=("$1") ;;
+    esac
+    shift
+  done
+  parse_options "${passed[@]}" # reject invalid options before any script runs
+  reject_further_args
+
+  load_project
+  use_hosts_of "$group"
+  find_host
+  set_log_prefix "$host"
+  require_docker
+  find_host_services
+  require_ownership "${host_services[@]}"
+
+  worst=$converged
+  if [[ -z $only ]]; then
+    run_services "${passed[@]}"
+    worst=$REPLY
+  fi
+  handle_orphans "$orphan_task" "$only" "${host_services[@]}" || status=$?
+  worse_status "$worst" "$status"
+  return "$REPLY"
+}
+
+find_host_services() {
+  local row
+  source_entries "core/$group-up.d"
+  # An incomplete copy would otherwise make every container an orphan.
+  if [[ -n $has_services && ${#services[@]} == 0 ]]; then
+    die "$could_not_run" "$generated_directory/core/$group-up.d is missing; copy the whole generated directory"
+  fi
+  sort_entries services
+  for row in "${services[@]}"; do
+    if [[ " ${row#* } " == *" $host "* ]]; then
+      host_services+=("${row%% *}")
+    fi
+  done
+}
+
+# run_services OPTION...: runs all scripts, and returns the worst status in REPLY.
+run_services() {
+  local name status worst=$converged
+  if ((${#host_services[@]} == 0)); then
+    log "no services are declared for this host"
+  fi
+  # The trap runs after the current script has rolled back.
+  trap 'die "$failed" "interrupted; the remaining services were skipped"' INT
+  for name in "${host_services[@]}"; do
+    status=0
+    run_service "$name" "$@" || status=$?
+    if [[ $status != 0 && ${options[mode]} == up ]] && is_listed "$name" "${blocking_jobs[@]}"; then
+      die "$status" "job $name did not succeed; the remaining services were skipped"
+    fi
+    worse_status "$worst" "$status"
+    worst=$REPLY
+  done
+  REPLY=$worst
+}
+
+# run_service SERVICE [OPTION...]: in a release that machines/deploy.sh has delivered, this runs the script that last
+# deployed the service, so that a reboot neither applies nor reverts part of a failed or partial deployment.
+run_service() {
+  local name=$1 script=$generated_directory/core/$1.sh links=$state_root/releases/$deployment/services
+  if [[ $generated_directory/../services -ef $links ]]; then
+    script=$links/$name/core/$name.sh
+    if [[ ! -e $script ]]; then
+      print_line "$host $name: skipped, because its first deployment has not finished"
+      return 0
+    fi
+  fi
+  HERD_HOST=$host "$script" "${@:2}" >&"${report_fd:-1}"
+}

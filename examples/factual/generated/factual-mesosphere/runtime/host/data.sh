@@ -1,0 +1,62 @@
+# shellcheck shell=bash
+# Telling whether a mount holds data that must not be lost. "Storage" is a path on the host or the name of a Docker
+# volume.
+import common/paths common/project docker/volumes host/records
+
+# recorded_volume_name SERVICE STORAGE: returns in REPLY the name that the storage had in the source, or `-` if it has
+# none or was declared to hold no data. Fails if the service has never written to it.
+recorded_volume_name() {
+  local file=$owners/$deployment/volumes/$1 storage=$2 name path
+  [[ -f $file ]] || return 1
+  while read -r name path; do
+    if [[ $path == "$storage" ]]; then
+      REPLY=$name
+      return 0
+    fi
+  done <"$file"
+  return 1
+}
+
+# find_data SERVICE STORAGE [NAME]: tests whether the storage holds data. If so, returns its name for messages in REPLY:
+# the recorded one, or else NAME, or else STORAGE itself.
+find_data() {
+  local service_name=$1 storage=$2 name=${3:--}
+  if is_anonymous "$storage"; then
+    return 1 # service/anonymous_volumes.sh keeps those
+  fi
+  if recorded_volume_name "$service_name" "$storage" && [[ $REPLY != - ]]; then
+    name=$REPLY
+  fi
+  if [[ $name == - ]]; then
+    # The directories that herdc chooses for its own components can be regenerated.
+    [[ $storage != "$state_root"/data/* ]] || return 1
+    name=$storage
+  fi
+
+  has_files "$storage" || return 1
+  REPLY=$name
+}
+
+# has_files STORAGE: tests whether the storage is not empty. If only a container could see that, it is assumed.
+has_files() {
+  local path=$1 entry
+  if [[ $path != /* ]]; then
+    inspect_volumes "$path" || return 0
+    [[ ${docker_volume[$path.driver]} == local && -z ${docker_volume[$path.options]} ]] || return 0
+    path=${docker_volume[$path.mountpoint]}
+  fi
+  [[ ! -f $path ]] || return 0
+
+  for entry in "$path"/{*,.*}; do
+    case ${entry##*/} in
+      . | .. | .herd-volume | lost+found) continue ;;
+    esac
+    if [[ -e $entry || -L $entry ]]; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# paths_overlap A B: tests whether two canonical paths are equal, or one is below the other.
+paths_overlap() { [[ $1/ == "$2"/* || $2/ == "$1"/* ]]; }

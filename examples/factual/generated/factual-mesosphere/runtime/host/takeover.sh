@@ -1,0 +1,163 @@
+# shellcheck shell=bash
+# Taking over a rival's services; see conflicts.sh. No container is touched. The new owner's line of the history is
+# written last, so an interrupted take-over can be repeated.
+import common/files common/messages common/paths common/project common/this_host
+import docker/client host/conflicts host/records
+
+readonly lock_minutes=30 # after which an idle deployment lock expires
+readonly cannot_merge='a take-over cannot merge deployments, so remove the service from one of them first'
+
+# is_lock_active FILE: tests whether a deployment holds this lock and has used it recently.
+is_lock_active() { [[ -s $1 && -z $(find "$1" -mmin "+$lock_minutes") ]]; }
+
+# take_over_host SERVICE...: makes this deployment the owner of everything that its rival has on this host.
+take_over_host() (
+  local rival lock_file old_name
+  lock_records
+  find_conflict "$@"
+  [[ -n $conflict ]] || exit 0
+  can_take_over || die "$could_not_run" "$conflict; $cannot_merge"
+  for rival in "${!rivals[@]}"; do
+    lock_file=$run_root/$rival.deployment
+    if [[ $rival != "$deployment" ]] && is_lock_active "$lock_file"; then
+      die "$could_not_run" "a deployment of $rival is in progress; if it has ended, delete $lock_file"
+    fi
+  done
+
+  move_records
+  if present_owner "$deployment" && [[ $REPLY != "$deployment "* ]]; then
+    old_name=${REPLY%% *}
+    move_releases "$old_name"
+    move_units "$old_name"
+    move_hosts_block "$old_name"
+    sync --file-system "$state_root" "$system_root/etc"
+  fi
+  append_owner
+)
+
+# Ends the history with this deployment's line.
+append_owner() {
+  local -a lines=()
+  if is_recorded_owner; then
+    return 0
+  elif has_history "$deployment"; then
+    mapfile -t lines <"$owners/$deployment/history"
+  fi
+  write_record "$deployment/history" "${lines[@]}" "$deployment $host $identity"
+}
+
+# Gives the records of the rival, if there is one, the name of this deployment.
+move_records() {
+  local rival
+  for rival in "${!rivals[@]}"; do
+    record_unrecorded "$rival"
+    if [[ $rival != "$deployment" ]]; then
+      rm -rf -- "${owners:?}/$deployment" # it has no services
+      mv -T -- "$owners/$rival" "$owners/$deployment"
+    fi
+  done
+}
+
+# record_unrecorded RIVAL: writes the records that a rival lacks.
+record_unrecorded() {
+  local rival=$1 row other name id container_name
+  ((${#unrecorded[@]} > 0)) || return 0
+  if has_docker_client; then
+    require_docker # otherwise the containers would be left out
+  fi
+  for row in "${unrecorded[@]}"; do
+    read -r other name id container_name <<<"$row"
+    if [[ $other == "$rival" && -n $name ]]; then
+      record_service "$rival" "$name" "$id" "$container_name"
+    fi
+  done
+  if ! has_history "$rival"; then
+    write_record "$rival/history" "$rival $host $rival::unknown"
+  fi
+}
+
+# record_service DEPLOYMENT SERVICE ID CONTAINER: adds a container, if ID is not empty, and the volumes of its service.
+record_service() {
+  local other=$1 name=$2 id=$3 container_name=$4
+  local -a lines=()
+  if has_claim "$other" "$name"; then
+    mapfile -t lines <"$owners/$other/services/$name"
+  fi
+  if [[ -d $state_root/jobs/$name ]]; then
+    lines+=("$container_name") # until it is deployed again, its timer creates containers without recording their IDs
+  fi
+  write_record "$other/services/$name" "${lines[@]}" "$id"
+
+  if [[ -f $state_root/volumes/$name && ! -e $owners/$other/volumes/$name ]]; then
+    mapfile -t lines <"$state_root/volumes/$name"
+    write_record "$other/volumes/$name" "${lines[@]/#/- }"
+  fi
+}
+
+# move_releases OLD_NAME
+move_releases() {
+  local old_name=$1 path target suffix
+  local old=$state_root/releases/$old_name new=$state_root/releases/$deployment
+  if [[ -d $old ]]; then
+    rm -rf -- "$new"
+    mv -T -- "$old" "$new"
+  fi
+  if [[ -L $state_root/tree/$old_name ]]; then
+    mv -T -- "$state_root/tree/$old_name" "$state_root/tree/$deployment"
+  fi
+
+  for path in "$state_root/tree/$deployment" "$new/previous" "$new"/{services,former}/*; do
+    if target=$(readlink -- "$path") && [[ $target == "$old"/* ]]; then
+      replace_link "$new${target#"$old"}" "$path"
+    fi
+  done
+  for suffix in drained drained.next drained.watched drained.surge; do
+    if [[ -e $run_root/$old_name.$suffix ]]; then
+      mv -T -- "$run_root/$old_name.$suffix" "$run_root/$deployment.$suffix"
+    fi
+  done
+}
+
+# move_units OLD_NAME: renames the boot unit, and points it and the units of jobs to the moved releases. A unit is
+# recognized by its command, because the name of one deployment can be a prefix of another's.
+move_units() {
+  local old_name=$1 unit text
+  local command="^(ExecStart=$state_root/(tree|releases))/${old_name//./\\.}/"
+  for unit in "$unit_directory"/herd-*.service; do
+    grep -qsE -- "$command" "$unit" || continue
+    text=$(sed -E "s#$command#\\1/$deployment/#" "$unit")
+    if [[ $text == *HERD_BOOT=* ]]; then
+      rename_boot_unit "$unit" "$unit_directory/herd-$deployment-${unit#"$unit_directory/herd-$old_name-"}" "$text"
+    else
+      write_durably "$unit" 0644 "$text"
+    fi
+  done
+  if has_systemd; then
+    systemctl daemon-reload
+  fi
+}
+
+# rename_boot_unit OLD_FILE NEW_FILE TEXT: also moves the unit's drop-ins, and keeps it enabled.
+rename_boot_unit() {
+  local old=$1 new=$2 wanted=$unit_directory/multi-user.target.wants
+  write_durably "$new" 0644 "$3"
+  [[ $new != "$old" ]] || return 0
+  if [[ -d $old.d ]]; then
+    cp -aT -- "$old.d" "$new.d"
+  fi
+  if [[ -L $wanted/${old##*/} ]]; then
+    replace_link "$new" "$wanted/${new##*/}"
+  fi
+  rm -rf -- "${wanted:?}/${old##*/}" "$old.d" "$old"
+}
+
+# move_hosts_block OLD_NAME: renames the deployment's block in /etc/hosts.
+move_hosts_block() {
+  local pattern=${1//./\\.}
+  grep -qsxF -- "# herd end $1" "$system_hosts_file" || return 0
+  if grep -qxF -- "# herd begin $deployment" "$system_hosts_file"; then
+    sed -i "/^# herd begin $pattern\$/,/^# herd end $pattern\$/d" "$system_hosts_file"
+  else
+    sed -i -E "s/^(# herd (begin|end)) $pattern\$/\\1 $deployment/" "$system_hosts_file"
+  fi
+}

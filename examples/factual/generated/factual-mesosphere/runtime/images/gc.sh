@@ -1,0 +1,160 @@
+# shellcheck shell=bash
+# images/gc.sh, which removes the unused images of a cluster from this host. It exits if it cannot read one of its
+# sources, because an incomplete list would make it remove images that are in use.
+import common/messages common/paths common/project docker/client docker/containers docker/images images/catalog
+
+declare -gA reason_to_keep=() # by the ID of the image; a later reason replaces an earlier one
+declare -gA has_run_here=()   # the images that a service on this host has run, by ID
+neighbor_records=()           # the record directories of the other deployments on this host
+
+gc_usage() {
+  cat <<END
+Usage: $script_name [--dry-run]
+
+Remove unused images that images/build.sh built for cluster $cluster from this host.
+
+An image is kept if a running or stopped container uses it, if the generated directory refers to it, or if it is one of
+the last three images of a service on this host. Images from other sources or of other deployments are never removed.
+
+Options:
+  --dry-run  Show what would be removed; --plan is an alias
+  --help     Show this help and exit
+
+Exit status: 0 success, 1 an image could not be removed, 2 could not run.
+END
+}
+
+# gc_main ARG...
+gc_main() {
+  local word is_dry_run=''
+  load_project
+  read_images
+  for word in "$@"; do
+    case $word in
+      --dry-run | --plan) is_dry_run=yes ;;
+      --help | -h) gc_usage && return ;;
+      *) die "$could_not_run" "unknown option $word; see --help" ;;
+    esac
+  done
+  require_docker
+  ((EUID == 0)) ||
+    die "$could_not_run" "run this script as root: it reads the rollback images of services from /var/lib/herd"
+
+  find_neighbors
+  keep_images_of_services
+  keep_configured_images
+  keep_images_of_containers
+  remove_unused_images "$is_dry_run"
+}
+
+find_neighbors() {
+  local history
+  for history in "$state_root"/owners/*/history; do
+    if [[ -e $history && $(<"$history") != *" $identity" ]]; then
+      neighbor_records+=("${history%/*}")
+    fi
+  done
+}
+
+# state/SERVICE.images lists the images that a service has run, the newest first.
+keep_images_of_services() {
+  local file name text id neighbor
+  local -a ids
+  for file in "$state_root"/state/*.images; do
+    [[ -e $file ]] || continue
+    text=$(cat -- "$file") || die "$could_not_run" "cannot read $file; run this script as root"
+    read -r -d '' -a ids <<<"$text" || true # there is no delimiter to find
+    for id in "${ids[@]}"; do
+      has_run_here[$id]=yes
+    done
+    keep_images "needed for a rollback" "${ids[@]:0:3}"
+
+    name=${file##*/}
+    for neighbor in "${neighbor_records[@]}"; do
+      if [[ -e $neighbor/services/${name%.images} ]]; then
+        keep_images "belongs to ${neighbor##*/}" "${ids[@]}"
+      fi
+    done
+  done
+}
+
+# Keeps the builds that herd.lock records, and those that it may be about to record.
+keep_configured_images() {
+  local key name
+  local -A is_recorded=()
+  for key in "${!recorded[@]}"; do
+    is_recorded[${key%@*}]=yes
+    if find_local_image "${recorded[$key]%%,*}"; then
+      keep_images "in the current configuration" "$REPLY"
+    fi
+  done
+
+  for name in "${image_names[@]}"; do
+    image_id_of "${reference_of[$name]}" || continue
+    # The tag names a new build that is not recorded yet, or an old one if its successors were pulled by digest.
+    if [[ -z ${is_recorded[$name]-} || -z ${has_run_here[$REPLY]-} ]]; then
+      keep_images "in the current configuration" "$REPLY"
+    fi
+  done
+}
+
+keep_images_of_containers() {
+  local id
+  list_containers || die "$could_not_run" "failed to list containers"
+  inspect_containers "${container_ids[@]}" ||
+    die "$could_not_run" "the list of containers changed during the scan; run this script again"
+  for id in "${container_ids[@]}"; do
+    keep_images "used by a container" "${container[$id.image]}"
+  done
+}
+
+# keep_images REASON ID...
+keep_images() {
+  local reason=$1 id
+  for id in "${@:2}"; do
+    reason_to_keep[$id]=$reason
+  done
+}
+
+# remove_unused_images IS_DRY_RUN: fails if an image could not be removed.
+remove_unused_images() {
+  local is_dry_run=$1 listing repository tag digest id name status=$converged
+  local -A is_seen=()
+  listing=$(docker image ls --no-trunc --digests --filter "label=org.herdc.built-for=$cluster" \
+    --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}') || die "$could_not_run" "failed to list images"
+
+  while read -r repository tag digest id; do
+    removable_name "$repository" "$tag" "$digest" "$id" || continue
+    name=$REPLY
+    [[ -z ${is_seen[$name]-} ]] || continue # a tag is listed once for each digest
+    is_seen[$name]=yes
+
+    if [[ -n ${reason_to_keep[$id]-} ]]; then
+      print_line "$name: keep (${reason_to_keep[$id]})"
+    elif [[ ${#neighbor_records[@]} != 0 && -z ${has_run_here[$id]-} ]]; then
+      # All environments of a cluster use the same label, and one may have fetched an image that it has yet to start.
+      print_line "$name: keep (may belong to another deployment)"
+    else
+      print_line "$name: remove"
+      if [[ -z $is_dry_run ]] && ! docker_quiet image rm "$name"; then
+        status=$failed
+      fi
+    fi
+  done <<<"$listing"
+  return "$status"
+}
+
+# removable_name REPOSITORY TAG DIGEST ID: returns in REPLY the name by which to remove an image. Fails for an image
+# with a foreign tag or from a foreign repository, because images that are derived from ours inherit the label.
+removable_name() {
+  local repository=$1 tag=$2 digest=$3 id=$4
+  if [[ $tag != '<none>' ]]; then
+    REPLY=$repository:$tag
+    [[ $tag =~ ^[0-9a-f]{32}(-[0-9a-f]{12})?(-arm64)?$ ]]
+  elif [[ $repository != '<none>' ]]; then
+    REPLY=$repository@$digest
+    [[ " ${reference_of[*]#docker.io/}" == *" $repository:"* ]] # Docker lists those names without `docker.io/`
+  else
+    REPLY=$id
+  fi
+}

@@ -1,0 +1,55 @@
+# shellcheck shell=bash
+# Passing the selected image on to the hosts, through the registry or in a bundle.
+import common/messages docker/bundles docker/client docker/fetch docker/images
+import images/built images/catalog images/engine images/options images/progress
+
+# push_image ENGINE_ID RELEASE: Marathon apps use the reference RELEASE once herd.lock records a build, and the plain
+# reference until then.
+push_image() {
+  local engine_id=$1 release=$2 plain=$selected_reference$architecture_tag name
+  local -a names=("$release")
+  report_build_step "$selected_name" push
+  if [[ -n $is_dry_build ]]; then
+    log "push ($plain)" # the ID in RELEASE may not be known yet
+    return 0
+  fi
+
+  if [[ $release != "$plain" && -z $locked_id ]]; then
+    names+=("$plain")
+  fi
+  for name in "${names[@]}"; do
+    log "push ($name)"
+    ensure_tag "$engine_id" "$name"
+    with_login "${name%%/*}" docker_quiet push "$name" ||
+      die "$failed" "failed to push $name (see Docker's error above)"
+  done
+
+  inspect_images "$engine_id" || true # again, because the push has given it a digest
+  registry_digest "$engine_id" "$selected_reference"
+  record_push "$selected_key" "$REPLY"
+}
+
+# bundle_image ID: saves the image to its bundle, atomically. docker/bundles.sh describes the files.
+bundle_image() {
+  local description="$1 $selected_reference" file checksum
+  file=$(bundle_of "$selected_reference" "$engine_architecture")
+  if bundled_image "$file" && [[ $REPLY == "$description" ]] && is_bundle_intact "$file"; then
+    log "already saved to $file"
+    return 0
+  fi
+
+  log "save to $file"
+  report_build_step "$selected_name" bundle
+  [[ -z $is_dry_build ]] || return 0
+  mkdir -p -- "${file%/*}"
+  if [[ ! -e ${file%/*}/.gitignore ]]; then
+    printf '*\n' >"${file%/*}/.gitignore"
+  fi
+
+  docker_quiet save --output "$file.herd-new" "$selected_reference" ||
+    die "$failed" "failed to save $selected_reference"
+  checksum=$(sha256sum <"$file.herd-new")
+  printf '# %s\n%s  %s\n' "$description" "${checksum%% *}" "${file##*/}" >"$file.sha256.herd-new"
+  mv -T -- "$file.herd-new" "$file"
+  mv -T -- "$file.sha256.herd-new" "$file.sha256"
+}

@@ -1,0 +1,103 @@
+# shellcheck shell=bash
+# Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
+import docker/containers host/inventory job/definition job/results job/timer
+import service/changes service/containers service/data_guards service/inputs service/settings service/volumes
+
+job_action='' # the result of decide_job: keep, add, update or run
+
+# Checks the volumes of a job, and sets `abandoned`. Each run starts with new anonymous volumes.
+check_job_volumes() {
+  check_declared_volumes
+  if ! has_deployed_mounts; then
+    find_unmounted_data
+  fi
+}
+
+# Tests whether the job was deployed with the desired mounts. Its container has the earlier ones until the next run.
+has_deployed_mounts() {
+  [[ -r $job_directory/definition ]] && exists "$service" || return 1
+  inspect_role "$service"
+  own_label "$REPLY" job || return 1
+  [[ $(print_mount_lines <"$job_directory/definition") == "$(print_mount_lines <<<"$job_description")" ]]
+}
+
+# Prints the mounts of the description on the standard input. `printf %q` starts some words with $'.
+print_mount_lines() { grep -E "^([$]')?--mount="; }
+
+# Sets `job_action`, and `changes` to its reasons.
+decide_job() {
+  forget_changes
+  inspect_run
+  if [[ $job == scheduled ]]; then
+    require_timers
+  fi
+
+  job_action=add
+  if [[ -r $job_directory/definition ]]; then
+    find_job_changes
+    job_action=keep
+    if ((${#changes[@]} > 0)); then
+      job_action=update
+    fi
+  fi
+  if [[ $job == once ]]; then
+    decide_to_run
+  fi
+}
+
+find_job_changes() {
+  compare_descriptions "$(<"$job_directory/definition")" "$job_description"
+  find_input_changes || true
+  find_timer_changes
+  if [[ $run_state == service ]]; then
+    add_change "the container of a service is replaced"
+  fi
+}
+
+# A job without a schedule runs until its definition has succeeded once.
+decide_to_run() {
+  focus_on_present_definition
+  if succeeded_at "$job_key"; then
+    if [[ $job_action != keep ]]; then
+      add_change "this definition has already succeeded, so the job does not run again"
+    fi
+    return 0
+  fi
+
+  job_action=run
+  if [[ ($run_state == running || $run_state == ended) && $run_key == "$job_key" ]]; then
+    add_change "an earlier deployment started this run; it is repeated only if it failed"
+  elif [[ ${last_run[key]} == "$job_key" ]]; then
+    add_change "the last run failed ${last_run[detail]}"
+  fi
+}
+
+# --- Health ---
+
+# Prints overdue, running, succeeded or failed. For a job that has not run, prints scheduled, manual or absent.
+print_job_health() {
+  if is_overdue; then
+    echo overdue
+  elif [[ $run_state == running ]]; then
+    echo running
+  elif [[ -n ${last_run[result]} ]]; then
+    echo "${last_run[result]}"
+  elif [[ $job == once || $job_action == add ]]; then
+    echo absent
+  else
+    echo "$job"
+  fi
+}
+
+# Tests whether a scheduled run should have started, but did not, because the previous run has not ended or the timer
+# was not active.
+is_overdue() {
+  local last_activity
+  [[ $job == scheduled && $job_action == keep && $run_state != ended ]] || return 1
+  if [[ $run_state == running ]]; then
+    last_activity=$(date --utc --date="${container[${id_of[$service]}.started]}" +%s)
+  else
+    last_activity=$(stat --format=%Y -- "$job_directory/last" 2>/dev/null) || last_activity=0
+  fi
+  was_due_since "$last_activity"
+}

@@ -1,0 +1,13 @@
+# The functions that every query of a launcher can use.
+
+# Decodes the record that the scheduler keeps for an app or a job. A missing or damaged one becomes {}.
+def parse_record: [strings | fromjson? | objects][0] // {};
+
+# Names the members of a record after the variables of state.sh.
+def record_variables: {owner, recorded_digest: .digest, recorded_count: .instances};
+
+# Tests whether a time, in seconds or as a UTC date, is in the minute for which a crash counts against an app.
+def is_recent: if type == "string" then .[:19] + "Z" | fromdate else . // 0 end | now - . | fabs < 60;
+
+# Outputs a shell assignment for each member of an object. True becomes `yes`, and false and null the empty string.
+def assignments: to_entries[] | "\(.key)=\(.value | if . == true then "yes" else . // "" | tostring end | @sh)";

@@ -1,0 +1,114 @@
+# shellcheck shell=bash
+# Keeping apps on their data.
+#
+# engine_instances prints ID HOST STATE VOLUMES for the instances that cannot move to another host. VOLUMES are the
+# names of their persistent volumes, separated by commas. STATE is one of these:
+#
+#   used      It runs, or is about to.
+#   unused    It has stopped, and the scheduler could give its volumes to any new task.
+#   lost      Its host is unreachable. It is not replaced, because it may still be running or has data.
+#   missing   It should run, but its volumes have been deleted.
+import common/messages
+import launcher/current launcher/engine launcher/options launcher/process launcher/report launcher/state
+
+lost='' # describes the lost instances
+
+# is_destroyed ID STATE
+is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; }
+
+# destroy_options ID...: prints the options that delete instances. `herdc deploy` and `herdc status` are the callers
+# that pass --json.
+destroy_options() {
+  local words
+  printf -v words " ${json:+--launch-option $engine_name=}--destroy=%s" "$@"
+  printf '%s' "\`${words:1}\`"
+}
+
+forget_instances() {
+  lost=''
+  : >"$work/instances"
+}
+
+read_instances() {
+  local instance host state volumes
+  engine instances >"$work/instances"
+  while read -r instance host state volumes; do
+    [[ $state == lost ]] || continue
+    lost+="${lost:+$'\n'}$host is unreachable, and its task ${volumes:+has the volume $volumes there and }"
+    lost+="may still be running. Bring $host back. If it is gone for good, $(destroy_options "$instance")"
+    lost+=" starts a new task${volumes:+ with an empty volume}."
+  done <"$work/instances"
+}
+
+# may_change_data VOLUMES
+may_change_data() {
+  local volume
+  for volume in ${1//,/ }; do
+    [[ " ${changeable_volumes[*]} " == *" $volume "* ]] || return 1
+  done
+}
+
+# Exits if `method` could start a second writer, or a task on other data. A dry run reports that instead.
+guard_data() {
+  local instance host state volumes names='' places='' kept=0 is_lost='' is_missing='' problem=''
+  local -a unused=()
+  [[ $kind == app && -n $exists ]] || return 0
+  while read -r instance host state volumes; do
+    if is_destroyed "$instance" "$state"; then
+      add_change "delete the instance $instance on $host${volumes:+ with its data in $volumes}"
+      if [[ $method == keep ]]; then
+        set_method 'update in place'
+      fi
+      continue
+    fi
+    names=${volumes:-$names}
+    case $state in
+      unused) unused+=("$instance") places+=${places:+, }$host ;;
+      lost) is_lost=yes ;;
+      missing) is_missing=yes ;;
+    esac
+    if [[ -n $volumes && $state != missing ]]; then
+      kept=$((kept + 1))
+    fi
+  done <"$work/instances"
+
+  if [[ -n $is_lost ]]; then
+    [[ -n $plan ]] || abort "$failed" "$id: $lost"
+    set_notes "$lost"
+  elif may_change_data "$names" || ((count == 0)); then
+    return 0
+  elif [[ -n $is_missing ]]; then
+    problem="its volume $names has been deleted; --allow-data-change=$names starts it with an empty one"
+  elif ((kept > count)) && [[ $method == @(replace|restart|roll back) || $live_count == 0 ]]; then
+    problem="it has $kept copies of the volume $names for $count instances, and a new task could start on any of them; "
+    problem+=$(advise_on_copies "$places" "${unused[@]}")
+  fi
+
+  [[ -n $problem ]] || return 0
+  [[ -n $plan ]] || abort "$failed" "$id: $problem"
+  set_error "$problem"
+  raise "$failed"
+}
+
+# advise_on_copies HOSTS [ID...]: prints the fix for an app with too many volumes. The arguments are the unused ones.
+advise_on_copies() {
+  local places=$1
+  shift
+  if (($# == 0)); then
+    echo 'deploy the new count before any other change'
+  elif ((live_count == 0)); then
+    echo "delete those that it does not need with $(destroy_options ID); the IDs on $places are $*"
+  else
+    echo "scale it back up, or delete the unused copies on $places with $(destroy_options "$@")"
+  fi
+}
+
+destroy_instances() {
+  local instance state
+  [[ $kind == app && -n $exists ]] || return 0
+  while read -r -u 4 instance _ state _; do
+    if is_destroyed "$instance" "$state"; then
+      engine destroy "$instance"
+    fi
+  done 4<"$work/instances"
+}

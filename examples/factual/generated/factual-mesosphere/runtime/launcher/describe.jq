@@ -1,0 +1,10 @@
+# Constructs the report line of an app or a job; see docs/reference/host-reports.md. The input is $work/changes as a
+# string, and the named arguments are the other members.
+def lines: split("\n") - [""];
+
+$ARGS.named + {changes: lines, drift: ($drift | lines), notes: ($notes | lines)}
+| (.has_data, .claimable) |= (. != "")
+| .hosts |= (. // "" | split(" "))
+| if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)
+  else .action = if $health == "absent" then "add" else "update" end end
+| with_entries(select(.value | IN("", [], false) | not))

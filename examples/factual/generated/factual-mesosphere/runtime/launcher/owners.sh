@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# Whether an app or a job belongs to this deployment.
+import common/messages launcher/current launcher/options launcher/process launcher/report launcher/state launcher/tables
+
+# describe_owner IDENTITY
+describe_owner() {
+  local cluster_name environment project
+  IFS=/ read -r cluster_name environment project <<<"$1"
+  printf '%s' "cluster $cluster_name${environment:+, environment $environment}${project:+, project $project}"
+}
+
+# Succeeds if the live app or job belongs to this deployment, whose project may have received its ID later. Without a
+# record, only a marker that includes the environment is sufficient.
+is_ours() {
+  [[ $marker == "$cluster" ]] || return 1
+  if [[ -n $owner ]]; then
+    [[ $owner == "$identity" || $owner == "${identity%/*}/" ]]
+  else
+    [[ -z $exists || $marker == "$deployment_name" ]]
+  fi
+}
+
+# Exits unless this deployment may change the app or job. A read-only run sets `error` instead.
+check_owner() {
+  local problem=''
+  if is_ours; then
+    return 0
+  elif [[ -z $marker && -z $adopt ]]; then
+    problem="${marked:+$marked is }not managed by this script; use --adopt to take it over"
+  elif [[ -n $marker && -z $take_over ]]; then
+    if [[ $marker != "$cluster" ]]; then
+      forget_owner # the record may describe another object or an earlier app
+    fi
+    problem="${marked:+$marked }belongs to $(describe_owner "${owner:-$marker}")"
+    if [[ -z $owner && $marker == "$cluster" ]]; then
+      problem+=', but its environment is not recorded'
+    fi
+    problem+='; use --take-over to claim it'
+    mark_claimable
+  fi
+  set_error "$problem"
+  [[ -z $problem ]] || is_read_only || abort "$could_not_run" "$id: $problem"
+}

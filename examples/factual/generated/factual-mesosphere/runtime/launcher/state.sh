@@ -1,0 +1,91 @@
+# shellcheck shell=bash
+# What the launcher knows about the current app or job. An engine reports it with `load` and the other functions here.
+#
+# The scheduler keeps a record of each app and job: its owner, and the digest and the instance count of the definition
+# that was last submitted.
+import common/messages launcher/current launcher/json launcher/options launcher/process launcher/tables
+
+# The live state.
+exists=''
+marker=''       # the cluster that the live definition names
+marked=''       # the object that names it, if there are several
+live_count=''   # the number of instances
+live_version='' # the scheduler's name for the live definition, if the engine needs it
+count_before='' # `live_count` before this launch
+owner='' recorded_digest='' recorded_count=''
+
+# The generated definition.
+declared_count=''
+digest='' # of the other fields
+
+# The decision. Its reasons are the lines of $work/changes.
+method=''   # keep, add, update in place, replace, restart, run, roll back or remove
+count=''    # the number of instances to submit
+drift=''    # explains why that is not the declared count
+record=''   # the new record, as JSON
+obstacle='' # why there is no rollback
+
+# The health.
+health=''
+failures=''             # the errors of tasks
+causes=''               # the reasons why tasks are pending
+last_run='' next_run='' # of a job
+summary=''              # of an app, as are the following
+crashes=''              # a word for each exit of a task of the live version, until its replacement has run for a minute
+updated=0               # the number of healthy tasks of the live version
+hosts=''                # the host of each running task
+
+reset_state() {
+  exists='' marker='' marked='' live_count='' owner='' recorded_digest='' recorded_count=''
+  declared_count='' digest='' method='' drift=''
+  health='' failures='' causes='' last_run='' next_run='' summary=''
+}
+
+reset_health() { crashes='' failures='' hosts='' updated=0 health=absent; }
+
+# load FILE [OPTION]... FILTER: sets those of the variables above that are members of the object that FILTER constructs.
+load() {
+  local assignments
+  read_filter "${*: -1}"
+  assignments=$(query "${@:1:$#-1}" "$REPLY | assignments") || abort "$failed" "cannot process the state of $id"
+  eval "$assignments"
+}
+
+# set_declared DIGEST [COUNT]
+set_declared() {
+  digest=$1
+  declared_count=${2-}
+}
+
+mark_existing() { exists=yes; }
+forget_owner() { owner=''; }
+forget_drift() { drift=''; }
+remember_count() { count_before=$live_count; }
+restore_count() { live_count=$count_before; }
+set_method() { method=$1; }
+set_obstacle() { obstacle=$1; }
+set_health() { health=$1; }
+set_failures() { failures=$1; }
+set_causes() { causes=$1; }
+set_summary() { summary=$1; }
+
+add_change() { printf '%s\n' "$*" >>"$work/changes"; }
+
+has_source_changed() { [[ ${recorded_digest:-$digest} != "$digest" ]]; }
+
+# Sets `count`, `drift` and `record`. A deployment must not undo scaling, unless the declared count has changed since.
+choose_count() {
+  local instances=$declared_count
+  count=$declared_count drift=''
+  if [[ ${given[instances]} == keep && ($mode == rollback || ${recorded_count:-$count} == "$count") ]]; then
+    count=${live_count:-$count}
+  fi
+  if [[ $count != "$declared_count" ]]; then
+    drift="instances: $count live, $declared_count declared; keeping the live count (use --instances=set to change it)"
+  fi
+
+  if [[ $mode == rollback ]]; then
+    instances=$recorded_count
+  fi
+  record=$(jq -cn --arg owner "$identity" --arg digest "$digest" --arg instances "$instances" '$ARGS.named')
+}

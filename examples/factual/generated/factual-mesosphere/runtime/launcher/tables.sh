@@ -1,0 +1,14 @@
+# shellcheck shell=bash
+# The values that ENGINE/launch.sh sets. Its comments describe the columns of the tables.
+
+cluster=''         # the name by which the generated definitions refer to their cluster
+deployment_name='' # the name of the generated directory
+identity=''        # CLUSTER/ENVIRONMENT/PROJECT_ID
+
+schedulers=() # "NAME WORD..."
+workloads=()  # "NAME SCHEDULER app|job WORD...", in launch order
+
+declare -gA dependencies=()     # the names that each app or job depends on
+declare -gA default_waits=()    # the default of --wait, for the apps that need longer to start
+declare -gA secret_files=()     # the paths of the secrets that are not read from HERD_SECRETS
+declare -gA secret_templates=() # the strings that contain secrets

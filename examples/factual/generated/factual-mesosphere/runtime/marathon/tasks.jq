@@ -1,0 +1,51 @@
+# The tasks of an app, as /v2/apps/ID lists them.
+#
+# The counters of an app are not used. They include the health results of an instance's earlier tasks until Marathon
+# next reconciles. Source: Marathon 1.11, MarathonHealthCheckManager.scala.
+
+# --- On a task ---
+
+def state: .state // "TASK_RUNNING";
+def is_alive: state | IN("TASK_RUNNING", "TASK_STAGING", "TASK_STARTING");
+def results:
+  .startedAt as $start
+  | [.healthCheckResults[]? | objects | select(([.lastSuccess, .lastFailure] | max // $start) >= $start)];
+def passes($app): results | length >= ($app.healthChecks | length) and all(.alive);
+def is_current($app): .version >= ($app.versionInfo.lastConfigChangeAt // $app.version);
+def volume_names: [.localVolumes[]?.containerPath] | join(",");
+
+# Converts the ID of a task to that of its instance.
+def instance: sub("[.](_app[.])?[0-9]+$"; "") | sub(".*[.](instance-|marathon-)?"; "");
+
+# --- On an app ---
+
+def running: [.tasks[]? | select(state == "TASK_RUNNING")];
+def is_bound: .unreachableStrategy == "disabled" or any(.container.volumes[]?; .persistent);
+def is_deploying: .deployments | length > 0;
+def last_failure: . as $app | .lastTaskFailure | values | select(.version == null or is_current($app));
+def failures: [
+  (running[] | select(any(results[]; .alive == false)) | "task \(.id) on \(.host) is unhealthy: "
+    + ([results[].lastFailureCause | values] | join(", "))),
+  (last_failure | "last task failure, on \(.host), \(.timestamp): \(.state) \(.message)")];
+
+# The ID of a task ends with the number of tasks that its instance has had. Only that shows an exit with status 0.
+def crashes: . as $app | [running[] | select(is_current($app) and (.startedAt | is_recent))] as $young | [
+  (last_failure | select(.state | IN("TASK_FAILED", "TASK_ERROR", "TASK_KILLED"))
+    | select((.timestamp | is_recent) or (.taskId | instance | IN($young[].id | instance))).taskId),
+  ($young[] | select(volume_names == "").id | capture("(?<prefix>.*_app[.])(?<n>[0-9]+)$")
+    | select(.n != "1") | "\(.prefix)\(.n | tonumber - 1)")];
+
+# Tests whether a deployment has neither started a new task nor begun to stop an old one.
+def is_stalled:
+  . as $app
+  | is_deploying
+    and all(.tasks[]?; (is_current($app) and is_alive) or state == "TASK_KILLING" | not)
+    and running != [];
+
+# Outputs the IDs of the new tasks that are not healthy, provided that an old one is, and that they may move.
+def failed_tasks:
+  . as $app
+  | select((is_bound | not) and any(running[]; passes($app) and (is_current($app) | not)))
+  | [(.tasks[] | select(is_current($app) and (state != "TASK_RUNNING" or (passes($app) | not))).id),
+     last_failure.taskId]
+  | unique_by(instance)[];

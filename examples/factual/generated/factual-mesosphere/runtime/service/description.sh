@@ -1,0 +1,36 @@
+# shellcheck shell=bash
+# How a later run recognizes a container. Two labels hold a digest of its definition, which decides whether it must be
+# replaced, and a description, from which the differences are listed.
+import docker/flags service/definition service/image service/settings
+
+desired_description='' # one quoted shell word per line
+desired_digest=''      # sha256:HEX
+
+# Sets the variables above. The definition must have been loaded, and the image must have been looked up.
+describe_definition() {
+  local i digest
+  local -a words=("--image-id=$image_id" "${flags[@]}" ${health_command:+"--health-cmd=$health_command"})
+  words+=("${secret_env[@]/#/--secret-env=}")
+  # The arguments are numbered, so that their order counts and none can be mistaken for a flag.
+  for i in "${!args[@]}"; do
+    words+=("--argument=$((i + 1))=${args[i]}")
+  done
+  printf -v desired_description '%q\n' "${words[@]}"
+
+  # The digest leaves out the image's reference, because only its ID decides what runs. Its first line is a version.
+  without_updatable_flags "$desired_description"
+  digest=$(sha256sum <<<"herd-create-2"$'\n'"$REPLY")
+  desired_digest=sha256:${digest%% *}
+  printf -v desired_description '%q\n%s' "--image=$image" "${desired_description%$'\n'}"
+}
+
+# without_updatable_flags DESCRIPTION: returns the other lines in REPLY. limits.sh compares those flags instead.
+without_updatable_flags() {
+  local line kept=''
+  while IFS= read -r line; do
+    if [[ -n $line ]] && ! is_updatable "$line"; then
+      kept+=$line$'\n'
+    fi
+  done <<<"$1"
+  REPLY=${kept%$'\n'}
+}

@@ -1,0 +1,15 @@
+# shellcheck shell=bash
+# The lock that serializes the runs which change one service on this host.
+import common/messages common/paths host/ownership service/options service/settings
+
+service_lock='' # its file descriptor
+
+# Takes the lock until the script exits.
+lock_service() {
+  local file=$run_root/$first_name-$service.lock
+  mkdir -p -- "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
+  exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
+  flock --wait "${options[wait]}" "$service_lock" ||
+    die "$could_not_run" "timed out after ${options[wait]} s waiting for another run of this script to release $file;" \
+      "nothing was changed"
+}

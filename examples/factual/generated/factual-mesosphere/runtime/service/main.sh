@@ -1,0 +1,100 @@
+# shellcheck shell=bash
+# The command line of core/SERVICE.sh.
+import common/messages common/pins common/project common/this_host
+import service/begin service/definition service/exec service/gate service/image service/options service/print
+import service/removal service/settings service/status service/surge service/up
+
+service_usage() {
+  cat <<END
+Usage: $script_name [--dry-run | --status | --print | --pull | --leave | --break-lock] [OPTION...]
+       $script_name --exec [--rm] [--tty] [-- COMMAND...]
+
+Create or update the container of service $service on this host. The script is idempotent.
+Hosts: ${hosts[*]}
+
+If the service sets rolling_update.gate, that program, the rolling-update gate, must approve each replacement of the
+container. It keeps too many members of an ensemble from stopping at once.
+
+Options:
+  --dry-run       Show what would be done; --plan is an alias
+  --status        Print the status of the container
+  --print         Print the \`docker run\` command for this host, without the values of secrets
+  --json          Print a report as JSON, and the log on the standard error
+  --images        List the images that the service needs
+  --pull          Only fetch those images
+  --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
+  --surge         Only start the new version as $service.surge, for a proxy to use during the update
+  --keep-surge    Do not remove that container after the update
+  --end-surge     Only remove that container
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
+  --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
+  --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
+  --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
+  --discard-changes=CONTAINER
+                  Adopt that container even if it has changed files outside its mounts
+  --drop-mount=PATH
+                  Adopt that container although the service does not have its writable mount at PATH
+  --leave         Remove the container from a host that was removed from the service; data is kept
+  --force         Bypass the rolling-update gate, for example when the other members are permanently lost
+  --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
+  --init-volume   Start with empty volumes after the data on this host has been lost
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now
+  --allow-init-change
+                  Accept a new value of a variable that the image reads only when it initializes its data
+  --help          Show this help and exit
+
+Environment:
+  HERD_HOST       Name of this host (default: the short host name)
+  HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
+
+Exit status: 0 success, 1 failure (a failed replacement is rolled back), 2 could not run, 3 waiting for other hosts or
+for the rolling-update gate.
+END
+}
+
+service_main() {
+  parse_options "$@"
+  if [[ ${options[mode]} == help ]]; then
+    service_usage
+    return 0
+  fi
+  reject_further_args
+  load_project
+
+  if [[ ${options[mode]} == print ]]; then
+    print_command
+  elif is_former_host; then
+    former_host_main
+  else
+    run_service_command
+  fi
+}
+
+run_service_command() {
+  local mode=${options[mode]}
+  if [[ $mode =~ ^(up|plan|images|pull)$ ]]; then
+    require_pins "$service" || exit "$failed"
+  fi
+  identify_service
+  find_roll_digest
+
+  case $mode in
+    images | pull | break_lock) load_definition ;;
+    up | plan | status | describe | surge) load_desired_state ;;
+  esac
+  case $mode in
+    up) up ;;
+    plan) plan_service ;;
+    status) show_status ;;
+    describe) describe_service ;;
+    images) for_each_image echo ;;
+    pull) pull_images ;;
+    surge) start_surge ;;
+    end_surge) end_surge ;;
+    execute) execute ;;
+    break_lock) break_rolling_lock ;;
+    leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
+  esac
+}

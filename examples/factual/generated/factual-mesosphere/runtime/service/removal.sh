@@ -1,0 +1,95 @@
+# shellcheck shell=bash
+# Removing a service from this host. Its data is always kept.
+import common/messages common/paths common/project common/this_host docker/containers
+import host/inventory host/names host/networks host/ownership host/records
+import service/containers service/definition service/gate service/inputs service/lock service/network service/options
+import service/settings
+
+# Tests whether this host is one of `former_hosts`, and then sets `host`.
+is_former_host() {
+  local name
+  ((${#former_hosts[@]} > 0)) || return 1
+  identify_host
+  if at_host "$host"; then
+    return 1
+  fi
+  for name in "${former_hosts[@]}"; do
+    if [[ $host == "$name" || $host == "${name%%.*}" ]]; then
+      set_host "$name"
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Runs the script on a host that was removed from the service.
+former_host_main() {
+  set_log_prefix "$host $service"
+  require_ownership
+  read_service_containers
+  if ! exists "$service"; then
+    if [[ ${options[mode]} == leave ]] && owns "$service"; then # someone has removed the container manually
+      rm -f -- "$roll_state_directory/$service"                 # a rejoin must pass the gate
+      release_claim "$service"
+    fi
+    log "this host was removed from the service and has no container"
+    return 0
+  fi
+
+  require_managed "$service"
+  case ${options[mode]} in
+    leave) leave_service ;;
+    plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
+    *)
+      log "this host was removed from the service but still has its container; run core/$service.sh --leave"
+      report_waiting "this host was removed from the service but still has its container"
+      return "$waiting"
+      ;;
+  esac
+}
+
+# Implements --leave.
+leave_service() {
+  local id=${id_of[$service]}
+  local -a network
+  lock_service
+  at_host "${hosts[0]}" # this host is no longer in the table, and any other one has the names of the members
+  load_definition
+  gate_network_flags network
+  may_leave "$id" "$service" "${network[@]}" || return
+  remove_service_container "$id" "$service"
+  release_claim "$service"
+}
+
+# remove_service_container ID SERVICE: removes an inspected container, and prints where its data remains.
+remove_service_container() {
+  local id=$1 service_name=$2 name=${container[$1.name]} number sources
+  sources=$(for number in ${container[$id.all_mounts]}; do
+    printf '%s\n' "${container[$id.mount.$number.source]}"
+  done | grep . | sort | paste -sd ' ') || true
+
+  rm -f -- "$roll_state_directory/$service_name" # the gate has forgotten this host
+  change_container update --restart=no "$name" || die "$failed" "failed to update container $name"
+  change_container stop "$name" || die "$failed" "failed to stop $name"
+  remove_container "$name" || die "$failed" "failed to remove $name"
+  if [[ $name == "$service_name" || $name == "$service_name.surge" ]]; then # a leftover container owns no rules
+    drop_rules_of "$name" || die "$failed" "removed $name, but not its firewall rules"
+  fi
+  remove_unused_networks || die "$failed" "removed $name, but not its network"
+  print_line "$host $name: removed; data is kept${sources:+ in $sources}"
+}
+
+# release_claim SERVICE: once its last container is gone, deletes the copies of a service's secrets and configuration,
+# and frees its name for other deployments. The data keeps its owner.
+release_claim() {
+  local name=$1 id kind
+  require_inventory
+  for id in "${!service_of[@]}"; do
+    [[ ${service_of[$id]} != "$name" ]] || return 0
+  done
+  for kind in "${all_kinds[@]}"; do
+    rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
+  done
+  rm -f -- "$state_root/state/$name"{,.updated} "$state_root/data/$name/drained" "$names_root/$name" \
+    "$owners/$deployment/services/$name"
+}

@@ -1,0 +1,149 @@
+# shellcheck shell=bash
+# Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
+import common/messages common/this_host docker/client docker/containers host/adoptions
+import service/containers service/copies service/create service/gate service/health service/inputs service/limits
+import service/options service/phase service/reload service/settings
+
+# abort REASON [STATUS]: rolls back and exits, by default with status 1. After a signal, REASON is `interrupted`.
+abort() {
+  local reason=$1 status=${2:-$failed}
+  trap '' INT TERM HUP
+  trap - EXIT
+  set +e # attempt every remaining step, even if one fails
+  log_error "$reason"
+  if ! wait_for_docker; then
+    if has_two_containers; then
+      die "$failed" "$service IS NOT RUNNING on $host; run this script again when Docker responds"
+    fi
+    die "$failed" "$service may not be running on $host; run this script again when Docker responds"
+  fi
+
+  read_service_containers # the failed command may have taken effect
+  if exists "$service" && [[ $reason != interrupted ]]; then
+    show_log "$service"
+  fi
+  if exists "$service.next"; then
+    remove_container --force "$service.next"
+  fi
+  undo_phase "$reason"
+  if [[ ${options[adopt]} == yes ]]; then # with --adopt=any, the deployment restores the whole project
+    end_adoptions restore
+  fi
+
+  if [[ $reason == interrupted ]]; then
+    leave_gate back
+  else
+    leave_gate failed
+  fi
+  exit "$status"
+}
+
+# abort_on_exit STATUS: the EXIT trap. Rolls back after an unexpected exit, such as on a full disk. Status 3 leaves a
+# consistent state.
+abort_on_exit() {
+  if [[ $1 != "$waiting" && $phase != unchanged ]]; then
+    abort "a command failed"
+  fi
+}
+
+# undo_phase REASON
+undo_phase() {
+  [[ $phase != unchanged ]] || return 0
+  restore_inputs
+  case $phase in
+    starting | restarting)
+      if has_inputs; then
+        change_container restart "$service"
+      fi
+      ;;
+    reloading)
+      if reload_service; then
+        log "reloaded with the previous files"
+      else
+        log_error "could not verify that the service reloaded the previous files"
+      fi
+      ;;
+    replacing) roll_back_replacement "$1" ;;
+    adopting) roll_back_adoption "$1" ;;
+  esac
+}
+
+# --- Replacements ---
+
+# roll_back_replacement REASON
+roll_back_replacement() {
+  local reason=$1
+  log_error "rolling back to the previous container"
+  if exists "$service.prev"; then
+    if exists "$service"; then
+      set_aside_failed "$reason"
+    fi
+    rename_container "$service.prev" "$service"
+  fi
+
+  read_service_containers
+  if exists "$service"; then
+    start_previous "$reason"
+  else
+    log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; run this script again"
+  fi
+}
+
+# set_aside_failed REASON: stops the new container, and keeps it for debugging until the next successful replacement.
+set_aside_failed() {
+  change_container update --restart=no "$service"
+  change_container stop "$service"
+  if exists "$service.failed"; then
+    remove_container --force "$service.failed"
+  fi
+  # The first update fails if the container crashes during it. It would then start with dockerd, and take the ports.
+  if [[ $1 != interrupted ]] && change_container update --restart=no "$service" &&
+    rename_container "$service" "$service.failed"; then
+    log_error "the new container is kept as $service.failed"
+  else
+    remove_container --force "$service"
+  fi
+}
+
+# start_previous REASON: restores the files and the restart policy of the previous container, which has its name back,
+# and starts it.
+start_previous() {
+  require_managed "$service"
+  applied_setting "$REPLY" restart
+  local policy=${REPLY:-always}
+  restore_inputs
+  change_container update --restart="$policy" "$service" || true
+  if start_again "$1"; then
+    log "the previous container is running again"
+  else
+    log_error "failed to start the previous container (see Docker's error above): $service IS NOT RUNNING on $host"
+  fi
+}
+
+# start_again REASON: starts the container. After a signal, a stop may still be in progress and has to finish first.
+start_again() {
+  if [[ $1 == interrupted ]]; then
+    change_container stop "$service"
+  fi
+  start_container "$service"
+}
+
+# --- Adoptions ---
+
+# roll_back_adoption REASON
+roll_back_adoption() {
+  log_error "rolling back to the unmanaged container"
+  if exists "$service.pre-herd"; then
+    if exists "$service"; then
+      change_container stop "$service" || true
+      remove_container --force "$service"
+    fi
+    rename_container "$service.pre-herd" "$service"
+  fi
+
+  adopted_restart_policy
+  change_container update --restart="$REPLY" "$service"
+  start_again "$1" ||
+    log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
+  end_adoption
+}

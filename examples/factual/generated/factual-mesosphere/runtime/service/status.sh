@@ -1,0 +1,106 @@
+# shellcheck shell=bash
+# The commands that only look at a service: --dry-run, --status, and both with --json.
+import common/messages common/report docker/containers host/inventory
+import service/adoptable service/containers service/data_guards service/decision service/gate service/health
+import service/recovery service/reports service/secrets service/settings service/volumes
+
+# Finds the service's containers. In a probe, Docker has already been asked.
+look_at_containers() {
+  reuse_inventory
+  find_service_containers
+}
+
+# Implements --dry-run.
+plan_service() {
+  look_at_containers
+  require_adoptable
+  check_volumes
+  require_kept_data
+  log_missing_volumes
+  if was_interrupted; then
+    log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
+  fi
+  assume_recovered
+  decide
+  require_safe_start
+  log_decision
+}
+
+# Implements --status. Returns 0 if the service is up to date and healthy, 3 if it is only unhealthy, and otherwise 1.
+show_status() {
+  local id definition_state='up to date'
+  look_at_containers
+  if ! exists "$service"; then
+    log absent
+    return "$failed"
+  fi
+  decide
+  id=${id_of[$service]}
+  check_health "$id"
+
+  if [[ $action != keep && $action != restart ]]; then
+    definition_state="out of date ($action)"
+  fi
+  log "$(describe_state "$id" "$health"), started ${container[$id.started]%.*}, definition $definition_state"
+  if [[ -n $check_output ]]; then
+    log "$(hide_secrets <<<"$check_output")"
+  fi
+  if [[ ${container[$id.restarts]} != 0 ]]; then
+    log "Docker has restarted the container ${container[$id.restarts]} times"
+  fi
+
+  if [[ $action != keep ]] || ! is_running "$id" || is_crashing "$id"; then
+    return "$failed"
+  elif [[ $health != healthy && $health != none ]]; then
+    return "$waiting"
+  fi
+}
+
+# Implements --dry-run and --status with --json.
+describe_service() {
+  look_at_containers
+  require_adoptable
+  check_volumes
+  if is_unfinished; then
+    report_flag unfinished
+  fi
+  decide
+  if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    require_safe_start
+  fi
+
+  if exists "$service"; then
+    report_container "${id_of[$service]}"
+  else
+    report_string health absent
+  fi
+  report_missing_images
+  print_service_report "$action"
+}
+
+# Tests whether another run is needed even if nothing differs.
+is_unfinished() {
+  if was_interrupted || exists "$service.surge"; then
+    return 0
+  fi
+  exists "$service" && is_outcome_unreported && inspect_role "$service" && is_current "$REPLY"
+}
+
+# report_container ID
+report_container() {
+  local id=$1 state=${container[$1.state]}
+  check_health "$id"
+  report_process "$id"
+  report_string image "${container[$id.image]}"
+  if is_leader; then
+    report_flag leader
+  fi
+
+  if [[ $state == running || $state == restarting ]] && is_crashing "$id"; then
+    report_string health 'crash loop'
+  elif [[ $state == running && $health != none ]]; then
+    report_string health "$health"
+  else
+    report_string health "$state"
+  fi
+}

@@ -1,0 +1,144 @@
+# shellcheck shell=bash
+# Starting the new version beside the present one, so that an update loses no request.
+#
+# Two containers can share neither a name nor a published port. The new version therefore starts as SERVICE.surge, with
+# its own ports and its own copies of the files. The caller sends the requests there while the service's container is
+# replaced as usual, and then removes it.
+import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
+import service/begin service/containers service/copies service/create service/decision service/definition
+import service/health service/lock service/names service/network service/settings
+
+# The results of find_surge_flags.
+surge_flags=()
+surge_ports=() # "PORT CONTAINER_PORT SURGE_PORT" for each published TCP port
+
+# Implements --surge. It does nothing unless a running container is about to stop, and has no data.
+start_surge() {
+  local id
+  begin_changes
+  remove_surge
+  decide
+  require_safe_start
+  id=${id_of[$service]-}
+  if [[ $action == replace || $action == restart ]] && is_running "$id" && [[ -z ${container[$id.mounts]} ]]; then
+    trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
+    prepare_surge
+    run_surge_container
+    log "the new version is healthy as $service.surge"
+    report_surge_endpoints "${id_of[$service.surge]}"
+  fi
+  print_report service "$service"
+}
+
+prepare_surge() {
+  local kind
+  write_names keep
+  prepare_network
+  stage_inputs
+  for kind in $(used_kinds); do
+    mv -T -- "$state_root/$kind/$service".{next,surge}
+  done
+  find_surge_flags
+  if ((${#surge_ports[@]} > 0)); then
+    with_network_lock set_rules "$first_name.$service.surge" "$(restrict_surge_ports)" ||
+      die "$could_not_run" "failed to load the firewall rules; the container was not changed"
+  fi
+}
+
+# Starts the surge container and waits until it is healthy, or exits.
+run_surge_container() {
+  local name=$service.surge
+  if create_container "$name" "${surge_flags[@]}" --restart=no && start_container "$name"; then
+    find_service_containers
+    if await_health "$name" started; then
+      return 0
+    fi
+    log_error "the new version of $service is unhealthy (state: $(describe_state "${id_of[$name]}" "$health"))"
+  else
+    log_error "failed to start the new version of $service"
+  fi
+  show_log "$name" || true
+  remove_surge_after_failure
+  die "$failed" "the existing container was not changed"
+}
+
+# Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it.
+find_surge_flags() {
+  local flag kind port listen
+  surge_flags=() surge_ports=()
+  for flag in "${plain_flags[@]}"; do
+    if [[ $flag =~ ^--publish=[0-9.]+:([0-9]+):([0-9]+)/tcp$ ]]; then
+      port=${BASH_REMATCH[1]} listen=${BASH_REMATCH[2]}
+      find_free_port
+      surge_ports+=("$port $listen $REPLY")
+      flag=--publish=$address:$REPLY:$listen/tcp
+    elif [[ $flag == --publish=* || $flag == --mac-address=* || $flag == --network-alias=* ]]; then
+      continue
+    elif [[ $flag == --mount=* ]]; then
+      for kind in config secrets; do
+        flag=${flag/"source=$state_root/$kind/$service"/"source=$state_root/$kind/$service.surge"}
+      done
+    fi
+    surge_flags+=("$flag")
+  done
+}
+
+# Returns in REPLY a port above the kernel's ephemeral range that nothing uses. dockerd listens on each port that it
+# publishes.
+find_free_port() {
+  local port used
+  used=$(ss --no-header --all --numeric --tcp && printf ':%s \n' "${surge_ports[@]##* }")
+  for ((port = 61000; port < 65536; ++port)); do
+    [[ $used == *":$port "* ]] || break
+  done
+  REPLY=$port
+}
+
+restrict_surge_ports() {
+  local row listen surge_port
+  for row in "${surge_ports[@]}"; do
+    read -r _ listen surge_port <<<"$row"
+    restrict "$address" tcp "$surge_port" "$listen" cluster
+  done
+}
+
+# report_surge_endpoints ID: reports where a proxy finds the container: "local:PORT=ADDRESS:PORT" for each port on the
+# cluster's network, and the same with `host` for each published one.
+report_surge_endpoints() {
+  local network=herd-$first_name flag row
+  local ip=${container[$1.ip.$network]-}
+  local -a endpoints=()
+  for flag in "${surge_flags[@]}"; do
+    if [[ $flag =~ ^--(expose=|publish=.*:)([0-9]+)/tcp$ ]]; then
+      endpoints+=("local:${BASH_REMATCH[2]}=$ip:${BASH_REMATCH[2]}")
+    fi
+  done
+  for row in "${surge_ports[@]}"; do
+    endpoints+=("host:${row%% *}=$address:${row##* }")
+  done
+  report_list endpoints "${endpoints[@]}"
+}
+
+# Removes the surge container, its files and its rules, if they exist.
+remove_surge() {
+  if exists "$service.surge"; then
+    change_container stop "$service.surge" || true
+    remove_container --force --volumes "$service.surge" || die "$failed" "cannot remove $service.surge"
+    find_service_containers
+  fi
+  remove_copies .surge
+  drop_rules_of "$service.surge" || die "$failed" "failed to unload the rules of $service.surge"
+}
+
+# The failed command may have created a container that the table lacks.
+remove_surge_after_failure() {
+  read_service_containers
+  remove_surge
+}
+
+# Implements --end-surge.
+end_surge() {
+  lock_service
+  read_service_containers
+  remove_surge
+}

@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# Reading and replacing small files.
+
+# has_contents FILE TEXT: tests whether a file consists of TEXT and final newlines. A missing file counts as empty.
+has_contents() {
+  local file=$1 text=$2
+  if [[ -r $file ]]; then
+    [[ $(<"$file") == "$text" ]]
+  else
+    [[ -z $text ]]
+  fi
+}
+
+# write_durably FILE MODE TEXT: replaces a file with TEXT and a newline, so that a power failure leaves either the old
+# or the new contents. Creates a missing directory.
+write_durably() {
+  local file=$1 mode=$2 text=$3
+  local directory=${file%/*}
+  local temporary=$directory/.herd-new.$$
+  if [[ ! -d $directory ]]; then
+    install -d -m 0755 -- "$directory" || return
+  fi
+  printf '%s\n' "$text" >"$temporary" &&
+    chmod "$mode" "$temporary" &&
+    sync -- "$temporary" &&
+    mv -T -- "$temporary" "$file" &&
+    sync -- "$directory"
+}
+
+# overwrite FILE TEXT: changes a file that a container has mounted, which would not see a renamed one. The new contents
+# are padded to the old size and written at once, so a reader never finds the file empty.
+overwrite() {
+  local file=$1 text=$2$'\n' size
+  size=$(stat --format=%s -- "$file" 2>/dev/null) || size=0
+  printf '%-*s' "$size" "$text" | dd of="$file" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
+    truncate --size="${#text}" -- "$file"
+}
+
+# replace_link TARGET LINK: creates or changes a symbolic link atomically.
+replace_link() { ln -sfn -- "$1" "$2.herd-new" && mv -T -- "$2.herd-new" "$2"; }
+
+# print_files FILE...: prints those of the files that exist.
+print_files() { cat -- "$@" 2>/dev/null || true; }

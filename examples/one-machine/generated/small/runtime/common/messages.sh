@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# Messages and exit statuses.
+
+# In the C locale, strings are bytes, and `printf %q` escapes every byte that is not printable ASCII.
+export LC_ALL=C
+
+# The exit statuses of all scripts.
+readonly converged=0     # everything is as declared
+readonly failed=1        # a change was attempted and has failed
+readonly could_not_run=2 # a precondition does not hold
+readonly waiting=3       # another host or a person has to act first
+
+script_name=${0##*/} # the prefix of errors
+log_prefix=''        # the prefix of progress messages, such as "HOST SERVICE"
+
+set_script_name() { script_name=$1; }
+set_log_prefix() { log_prefix=$1; }
+
+# print_line WORD...: prints one line, with non-printable characters replaced by `?`.
+print_line() {
+  local text=$*
+  printf '%s\n' "${text//[![:print:]]/?}" || true # the reader may have closed the pipe
+}
+
+# log WORD...: prints a progress message.
+log() { print_line "${log_prefix:+$log_prefix: }$*"; }
+
+# log_error WORD...: prints a message on the standard error.
+log_error() { print_line "$script_name: $*" >&2; }
+
+# Copies the standard input to the standard error, marked as the output of another program.
+log_quoted() { sed 's/^/  | /' >&2; }
+
+# die STATUS WORD...: prints an error and exits.
+die() {
+  log_error "${@:2}"
+  exit "$1"
+}
+
+# worse_status A B: returns the worse of two exit statuses in REPLY, in the order 0, 3, 2, 1. Any other status, such as
+# that of a killed script, counts as 1.
+worse_status() {
+  case $1,$2 in
+    0,0) REPLY=$converged ;;
+    [03],[03]) REPLY=$waiting ;;
+    [023],[023]) REPLY=$could_not_run ;;
+    *) REPLY=$failed ;;
+  esac
+}

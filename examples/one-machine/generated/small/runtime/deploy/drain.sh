@@ -1,0 +1,193 @@
+# shellcheck shell=bash
+# Draining the servers of a service while it is updated. The caller runs these operations on each host with a proxy:
+#
+#   1. drain_servers     before the update
+#   2. recheck_servers   after it, to discard the results of earlier health checks
+#   3. resume_servers    to wait for new results, and to send requests again
+import common/files common/messages common/waiting docker/containers
+import deploy/diversion deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
+
+readonly drain_seconds=30 # how long the requests in progress may take
+
+# --- Before the update ---
+
+# drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
+# in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
+# PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations.
+drain_servers() {
+  local seconds=60 peers entry proxy
+  local -a servers
+  if [[ $1 == --wait=* ]]; then
+    seconds=${1#*=}
+    shift
+  fi
+  peers=$1
+
+  resume_servers 0 || true # those of an interrupted deployment
+  mkdir -p -- "$next_routes"
+  for entry in "${@:2}"; do
+    proxy=${entry%%/*}
+    is_running_now "$proxy" || continue
+    if [[ -f $work/haproxy/$proxy.cfg ]]; then
+      cp -- "$work/haproxy/$proxy.cfg" "$next_routes/"
+    fi
+    drain_server "$seconds" "$peers" "$entry"
+  done
+
+  mapfile -t servers < <(print_files "$drained_list")
+  await_idle_servers "${servers[@]}"
+}
+
+# drain_server SECONDS PEERS SERVER[=ENDPOINTS]
+drain_server() {
+  local seconds=$1 peers=$2 entry=$3 server table
+  server=$(print_server_name "${entry%%=*}")
+  table=$(print_backend_table "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
+  if ! has_server_status "$table" "$server" UP && ! has_server_status "$table" "$server" DOWN; then
+    return 0 # it is unknown to this proxy, or disabled
+  fi
+
+  if [[ $entry == *=* ]]; then
+    divert_to_surge "$seconds" "$server" "${entry#*=}"
+  elif has_server_status "$table" "$server" UP; then
+    require_healthy_peers "$table" "$server" "$peers"
+  fi
+
+  table=$(print_backend_table "$server")
+  if is_only_healthy_server "$table" "$server"; then
+    echo "$server" >>"$watched_list"
+    return 0
+  fi
+  echo "$server" >>"$drained_list"
+  # In the state `drain`, a server still receives the clients whose cookie names it. Neither state closes connections.
+  if is_sticky_server "$server"; then
+    set_server "$server" 'state maint'
+  else
+    set_server "$server" 'state drain'
+  fi
+}
+
+# require_healthy_peers TABLE SERVER PEERS: postpones the update if the same server on one of the PEERS is down, unless
+# that one is only waiting for the proxy's next port or check.
+require_healthy_peers() {
+  local table=$1 server=$2 peers=$3 peer
+  local without_host=${server%"${server##*[/:]}"}
+  for peer in ${peers//,/ }; do
+    if has_server_status "$table" "$without_host$peer" DOWN && ! is_route_changing "$without_host$peer"; then
+      postpone_for_proxy "${server%%/*}" "$peer fails the health check of route ${server%/*}"
+    fi
+  done
+}
+
+# await_idle_servers SERVER...: waits for the requests in progress. A timeout is only logged.
+await_idle_servers() {
+  local server
+  for server in "$@"; do
+    if ! wait_until "$drain_seconds" is_server_idle "$server"; then
+      echo "$server still has connections after $drain_seconds s"
+    fi
+  done
+}
+
+# --- After the update ---
+
+# recheck_servers [failed]: marks the drained servers as down, because their last successful check may have reached the
+# previous container. After a failed update, they keep their present routes.
+recheck_servers() {
+  local has_failed=${1-} server
+  if [[ -n $has_failed ]]; then
+    rm -rf -- "$next_routes"
+  fi
+  for server in $(print_files "$drained_list"); do
+    if is_route_changing "$server"; then
+      restore_routes "$server"
+    fi
+    set_server "$server" 'state drain' # there are no checks in the state `maint`
+    set_server "$server" 'health down'
+  done
+}
+
+# resume_servers SECONDS: waits for the drained servers to pass their health checks, and enables them again in any case.
+resume_servers() {
+  local seconds=$1 server status=0
+  for server in $(print_files "$drained_list"); do
+    await_server_check "$seconds" "$server" 'DOWN$' || status=1
+    set_server "$server" 'state ready' || true # a proxy that is not running has forgotten the state
+  done
+  # A server that was not drained stays up during its first failed checks, with a status such as "UP 2/3".
+  for server in $(print_files "$watched_list"); do
+    await_server_check "$seconds" "$server" 'DOWN|UP [0-9]' || status=1
+  done
+
+  remove_surge_servers
+  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes"
+  return "$status"
+}
+
+# await_server_check SECONDS SERVER PATTERN: waits until the status of a server no longer matches PATTERN, and its name
+# has been resolved. If its route changes, waits until it passes the new check instead.
+await_server_check() {
+  local seconds=$1 server=$2 pattern=$3
+  if is_route_changing "$server"; then
+    use_next_route "$seconds" "$server"
+  elif ! wait_until "$seconds" lacks_server_status "$server" "$pattern|resolution"; then
+    echo "${server##*/} fails the health check of route ${server%/*}"
+    return 1
+  fi
+}
+
+# lacks_server_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then
+# unknown.
+lacks_server_status() {
+  local server=$1 pattern=$2 state
+  if ! state=$(print_server_state "$server") && is_running_now "${server%%/*}"; then
+    return 1
+  fi
+  [[ ! $state =~ $pattern ]]
+}
+
+# Removes the temporary servers of diversion.sh, after their requests have finished.
+remove_surge_servers() {
+  local server
+  local -a servers
+  mapfile -t servers < <(print_files "$surge_list")
+  for server in "${servers[@]}"; do
+    set_server "$server" 'state maint' || true
+  done
+  await_idle_servers "${servers[@]}"
+  for server in "${servers[@]}"; do
+    server_command 'del server' "$server" || true
+  done
+}
+
+# --- Updates that change the port or the health check ---
+
+# use_next_route SECONDS SERVER: lets an updated server work before its proxy is reloaded with the next route.
+use_next_route() {
+  local seconds=$1 server=$2 route target check_target
+  route=$(print_next_route "$server")
+  target=$(print_route_address "$route")
+  [[ -n $target ]] || return 0
+  check_target=$(print_check_address "$route")
+  if ! wait_until "$seconds" passes_route_check "${server%%/*}" "$route" "$check_target"; then
+    echo "${server##*/} fails the new health check of route ${server%/*} at $check_target"
+    return 1
+  fi
+
+  point_server "$server" "$target"
+  server_command 'disable health' "$server" # the proxy still has the previous check
+  set_server "$server" 'health up'
+}
+
+# restore_routes SERVER...: undoes use_next_route, for a service that returns to its previous version.
+restore_routes() {
+  local server target
+  for server in "$@"; do
+    is_running_now "${server%%/*}" || continue
+    server=$(print_server_name "$server")
+    target=$(print_route_address "$(print_present_route "$server")")
+    if [[ -n $target ]]; then
+      point_server "$server" "$target" && server_command 'enable health' "$server"
+    fi
+  done
+}

@@ -1,0 +1,86 @@
+# shellcheck shell=bash
+# HAProxy's runtime API. Source: HAProxy's management guide, sections 9.1 (statistics) and 9.3 (commands).
+#
+# A PROXY is the name of a container on this host. A SERVER is written as PROXY/BACKEND/HOST, or as
+# PROXY/BACKEND/TARGET:HOST for a replica or in a route with `targets`.
+import common/this_host
+
+# haproxy_command PROXY COMMAND: prints the response. stdlib/haproxy/start.sh creates the socket.
+haproxy_command() {
+  local proxy=$1 command=$2
+  timeout 10 docker exec --interactive "$proxy" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<"$command"
+}
+
+# has_one_worker PROXY: tests whether the process that a reload has replaced has exited.
+has_one_worker() {
+  local proxy=$1 socket=UNIX-CONNECT:/run/haproxy/master.sock count
+  count=$(docker exec --interactive "$proxy" socat -t 5 - "$socket" <<<'show proc' | grep -cE '^[0-9]+ +worker') || true
+  [[ $count == 1 ]]
+}
+
+# --- Changing servers ---
+
+# server_command VERB SERVER [ARGUMENTS]: sends a command such as `del server`, and discards the response.
+server_command() {
+  local verb=$1 server=$2 arguments=${3-}
+  haproxy_command "${server%%/*}" "$verb ${server#*/}${arguments:+ $arguments}" >/dev/null
+}
+
+# set_server SERVER SETTING
+set_server() { server_command 'set server' "$@"; }
+
+# point_server SERVER ADDRESS:PORT: changes the address of a server. ADDRESS may be the name of a container; nothing
+# changes if the proxy cannot resolve it.
+point_server() {
+  local server=$1 ip=${2%:*} port=${2##*:}
+  if [[ ! $ip =~ ^[0-9.]+$ ]]; then
+    read -r ip _ < <(docker exec "${server%%/*}" getent ahostsv4 "$ip") || return 0
+  fi
+  set_server "$server" "addr $ip port $port"
+}
+
+# --- The state of servers ---
+
+# print_backend_table SERVER: prints "SERVER SESSIONS STATUS" for each server in the same backend. STATUS is a string
+# such as `UP`, `UP 2/3` (it has begun to fail its checks), `DOWN`, `DRAIN` or `MAINT`. Fails if the proxy does not
+# respond.
+print_backend_table() {
+  local proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  haproxy_command "$proxy" "show stat $backend 4 -1" |
+    awk -F , -v proxy="$proxy" -v backend="$backend" \
+      '$1 == backend { print proxy "/" $1 "/" $2, $5, ($18 == "no check" ? "UP" : $18) }'
+}
+
+# print_server_state SERVER: prints "SESSIONS STATUS", or nothing if the proxy does not have that server. Fails if the
+# proxy does not respond.
+print_server_state() { print_backend_table "$1" | awk -v server="$1" '$1 == server { sub(/^[^ ]* /, ""); print }'; }
+
+# has_server_status TABLE SERVER WORD: tests whether the status of a server in a backend's table starts with WORD.
+has_server_status() {
+  local table=$1 wanted=$2 word=$3 server status
+  while read -r server _ status; do
+    [[ $server != "$wanted" || $status != "$word"* ]] || return 0
+  done <<<"$table"
+  return 1
+}
+
+# is_only_healthy_server TABLE SERVER: tests whether a server is up, and no other one in its backend's table is.
+is_only_healthy_server() {
+  local table=$1 server=$2
+  [[ $(awk '$3 == "UP" { print $1 }' <<<"$table") == "$server" ]]
+}
+
+# is_server_idle SERVER: tests whether a server has no sessions. A proxy that does not respond has none.
+is_server_idle() { [[ $(print_server_state "$1") != [1-9]* ]]; }
+
+# print_server_name SERVER: prints the proxy's name for a server. A private port is reachable only from its own host,
+# where its server is called `local`.
+print_server_name() {
+  local server=$1
+  if [[ ${server##*[/:]} == "$host" && -z $(print_server_state "$server") ]]; then
+    echo "${server%"$host"}local"
+  else
+    echo "$server"
+  fi
+}

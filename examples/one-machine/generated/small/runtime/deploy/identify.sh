@@ -1,0 +1,77 @@
+# shellcheck shell=bash
+# The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
+import common/paths common/project common/report common/this_host
+import deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
+
+# identify SERVICE...
+identify() {
+  local first_line=''
+  local -a global_addresses
+  admit "$@"
+  if [[ -n $conflict ]]; then
+    report_string action 'take over'
+    report_list changes "$conflict"
+  else
+    report_string action keep
+  fi
+  if [[ -f $owners/$present_name/record ]]; then
+    IFS= read -r first_line <"$owners/$present_name/record" || true
+  fi
+  report_string record "$first_line"
+
+  report_string architecture "$architecture"
+  report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"
+  mapfile -t global_addresses < <(ip -o -4 address show scope global 2>/dev/null |
+    awk '{ sub("/.*", "", $4); print $4 }')
+  report_list addresses "${global_addresses[@]}"
+  if [[ -e $drained_marker ]]; then
+    report_flag is_drained
+  fi
+  if ! grep -qsxF -- "# herd begin $present_name" "$system_hosts_file"; then
+    report_flag is_new
+  fi
+  report_admitted_hosts
+  print_report host "$host"
+}
+
+# Adds the hosts that the firewall admits as `cluster`, if it has such a rule.
+report_admitted_hosts() {
+  local block="/^# herd begin $present_name\$/,/^# herd end /"
+  local -a admitted
+  grep -qsF -- "@$present_name " "$firewall_directory"/*.rules || return 0
+  mapfile -t admitted < <(sed -n "${block}s/^[0-9.]* //p" "$system_hosts_file" | tr ' ' '\n')
+  report_list admits "${admitted[@]}"
+}
+
+# take_over SERVICE...
+take_over() {
+  allow_take_over
+  admit "$@"
+  take_over_host "$@"
+}
+
+# print_record SERVICE...: prints the deployment record, which may be that of the rival.
+print_record() {
+  allow_take_over
+  admit "$@"
+  if [[ -f $owners/$present_name/record ]]; then
+    cat -- "$owners/$present_name/record" >&"$report_fd"
+  fi
+}
+
+# Installs the caller's file `record`. If that is empty, as it is from the playbook, marks the present one as stale.
+store_record() {
+  local file=$owners/$deployment/record
+  if ! owns; then
+    find_conflict
+    [[ -z $conflict ]] || return 0 # the run has ended before its take-over
+  fi
+  if [[ -s $work/record ]]; then
+    claim &&
+      install -m 0600 -- "$work/record" "$file.herd-new" &&
+      sync -- "$file.herd-new" &&
+      mv -T -- "$file.herd-new" "$file"
+  elif [[ -f $file ]]; then
+    sed -i -E '1s/^([0-9]+) (stale )?/\1 stale /' -- "$file"
+  fi
+}

@@ -1,0 +1,141 @@
+# shellcheck shell=bash
+# Checking the routes and the certificates of the proxies on this host, before and after a reload.
+import common/capture common/lists common/messages common/paths common/report common/waiting
+import deploy/haproxy_api deploy/routes docker/containers host/inventory
+
+# postpone_for_proxy PROXY REASON: reports that a route is not ready for the update, and exits with status 3.
+postpone_for_proxy() {
+  local proxy=$1 reason=$2
+  report_string waiting "$reason"
+  print_report service "$proxy"
+  die "$waiting" "update postponed: $reason"
+}
+
+# print_excluded_hosts PROXY: prints the drained hosts; see maintenance.sh. The proxy's user can write to that file.
+print_excluded_hosts() { grep -sxE '[A-Za-z0-9.-]+' "$state_root/data/$1/drained" || true; }
+
+# --- Reloads ---
+
+# require_new_servers PROXY CONFIG: exits with status 3 if CONFIG would move a working route to servers of which none
+# accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
+require_new_servers() {
+  local proxy=$1 config=$2 backend targets
+  local hint='to reload anyway, pass --service-option=--force'
+  is_running_now "$proxy" || return 0
+  while read -r backend targets; do
+    if ! has_listening_server "$targets"; then
+      postpone_for_proxy "$proxy" \
+        "route $backend keeps its servers, because no new one accepts connections: $targets ($hint)"
+    fi
+  done < <(print_moved_routes "$proxy" "$config")
+}
+
+# print_moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each route that CONFIG moves to other servers.
+print_moved_routes() {
+  local proxy=$1 config=$2
+  awk -f "$generated_directory/runtime/deploy/moved_routes.awk" \
+    <(haproxy_command "$proxy" 'show servers state') "$config" | sort
+}
+
+# has_listening_server "ADDRESS:PORT...": tests whether any of them accepts a connection. Tries 32 at once.
+has_listening_server() {
+  # shellcheck disable=SC2016 # the inner shell expands these
+  local connect=': <>"/dev/tcp/${0/://}" && echo "$0"'
+  [[ -n $(xargs -n 1 -P 32 timeout 3 bash -c "$connect" <<<"$1" 2>/dev/null) ]]
+}
+
+# hand_over SECONDS PROXY...: waits until no route needs the servers that it had before the last reload.
+hand_over() {
+  local seconds=$1 proxy status
+  for proxy in "${@:2}"; do
+    is_running_now "$proxy" || continue
+    status=0
+    timeout "$((seconds + 60))" docker exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" || status=$?
+    # 126 and 127 mean that the image lacks the command, and therefore keeps no previous servers.
+    ((status == 0 || status == 126 || status == 127)) || return 1
+  done
+}
+
+# --- Routes without a healthy server ---
+
+# report_routes PROXY [SECONDS BACKEND...]: reports the routes that have no healthy server, after waiting up to SECONDS
+# for the BACKENDs to pass a new check. Reports nothing for a proxy that is stopped or does not respond.
+report_routes() {
+  local proxy=$1
+  local -a dead=() excluded
+  was_proxy_running "$proxy" || return 0
+  if (($# > 2)); then
+    await_new_checks "$@"
+  fi
+
+  wait_until 5 find_dead_routes "$proxy" || return 0
+  if [[ -n $REPLY ]]; then
+    mapfile -t dead <<<"$REPLY"
+  fi
+  mapfile -t excluded < <(print_excluded_hosts "$proxy")
+  report_list notes "${dead[@]}"
+  report_list drained "${excluded[@]}"
+  print_report routes "$proxy"
+}
+
+# was_proxy_running PROXY: like is_running_now, but uses the table of containers if this run has filled it.
+was_proxy_running() {
+  local proxy=$1
+  if [[ -n $has_inventory ]]; then
+    [[ ${container[${container_named[$proxy]-}.state]-} == running ]]
+  else
+    is_running_now "$proxy"
+  fi
+}
+
+# await_new_checks PROXY SECONDS BACKEND...: waits until the backends work, or until the timeout.
+await_new_checks() {
+  local proxy=$1 seconds=$2 interval
+  # A reload carries over the previous results, so they count only after each server has been checked again.
+  locate_proxy_config "$proxy"
+  interval=$(awk -f "$generated_directory/runtime/deploy/check_interval.awk" "$REPLY")
+  sleep "$((interval < seconds ? interval : seconds))"
+  wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
+}
+
+# are_routes_working PROXY BACKEND...
+are_routes_working() {
+  local proxy=$1 backend
+  local -a dead
+  find_dead_routes "$proxy" settled || return 1
+  mapfile -t dead <<<"$REPLY"
+  for backend in "${@:2}"; do
+    if is_listed "$backend" "${dead[@]}"; then
+      return 1
+    fi
+  done
+}
+
+# find_dead_routes PROXY [settled]: returns the backends without a healthy server in REPLY, one on each line. With
+# `settled`, a server that is being checked does not count as healthy. Fails if the proxy does not respond.
+find_dead_routes() {
+  local proxy=$1 settled=${2-}
+  REPLY=$(haproxy_command "$proxy" 'show stat -1 4 -1' |
+    awk -v settled="$settled" -f "$generated_directory/runtime/deploy/dead_routes.awk" | sort)
+}
+
+# --- Certificates ---
+
+# report_certificates PROXY SECONDS: reports the problems with the certificates of a proxy, after waiting up to SECONDS
+# for its first ACME orders. Fails if the proxy is not running, or if its image has no such check.
+report_certificates() {
+  local proxy=$1 seconds=$2
+  local -a problems=()
+  collect as_log print_certificate_problems "$proxy" "$seconds" || return
+  if [[ -n $captured_log ]]; then
+    mapfile -t problems <<<"${captured_log%$'\n'}"
+  fi
+  report_list notes "${problems[@]}"
+  print_report certificates "$proxy"
+}
+
+# print_certificate_problems PROXY SECONDS
+print_certificate_problems() {
+  local proxy=$1 seconds=$2
+  timeout "$((seconds + 60))" docker exec "$proxy" /usr/local/bin/haproxy-certificates report "$seconds" 2>/dev/null
+}

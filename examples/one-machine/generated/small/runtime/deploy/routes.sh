@@ -1,0 +1,91 @@
+# shellcheck shell=bash
+# Routes as the configuration files of the proxies describe them.
+#
+# A ROUTE is the part of a configuration that concerns one server: the `http-check` lines of its backend, and then its
+# own line. The present route is that of the running proxy. The next one is what the proxy receives later in the
+# deployment, after the service has been updated.
+import common/paths deploy/drain_files
+
+# locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
+locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
+
+# print_route_from FILE SERVER
+print_route_from() {
+  local file=$1 backend name
+  IFS=/ read -r _ backend name <<<"$2"
+  awk -v backend="$backend" -v name="$name" '
+    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
+    inside && ($1 == "http-check" || $1 == "server" && $2 == name)' "$file"
+}
+
+# print_present_route SERVER
+print_present_route() {
+  local server=$1
+  locate_proxy_config "${server%%/*}"
+  print_route_from "$REPLY" "$server"
+}
+
+# print_next_route SERVER: prints the present route if the deployment does not change the proxy.
+print_next_route() {
+  local server=$1
+  local file=$next_routes/${server%%/*}.cfg
+  if [[ -f $file ]]; then
+    print_route_from "$file" "$server"
+  else
+    print_present_route "$server"
+  fi
+}
+
+# is_route_changing SERVER: tests whether the next route differs from the present one.
+is_route_changing() { [[ $(print_present_route "$1") != "$(print_next_route "$1")" ]]; }
+
+# is_sticky_server SERVER: tests whether its backend uses a cookie to keep each client on one server.
+is_sticky_server() {
+  local proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  locate_proxy_config "$proxy"
+  awk -v backend="$backend" '
+    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
+    inside && $1 == "cookie" { found = 1 }
+    END { exit !found }' "$REPLY"
+}
+
+# print_route_address ROUTE: prints the server's ADDRESS:PORT, or nothing if the route has no such server.
+print_route_address() { awk '$1 == "server" { print $3 }' <<<"$1"; }
+
+# print_check_address ROUTE: prints the ADDRESS:PORT of the health check. The option `port` overrides the server's port.
+print_check_address() {
+  awk '$1 == "server" {
+    for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3)
+    print $3
+  }' <<<"$1"
+}
+
+# passes_route_check PROXY ROUTE ADDRESS:PORT: sends the route's health check from the proxy's container. HAProxy itself
+# knows only the checks of its running configuration.
+passes_route_check() {
+  local proxy=$1 route=$2 target=$3 scheme=http path='' host_header statuses code
+  read -r path host_header statuses < <(awk -f "$generated_directory/runtime/deploy/http_check.awk" <<<"$route") || true
+  if [[ -z $path ]]; then
+    docker exec "$proxy" socat -u /dev/null "TCP:$target,connect-timeout=3" 2>/dev/null
+    return
+  fi
+
+  if [[ $route == *' check-ssl'* ]]; then
+    scheme=https
+  fi
+  code=$(docker exec "$proxy" curl --silent --insecure --globoff --noproxy '*' --max-time 10 --output /dev/null \
+    --write-out '%{http_code}' --header "Host: $host_header" "$scheme://$target$path") || return 1
+  is_expected_status "$code" "$statuses"
+}
+
+# is_expected_status CODE STATUSES: tests whether an HTTP status is in a list such as `200-299,404`.
+is_expected_status() {
+  local code=$1 statuses=$2 range
+  for range in ${statuses//,/ }; do
+    if ((10#${range%-*} <= 10#$code && 10#$code <= 10#${range#*-})); then
+      return 0
+    fi
+  done
+  return 1
+}

@@ -1,0 +1,180 @@
+# shellcheck shell=bash
+# The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
+# as HERD_RELEASE.
+import common/capture common/files common/messages common/paths common/report
+import deploy/proxy deploy/releases deploy/session host/ownership
+
+# run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
+run_with_json() { bash "$1" --json "${@:2}"; }
+
+# run_script RELEASE SCRIPT [ARG...]: runs a script, and prints its reports and its log.
+run_script() {
+  local release=$1 script=$2 runner=run_with_json
+  case $script in
+    images/gc.sh) runner=as_log ;;
+    slaves/*/provision.sh)
+      admit agent:
+      claim agent:
+      ;;
+  esac
+  HERD_RELEASE=$release capture "$runner" "$release/$script" "${@:3}"
+}
+
+# --- Services ---
+
+# update_service RELEASE SERVICE [OPTION...]
+update_service() {
+  local release=$1 name=$2 deployed status=0
+  admit "$name"
+  if [[ -f $release/haproxy/$name.cfg && " ${*:3} " != *' --force '* ]]; then
+    require_new_servers "$name" "$release/haproxy/$name.cfg"
+  fi
+  deployed=$(readlink -- "$releases/services/$name") || deployed=$release
+
+  run_script "$release" "core/$name.sh" "${@:3}" || status=$?
+  if ((status == failed)) && [[ $deployed != "$release" ]] && has_new_secrets "$deployed" "$name"; then
+    # Other services may already have stopped accepting the previous secrets. If the new ones fail too, this rolls back.
+    echo "deploying the previous version of $name with the new secrets" >&2
+    run_earlier_version "$deployed" "${@:2}" || true
+  fi
+  ((status == 0)) || return "$status"
+
+  mkdir -p -- "$releases/former"
+  replace_link "$deployed" "$releases/former/$name"
+  replace_link "$release" "$releases/services/$name"
+  sync -- "$releases/services"
+}
+
+# has_new_secrets RELEASE SERVICE: tests whether a service has a copy of a delivered secret with another value. A job
+# has nothing running to repair.
+has_new_secrets() {
+  local release=$1 name=$2 copy delivered
+  [[ -e $release/core/$name.sh && ! -e $state_root/jobs/$name/definition ]] || return 1
+  for copy in "$state_root"/{secrets,env-secrets}/"$name"/*; do
+    delivered=$work/secrets/${copy##*/}
+    if [[ -f $copy && -f $delivered ]] && ! cmp --silent -- "$copy" "$delivered"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# run_earlier_version RELEASE SERVICE [OPTION...]: prints only the log, because the report describes another version.
+run_earlier_version() {
+  local release=$1 name=$2 copy status=0
+  for copy in "$state_root"/{secrets,env-secrets}/"$name"/*; do # the source may no longer have each of its secrets
+    if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]]; then
+      cp -- "$copy" "$work/secrets/"
+    fi
+  done
+  HERD_RELEASE=$release collect run_with_json "$release/core/$name.sh" "${@:3}" || status=$?
+  printf %s "$captured_log" >&2 || true
+  return "$status"
+}
+
+# revert_service RELEASE SERVICE [OPTION...]: deploys the version that the last update has replaced.
+revert_service() {
+  local release=$1 name=$2 former
+  admit "$name"
+  former=$(readlink -e -- "$releases/former/$name") || true
+  [[ -n $former && ! $former -ef $release ]] || die "$could_not_run" "this host has no other version of $name"
+  run_earlier_version "$former" "${@:2}"
+  replace_link "$former" "$releases/services/$name"
+  sync -- "$releases/services"
+}
+
+# run_deployed RELEASE SERVICE [OPTION...]: runs the script that last deployed a service, whichever release that is in.
+run_deployed() {
+  local name=$2 deployed
+  admit "$name"
+  deployed=$(readlink -e -- "$releases/services/$name") ||
+    die "$could_not_run" "$name has not been deployed to this host"
+  run_script "$deployed" "core/$name.sh" "${@:3}"
+}
+
+# report_member RELEASE_ID SERVICE: reports the state of a service for the built-in gate.
+report_member() {
+  local name=$2 deployed
+  deployed=$(readlink -e -- "$releases/services/$name") || deployed=$releases/$1
+  [[ -e $deployed/core/$name.sh ]] || die "$could_not_run" "$name has not been deployed to this host"
+  run_script "$deployed" "core/$name.sh" --status
+}
+
+# remove_service RELEASE GROUP SERVICE
+remove_service() {
+  local release=$1 script=core/$2-up.sh name=$3
+  if [[ ! -e $release/$script ]]; then
+    script=core/herd.retire.sh
+  fi
+  run_script "$release" "$script" --remove "$name"
+  rm -f -- "$releases"/{services,former}/"$name"
+}
+
+# pull_for_services RELEASE SERVICE...: fetches their images. Skips a service if all of its images have been attempted.
+pull_for_services() {
+  local release=$1 name needed line has_new_image status=0
+  local -A is_attempted=()
+  for name in "${@:2}"; do
+    # If this fails, --pull reports why.
+    needed=$(bash "$release/core/$name.sh" --images 2>/dev/null </dev/null) || needed=''
+    has_new_image=''
+    while read -r line; do
+      if [[ -z ${is_attempted[$line]-} ]]; then
+        is_attempted[$line]=yes
+        has_new_image=yes
+      fi
+    done <<<"${needed:-$name}"
+
+    if [[ -n $has_new_image ]]; then
+      run_script "$release" "core/$name.sh" --pull || status=$?
+    fi
+  done
+  return "$status"
+}
+
+# --- Jobs and launchers ---
+
+# run_deployed_job JOB [--dry-run] [-- ARGUMENT...]: runs a job, if its deployed files match the caller's SHA256SUMS.
+run_deployed_job() {
+  local name=$1 deployed=$releases/services/$1
+  (cd "$deployed" && sha256sum --quiet --check "$work/SHA256SUMS") &>/dev/null ||
+    die "$could_not_run" "this version of it is not deployed; run \`herdc deploy --only $name\` first"
+  capture as_log "$deployed/core/$name.sh" --run "${@:2}"
+}
+
+# run_sent_script SCRIPT [ARG...]: runs a script among the files that the caller has sent, without installing them.
+run_sent_script() { capture as_log bash "$work/tree/$1" "${@:2}"; }
+
+has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
+
+install_launch_tools() {
+  apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq
+}
+
+# launch RELEASE SCHEDULER [SCRIPT ARG...]: runs a launcher, and records that a probe may now ask its scheduler.
+launch() {
+  local release=$1 scheduler=$2
+  if ! has_launch_tools; then
+    capture as_log install_launch_tools
+  fi
+  if (($# > 2)); then
+    HERD_RELEASE=$release capture_with_progress run_with_json "$release/$3" "${@:4}"
+  fi
+  touch -- "$releases/launched-$scheduler"
+}
+
+# --- Images that the caller sends ---
+
+# load_sent_image RELEASE: loads the archive on the standard input.
+load_sent_image() { docker load --quiet; }
+
+# count_layers DIGEST...: prints the number of these layers, from the bottom up, that an image on this host starts with.
+count_layers() {
+  local chains count=$#
+  chains=$(docker image ls --all --quiet --no-trunc | sort -u |
+    xargs -r docker image inspect --format '={{join .RootFS.Layers " "}}') || true
+  until ((count == 0)) || [[ $chains == *"=${*:1:count}"* ]]; do
+    count=$((count - 1))
+  done
+  echo "$count" >&"$report_fd"
+}

@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# What all operations of machines/deploy.sh share: its arguments, and the check that the deployment may use this host.
+import common/capture common/messages common/project common/report common/this_host
+import host/conflicts host/ownership host/records host/takeover
+
+# Exit statuses in addition to those of the other scripts.
+readonly locked=4  # another deployment holds the lock
+readonly foreign=5 # the host belongs to another deployment
+
+# The caller's private directory. It has tree/, with this script and other generated files, and may have secrets/.
+readonly work=${generated_directory%/*}
+
+token=''          # identifies the caller's run
+taking_over=''    # `yes` if the caller may take the host over
+present_name=''   # the name under which the host knows this deployment; that of its rival before a take-over
+drained_marker='' # the file that exists while the host is drained
+
+# begin_session DEPLOYMENT IDENTITY HOST TOKEN: sets the variables above, and the environment of the scripts that run.
+begin_session() {
+  set_project "$1" "$2"
+  set_host "${3,,}"
+  token=$4
+  present_name=$deployment
+  drained_marker=$owners/$deployment/drained
+
+  umask 022
+  trap '' PIPE HUP # a step finishes even if the connection is lost
+  export HERD_HOST=$host PATH=$PATH:/usr/sbin:/sbin
+  if [[ -d $work/secrets ]]; then
+    export HERD_SECRETS=$work/secrets
+  fi
+  if [[ -e $drained_marker ]]; then
+    export HERD_DRAINED=yes
+  fi
+  start_reports
+  begin_capture "$work"
+}
+
+allow_take_over() { taking_over=yes; }
+
+# admit [SERVICE...]: exits unless this deployment may run the services here, after the take-over if one is allowed.
+admit() {
+  if [[ -z $taking_over ]] && owns "$@"; then
+    return 0
+  fi
+  find_conflict "$@"
+  [[ -n $conflict ]] || return 0
+  can_take_over || refuse "$conflict; $cannot_merge"
+  [[ -n $taking_over ]] || refuse "$conflict"
+  if ((${#rivals[@]} > 0)); then
+    present_name=${!rivals[*]} # there is only one
+  fi
+}
+
+# refuse REASON: reports that the host belongs to another deployment, and exits.
+refuse() {
+  report_string error "$1"
+  report_list changes "${rivals[@]}"
+  if [[ -n $claimable ]]; then
+    report_flag claimable
+  fi
+  print_report host "$host"
+  die "$foreign" "$1"
+}

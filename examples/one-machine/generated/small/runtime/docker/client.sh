@@ -1,0 +1,76 @@
+# shellcheck shell=bash
+# Calling the Docker client.
+import common/messages
+
+docker_has_responded=''
+declare -gA docker_settings=() # the results of docker_setting
+
+# docker_quiet ARG...: runs docker, discards its standard output, and escapes non-printable characters in its errors.
+docker_quiet() {
+  local errors status=0
+  errors=$(docker "$@" 2>&1 >/dev/null) || status=$?
+  if [[ -n $errors ]]; then
+    cat -v <<<"$errors" >&2 || true
+  fi
+  return "$status"
+}
+
+# Prints the engine's version. The timeout catches a hung dockerd, which accepts connections but never responds.
+docker_version() { timeout 20 docker version --format '{{.Server.Version}}' 2>&1 </dev/null; }
+
+has_docker_client() { command -v docker >/dev/null; }
+
+# Exits unless the client is installed.
+require_docker_client() {
+  if has_docker_client; then
+    return 0
+  elif command -v dockerd >/dev/null; then
+    die "$could_not_run" "the Docker client is not installed on this host; on Debian 13, install docker-cli"
+  fi
+  die "$could_not_run" "Docker is not installed on this host"
+}
+
+# die_without_docker [ERROR]: exits because a call has failed with ERROR, or else has timed out.
+die_without_docker() {
+  die "$could_not_run" "Docker is not responding: ${1:-the request timed out; see the log of dockerd}"
+}
+
+# Exits unless the engine responds.
+require_docker() {
+  local output
+  [[ -z $docker_has_responded ]] || return 0
+  require_docker_client
+  output=$(docker_version) || die_without_docker "$output"
+  docker_has_responded=yes
+}
+
+# Waits for an engine that is restarting. Fails after a minute.
+wait_for_docker() {
+  local attempt
+  for attempt in {1..60}; do
+    if docker_version >/dev/null; then
+      return 0
+    fi
+    sleep 1
+  done
+  log_error "Docker is not responding after $attempt attempts"
+  return 1
+}
+
+# docker_setting FIELD: returns a field of `docker info` in REPLY. That command starts every plugin of the client, so
+# it runs once for each field.
+docker_setting() {
+  local field=$1 value
+  if [[ -z ${docker_settings[$field]+known} ]]; then
+    value=$(docker info --format "{{.$field}}") || return
+    docker_settings[$field]=$value
+  fi
+  REPLY=${docker_settings[$field]}
+}
+
+# url_decode TEXT: undoes `urlquery`, and returns the result in REPLY. The templates of this folder pass all free text
+# through that function, so that a label or a variable with a line break cannot forge another field.
+url_decode() {
+  REPLY=${1//+/ }
+  printf -v REPLY %b "${REPLY//%/\\x}"
+}

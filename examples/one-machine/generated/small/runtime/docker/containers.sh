@@ -1,0 +1,230 @@
+# shellcheck shell=bash
+# The table of this host's containers. One `docker ps` lists them, and one `docker container inspect` adds the details
+# of any number of them. The functions that change a container keep the table up to date.
+import docker/client
+
+container_ids=()               # all containers, the newest first
+declare -gA container_named=() # the ID of each name
+
+# The facts about each container, as ${container[ID.FIELD]}. list_containers sets these fields:
+#
+#   name, state         such as `web` and `running`
+#   reference           the image, as `docker ps` shows it
+#   service_label       the label org.herdc.service, as a JSON string
+#
+# inspect_containers adds the simple fields of container.template, and these:
+#
+#   is_inspected        `yes`, until the container is changed
+#   networks            " NAME=NETWORK_ID " for each network
+#   ip, ip.NETWORK      the address on its first network, and on each one
+#   env.NAME            a variable
+#   label.NAME          a label
+#   mounts              the numbers of its writable mounts, such as "0 2", apart from those of type tmpfs
+#   all_mounts          the same with the read-only ones
+#   mount.NUMBER.FIELD  the `type`, `source` and `target` of a mount, and the `volume` if it is a Docker volume
+declare -gA container=()
+
+# Fills the table anew. Fails if Docker does not respond, and then returns its error in REPLY.
+list_containers() {
+  local format='{{.ID}} {{.Names}} {{.State}} {{.Image}} {{json (.Label "org.herdc.service")}}'
+  local listing id names name state reference label
+  if ! listing=$(timeout 60 docker ps --all --no-trunc --format "$format" 2>&1 </dev/null); then
+    REPLY=$listing
+    return 1
+  fi
+
+  container_ids=() container_named=() container=()
+  while read -r id names state reference label; do
+    [[ $id =~ ^[0-9a-f]{64}$ ]] || continue # a warning of the client
+    # A linked container also has its aliases in the list: `other/alias,web`.
+    for name in ${names//,/ }; do
+      [[ $name == */* ]] || break
+    done
+    add_container "$id" "$name" "$state"
+    container[$id.reference]=$reference
+    container[$id.service_label]=$label
+  done <<<"$listing"
+}
+
+# add_container ID NAME STATE: adds a row to the table.
+add_container() {
+  local id=$1 name=$2
+  container_ids+=("$id")
+  container_named[$name]=$id
+  container[$id.name]=$name
+  container[$id.state]=$3
+}
+
+# is_running_state STATE: tests whether a container in this state has a process, or will have one by itself.
+is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
+
+# is_running_now NAME: tests whether a container is in the state `running`. Asks Docker each time, without the table.
+is_running_now() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; }
+
+# --- Inspecting ---
+
+# inspect_containers ID...: adds the details of those containers that lack them. Fails if one cannot be inspected, for
+# example because it has just been removed; the others are still added.
+inspect_containers() {
+  local id details template status=0
+  local -a missing=()
+  for id in "$@"; do
+    if [[ -z ${container[$id.is_inspected]-} ]]; then
+      missing+=("$id")
+    fi
+  done
+  ((${#missing[@]} > 0)) || return 0
+
+  template=$(<"$generated_directory/runtime/docker/container.template")
+  details=$(docker container inspect --format "$template" "${missing[@]}") || status=$?
+  read_container_details <<<"$details"
+  return "$status"
+}
+
+# forget_details ID: makes the next inspect_containers ask Docker again, because the container may have changed.
+forget_details() { container[$1.is_inspected]=''; }
+
+# reinspect_container ID
+reinspect_container() {
+  forget_details "$1"
+  inspect_containers "$1"
+}
+
+# Reads the output of container.template from the standard input.
+read_container_details() {
+  local id='' field value
+  while read -r field value; do
+    case $field in
+      '') ;;
+      id) begin_container_details "$value" && id=$value ;;
+      network) read_container_network "$id" "$value" ;;
+      mount) read_container_mount "$id" "$value" ;;
+      env) url_decode "$value" && container[$id.env.${REPLY%%=*}]=${REPLY#*=} ;;
+      label) url_decode "${value#*,}" && container[$id.label.${value%%,*}]=$REPLY ;;
+      created_from) url_decode "$value" && container[$id.$field]=$REPLY ;;
+      *) container[$id.$field]=$value ;;
+    esac
+  done
+}
+
+# begin_container_details ID: empties the fields that are collected from several lines.
+begin_container_details() {
+  local id=$1 field
+  for field in networks ip mounts all_mounts; do
+    container[$id.$field]=''
+  done
+  container[$id.is_inspected]=yes
+}
+
+# read_container_network ID NAME,NETWORK_ID,ADDRESS
+read_container_network() {
+  local id=$1 name network_id ip
+  IFS=, read -r name network_id ip <<<"$2"
+  container[$id.networks]+=" $name=$network_id "
+  container[$id.ip.$name]=$ip
+  container[$id.ip]=${container[$id.ip]:-$ip}
+}
+
+# read_container_mount ID TYPE,IS_WRITABLE,VOLUME,SOURCE,TARGET
+read_container_mount() {
+  local id=$1 type is_writable volume source target number
+  local -a earlier
+  IFS=, read -r type is_writable volume source target <<<"$2"
+  read -r -a earlier <<<"${container[$id.all_mounts]}"
+  number=${#earlier[@]}
+
+  container[$id.mount.$number.type]=$type
+  url_decode "$volume" && container[$id.mount.$number.volume]=$REPLY
+  url_decode "$source" && container[$id.mount.$number.source]=$REPLY
+  url_decode "$target" && container[$id.mount.$number.target]=$REPLY
+  container[$id.all_mounts]+=" $number"
+  if [[ $is_writable == true ]]; then
+    container[$id.mounts]+=" $number"
+  fi
+}
+
+# mounted_storage ID NUMBER: returns the Docker volume or else the host path of a mount in REPLY.
+mounted_storage() { REPLY=${container[$1.mount.$2.volume]:-${container[$1.mount.$2.source]}}; }
+
+# container_arguments ID ARRAY_NAME: fills an array with the arguments that follow the image.
+container_arguments() {
+  local -n result=$2
+  local rest=${container[$1.arguments]}
+  result=()
+  while [[ -n $rest ]]; do
+    url_decode "${rest%%,*}"
+    result+=("$REPLY")
+    rest=${rest#*,}
+  done
+}
+
+# print_health_log NAME: prints the output of the last health checks that Docker has run in a container.
+print_health_log() {
+  docker container inspect --format '{{with .State.Health}}{{range .Log}}{{println .Output}}{{end}}{{end}}' "$1"
+}
+
+# print_mount_points ID: prints the paths in a container at which Docker has mounted or created something.
+print_mount_points() {
+  # shellcheck disable=SC2016 # these are variables of the template
+  local tmpfs='{{range $path, $options := .HostConfig.Tmpfs}}{{println $path}}{{end}}'
+  docker container inspect --format "{{range .Mounts}}{{println .Destination}}{{end}}$tmpfs{{.Config.WorkingDir}}" "$1"
+}
+
+# await_container_event ID SECONDS: waits until a new container stops or has a first verdict of its health check, for
+# at most SECONDS. One such call replaces an inspection every second. It may also return early.
+await_container_event() {
+  local id=$1 seconds=$2 events
+  exec {events}< <(
+    close_inherited_descriptors
+    exec timeout "$((seconds + 1))" docker events --since=1 --filter "container=$id" \
+      --filter event=health_status --filter event=die 2>/dev/null </dev/null
+  )
+  local listener=$!
+  read -r -t "$seconds" -u "$events" _ || true
+  kill "$listener" 2>/dev/null || true
+  exec {events}<&-
+}
+
+# Keeps a background process from holding the locks of a script that has been killed.
+close_inherited_descriptors() {
+  local path descriptor
+  for path in /dev/fd/*; do
+    descriptor=${path##*/}
+    if ((descriptor > 2)); then
+      exec {descriptor}>&-
+    fi
+  done
+}
+
+# --- Changing ---
+
+# change_container COMMAND [OPTION...] NAME: runs a command such as `docker stop`, which outdates the details.
+change_container() {
+  local name=${*: -1}
+  forget_details "${container_named[$name]:-$name}"
+  docker_quiet "$@"
+}
+
+# rename_container NAME NEW_NAME
+rename_container() {
+  local name=$1 new_name=$2
+  local id=${container_named[$name]-}
+  docker_quiet rename "$name" "$new_name" || return 1
+  container_named[$name]=''
+  container_named[$new_name]=$id
+  container[$id.name]=$new_name
+}
+
+# remove_container [OPTION...] NAME: runs `docker rm`.
+remove_container() {
+  local name=${*: -1} id
+  local -a remaining=()
+  docker_quiet rm "$@" || return 1
+  for id in "${container_ids[@]}"; do
+    if [[ $id != "${container_named[$name]-}" ]]; then
+      remaining+=("$id")
+    fi
+  done
+  container_ids=("${remaining[@]}")
+  container_named[$name]=''
+}

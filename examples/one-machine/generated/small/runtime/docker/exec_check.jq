@@ -1,0 +1,7 @@
+# Turns the output of `docker container inspect` into the body of a request that creates the same container with the
+# health check $command, in the exec form. Source: Docker Engine API 1.41, "Create a container".
+.[0]
+| .Id[0:12] as $default_hostname
+| .Config + {HostConfig, NetworkingConfig: {EndpointsConfig: .NetworkSettings.Networks}}
+| .Healthcheck.Test = $command
+| if .Hostname == $default_hostname then .Hostname = "" else . end

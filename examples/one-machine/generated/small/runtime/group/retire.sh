@@ -1,0 +1,110 @@
+# shellcheck shell=bash
+# core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
+import common/messages common/paths common/project common/this_host docker/client group/orphans
+import host/firewall host/ownership host/records service/options
+
+retire_usage() {
+  cat <<END
+Usage: $script_name [--dry-run] [--json] [--force] [--remove NAME]
+
+Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers, secrets, systemd units,
+firewall rules and generated files. The data in its volumes is kept. The script is idempotent.
+
+Options:
+  --dry-run      Show what would be done; --plan is an alias
+  --json         Print reports as JSON, and the log on the standard error
+  --remove NAME  Remove only the containers of that service
+  --force        Remove a member of an ensemble although its rolling-update gate objects
+  --help         Show this help and exit
+
+Exit status: 0 success, 1 failure, 2 could not run, 3 an ensemble still needs this host.
+END
+}
+
+retire_main() {
+  local only=''
+  local -a passed=()
+  load_project
+  while (($# > 0)); do
+    case $1 in
+      --help | -h) retire_usage && return ;;
+      --remove)
+        [[ -n ${2-} ]] || die "$could_not_run" "--remove requires the name of a service"
+        only=$2
+        shift
+        ;;
+      *) passed+=("$1") ;;
+    esac
+    shift
+  done
+  parse_options "${passed[@]}"
+  reject_further_args
+  find_host
+  set_log_prefix "$host"
+  require_ownership
+
+  if has_docker_client; then
+    handle_orphans prune "$only"
+  fi
+  if [[ -n $only ]]; then
+    return 0
+  elif [[ ${options[mode]} == up ]]; then
+    retire_host
+  else
+    log "remove: the secrets, units, rules and generated files of $deployment"
+  fi
+}
+
+# The records of the volumes stay, so that the data keeps its owner. The entries in /etc/hosts go last, because their
+# absence marks the host as retired.
+retire_host() {
+  local prefix=$firewall_directory/$first_name
+  local -a rule_files=("$prefix".rules* "$prefix"{.,_}*.rules*)
+  remove_agent
+  remove_units
+  if [[ -e $firewall_directory/load ]]; then
+    with_network_lock drop_rules "${rule_files[@]}" || die "$failed" "failed to unload the firewall rules"
+  fi
+  remove_certificates
+  rm -rf -- "$owners/$deployment"/{record,commands} "$state_root"/{tree,releases}/"${deployment:?}"
+  sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" "$system_hosts_file"
+  log "retired; the data is kept"
+}
+
+remove_agent() {
+  local unit
+  has_claim "$deployment" agent: || return 0
+  write_record "$deployment/drained" # its scheduler remembers that, should the host return
+  for unit in mesos-slave.service mesos-agent.service nomad.service; do
+    if systemctl is-enabled --quiet "$unit" 2>/dev/null; then
+      systemctl disable --quiet --now "$unit"
+    fi
+    rm -f -- "$unit_directory/$unit.d/herd-firewall.conf"
+  done
+  rm -rf -- "$state_root/agent" "$owners/$deployment/services/agent:"
+}
+
+# A unit is recognized by its command, because the name of one deployment can be a prefix of another's.
+remove_units() {
+  local command="^ExecStart=$state_root/(tree|releases)/${deployment//./\\.}/" file unit
+  local -a files
+  has_systemd || return 0
+  mapfile -t files < <(grep -lsE -- "$command" "$unit_directory"/herd-*.service)
+  for file in "${files[@]}"; do
+    unit=${file##*/}
+    # The first form fails for the boot unit, which has no timer.
+    systemctl disable --quiet --now "$unit" "${unit%.service}.timer" 2>/dev/null || systemctl disable --quiet "$unit"
+    rm -rf -- "$file" "$file.d" "${file%.service}.timer"
+  done
+  systemctl daemon-reload
+}
+
+# The certificates that a proxy has ordered come with their private keys; see stdlib/haproxy/certificates.sh.
+remove_certificates() {
+  local path
+  while read -r _ path; do
+    if [[ $path =~ ^"$state_root"/data/[^/.]+$ && -f $path/acme/lock ]]; then
+      rm -rf -- "$path/acme"
+    fi
+  done < <(cat -- "$owners/$deployment"/volumes/* 2>/dev/null)
+}

@@ -1,0 +1,101 @@
+# shellcheck shell=bash
+# Adopting several containers as a whole, such as a Compose project.
+#
+# Before an adoption changes a container, it records "ID NAME RESTART_POLICY STATE" in adopted/SERVICE, where SERVICE is
+# that container's successor. The deployment then either deletes these records, or restores all containers from them.
+import common/lists common/paths common/project docker/containers host/inventory host/records
+
+# record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
+record_predecessor() {
+  local successor_name=$1 id=$2
+  local name=${container[$id.name]}
+  if [[ ! -e $owners/$deployment/adopted/$successor_name && $name != *.pre-herd ]]; then
+    write_record "$deployment/adopted/$successor_name" "$id $name ${container[$id.restart]} ${container[$id.state]}"
+  fi
+}
+
+# end_adoptions commit|restore|completed: `completed` commits only if every container has its successor.
+end_adoptions() {
+  local outcome=$1 records=$owners/$deployment/adopted
+  [[ -d $records ]] || return 0
+  read_inventory || return 1
+  case $outcome in
+    completed) has_all_successors "$records"/* || return 0 ;;
+    restore) restore_predecessors "$records"/* || return 1 ;;
+  esac
+  rm -r -- "$records"
+}
+
+# has_all_successors RECORD...
+has_all_successors() {
+  local file
+  for file in "$@"; do
+    is_listed "${file##*/}" "${service_of[@]}" || return 1
+  done
+}
+
+# restore_predecessors RECORD...: removes the successors, and returns the recorded containers to their earlier state.
+restore_predecessors() {
+  local file id name policy state status=0
+  local -a records=() were_running=()
+  for file in "$@"; do
+    # A successor stays if its predecessor has been removed.
+    if read -r id _ <"$file" && is_listed "$id" "${container_ids[@]}"; then
+      records+=("$file")
+    fi
+  done
+  for file in "${records[@]}"; do
+    remove_successor "${file##*/}" || return 1
+  done
+
+  for file in "${records[@]}"; do
+    read -r id name policy state <"$file"
+    if [[ ${container[$id.name]} != "$name" ]]; then
+      rename_container "${container[$id.name]}" "$name" || status=1
+    fi
+    change_container update --restart="$policy" "$id" || status=1
+    if [[ $state == running || $state == restarting ]]; then
+      were_running+=("$id")
+    fi
+  done
+  start_oldest_first "${were_running[@]}" && return "$status"
+}
+
+# start_oldest_first ID...: starts containers in the order of their creation, in which Compose has started them.
+start_oldest_first() {
+  local id status=0
+  inspect_containers "$@" || return 1
+  while read -r _ id; do
+    change_container start "$id" || status=1
+  done < <(for id in "$@"; do echo "${container[$id.created]} $id"; done | sort)
+  return "$status"
+}
+
+# remove_successor SERVICE
+remove_successor() {
+  local name=$1 id
+  for id in "${!service_of[@]}"; do
+    if [[ ${service_of[$id]} == "$name" ]]; then
+      change_container stop "$id" && remove_container "${container[$id.name]}" || return 1
+    fi
+  done
+  rm -f -- "$state_root/state/$name.adoption" "$state_root/releases/$deployment"/{services,former}/"$name"
+}
+
+# Removes the container that each service has adopted, if the service is running. Its volumes stay.
+prune_adopted() {
+  local id name successor_id
+  end_adoptions completed && read_inventory || return
+  [[ ! -e $owners/$deployment/adopted ]] || return 0
+  for id in "${container_ids[@]}"; do
+    name=${container[$id.name]}
+    [[ $name == *.pre-herd && ${container[$id.state]} != running ]] || continue
+    [[ ! -e $state_root/state/${name%.*}.adoption ]] || continue
+    successor_id=${container_named[${name%.*}]-}
+    is_listed "${name%.*}" "${service_of[@]}" || continue
+    [[ ${container[$successor_id.state]-} == running ]] || continue
+
+    remove_container "$name" || return
+    echo "removed the adopted container $name" >&2
+  done
+}

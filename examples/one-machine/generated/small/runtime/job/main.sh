@@ -1,0 +1,232 @@
+# shellcheck shell=bash
+# The command line of core/JOB.sh.
+import common/messages common/paths common/pins common/project common/report
+import job/decision job/definition job/results job/run job/timer
+import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
+import service/inputs service/network service/options service/print service/reports service/settings service/status
+import service/volumes
+
+job_usage() {
+  cat <<END
+Usage: $script_name [--run | --dry-run | --status | --print | --pull] [OPTION...]
+       $script_name --run -- ARGUMENT...
+       $script_name --exec [--rm] [--tty] [-- COMMAND...]
+
+Deploy job $service on ${hosts[0]}. The script is idempotent: it installs the timer of a job that has a schedule, and
+runs any other job unless the same definition has already succeeded on this host.
+
+Options:
+  --run           Run the job now and print its output, even if it has already succeeded; ARGUMENTs follow its own
+  --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
+  --dry-run       Show what would be done; --plan is an alias
+  --status        Print the result of the last run and the time of the next one
+  --print         Print the \`docker run\` command for this host, without the values of secrets
+  --json          Print a report as JSON, and the log on the standard error
+  --images        List the job's image
+  --pull          Only fetch that image
+  --init-volume   Start with empty volumes after the data on this host has been lost
+  --allow-data-change=VOLUME
+                  Replace the container even if the new one does not have the data that is in VOLUME now
+  --help          Show this help and exit
+
+Environment:
+  HERD_HOST       Name of this host (default: the short host name)
+  HERD_SECRETS    Directory with one file per delivered secret (default: use the copies from an earlier run)
+
+Exit status: 0 success, 1 the job failed, 2 could not run, 3 --run found that the job is already running.
+END
+}
+
+job_main() {
+  local wants_run='' mode
+  local -a words=()
+  while (($# > 0)) && [[ $1 != -- ]]; do
+    case $1 in
+      --run) wants_run=yes ;;
+      --leave | --break-lock | --restart* | --*surge) die "$could_not_run" "$1 does not apply to a job; see --help" ;;
+      *) words+=("$1") ;;
+    esac
+    shift
+  done
+  parse_options "${words[@]}" "$@"
+  mode=${options[mode]}
+  if [[ -z $wants_run ]]; then
+    reject_further_args
+  elif [[ $mode == up ]]; then
+    mode=run
+  fi
+
+  load_project
+  locate_job
+  case $mode in
+    help) job_usage ;;
+    print) print_command ;;
+    *) run_job_command "$mode" ;;
+  esac
+}
+
+# run_job_command MODE
+run_job_command() {
+  local mode=$1
+  if [[ $mode == run ]]; then
+    trap 'record_early_exit "$?"' EXIT
+  fi
+  if [[ ! $mode =~ ^(status|describe)$ ]]; then
+    require_pins "$service" || exit "$failed"
+  fi
+  identify_service
+
+  case $mode in
+    images | pull) load_definition ;;
+    up | run | plan | status | describe)
+      load_desired_state "${further_args[@]}"
+      describe_job
+      ;;
+  esac
+  case $mode in
+    up) deploy_job ;;
+    run) run_job_now ;;
+    plan) plan_job ;;
+    status) show_job_status ;;
+    describe) describe_job_state ;;
+    images) for_each_image echo ;;
+    pull) pull_images ;;
+    execute) execute ;;
+  esac
+}
+
+# record_early_exit STATUS: makes a scheduled run that could not even start visible in the status.
+record_early_exit() {
+  [[ $1 == "$could_not_run" && -d $job_directory ]] || return 0
+  read_last_run
+  record_failure "${last_run[id]:--}" - "could not start"
+}
+
+# --- Commands that change something ---
+
+begin_job_changes() {
+  trap '' PIPE HUP # the result must be recorded even if the connection is lost
+  lock_and_inspect
+  check_job_volumes
+  require_kept_data
+  create_volumes
+}
+
+deploy_job() {
+  if [[ -n ${HERD_BOOT-} ]]; then
+    if [[ $job == once ]] && ! succeeded_at "$job_key"; then
+      die "$failed" "job $service has not succeeded, and jobs do not run at boot"
+    fi
+    print_service_report ''
+    return 0
+  fi
+
+  begin_job_changes
+  if [[ $job == once ]]; then
+    await_earlier_run
+  fi
+  decide_job
+  log_action "$job_action"
+  record_volumes rename
+  if [[ $job_action != keep ]]; then
+    install_job
+  fi
+  if [[ $job_action == run ]]; then
+    run_job
+    report_run on_failure
+  fi
+  print_service_report "$job_action"
+}
+
+# Completes the run of an earlier deployment. If that was of the same definition, its failure is that of this one.
+await_earlier_run() {
+  local awaited_key=''
+  lock_run wait
+  inspect_run
+  if [[ $run_state == running ]]; then
+    announce_running
+    awaited_key=$run_key
+  fi
+  finish_run
+  if [[ $awaited_key == "$job_key" ]]; then
+    report_run on_failure
+  fi
+}
+
+install_job() {
+  update_job_inputs
+  record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the job's image"
+  if [[ $job_action != run && ($run_state == absent || $run_state == service) ]]; then
+    create_job_container # through its container, --prune finds a job that has never run
+  fi
+  install_timer
+  write_job_file definition "$job_description"
+}
+
+update_job_inputs() {
+  if find_input_changes || [[ -z $desired_inputs && -e $state_root/state/$service ]]; then
+    prepare_network # for the validation of the files
+    stage_inputs
+    install_inputs
+    commit_inputs
+  fi
+}
+
+# Implements --run.
+run_job_now() {
+  begin_job_changes
+  lock_run refuse
+  inspect_run
+  if [[ $run_state != running ]]; then
+    finish_run
+    update_job_inputs
+  elif ((${#further_args[@]} > 0)); then
+    die "$waiting" "job $service is already running"
+  fi
+  run_job
+  report_run always
+  print_service_report ''
+}
+
+# --- Commands that only look ---
+
+plan_job() {
+  look_at_containers
+  check_job_volumes
+  require_kept_data
+  log_missing_volumes
+  decide_job
+  log_action "$job_action"
+}
+
+show_job_status() {
+  local state next_run
+  look_at_containers
+  decide_job
+  state=$(print_job_health)
+  next_run=$(print_next_run)
+  log "$state${last_run[result]:+; last run ${last_run[result]} ${last_run[detail]}}${next_run:+; next run $next_run}"
+  if [[ $job_action != keep ]]; then
+    log_action "$job_action"
+  fi
+  [[ $job_action == keep && $state != failed && $state != overdue ]]
+}
+
+# Implements --dry-run and --status with --json.
+describe_job_state() {
+  look_at_containers
+  check_job_volumes
+  decide_job
+  report_string health "$(print_job_health)"
+  if [[ $run_state == running ]]; then
+    report_flag running
+  fi
+  if [[ -r $job_directory/definition ]]; then
+    report_string image "$(sed -n 's/^--image-id=//p' "$job_directory/definition")"
+  fi
+  report_string last_run "${last_run[result]:+${last_run[detail]}}"
+  report_string last_success "$(print_last_success)"
+  report_string next_run "$(print_next_run)"
+  report_missing_images
+  print_service_report "$job_action"
+}

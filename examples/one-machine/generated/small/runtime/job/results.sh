@@ -1,0 +1,136 @@
+# shellcheck shell=bash
+# The state and the results of a job's runs.
+#
+# Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
+# run, so a later script can still record its result.
+import common/waiting docker/containers host/inventory job/definition
+import service/containers service/description service/settings
+
+# The results of inspect_run.
+#
+#   absent    There is no container.
+#   idle      The container has not started, or its result has been recorded.
+#   running   A run is in progress.
+#   ended     A run has ended, and its result has not been recorded yet.
+#   service   The container is that of a service, which the job replaces.
+run_state=''
+run_key='' # the `job_key` of the container
+
+# The last run, recorded or not. `result` is succeeded, failed or empty, and `detail` starts with its time.
+declare -gA last_run=([id]='' [key]='' [result]='' [detail]='')
+
+format_time() { date --utc --date="$1" '+%F %T UTC'; }
+
+# set_last_run ID KEY RESULT DETAIL
+set_last_run() { last_run=([id]=$1 [key]=$2 [result]=$3 [detail]=$4); }
+
+read_last_run() {
+  local id key result detail
+  [[ -r $job_directory/last ]] || return 0
+  read -r id key result detail <"$job_directory/last"
+  set_last_run "$id" "$key" "$result" "$detail"
+}
+
+# Sets the variables above from the files and the table of containers.
+inspect_run() {
+  local id
+  read_last_run
+  find_service_containers
+  run_state=absent
+  exists "$service" || return 0
+  require_managed "$service"
+  id=$REPLY
+  run_key=${container[$id.label.org.herdc.job]-}
+
+  if ! is_job_container "$id"; then
+    run_state=service
+  elif [[ ${container[$id.state]} == running || ${container[$id.state]} == paused ]]; then
+    run_state=running
+  elif [[ ${container[$id.state]} == created || $id == "${last_run[id]}" ]]; then
+    run_state=idle
+  else
+    run_state=ended
+    read_ended_run "$id"
+  fi
+}
+
+# is_job_container ID: the label alone does not tell, because a service may inherit it from its image.
+is_job_container() {
+  local id=$1
+  [[ -n ${container[$id.label.org.herdc.job]-} ]] || return 1
+  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] || own_label "$id" job
+}
+
+# read_ended_run ID: sets `last_run` from a container that has exited.
+read_ended_run() {
+  local id=$1 reason=${container[$1.exit_reason]} ended
+  ended=$(format_time "${container[$id.finished]}")
+  if [[ $reason == 'exit code 0' ]]; then
+    set_last_run "$id" "$run_key" succeeded "$ended"
+  else
+    set_last_run "$id" "$run_key" failed "$ended ($reason)"
+  fi
+}
+
+# succeeded_at KEY: returns in REPLY when a definition has succeeded. Fails if it has not.
+succeeded_at() {
+  local key time
+  [[ -r $job_directory/succeeded ]] || return 1
+  while read -r key time; do
+    if [[ $key == "$1" ]]; then
+      REPLY=$time
+      return 0
+    fi
+  done <"$job_directory/succeeded"
+  return 1
+}
+
+# For a job that runs once, only the result of the present definition matters. This replaces `last_run` accordingly.
+focus_on_present_definition() {
+  if [[ ${last_run[key]} == "$job_key" ]]; then
+    return 0
+  elif succeeded_at "$job_key"; then
+    set_last_run "${last_run[id]}" "$job_key" succeeded "$REPLY"
+  else
+    set_last_run "${last_run[id]}" '' '' ''
+  fi
+}
+
+# Saves `last_run`.
+record_run() {
+  local key=${last_run[key]} result=${last_run[result]} detail=${last_run[detail]} earlier=''
+  if [[ $result == succeeded ]]; then
+    if [[ $job == once ]] && ! succeeded_at "$key"; then
+      if [[ -e $job_directory/succeeded ]]; then
+        earlier=$(<"$job_directory/succeeded")$'\n'
+      fi
+      write_job_file succeeded "$earlier$key $detail"
+    fi
+    write_job_file last-success "$detail"
+  fi
+  write_job_file last "${last_run[id]} $key $result $detail"
+}
+
+# record_failure ID KEY REASON
+record_failure() {
+  set_last_run "$1" "$2" failed "$(format_time now) ($3)"
+  record_run
+}
+
+# Prints the time and the age of the last success, if there was one.
+print_last_success() {
+  local time=${last_run[detail]} minutes
+  if [[ ${last_run[result]} != succeeded ]]; then
+    [[ -r $job_directory/last-success ]] || return 0
+    time=$(<"$job_directory/last-success")
+  fi
+  seconds_since "$time"
+  minutes=$((REPLY / 60))
+  if ((minutes < 120)); then
+    echo "$time ($minutes min ago)"
+  elif ((minutes < 2880)); then
+    echo "$time ($((minutes / 60)) h ago)"
+  else
+    echo "$time ($((minutes / 1440)) days ago)"
+  fi
+}

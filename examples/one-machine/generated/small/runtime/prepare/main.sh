@@ -1,0 +1,129 @@
+# shellcheck shell=bash
+# machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
+import common/messages common/project common/report common/this_host host/conflicts host/ownership host/takeover
+import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/firewall
+import prepare/hosts_file prepare/kernel prepare/log_limits prepare/steps
+
+# Set by the script, like the variables of the agent in firewall.sh.
+group=''                 # the name of the group of machines
+declared_architecture='' # that of its hosts
+directories=()           # to create on each of them
+boot_unit=''             # the name of the unit file next to the script; empty if the group runs no services
+
+prepare_usage() {
+  cat <<END
+Usage: $script_name [--dry-run] [--json] [--docker]
+       $script_name [--dry-run] --take-over [SERVICE...]
+
+Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
+
+It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, creates the declared
+directories, installs, holds and configures Docker, sets up time synchronization, installs a unit that starts the
+services at boot, and enables memory accounting in the kernel. It admits the cluster's hosts to the ports with
+allow_from = "cluster", and restricts the port of a Mesos agent.
+
+Options:
+  --dry-run    Show what would be done; --plan is an alias
+  --json       Print a report as JSON, and the log on the standard error
+  --docker     Only install Docker if it is missing, so that images can be built here
+  --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
+  --help       Show this help and exit
+
+Environment:
+  HERD_HOST    Name of this host (default: the short host name)
+
+Exit status: 0 success, 1 failure, 2 could not run, 3 a manual step is required, such as a reboot.
+END
+}
+
+# prepare_main ARG...
+prepare_main() {
+  local word task=host is_taking_over=''
+  local -a service_names=()
+  load_project
+  for word in "$@"; do
+    case $word in
+      --dry-run | --plan) begin_dry_preparation ;;
+      --json) start_reports ;;
+      --docker) task=builder ;;
+      --take-over) task=owner is_taking_over=yes ;;
+      --help | -h) prepare_usage && return ;;
+      *)
+        [[ -n $is_taking_over && $word != -* ]] || die "$could_not_run" "unknown option $word; see --help"
+        service_names+=("$word")
+        ;;
+    esac
+  done
+
+  use_hosts_of "$group"
+  find_host
+  set_log_prefix "$host"
+  if [[ -z $is_dry_preparation && $EUID != 0 ]]; then
+    die "$could_not_run" "run this script as root"
+  fi
+  [[ $architecture == "$declared_architecture" ]] ||
+    die "$could_not_run" "host $host is $architecture, but the \`architecture\` of $group is $declared_architecture"
+
+  case $task in
+    host) prepare_host ;;
+    builder) prepare_builder ;;
+    owner) prepare_owner "${service_names[@]}" ;;
+  esac
+  report_preparation
+}
+
+prepare_host() {
+  require_ownership
+  if [[ -z $is_dry_preparation ]]; then
+    claim
+  fi
+
+  prepare_hosts_file
+  prepare_directories "${directories[@]}"
+  prepare_daemon_json # first, so that a newly installed dockerd starts with these settings
+  prepare_docker
+  prepare_firewall # after Docker, which brings iptables
+  apply_log_limits
+  prepare_clock
+  if [[ -n $boot_unit ]]; then
+    prepare_boot "$generated_directory/machines/$group/$boot_unit"
+  fi
+  prepare_kernel
+}
+
+# Only installs Docker, so that images can be built here.
+prepare_builder() {
+  require_ownership
+  if ! has_docker; then
+    prepare_daemon_json
+    prepare_docker
+  fi
+}
+
+# prepare_owner SERVICE...: only takes over from the deployment that has this name or the services.
+prepare_owner() {
+  find_conflict "$@"
+  if [[ -n $conflict ]] && begin_change "take over: $conflict"; then
+    take_over_host "$@"
+  fi
+}
+
+# Prints the report, and returns the exit status.
+report_preparation() {
+  local action=keep status=$converged
+  if ((${#setup_changes[@]} > 0)); then
+    action=update
+  elif ((${#manual_steps[@]} == 0)); then
+    log keep
+  fi
+  if [[ ${#manual_steps[@]} != 0 && -z $is_dry_preparation ]]; then
+    status=$waiting
+    report_string waiting "a manual step is required"
+  fi
+
+  report_string action "$action"
+  report_list changes "${setup_changes[@]}"
+  report_list notes "${manual_steps[@]}"
+  print_report setup "$group"
+  return "$status"
+}

@@ -1,0 +1,53 @@
+# shellcheck shell=bash
+# The first steps that the commands of services and jobs share.
+import common/messages common/this_host docker/client docker/containers host/ownership
+import service/adoptable service/containers service/data_guards service/definition service/description service/image
+import service/inputs service/lock service/options service/settings service/volumes
+
+# Finds this host and the deployment, and exits unless the deployment may run the service here.
+identify_service() {
+  find_host
+  set_log_prefix "$host $service"
+  require_docker_client
+  require_ownership "$service"
+}
+
+# load_desired_state [ARG...]: loads the definition, with further arguments, and everything that it refers to. The mode
+# decides whether a missing image is fetched, and whether a missing file is an error.
+load_desired_state() {
+  load_definition "$@"
+  load_volumes
+  case ${options[mode]} in
+    up | surge) find_service_image fetch ;;
+    plan) find_service_image plan ;;
+    *) find_service_image look ;;
+  esac
+  describe_definition
+
+  # A report requires every file only if a deployment, which provides the secrets, is about to follow.
+  case ${options[mode]}:${HERD_SECRETS-} in
+    status:* | describe:) find_inputs lenient ;;
+    *) find_inputs strict ;;
+  esac
+}
+
+# Takes the service's lock, and then reads what its previous holder may have changed.
+lock_and_inspect() {
+  local -a strangers
+  lock_service
+  find_inputs strict
+  read_service_containers
+  # One call serves all later questions. Whatever fails here is asked for again when it is needed.
+  running_strangers strangers
+  inspect_containers "${id_of[@]}" "${strangers[@]}" 2>/dev/null || true
+}
+
+# Begins a run that changes a service. After this, its volumes exist and are safe to use.
+begin_changes() {
+  lock_and_inspect
+  require_adoptable
+  check_volumes
+  require_kept_data
+  create_volumes
+  trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
+}

@@ -1,0 +1,222 @@
+# shellcheck shell=bash
+# Refusing to start a container without its data, or on data that it would damage.
+import common/lists common/messages common/paths common/project docker/containers docker/images
+import host/data host/inventory host/records
+import service/anonymous_volumes service/containers service/definition service/description service/image
+import service/options service/secrets service/settings service/volumes
+
+abandoned=() # the volumes whose data the new container would not have
+
+# Checks the volumes of a service, and sets `abandoned`. Changes nothing.
+check_volumes() {
+  check_declared_volumes
+  find_anonymous_volumes
+  find_covered_data
+  find_unmounted_data
+}
+
+# Exits if the new container would not have the service's data. The volumes must have been checked.
+require_kept_data() {
+  if ((${#abandoned[@]} > 0)); then
+    die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
+      "Stop it and move the data, or use ${abandoned[*]/#/--allow-data-change=}"
+  fi
+  require_filled_volumes
+}
+
+# --- Abandoned volumes ---
+
+# abandon VOLUME: adds a volume to `abandoned`, unless the user has allowed that.
+abandon() {
+  if ! is_listed "$1" "${allowed_volumes[@]}" "${abandoned[@]}"; then
+    abandoned+=("$1")
+  fi
+}
+
+# Finds the anonymous volumes with data at whose paths the new container has other mounts. Their name is that path.
+find_covered_data() {
+  local target
+  for target in "${!covered_volumes[@]}"; do
+    if ! is_listed "$target" "${dropped_mounts[@]}" && has_files "${covered_volumes[$target]}"; then
+      abandon "$target"
+    fi
+  done
+}
+
+# Finds the data that the present container writes to, and that the new one would not have at the same path.
+find_unmounted_data() {
+  local id number storage ours
+  find_replaced_container || return 0
+  id=$REPLY
+  for number in ${container[$id.mounts]}; do
+    [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
+    mounted_storage "$id" "$number"
+    storage=$REPLY
+    mount_source "${container[$id.mount.$number.target]}"
+    ours=$REPLY
+    is_same_storage "$storage" "$ours" && continue
+    if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
+      abandon "$REPLY"
+    fi
+  done
+}
+
+# Returns in REPLY the managed container whose mounts the new one must have. Fails if there is none, or if the service
+# already has a container with the desired definition: whatever that lacks, an earlier run has allowed.
+find_replaced_container() {
+  if exists "$service"; then
+    inspect_role "$service"
+    is_managed "$REPLY" && [[ ${container[$REPLY.label.org.herdc.digest]-} != "$desired_digest" ]] || return 1
+    exists "$service.prev" || return 0
+  fi
+  exists "$service.prev" && inspect_role "$service.prev" && is_managed "$REPLY" # recovery.sh restores it first
+}
+
+# --- Emptied volumes ---
+#
+# A database starts afresh in an empty directory. A running service may empty its volume, so only a stopped one is
+# refused.
+
+# Records which of the volumes hold data.
+record_filled_volumes() {
+  local storage
+  local -a filled=()
+  for storage in "${!writable_volumes[@]}"; do
+    if find_data "$service" "$storage"; then
+      filled+=("$storage")
+    fi
+  done
+  update_record "$deployment/filled/$service" "${filled[@]}"
+}
+
+# Exits if the service is not running, and a volume that had data is empty.
+require_filled_volumes() {
+  local file=$owners/$deployment/filled/$service id=${container_named[$service]-} storage
+  [[ -z ${options[init_volume]} && -f $file ]] || return 0
+  if [[ -n $id ]] && is_running "$id"; then
+    return 0
+  fi
+  while IFS= read -r storage; do
+    if [[ -n ${writable_volumes[$storage]-} ]] && ! find_data "$service" "$storage"; then
+      die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed." \
+        "Restore the data, or use --init-volume to start $service with an empty volume"
+    fi
+  done <"$file"
+}
+
+# --- Other writers ---
+
+# running_strangers ARRAY_NAME: fills an array with the containers from outside the deployment that could write to the
+# service's volumes. It is empty if no volume is exclusive.
+running_strangers() {
+  local -n found_ids=$1
+  local id
+  local -a exclusive
+  found_ids=()
+  exclusive_storage exclusive
+  ((${#exclusive[@]} > 0)) || return 0
+  for id in "${container_ids[@]}"; do
+    if is_running_state "${container[$id.state]}" && [[ -z ${service_of[$id]-} ]]; then
+      found_ids+=("$id")
+    fi
+  done
+}
+
+# require_only_writer [ID...]: exits if a running container of someone else, other than the IDs, can write to a volume.
+# Two databases on one directory corrupt it, and their own lock files do not prevent that, because each container has
+# its own process IDs.
+require_only_writer() {
+  local id number
+  local -a strangers
+  running_strangers strangers
+  inspect_containers "${strangers[@]}" 2>/dev/null || true # a container may have ended in the meantime
+  for id in "${strangers[@]}"; do
+    if [[ ${container[$id.name]} != "$service" ]] && ! is_listed "$id" "$@"; then
+      for number in ${container[$id.mounts]-}; do
+        require_unshared_mount "$id" "$number"
+      done
+    fi
+  done
+}
+
+# require_unshared_mount ID NUMBER: exits if a writable mount of another container overlaps with an exclusive volume.
+require_unshared_mount() {
+  local name=${container[$1.name]} their_volume=${container[$1.mount.$2.volume]} theirs=${container[$1.mount.$2.source]}
+  local ours
+  local -a exclusive
+  [[ $theirs != / ]] || return 0 # a monitoring agent may mount the root directory
+  if [[ -n $theirs ]]; then
+    theirs=$(realpath --canonicalize-missing -- "$theirs")
+  fi
+
+  exclusive_storage exclusive
+  for ours in "${exclusive[@]}"; do
+    if [[ $ours == /* ]]; then
+      ours=$(realpath --canonicalize-missing -- "$ours")
+    fi
+    if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
+      die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
+        "$ours; nothing was changed. Stop that container, or replace it: run \`docker rename $name $service\` and" \
+        "use --adopt. If both may write there, set \`shared = true\` in the volume"
+    fi
+  done
+}
+
+# --- Variables that only initialization reads ---
+
+# Exits if one of `init_env` changes. If its value is the path of a mounted secret, the contents are compared too.
+require_same_init_env() {
+  local id name wanted
+  [[ ${#init_env[@]} != 0 && -z ${options[allow_init_change]} ]] && exists "$service" || return 0
+  # Without a volume, each container initializes its data.
+  [[ ${#writable_volumes[@]} != 0 || -e $owners/$deployment/anonymous/$service ]] || return 0
+  inspect_role "$service"
+  id=$REPLY
+  for name in "${init_env[@]}"; do
+    desired_variable "$id" "$name" || continue
+    wanted=$REPLY
+    if [[ ${container[$id.env.$name]-} != "$wanted" ]]; then
+      die_of_init_change "$name"
+    elif has_new_secret "$wanted"; then
+      die_of_init_change "the secret in $name"
+    fi
+  done
+}
+
+# desired_variable ID NAME: returns in REPLY the value of a variable in the new container. Fails if it is unset. A
+# default of the new image counts only if the present container ID has the variable too.
+desired_variable() {
+  local id=$1 name=$2 i
+  if [[ -n ${secret_values[$name]+set} ]]; then
+    REPLY=${secret_values[$name]}
+    return 0
+  fi
+  for ((i = ${#flags[@]} - 1; i >= 0; --i)); do
+    if [[ ${flags[i]} == "--env=$name="* ]]; then
+      REPLY=${flags[i]#*=*=}
+      return 0
+    fi
+  done
+  [[ -n ${container[$id.env.$name]+set} && -n ${image_details[$image_id.env.$name]+set} ]] || return 1
+  REPLY=${image_details[$image_id.env.$name]}
+}
+
+# has_new_secret PATH: tests whether PATH in the container is a mounted secret that is about to change.
+has_new_secret() {
+  local i installed
+  for i in "${!secret_names[@]}"; do
+    installed=$state_root/secrets/$service/${secret_names[i]}
+    if [[ $1 == "/run/secrets/${secret_names[i]}" && -f $installed ]]; then
+      secret_source "${secret_names[i]}" "${secret_files[i]}"
+      cmp --silent -- "$REPLY" "$installed" || return 0
+    fi
+  done
+  return 1
+}
+
+# die_of_init_change SUBJECT
+die_of_init_change() {
+  die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
+    "old value would stay in effect; nothing was changed. Undo the change, or first make it with the program's own" \
+    "tools and then use \`herdc deploy --skip-check HERD7053\` (--allow-init-change for this script)"
+}

@@ -1,0 +1,120 @@
+# shellcheck shell=bash
+# Deciding what to do with the service's container. Nothing here changes anything.
+import common/messages docker/containers host/inventory
+import service/adoptable service/changes service/containers service/data_guards service/description service/gate
+import service/inputs service/limits service/names service/network service/options service/phase service/secrets
+import service/settings
+
+# The result of `decide`, from the least to the most disruptive:
+#
+#   keep              Nothing differs.
+#   update in place   Only limits, names, networks or firewall rules differ. The process keeps running.
+#   reload            Its files differ, and it can load them after a signal.
+#   restart           It has stopped, or its files differ and it cannot reload them.
+#   replace           It needs a new container.
+#   adopt             The container is unmanaged. Reports call this `replace` too.
+#   add               There is no container.
+action=''
+
+# Sets `action`, and `changes` to its reasons. Exits if the container must not be touched.
+decide() {
+  local id=${id_of[$service]-}
+  forget_changes
+  if [[ -z $id ]]; then
+    action=add
+    return 0
+  elif [[ -n $is_adopting ]] && ! is_managed "$id"; then
+    inspect_role "$service"
+    action=adopt
+    add_change "the unmanaged container ${renamed:-$service} is renamed to $service.pre-herd"
+    return 0
+  fi
+
+  require_managed "$service"
+  [[ ${container[$id.state]} != paused ]] ||
+    die "$could_not_run" "container $service is paused; run \`docker unpause $service\` first"
+  compare_setting name "${renamed:-$service}" "$service"
+  if ! is_current "$id"; then
+    action=replace
+    find_definition_changes "$id"
+  elif is_restart_pending "$id"; then
+    action=replace
+    add_change "a restart was requested"
+  else
+    decide_for_current "$id"
+  fi
+}
+
+# is_current ID: tests whether an inspected container has the desired definition, or can get it in place.
+is_current() {
+  local id=$1
+  [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
+    has_secret_values "$id" &&
+    can_update_in_place "$id"
+}
+
+# is_restart_pending ID: tests for a --restart that has not replaced this container yet. Resuming a replacement or an
+# adoption counts.
+is_restart_pending() {
+  [[ -n ${options[restart]} ]] && ! has_two_containers || return 1
+  ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
+}
+
+# find_definition_changes ID: lists everything that a replacement changes.
+find_definition_changes() {
+  local id=$1 present
+  without_updatable_flags "${container[$id.label.org.herdc.definition]-}"
+  present=$REPLY
+  without_updatable_flags "$desired_description"
+  compare_descriptions "$present" "$REPLY"
+  find_limit_changes "$id"
+  find_firewall_drift
+  find_input_changes || true
+}
+
+# decide_for_current ID: chooses among the actions that keep the container.
+decide_for_current() {
+  local id=$1 state=${container[$1.state]}
+  find_limit_changes "$id"
+  find_names_drift
+  find_network_drift "$id"
+  find_firewall_drift
+
+  if [[ $state != running && $state != restarting ]]; then
+    action=restart
+    add_change "state: $(describe_state "$id")"
+    find_input_changes || true
+  elif find_input_changes; then
+    action=restart
+    if [[ -n $config_reload && $state == running ]]; then
+      action=reload
+    fi
+  elif ((${#changes[@]} > 0)); then
+    action='update in place'
+  else
+    action=keep
+  fi
+}
+
+# Exits if the action would start a process on a network that is missing, or on data that it must not use.
+require_safe_start() {
+  [[ $action != keep && $action != 'update in place' ]] || return 0
+  require_external_networks
+  case $action in
+    adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
+    reload) require_same_init_env ;;
+    *)
+      require_same_init_env
+      require_only_writer
+      ;;
+  esac
+}
+
+# Logs the action and its reasons.
+log_decision() {
+  local text=${action/adopt/replace}
+  if [[ $text == replace || $text == restart ]] && is_gated "${id_of[$service]}"; then
+    text+=' (gated)'
+  fi
+  log_action "$text"
+}

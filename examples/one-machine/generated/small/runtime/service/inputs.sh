@@ -1,0 +1,206 @@
+# shellcheck shell=bash
+# The service's inputs, which are its configuration files and its secrets, and whether they have changed.
+#
+# Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
+# has loaded.
+import common/lists common/messages common/paths common/this_host
+import service/changes service/containers service/secrets service/settings
+
+# The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
+readonly all_kinds=(config secrets env-secrets)
+
+# The results of find_inputs, with one element for each input. A name with a final slash is a directory of files that
+# are not executable. It is handled as a unit, because a process for each of thousands of files would take minutes.
+input_kinds=()
+input_names=()
+input_sources=()
+input_is_delivered=()
+
+desired_inputs='' # the contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input
+
+has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} + ${#secret_env[@]} > 0)); }
+
+# is_template INDEX: tests whether an input is a configuration file that contains secrets.
+is_template() { [[ ${input_kinds[$1]} == config ]] && is_listed "${input_names[$1]}" "${assembled_files[@]}"; }
+
+# add_input KIND NAME SOURCE [IS_DELIVERED]
+add_input() {
+  input_kinds+=("$1")
+  input_names+=("$2")
+  input_sources+=("$3")
+  input_is_delivered+=("${4-}")
+}
+
+# add_secret_input KIND NAME HOST_FILE
+add_secret_input() {
+  secret_source "$2" "$3"
+  if [[ -n $3 ]]; then
+    add_input "$1" "$2" "$REPLY"
+  else
+    add_input "$1" "$2" "$REPLY" yes
+  fi
+}
+
+list_inputs() {
+  local path name
+  input_kinds=() input_names=() input_sources=() input_is_delivered=()
+  for path in "${config_files[@]}"; do
+    case $path in
+      core/*) name=${path#core/*/} ;;
+      *) name=${path#*/} ;;
+    esac
+    add_input config "${name#'{host}/'}" "$generated_directory/${path/'{host}'/$host}"
+  done
+  for_each_secret add_secret_input
+}
+
+# is_present SOURCE
+is_present() { [[ -f $1 || ($1 == */ && -d $1) ]]; }
+
+# find_inputs strict|lenient: sets the variables above and reads the secrets, before anything is stopped. `strict` exits
+# if a file cannot be read. `lenient` is for a status, and then leaves `desired_inputs` empty, which hides any change.
+find_inputs() {
+  local strictness=$1 i
+  desired_inputs=''
+  list_inputs
+  for i in "${!input_sources[@]}"; do
+    if is_present "${input_sources[i]}" && [[ -r ${input_sources[i]} ]]; then
+      continue
+    elif [[ $strictness == strict ]]; then
+      die_without_input "$i"
+    elif [[ $EUID != 0 || -z ${input_is_delivered[i]} ]]; then
+      # A secret that was never delivered counts as a change, but only root can tell that it is missing.
+      ignore_secret_values
+      return 0
+    fi
+  done
+
+  read_secret_values "$strictness"
+  if has_inputs; then
+    desired_inputs=$(describe_inputs)
+  fi
+}
+
+# die_without_input INDEX
+die_without_input() {
+  local kind=${input_kinds[$1]} name=${input_names[$1]} source=${input_sources[$1]}
+  if [[ -z ${input_is_delivered[$1]} ]]; then
+    die "$could_not_run" "file $source for ${kind%s} $name is missing or unreadable"
+  elif [[ -n ${HERD_SECRETS-} ]]; then
+    die "$could_not_run" "secret $name is missing: cannot read $source"
+  fi
+  die "$could_not_run" "secret $name has not been delivered to this host; run \`herdc deploy\`," \
+    "or set HERD_SECRETS to a directory that contains the file $name"
+}
+
+# --- Digests ---
+
+# Prints the contents for state/SERVICE. The salt prevents precomputed attacks on short secrets.
+describe_inputs() {
+  local word='' salt='' i digest
+  if [[ -r $state_root/state/$service ]]; then
+    read -r word salt <"$state_root/state/$service" || true
+  fi
+  if [[ $word != salt || ! $salt =~ ^[0-9a-f]{32}$ ]]; then
+    salt=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+  fi
+
+  echo "salt $salt"
+  for i in "${!input_sources[@]}"; do
+    digest=$(print_salted_input "$i" "$salt" | sha256sum)
+    echo "${input_kinds[i]} ${input_names[i]} ${digest%% *}"
+  done
+}
+
+# print_salted_input INDEX SALT: prints what is hashed for an input. That includes what decides the mode of its copy.
+print_salted_input() {
+  local kind=${input_kinds[$1]} source=${input_sources[$1]} salt=$2
+  if ! is_present "$source"; then
+    printf missing
+    return 0
+  elif [[ $kind == secrets && -n ${input_is_delivered[$1]} ]]; then
+    printf delivered
+  elif [[ $kind == config && $source != */ && -x $source ]]; then
+    printf executable
+  fi
+
+  printf %s "$salt"
+  if [[ $source == */ ]]; then
+    (cd -- "$source" && find . -type f -print0 | sort -z | xargs -0r sha256sum)
+  else
+    cat -- "$source"
+  fi
+}
+
+# Records that the service has loaded the desired inputs.
+record_inputs() {
+  local temporary=$state_root/state/.$service.herd-new
+  has_inputs || return 0
+  make_state_directory state &&
+    (umask 077 && printf '%s\n' "$desired_inputs" >"$temporary") &&
+    mv -T -- "$temporary" "$state_root/state/$service"
+}
+
+# --- Comparing ---
+
+# Adds the differences from the inputs that the service last loaded to `changes`. Fails if there are none.
+find_input_changes() {
+  local -A loaded=() desired=()
+  local kind name digest key count=${#changes[@]}
+  [[ -n $desired_inputs ]] || return 1
+  if [[ -r $state_root/state/$service ]]; then
+    while read -r kind name digest; do
+      [[ $kind != salt ]] || continue
+      loaded["${kind%s} $name"]=$digest
+    done <"$state_root/state/$service"
+  fi
+
+  while read -r kind name digest; do
+    [[ $kind != salt ]] || continue
+    key="${kind%s} $name"
+    desired[$key]=$digest
+    if [[ -z ${loaded[$key]+known} ]]; then
+      add_change "$key: new"
+    elif [[ ${loaded[$key]} != "$digest" ]]; then
+      add_change "$key: changed"
+    fi
+  done <<<"$desired_inputs"
+  for key in "${!loaded[@]}"; do
+    if [[ -z ${desired[$key]+known} ]]; then
+      add_change "$key: gone"
+    fi
+  done
+
+  if ((${#changes[@]} == count)) && { copies_differ || copies_are_unverified; }; then
+    add_change "a previous run was interrupted, or the copies in $state_root were modified"
+  fi
+  ((${#changes[@]} > count))
+}
+
+# Tests whether an installed copy differs from its source.
+copies_differ() {
+  local i source copy
+  for i in "${!input_sources[@]}"; do
+    source=${input_sources[i]}
+    copy=$state_root/${input_kinds[i]}/$service/${input_names[i]}
+    if [[ $source == */ ]]; then
+      diff --recursive --brief -- "$source" "$copy" &>/dev/null || return 0
+    elif is_template "$i"; then
+      print_filled_file "$source" lenient | cmp --silent - "$copy" || return 0
+    else
+      cmp --silent -- "$source" "$copy" || return 0
+    fi
+  done
+  return 1
+}
+
+# Tests for copies from an interrupted run. If the previous container also exists, the replacement resumes instead.
+copies_are_unverified() { ! exists "$service.prev" && has_previous_copies; }
+
+has_previous_copies() {
+  local kind
+  for kind in "${all_kinds[@]}"; do
+    [[ ! -d $state_root/$kind/$service.prev ]] || return 0
+  done
+  return 1
+}

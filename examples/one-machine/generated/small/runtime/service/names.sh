@@ -1,0 +1,73 @@
+# shellcheck shell=bash
+# The host names that the service's container resolves.
+#
+# Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
+# mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
+import common/files common/messages docker/networks host/names service/changes service/definition service/settings
+
+# names_text NAME:ADDRESS...: returns the contents of the file in REPLY, without the part that a container with host
+# networking gets from its host.
+names_text() {
+  local entry at text='# Written by herdc.'
+  if ((${#joined_networks[@]} > 0)); then
+    text+=$'\n127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback'
+  fi
+  for entry in "$@"; do
+    at=${entry#*:}
+    if [[ $at == host-gateway ]]; then
+      at=$(print_bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
+    fi
+    text+=$'\n'"$at ${entry%%:*}"
+  done
+  REPLY=$text
+}
+
+# write_names keep|replace: updates the file, if the service has one. With `keep`, the names that are no longer needed
+# stay, for a container that may be rolled back.
+write_names() {
+  if [[ -n $has_names_file ]]; then
+    write_names_file "$1" "${host_entries[@]}"
+  fi
+}
+
+# write_names_file keep|replace NAME:ADDRESS...
+write_names_file() {
+  local file=$names_root/$service text
+  names_text "${@:2}"
+  text=$REPLY
+  if [[ $1 == keep && -f $file ]]; then
+    own_names "$file"
+    text=$(awk 'NR == FNR { known[$2]; print; next } !($2 in known)' <(printf '%s\n' "$text") - <<<"$REPLY")
+  fi
+  if ((${#joined_networks[@]} == 0)); then
+    text=$(with_host_names "$text")
+  fi
+
+  if ! has_contents "$file" "$text"; then
+    { install -d -m 0755 -- "$names_root" && (umask 022 && overwrite "$file" "$text"); } ||
+      die "$failed" "cannot write $file"
+  fi
+}
+
+# Adds the differences from the desired names to `changes`, as "/etc/hosts: -OLD LINE, +NEW LINE".
+find_names_drift() {
+  local present='' desired
+  [[ -n $has_names_file ]] || return 0
+  if [[ -f $names_root/$service ]]; then
+    own_names "$names_root/$service"
+    present=$REPLY
+  fi
+  names_text "${host_entries[@]}"
+  desired=$REPLY
+  [[ $present != "$desired" ]] || return 0
+
+  add_change "/etc/hosts: $(comm -3 <(sort <<<"$present") <(sort <<<"$desired") |
+    sed '/^$/d; s/^\t/+/; t; s/^/-/' | paste -sd , - | sed 's/,/, /g')"
+}
+
+# print_name_flags SERVICE: prints an --add-host flag for each name in the file of a service whose script is gone.
+print_name_flags() {
+  [[ -f $names_root/$1 ]] || return 0
+  own_names "$names_root/$1"
+  awk '$1 ~ /^[0-9.]+$/ && $2 != "localhost" { print "--add-host=" $2 ":" $1 }' <<<"$REPLY"
+}

@@ -1,0 +1,80 @@
+# shellcheck shell=bash
+# Printing the script's command for this host, in a form that can be pasted into a shell.
+import common/messages common/this_host host/ownership
+import service/anonymous_volumes service/definition service/network service/settings
+
+# Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
+print_command() {
+  local network
+  local -A kept_volumes=()
+  local -a words variables=() aliases
+  identify_host
+  at_host "$host" ||
+    die "$could_not_run" "this script does not apply to host $host; set HERD_HOST to one of ${hosts[*]}"
+  require_ownership "$service"
+  load_definition
+
+  find_secret_variables variables
+  read_kept_volumes kept_volumes
+  words=("--name=$service" "${plain_flags[@]}" "${variables[@]/#/--env=}")
+  anonymous_mount_flags kept_volumes words
+  print_omissions "${variables[@]}"
+  print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$image" "${args[@]}"
+
+  alias_flags aliases "${flags[@]}"
+  for network in "${joined_networks[@]:1}"; do
+    print_words 'docker network connect' ' ' "${aliases[@]}" "$network" "$service"
+  done
+}
+
+# find_secret_variables ARRAY_NAME: appends the names of the variables that are or contain secrets.
+find_secret_variables() {
+  local -n variable_names=$1
+  local entry
+  for entry in "${secret_env[@]}" "${assembled_env[@]}"; do
+    if [[ $entry != =* ]]; then
+      variable_names+=("${entry%%=*}")
+    fi
+  done
+}
+
+# read_kept_volumes ARRAY_NAME: fills an associative array with the anonymous volumes that the service keeps, by target.
+read_kept_volumes() {
+  local -n kept_at=$1
+  local -A recorded=()
+  local target
+  read_anonymous_record recorded
+  for target in "${!recorded[@]}"; do
+    if ! is_mount_point "$target"; then
+      kept_at["$target"]=${recorded[$target]}
+    fi
+  done
+}
+
+# print_omissions SECRET_VARIABLE...: prints comments about what the command lacks.
+print_omissions() {
+  if (($# > 0)); then
+    print_line "# Docker takes these secrets from your environment: $*"
+  fi
+  if ((${#assembled_args[@]} > 0)); then
+    # shellcheck disable=SC2016 # the `$` is literal
+    print_line '# Replace each ${secret:NAME} in the arguments with that secret.'
+  fi
+  if [[ -n $health_command ]]; then
+    print_line "# The Docker client cannot set this health check, which runs without a shell: $health_command"
+  fi
+}
+
+# print_words COMMAND SEPARATOR WORD...: prints a command, with each word quoted if it needs that.
+print_words() {
+  local text=$1 separator=$2 word
+  for word in "${@:3}"; do
+    if [[ $word == *[![:print:]]* ]]; then
+      printf -v word %q "$word"
+    elif [[ ! $word =~ ^[A-Za-z0-9_@%+=:,./-]+$ ]]; then
+      word=${word@Q}
+    fi
+    text+=$separator$word
+  done
+  printf '%s\n' "$text"
+}

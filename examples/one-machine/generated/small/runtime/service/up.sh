@@ -1,0 +1,249 @@
+# shellcheck shell=bash
+# Making the service's container match the script. This is what the script does without options.
+import common/messages common/paths docker/containers host/adoptions host/timers
+import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
+import service/decision service/definition service/gate service/health service/image service/inputs service/limits
+import service/names service/network service/options service/peers service/phase service/recovery service/reload
+import service/reports service/rollback service/settings service/surge service/volumes
+
+up() {
+  begin_changes
+  trap 'abort interrupted' INT TERM HUP
+  recover
+  decide
+  require_safe_start
+  log_decision
+  prepare_action
+
+  trap 'abort_on_exit "$?"' EXIT
+  apply_action
+  confirm_action
+}
+
+# Does everything that can fail without disturbing the present container.
+prepare_action() {
+  write_names keep
+  prepare_network
+  case $action in
+    add | adopt | restart | replace)
+      require_own_member
+      stage_inputs
+      ;;
+    reload) stage_inputs ;;
+  esac
+}
+
+apply_action() {
+  local id=${id_of[$service]-}
+  if [[ $action != adopt ]]; then
+    restore_name
+  fi
+  case $action in
+    reload | 'update in place' | restart) reconnect_networks "$id" ;;
+  esac
+  case $action in
+    add) add ;;
+    'update in place') update_in_place "$id" ;;
+    reload) reload "$id" ;;
+    restart) restart "$id" ;;
+    replace) replace "$id" ;;
+    adopt) adopt "$id" ;;
+  esac
+  find_service_containers
+}
+
+# --- The actions ---
+
+# create_service_container NAME [FLAG...]: the FLAGs override those of the script.
+create_service_container() {
+  local -a words=("${plain_flags[@]}")
+  anonymous_mount_flags anonymous_volumes words
+  create_container "$1" "${words[@]}" "${@:2}"
+}
+
+add() {
+  may_join || exit "$waiting"
+  begin_phase adding
+  install_inputs
+  create_service_container "$service" || abort "failed to create container $service"
+  start_container "$service" || abort "failed to start container $service" "$?"
+}
+
+# reload ID
+reload() {
+  update_in_place "$1"
+  begin_phase reloading
+  install_inputs
+  reload_service || case $? in
+    2) abort "failed to send the reload signal to $service" ;;
+    *) abort "$service failed to reload the new files" ;;
+  esac
+}
+
+# restart ID
+restart() {
+  local id=$1
+  enter_gate "$id" || exit "$waiting"
+  update_in_place "$id"
+  if is_running "$id"; then
+    begin_phase restarting
+  else
+    begin_phase starting
+  fi
+  if has_inputs; then
+    change_container stop "$service" || abort "failed to stop container $service"
+    install_inputs
+  fi
+  start_container "$service" || abort "failed to start container $service" "$?"
+}
+
+# replace ID: the new container is created first, so an invalid definition causes no downtime. The inactive container
+# always has the restart policy `no`, so a reboot cannot start both.
+replace() {
+  create_next "$1"
+  begin_phase replacing
+  stop_previous
+  install_inputs
+  rename_container "$service" "$service.prev" || abort "failed to rename $service"
+  start_next
+}
+
+# adopt ID: like `replace`, for an unmanaged container. That is kept afterwards.
+adopt() {
+  local id=$1
+  if exists "$service.pre-herd"; then
+    die "$could_not_run" "container $service.pre-herd already exists; rename or remove it first"
+  fi
+  create_next "$id"
+  suspend_predecessors
+  restore_name
+  begin_adoption "${container[$id.restart]}"
+  stop_previous
+  rename_container "$service" "$service.pre-herd" || abort "failed to rename $service"
+  install_inputs
+  start_next
+  log "the previous container is kept as $service.pre-herd"
+}
+
+# create_next ID: creates the successor of a container, and exits unless the gate then allows stopping that container.
+create_next() {
+  create_service_container "$service.next" --restart=no ||
+    die "$failed" "failed to create the new container; the existing container was not changed"
+  if ! enter_gate "$1"; then
+    trap '' INT TERM
+    remove_container "$service.next" || die "$failed" "cannot remove $service.next"
+    exit "$waiting"
+  fi
+}
+
+stop_previous() {
+  change_container update --restart=no "$service" || abort "failed to update $service"
+  change_container stop "$service" || abort "failed to stop $service"
+}
+
+start_next() {
+  rename_container "$service.next" "$service" || abort "failed to rename $service.next"
+  change_container update --restart="${flag_value[restart]}" "$service" || abort "failed to update the new container"
+  start_container "$service" || abort "failed to start the new container"
+}
+
+# Records the containers in `adopts`, and stops the others of the Compose project, so that no old writer remains.
+suspend_predecessors() {
+  local id successor_name
+  local -a others=()
+  inspect_containers "${!predecessors[@]}" || die "$could_not_run" "cannot inspect the containers to adopt"
+  for id in "${!predecessors[@]}"; do
+    successor_name=${predecessors[$id]#* }
+    record_predecessor "$successor_name" "$id"
+    if [[ $successor_name != "$service" ]]; then
+      others+=("$id")
+    fi
+  done
+  ((${#others[@]} > 0)) || return 0
+  { change_container update --restart=no "${others[@]}" && change_container stop "${others[@]}"; } ||
+    die "$failed" "failed to stop the other containers of ${adopts[0]%%/*}"
+}
+
+# --- After the action ---
+
+# Waits for the container, and then commits the action or rolls it back. Returns 3 while other hosts are missing.
+confirm_action() {
+  local id=${id_of[$service]} treatment=touched status=0
+  case $action:$phase in
+    add:* | restart:* | replace:* | adopt:*) treatment=started ;;
+    keep:unchanged) treatment=untouched ;;
+  esac
+  await_health "$service" "$treatment" || status=$?
+  if ((status == failed)); then
+    abort "container $service is unhealthy (state: $(describe_state "$id" "$health"))"
+  fi
+
+  trap - EXIT
+  if ((status == waiting)); then
+    wait_for_other_hosts
+    return "$waiting"
+  fi
+  log healthy
+  commit_action "$id"
+}
+
+wait_for_other_hosts() {
+  local reachable="$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port"
+  log "$reachable; run this script on ${missing_peers[*]}"
+  report_waiting "$reachable, but not ${missing_peers[*]}"
+  if has_two_containers; then
+    record_inputs # the next run resumes from here, and can still roll back
+  else
+    commit_phase
+  fi
+}
+
+# Gives up the ability to roll back.
+commit_phase() {
+  if [[ $phase != unchanged ]]; then
+    trap '' INT TERM HUP
+    commit_inputs
+  fi
+  if [[ $phase == adopting ]]; then
+    end_adoption
+  fi
+  end_phase
+  if [[ ${options[adopt]} == yes ]]; then # with --adopt=any, the deployment ends the adoptions
+    end_adoptions completed
+  fi
+}
+
+# commit_action ID: removes what only a rollback would have needed, and records the new state.
+commit_action() {
+  local id=$1
+  commit_phase
+  record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
+  if exists "$service.prev"; then
+    remove_previous
+  fi
+  if exists "$service.surge" && [[ -z ${options[keep_surge]} ]]; then
+    remove_surge
+  fi
+  write_names replace
+  commit_network
+  leave_gate works || return "$waiting"
+  if [[ $action != keep ]]; then
+    show_manual_steps
+  fi
+
+  inspect_role "$service"
+  record_applied_settings "$id" || log_error "cannot write to $state_root/state"
+  record_volumes rename
+  record_anonymous_volumes "$id"
+  record_filled_volumes
+  report_process "$id"
+  print_service_report "$action"
+}
+
+remove_previous() {
+  remove_timer "$service" # the previous container may be that of a job
+  remove_container "$service.prev" || die "$failed" "cannot remove $service.prev"
+  if exists "$service.failed"; then
+    remove_container "$service.failed" || true
+  fi
+}

@@ -1,0 +1,313 @@
+# shellcheck shell=bash
+# The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
+# The owner and the mode of an existing directory never change.
+import common/messages common/project docker/client docker/volumes host/data host/ownership host/records
+import service/adoptable service/image service/markers service/options service/settings
+
+# The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
+#
+#   type          directory, file, socket or named
+#   name          its name in the source; `-` if it holds no data
+#   owner, mode   for a new one; the mode is 0755 if the compiler does not know the container's user
+#   is_writable   `yes` unless it is mounted read-only
+#   is_exclusive  `yes` unless containers from outside the deployment may write to it
+#   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
+#   mount_point   where its disk must be mounted; may be empty
+#   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
+volume_storage=()
+declare -gA volume=()
+
+declare -gA writable_volumes=() # the `name` of each volume that the service writes to, by its storage
+
+# directory PATH UID:GID MODE [NOTE...]: declares a volume. The script's `directories` calls this.
+directory() { declare_volume directory "$@"; }
+
+# named_volume NAME UID:GID MODE [NOTE...]: does the same for a Docker volume.
+named_volume() { declare_volume named "$@"; }
+
+# declare_volume TYPE STORAGE UID:GID MODE [NOTE...]
+declare_volume() {
+  local storage=$2 index=${#volume_storage[@]} note key
+  local -A fields=(
+    [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
+    [mount_point]='' [driver]=local [options]=''
+  )
+  for note in "${@:5}"; do
+    case $note in
+      file | socket) fields[type]=$note ;;
+      volume=*) fields[name]=${note#*=} ;;
+      read-only) fields[is_writable]='' ;;
+      other-writers) fields[is_exclusive]='' ;;
+      shared=*) fields[writers]=${note#*=} ;;
+      mounted=*) fields[mount_point]=${note#*=} ;;
+      driver=*) fields[driver]=${note#*=} ;;
+      option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;
+    esac
+  done
+
+  volume_storage+=("$storage")
+  for key in "${!fields[@]}"; do
+    volume[$index.$key]=${fields[$key]}
+  done
+  if [[ -n ${fields[is_writable]} ]]; then
+    writable_volumes[$storage]=${fields[name]}
+  fi
+}
+
+# Sets the variables above from the script.
+load_volumes() {
+  volume_storage=() volume=() writable_volumes=()
+  directories
+}
+
+# exclusive_storage ARRAY_NAME: fills an array with the directories and Docker volumes that no stranger may write to.
+exclusive_storage() {
+  local -n found=$1
+  local i
+  found=()
+  for i in "${!volume_storage[@]}"; do
+    if [[ -n ${volume[$i.is_writable]} && -n ${volume[$i.is_exclusive]} && ${volume[$i.type]} != file ]]; then
+      found+=("${volume_storage[i]}")
+    fi
+  done
+}
+
+# --- Checking ---
+
+# Exits unless each volume can be used or created. Changes nothing.
+check_declared_volumes() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    if [[ ${volume[$i.type]} == named ]]; then
+      check_named_volume "$i"
+    else
+      check_host_path "$i"
+    fi
+  done
+}
+
+# check_host_path INDEX
+check_host_path() {
+  local i=$1 path=${volume_storage[$1]} type=${volume[$1.type]} mount_point=${volume[$1.mount_point]}
+  if [[ -n $mount_point ]] && ! mountpoint -q -- "$mount_point"; then
+    die "$could_not_run" "no disk is mounted at $mount_point, which volume $path requires; nothing was changed." \
+      "Mount the disk and run this script again"
+  elif [[ ($type == file && ! -f $path) || ($type == socket && ! -S $path) ]]; then
+    die "$could_not_run" "the $type $path does not exist on this host; nothing was changed"
+  elif is_single_file "$i"; then
+    return 0 # it needs no marker, because it is never created
+  elif [[ ! -d $path && (-e $path || -L $path) ]]; then
+    die "$could_not_run" "$path exists and is not a directory; for a file or a socket, set the volume's \`type\`"
+  fi
+  [[ -n ${volume[$i.is_writable]} ]] || return 0
+
+  require_own_path "$path"
+  require_own_data "$path" "${volume[$i.writers]},$service"
+  if [[ -n $is_adopting && -d $path ]]; then
+    require_owner "$path" "${volume[$i.owner]}"
+  fi
+}
+
+# is_single_file INDEX: a read-only file or socket need not be declared as one.
+is_single_file() {
+  local path=${volume_storage[$1]}
+  [[ ${volume[$1.type]} == file || (-z ${volume[$1.is_writable]} && (-f $path || -S $path)) ]]
+}
+
+# require_owner PATH UID:GID: checks the owner of adopted data. Manually started containers often write as root, unlike
+# the service.
+require_owner() {
+  local path=$1 wanted=$2 present
+  present=$(stat --format %u -- "$path")
+  [[ $wanted == 0:0 || $present == "${wanted%:*}" ]] ||
+    die "$could_not_run" "$path is owned by user $present, but $service runs as user ${wanted%:*};" \
+      "nothing was changed. Run chown -R $wanted $path, then run this script again"
+}
+
+# require_own_path PATH: exits if a directory that is new to the service overlaps with one of another deployment.
+require_own_path() {
+  local path=$1 file other ours theirs
+  if recorded_volume_name "$service" "$path"; then
+    return 0
+  fi
+  for file in "$owners"/*/volumes/*; do
+    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+    ours=$(realpath --canonicalize-missing -- "$path")
+    while read -r _ other; do
+      [[ $other == /* ]] || continue
+      theirs=$(realpath --canonicalize-missing -- "$other")
+      paths_overlap "$ours" "$theirs" || continue
+      marker_of "$other"
+      [[ -e $REPLY ]] || continue
+      file=${file#"$owners"/}
+      die "$could_not_run" "$path overlaps with the data of service ${file##*/} of ${file%%/*} in $other;" \
+        "nothing was changed. Use another path, or remove $REPLY if that data is no longer used"
+    done <"$file"
+  done
+}
+
+# check_named_volume INDEX
+check_named_volume() {
+  local i=$1 name=${volume_storage[$1]} driver=${volume[$1.driver]} wanted_options=${volume[$1.options]//$'\n'/ }
+  if ! inspect_volumes "$name"; then
+    # Only a plain local volume holds its data itself. Any other one can be created again.
+    if is_known_volume "$name" && [[ -z ${options[init_volume]} && $driver == local && -z $wanted_options ]]; then
+      die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
+        "nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+    fi
+    return 0
+  fi
+
+  # Docker would ignore the difference, and the service would stay on the previous storage.
+  if [[ ${docker_volume[$name.driver]%:latest} != "${driver%:latest}" ]] ||
+    [[ -n $wanted_options && ${docker_volume[$name.options]} != "$wanted_options" ]]; then
+    die "$could_not_run" "the Docker volume $name exists with another driver or other options" \
+      "(see \`docker volume inspect $name\`); nothing was changed." \
+      "Restore them in the source, or give the volume another name"
+  fi
+  if [[ -n ${volume[$i.is_writable]} && -n ${volume[$i.is_exclusive]} ]]; then
+    require_own_volume "$name"
+  fi
+}
+
+# require_own_volume NAME: exits if a Docker volume that is new to the service holds the data of another deployment.
+require_own_volume() {
+  local name=$1 file other
+  if is_known_volume "$name"; then
+    return 0
+  fi
+  for file in "$owners"/*/volumes/*; do
+    [[ -f $file && $file != "$owners/$deployment"/* ]] || continue
+    while read -r _ other; do
+      [[ $other != "$name" ]] ||
+        die "$could_not_run" "the Docker volume $name holds data of another deployment, according to $file;" \
+          "nothing was changed. Give the volume another name, or set \`shared = true\`"
+    done <"$file"
+  done
+}
+
+# --- Creating ---
+
+# is_missing_volume INDEX
+is_missing_volume() {
+  if [[ ${volume[$1.type]} == named ]]; then
+    ! inspect_volumes "${volume_storage[$1]}"
+  else
+    [[ ! -e ${volume_storage[$1]} ]]
+  fi
+}
+
+# Logs what create_volumes would create.
+log_missing_volumes() {
+  local i
+  for i in "${!volume_storage[@]}"; do
+    is_missing_volume "$i" || continue
+    if [[ ${volume[$i.type]} == named ]]; then
+      log "add: the Docker volume ${volume_storage[i]}"
+    else
+      log "add: the directory ${volume_storage[i]}"
+    fi
+  done
+}
+
+# Claims the service, and then records, creates and marks its volumes. They must have been checked.
+create_volumes() {
+  local i
+  claim "$service"
+  record_volumes keep_names
+  for i in "${!volume_storage[@]}"; do
+    if is_missing_volume "$i"; then
+      create_volume "$i"
+    fi
+    [[ -n ${volume[$i.is_writable]} ]] || continue
+    case ${volume[$i.type]} in
+      named) remember_volume "${volume_storage[i]}" ;;
+      directory) write_marker "${volume_storage[i]}" "$(first_writer "$i")" ;;
+    esac
+  done
+}
+
+# first_writer INDEX: prints the name for a new marker. A job names the volume's main writer, so that the marker stays
+# valid when the job is deleted.
+first_writer() {
+  if [[ -n $job ]]; then
+    echo "${volume[$1.writers]%%,*}"
+  else
+    echo "$service"
+  fi
+}
+
+# belongs_to_image_user INDEX: tests whether a new volume should belong to a user that only the image knows. A job must
+# not take a volume from the service that shares it.
+belongs_to_image_user() {
+  local i=$1
+  [[ ${volume[$i.mode]} == 0755 && -n ${volume[$i.is_writable]} ]] || return 1
+  [[ -z $job || ${volume[$i.writers]%%,*} == '(jobs)' ]]
+}
+
+# create_volume INDEX
+create_volume() {
+  local i=$1 storage=${volume_storage[$1]} owner=${volume[$1.owner]}
+  if belongs_to_image_user "$i"; then
+    owner=$(container_uid):0 || exit "$could_not_run"
+  fi
+  if [[ ${volume[$i.type]} == named ]]; then
+    create_docker_volume "$storage" "$owner" "${volume[$i.driver]}" "${volume[$i.options]}"
+    log "created the Docker volume $storage"
+  else
+    create_directory "$storage" "$owner" "${volume[$i.mode]}"
+    log "created the directory $storage"
+  fi
+}
+
+# create_directory PATH UID:GID MODE: uses a temporary name, so that an interrupted run cannot leave the wrong owner.
+create_directory() {
+  local path=$1 temporary=$1.herd-new
+  mkdir -p -- "${path%/*}/"
+  rm -rf -- "$temporary"
+  mkdir -m "$3" -- "$temporary"
+  chown -- "$2" "$temporary"
+  mv -T -- "$temporary" "$path"
+}
+
+# create_docker_volume NAME UID:GID DRIVER OPTIONS: if the image has a directory at the mount point, Docker later copies
+# its files and its owner to the empty volume.
+create_docker_volume() {
+  local name=$1 owner=$2 driver=$3
+  local -a option_flags=()
+  if [[ -n $4 ]]; then
+    mapfile -t option_flags <<<"$4"
+  fi
+  { docker_quiet volume create --driver="$driver" "${option_flags[@]}" "$name" && inspect_volumes "$name"; } ||
+    die "$failed" "failed to create the Docker volume $name"
+  if [[ $driver == local && ${#option_flags[@]} == 0 ]]; then
+    chown -- "$owner" "${docker_volume[$name.mountpoint]}"
+  fi
+}
+
+# record_volumes keep_names|rename: adds the writable volumes to the host's records. Known storage keeps its name until
+# no rollback is possible.
+record_volumes() {
+  local renaming=$1 file=$owners/$deployment/volumes/$service name storage has_changed=''
+  local -A names=()
+  local -a lines=()
+  if [[ -f $file ]]; then
+    while read -r name storage; do
+      [[ -n $storage ]] || continue
+      names[$storage]=$name
+    done <"$file"
+  fi
+
+  for storage in "${!writable_volumes[@]}"; do
+    name=${writable_volumes[$storage]}
+    if [[ -z ${names[$storage]-} || ($renaming == rename && ${names[$storage]} != "$name") ]]; then
+      names[$storage]=$name
+      has_changed=yes
+    fi
+  done
+  [[ -n $has_changed ]] || return 0
+  for storage in "${!names[@]}"; do
+    lines+=("${names[$storage]} $storage")
+  done
+  write_record "$deployment/volumes/$service" "${lines[@]}"
+}
