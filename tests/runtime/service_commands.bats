@@ -141,3 +141,24 @@ END
   assert_containers web:running:no:checked:1
   [[ $(<"$FAKE/request") == *'"Healthcheck":{"Test":["CMD","check"]}'* ]]
 }
+
+@test "--print names the recorded build if its tag has moved, and works for another host of a deployed service" {
+  local id
+  printf -v id 'sha256:%064d' 7
+  docker fake image other:1 "id=$id"
+  write_service web '--restart=always web:1' "hosts=(ops1 ops2) recorded_id=$id"
+  web
+  HERD_HOST=ops2 web --print
+  assert_status 0
+  assert_output "$id"
+}
+
+@test "a user who cannot read a secret in an argument does not see a change" {
+  write_file "$FAKE/secrets/password" hunter22
+  write_service web "--restart=always web:1 'a\${secret:password}'" \
+    "assembled_args=(0); more() { secret_env=('=password') secret_env_files=(''); }"
+  HERD_SECRETS=$FAKE/secrets web
+  rm -r "$HERD_ROOT/var/lib/herd/env-secrets"
+  run_script_as 1000 core/web.sh --status
+  assert_status 0
+}

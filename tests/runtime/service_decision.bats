@@ -173,3 +173,17 @@ END
   assert_status 0
   assert_report '"health":"absent","needs_image":true,"action":"add"'
 }
+
+@test "an update in place is undone if the container is unhealthy, except for a raised limit" {
+  local raised=${present//256m/512m}
+  write_service web "${raised/cpus=1/cpus=0.01} web:1 a b"
+  on_docker --after --nth=1 'update *' 'docker fake set web state=exited'
+  web
+  assert_status 1
+  assert_equal "$(docker fake get web cpus) $(docker fake get web memory)" '1000000000 536870912'
+}
+
+@test "a restart policy is compared as Docker shows it" {
+  run_bash docker/flags 'to_inspected_unit restart on-failure:0; echo "$REPLY"'
+  assert_equal "$stdout" on-failure
+}

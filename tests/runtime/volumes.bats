@@ -97,7 +97,7 @@ give_parent_away() {
     :                  | notes=(mounted=/disk)      |  | no disk is mounted at /disk
     :                  | notes=(file)               |  | srv/db does not exist on this host
     write_file "$data" |                            |  | exists and is not a directory
-    mkdir -p "$data"   | is_adopting=yes            |  | but db runs as user 70; nothing was changed. Run chown -R 70:70
+    mkdir -p "$data"   | may_adopt=yes            |  | but db runs as user 70; nothing was changed. Run chown -R 70:70
     give_parent_away   |                            |  | overlaps with the data of service wiki of blog
 END
 }
@@ -184,4 +184,14 @@ mount_old_secret() {
     docker fake set db env.AUTH=trust | init_env=(AUTH)                        | AUTH has changed
     mount_old_secret                  | init_env=(FILE) $new_secret            | the secret in FILE has changed
 END
+}
+
+@test "the path of an anonymous volume cannot forge an entry of the record" {
+  local mount
+  printf -v mount 'volume,true,%064d,%s,%s' 1 %2Fv "%2Fa%0A$(printf %064d 2)+%2Floot"
+  run_bash service/main 'load_project; service=web
+    begin_container_details x; read_container_mount x "$1"; record_anonymous_volumes x
+    declare -A found=(); read_anonymous_record found; echo "${!found[*]}"' "$mount"
+  assert_status 0
+  refute_output /loot
 }

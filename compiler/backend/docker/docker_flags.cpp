@@ -114,9 +114,13 @@ bool add_docker_flag(ContainerBuilder& builder, model::Typed<std::string> flag) 
 void add_docker_flags(ContainerBuilder& builder) {
   // In `["--volume", "/a:/b"]`, the second string belongs to the error in the first.
   bool may_be_value = false;
+  auto& flags = builder.container.flags;
+  const auto first = static_cast<std::ptrdiff_t>(flags.size());
   for (const auto flag : builder.service().docker_flags()) {
     may_be_value = !(may_be_value && !flag->starts_with('-')) && !add_docker_flag(builder, flag);
   }
+  // The script would replace a container for another order, which `herdc plan` does not compare.
+  std::ranges::stable_sort(flags.begin() + first, flags.end(), {}, &Flag::name);
 }
 
 }  // namespace herdc::docker

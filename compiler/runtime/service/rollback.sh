@@ -50,6 +50,9 @@ abort_on_exit() {
 undo_phase() {
   [[ $phase != unchanged && $phase != approved ]] || return 0
   restore_inputs
+  if ! has_two_containers; then
+    restore_settings "${id_of[$service]-}"
+  fi
   case $phase in
     starting | restarting)
       if has_inputs; then

@@ -43,7 +43,7 @@ apply_action() {
   esac
   case $action in
     add) add ;;
-    'update in place') update_in_place "$id" ;;
+    'update in place') update "$id" ;;
     reload) reload "$id" ;;
     restart) restart "$id" ;;
     replace) replace "$id" ;;
@@ -67,6 +67,12 @@ add() {
   install_inputs
   create_service_container "$service" || abort "failed to create container $service"
   start_container "$service" || abort "failed to start container $service" "$?"
+}
+
+# update ID
+update() {
+  update_in_place "$1"
+  begin_phase updating
 }
 
 # reload ID
