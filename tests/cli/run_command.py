@@ -57,7 +57,7 @@ class Commands(Script):
         self.assertEqual(self.words("host_names"), [])
 
     def test_the_network_of_the_host(self):
-        self.build('service box from small { network = "host", ports { http = 8080 }, allow HERD4110 because "a test" }')
+        self.build('service box from small { network = "host", ports { http = 80 }, allow HERD4110 because "a test" }')
         self.assertEqual(self.flags("--network", "--publish", "--add-host"), ["--network=host"])
 
     def test_no_network_needs_no_names(self):
