@@ -68,7 +68,7 @@ script=/tmp/other-version/core/web.sh expect_script 0 "keep"
 
 log "drift is corrected in place"
 "$docker" update --memory 128m --memory-swap 256m web >/dev/null
-expect_script 0 "memory-swap: 268435456 -> 100663296"
+expect_script 0 "memory-swap: 256m -> 96m"
 [[ $("$docker" inspect --format '{{.HostConfig.Memory}} {{.HostConfig.MemorySwap}}' web) == "67108864 100663296" ]] ||
   fail "the memory limit differs from the declared one"
 
