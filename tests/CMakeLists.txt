@@ -26,7 +26,7 @@ foreach(layer base diagnostics syntax format schema dockerfile oci model validat
   endif()
 endforeach()
 
-foreach(topic support output blame integration golden diagnostics language cli lsp architecture scenarios fuzz
+foreach(topic support output blame integration golden diagnostics language cli lsp architecture light scenarios fuzz
               harness runner runtime style)
   add_subdirectory(${topic})
 endforeach()

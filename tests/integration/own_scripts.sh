@@ -8,9 +8,9 @@ require shellcheck git
 cd "$root"
 mapfile -t scripts < <(
   git ls-files -- .ci cmake/tarball.sh examples/build.sh examples/run.sh 'tests/*.sh' 'docs/*.sh' '.pre-commit*' |
-    grep -vE '^tests/(golden|scenarios)/' |
+    grep -vE '^tests/(golden|light|scenarios)/' |
     xargs --no-run-if-empty grep -lE -m 1 '^#!.*\bbash\b|^# shellcheck shell='
-  git ls-files -- 'tests/scenarios/*.sh' # their .shellcheckrc names the shell
+  git ls-files -- 'tests/light/*.sh' 'tests/scenarios/*.sh' # their .shellcheckrc names the shell
 )
 ((${#scripts[@]})) || fail "no script was found"
 shellcheck -x "${scripts[@]}"

@@ -1,5 +1,5 @@
-# The built-in gate of an ensemble without a gate program, with herdc and with the playbook. Files say which member is
-# sick, and which is the leader.
+# The playbook's built-in gate of an ensemble without a gate program; light/gate tests that of herdc. Files say which
+# member is sick, and which is the leader.
 require ansible-playbook
 start_machines
 rm -r "${source:?}"/{web,web.vault,generated}
@@ -23,31 +23,23 @@ playbook=(
 is_sick() { [[ $(on "$1" docker inspect --format '{{.State.Health.Status}}' member) == unhealthy ]]; }
 updated_last() { instances member | sort -k 4 | tail -n 1 | cut -d ' ' -f 1; }
 
-# check_gate FROM TO STATUS COMMAND…: COMMAND must exit with STATUS while a member is unhealthy.
-check_gate() {
-  change cluster.herd "\"$1\"" "\"$2\""
-  compile
-  before=$(instances member)
-  on ops120 touch /srv/state/sick
-  wait_for 20 "the sick member" is_sick ops120
-  refused --status "$3" 'the member on ops120' "${@:4}" --limit ops110
-  assert_equal "the containers" "$before" "$(instances member)"
-  on ops120 rm /srv/state/sick
-  wait_for 20 "the member to recover" eval '! is_sick ops120'
-  expect 0 workstation "${@:4}"
-  for host in "${machines[@]}"; do
-    assert_equal "the version on $host" "$2" "$(on "$host" docker exec member printenv VERSION)"
-  done
-  assert_equal "the member that was updated last" ops100 "$(updated_last)"
-}
-
 deploy --build-network host
 on ops100 touch /srv/state/leader
-check_gate v1 v2 1 herdc deploy --yes --wait 6
-check_gate v2 v3 2 "${playbook[@]}"
+change cluster.herd '"v1"' '"v2"'
+compile
 
-log "a member that is permanently lost"
-power_off ops120
-change cluster.herd '"v3"' '"v4"'
-refused --force herdc deploy --yes --wait 2 --limit ops110
-deploy --limit ops110 --service-option=--force
+log "no member is updated while another is unhealthy"
+before=$(instances member)
+on ops120 touch /srv/state/sick
+wait_for 20 "the sick member" is_sick ops120
+refused --status 2 'the member on ops120' "${playbook[@]}" --limit ops110
+assert_equal "the containers" "$before" "$(instances member)"
+
+log "the leader is updated last"
+on ops120 rm /srv/state/sick
+wait_for 20 "the member to recover" eval '! is_sick ops120'
+expect 0 workstation "${playbook[@]}"
+for host in "${machines[@]}"; do
+  assert_equal "the version on $host" v2 "$(on "$host" docker exec member printenv VERSION)"
+done
+assert_equal "the member that was updated last" ops100 "$(updated_last)"

@@ -1,5 +1,5 @@
 # The life of one cluster: a first deployment to blank servers from a project without pins, an update under load, a
-# broken version, an interruption, and a deployment of another environment to the same servers.
+# broken version and an interruption.
 start_machines blank
 rm "$source/herd.lock"
 on workstation sh -c 'rm /usr/bin/ansible* /usr/bin/python3*' # herdc needs neither; this changes only the overlay
@@ -68,12 +68,4 @@ assert_output "Deploy web (ops110, ops120)"
 assert_equal "the versions" "v3 v3 v3" "$(versions)"
 kill "$load"
 assert_no_failed_request
-
-log "another environment"
-deployed=$(snapshot)
-echo 'environment staging {}' >>"$source/cluster.herd"
-refused "belongs to cluster e2e" herdc deploy --yes --env staging --prune
-assert_matches '^error: ops100: .* belongs to cluster e2e'
-assert_equal "a server" "$deployed" "$(snapshot)"
-refused "belongs to another deployment" herdc logs web --env staging
 report "three blank servers deployed in $took s; none of $(wc -l <"$requests") requests failed during the updates"

@@ -12,5 +12,5 @@ commit v1
 
 set_version() { sed -i "s/'v[0-9]*'/'$1'/" "$source/web/server.pl"; }
 
-sections rollout secrets routes private data
+sections rollout secrets routes private
 sections rename # changes the names of the units and directories

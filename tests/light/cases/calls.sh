@@ -1,0 +1,86 @@
+# Counts the calls of Docker in a pull, a probe and a replacement.
+require docker-registry
+start_light_hosts ops100
+echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } }, http: { addr: ':5000' } }" \
+  >"$WORK/registry.yml"
+start registry at_switch docker-registry serve "$WORK/registry.yml"
+wait_for 20 "the registry" at_switch curl --fail "http://$network.1:5000/v2/"
+change cluster.herd 'domain =' "registry = \"$network.1:5000\", domain ="
+echo 'RUN true' >>"$source/web/Dockerfile" # shows that the image has a shell, which --health-cmd needs
+record_docker_calls ops100
+calls=$WORK/ops100/calls
+
+# The kinds of health checks.
+declare -A checks=(
+  [plain]=''
+  [http]='health { path = "/", start_period = 1s, interval = 1s }'
+  [shell]='health { command = ["test", "-e", "/www/index.html"], start_period = 1s, interval = 1s }'
+)
+
+# add_service NAME KIND
+add_service() {
+  declare_in_project <<END
+service $1 from small {
+  on = ops
+  env { VERSION = "v1" }
+  ports { http = { listen = 8080, publish = false } }
+  ${checks[$2]}
+}
+END
+}
+
+# count REGEX: prints the number of the recorded calls that match.
+count() { grep -cE -- "^($1)( |\$)" "$calls" || true; }
+
+# assert_calls LABEL COUNT REGEX
+assert_calls() { [[ $(count "$3") == "$2" ]] || fail "$1: expected $2 of '$3' in $(cut -c -100 "$calls")"; }
+
+# check_probe LABEL: runs the commands that only probe the host. Sets $probe_calls to the number of calls of each.
+check_probe() {
+  : >"$calls"
+  expect 0 workstation herdc status
+  assert_calls "a probe of $1" 1 'ps|container ls'
+  assert_calls "a probe of $1" 1 '(container )?inspect'
+  probe_calls="$(count '.*') in status"
+
+  : >"$calls"
+  deploy
+  assert_matches '^No changes\.'
+  probe_calls+=", $(count '.*') in a deployment without changes"
+  report "calls with $1: $probe_calls"
+}
+
+log "a probe of one service"
+add_service http http
+deploy
+check_probe "1 service"
+calls_for_one=$probe_calls
+
+log "nine services that share a new image"
+for name in plain{,-2,-3} shell{,-2,-3} http-{2,3,4}; do
+  add_service "$name" "${name%-*}"
+done
+echo '# another image' >>"$source/web/serve.sh"
+: >"$calls"
+deploy
+assert_calls "the deployment" 1 '(image )?pull'
+assert_calls "the deployment" 0 '(image )?load'
+
+log "a probe of ten services"
+check_probe "10 services"
+[[ $probe_calls == "$calls_for_one" ]] || fail "a probe makes calls for each service: $(cut -c -100 "$calls")"
+
+log "a replacement by the service's script; the tag is that of the first image, which costs one more call"
+sed -i 's/"v1"/"v2"/' "$source/cluster.herd"
+compile
+deliver ops100
+grep -q -- --health-cmd= "$tree/core/shell.sh" || fail "the service has another kind of check"
+for name in plain http shell; do
+  : >"$calls"
+  expect 0 ops100 "core/$name.sh"
+  made=$(count '.*')
+  ((made <= 14)) || fail "the replacement of $name has made $made calls: $(cut -c -100 "$calls")"
+  assert_calls "the replacement" 1 '(container )?create'
+  assert_equal "the page" v2 "$(on ops100 docker exec "$name" cat /www/index.html)"
+  report "a replacement of $name makes $made calls"
+done

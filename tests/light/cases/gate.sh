@@ -1,0 +1,44 @@
+# The built-in gate of an ensemble without a gate program. Files say which member is sick, and which is the leader.
+start_light_hosts ops100 ops110 ops120
+declare_in_project <<'END'
+volume state { host_path = "/srv/state" }
+
+service member from small {
+  on          = ops
+  replication = "replicated"
+  env { VERSION = "v1" }
+  mounts { "/state" = state }
+  health { command = ["test", "!", "-e", "/state/sick"], interval = 1s, retries = 1, start_period = 0s }
+  ensemble {}
+  leader_check = ["test", "-e", "/state/leader"]
+}
+END
+is_sick() { [[ $(on "$1" docker inspect --format '{{.State.Health.Status}}' member) == unhealthy ]]; }
+version_on() { on "$1" docker exec member cat /www/index.html; }
+
+deploy
+on ops100 touch /srv/state/leader
+
+log "no member is updated while another is unhealthy"
+change cluster.herd '"v1"' '"v2"'
+before=$(instances member)
+on ops120 touch /srv/state/sick
+wait_for 20 "the sick member" is_sick ops120
+refused 'the member on ops120' herdc deploy --yes --wait 6 --limit ops110
+assert_equal "the containers" "$before" "$(instances member)"
+
+log "the leader is updated last"
+on ops120 rm /srv/state/sick
+wait_for 20 "the member to recover" eval '! is_sick ops120'
+deploy
+for host in "${machines[@]}"; do
+  assert_equal "the version on $host" v2 "$(version_on "$host")"
+done
+assert_equal "the member that was updated last" ops100 "$(instances member | sort -k 4 | tail -n 1 | cut -d ' ' -f 1)"
+
+log "a member that is permanently lost"
+power_off ops120
+change cluster.herd '"v2"' '"v3"'
+refused --force herdc deploy --yes --wait 2 --limit ops110
+deploy --limit ops110 --service-option=--force
+assert_equal "the version on ops110" v3 "$(version_on ops110)"

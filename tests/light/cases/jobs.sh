@@ -1,0 +1,95 @@
+# A migration runs once for each definition, whatever fails or is interrupted. Each run appends a line to a file in
+# /srv/runs on ops110.
+start_light_hosts ops100 ops110
+on workstation git init --quiet
+declare_in_project <<'END'
+secret token { command = ["echo", "hunter2"] }
+volume runs { host_path = "/srv/runs" }
+let version = "first"
+
+service web from small { on = "ops100", env { VERSION = version } }
+
+job migrate {
+  image   = web-image
+  on      = "ops110"
+  secrets = [token]
+  mounts { "/runs" = runs }
+  env    = web.env
+  before = [web]
+  args   = ["sh", "-c", """
+    echo $VERSION >>/runs/migrate
+    case $VERSION in
+      broken) echo no such table; cat /run/secrets/token; exit 7 ;;
+      slow) until test -e /runs/go; do sleep 1; done ;;
+    esac
+    """]
+}
+END
+runs() { on ops110 cat "/srv/runs/$1" 2>/dev/null | paste -s -d ' '; }
+has_run() { [[ $(runs "$1") == *"$2" ]]; } # JOB LAST_LINE
+deployed_version() { on ops100 docker exec web cat /www/index.html; }
+
+deploy
+assert_matches 'migrate: run \('
+commit first
+deploy
+assert_output "No changes"
+expect 0 workstation herdc status
+assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} +2.* UTC \([0-9]+ min ago\) +- +none'
+
+log "neither a rebuilt image nor other limits run the migration again"
+change cluster.herd 'before = [web]' 'before = [web], memory = 64MiB'
+deploy --rebuild web
+assert_output "has already succeeded"
+assert_equal "the migrations" first "$(runs migrate)"
+
+log "a failed migration stops the deployment, and a rollback does not run the old one"
+change cluster.herd '"first"' '"broken"'
+refused "no such table" herdc deploy --yes --only web
+assert_output "exit code 7"
+[[ $output != *hunter2* ]] || fail "the output contains a secret"
+refused "job migrate must succeed first" herdc deploy --yes --limit ops100
+assert_equal "the version of web" first "$(deployed_version)"
+refused failed herdc status
+assert_matches '^ops110 +migrate +failed '
+# Outside the releases, the group's script runs the newest scripts, as on a host that is deployed manually.
+on ops110 cp -aL /var/lib/herd/tree/e2e /root/tree
+expect 1 ops110 env HERD_BOOT=yes /root/tree/core/ops-up.sh
+assert_output "jobs do not run at boot"
+assert_output "the remaining services were skipped"
+on workstation git checkout --quiet .
+deploy
+expect 0 workstation herdc status
+assert_equal "the migrations" "first broken" "$(runs migrate)"
+
+log "a migration outlives its deployment and its script"
+change cluster.herd '"first"' '"slow"'
+start_deployment
+wait_for 120 "the migration to start" has_run migrate slow
+send KILL
+# shellcheck disable=SC2016 # expanded by the shell on the host
+on ops110 bash -c 'for p in /proc/[0-9]*; do
+  ! grep -qaP "core/migrate[.]sh\0" $p/cmdline || kill -s KILL ${p#/proc/}
+done 2>/dev/null; true'
+start deployment on workstation herdc deploy --yes
+deployment=$started
+wait_for 120 "the next deployment" grep -q "Run migrate" "$WORK/deployment.log"
+sleep 3
+assert_equal "the version of web" first "$(deployed_version)"
+on ops110 touch /srv/runs/go
+wait "$deployment" || fail "the deployment failed: $(<"$WORK/deployment.log")"
+assert_equal "the version of web" slow "$(deployed_version)"
+assert_equal "the migrations" "first broken slow" "$(runs migrate)"
+
+log "a run whose container is deleted has failed"
+on ops110 rm /srv/runs/go
+start job on ops110 /var/lib/herd/tree/e2e/core/migrate.sh --run
+wait_for 60 "the migration to start" has_run migrate "slow slow"
+on ops110 docker rm --force migrate
+if wait "$started"; then fail "the run succeeded: $(<"$WORK/job.log")"; fi
+on ops110 touch /srv/runs/go
+
+log "a new image runs the migration again"
+echo '# another image' >>"$source/web/serve.sh"
+deploy
+assert_equal "the migrations" "first broken slow slow slow" "$(runs migrate)"

@@ -1,0 +1,132 @@
+# Light hosts, and the workstation that deploys to them. The helpers of the deployment scenarios work on both.
+
+# start_light_hosts HOST…: starts ops100 and any further hosts, and the workstation with a copy of the project.
+start_light_hosts() {
+  local host
+  machines=("$@")
+  cp -r "$light/project" "$source"
+  cp /usr/bin/busybox "$source/web/"
+  change cluster.herd 100..100 "100..${machines[-1]#ops}"
+  mkdir -p "$disks" "$home"/{bin,hosts}
+  mount -t tmpfs tmpfs "$disks"
+
+  start_switch
+  start_light_workstation
+  for host in "${machines[@]}"; do
+    boot_light_host "$host"
+  done
+  for host in workstation "${machines[@]}"; do
+    wait_for 60 "dockerd on $host" on "$host" docker version
+  done
+  log "the machines are up"
+}
+
+# boot_light_host HOST: starts an overlay of the real host with a dockerd, and does not wait for that to respond.
+boot_light_host() {
+  local host=$1
+  mkdir -p "$WORK/$host" "$disks/$host"
+  start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
+    --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" -- \
+    bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
+  machine_process["$host"]=$started
+  wait_for 20 "host $host" booted "$host"
+  echo "${machine_pid[$host]}" >"$home/hosts/$(address_of "$host")"
+
+  # With these files, prepare.sh needs neither apt nor a restart of Docker.
+  printf '%s\n' 'Package: chrony' 'Status: install ok installed' 'Version: 1' 'Architecture: all' 'Maintainer: none' \
+    'Description: none' | write_file "$host" /var/lib/dpkg/status
+  write_file "$host" /etc/docker/daemon.json <<<'{ "live-restore": true, "log-opts": { "max-size": "10m" } }'
+  write_file "$host" /root/environment <<<"export PATH=/run/bin:\$PATH"
+  start "$host-dockerd" on "$host" dockerd --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
+}
+
+# The workstation shares the test's processes, so that its `ssh` can enter the hosts, and the network of the switch.
+start_light_workstation() {
+  cp "$HERDC" "$home/bin/herdc"
+  cp "$light/ssh.sh" "$home/bin/ssh"
+  echo "export PATH=/root/bin:\$PATH" >"$home/environment"
+  printf '[user]\nname = Test\nemail = test@example.com\n' >"$home/.gitconfig"
+  mkdir -p "$WORK/workstation" "$disks"/workstation/{docker,etc,scratch}
+
+  # shellcheck disable=SC2016 # the inner shell expands these
+  start workstation nsenter --net="$switch" unshare --mount --propagation private sh -ec '
+    mount -t overlay -o "lowerdir=/etc,upperdir=$0/etc,workdir=$0/scratch" overlay /etc
+    mount -t tmpfs tmpfs /run
+    mount -t tmpfs tmpfs /srv
+    mkdir /srv/herd
+    mount --bind "$1" /srv/herd
+    mount --bind "$2" /root
+    touch "$0/booted"
+    exec sleep infinity' "$disks/workstation" "$source" "$home"
+  machine_pid[workstation]=$started
+  wait_for 20 "the workstation" test -e "$disks/workstation/booted"
+  start workstation-dockerd on workstation dockerd --data-root "$disks/workstation/docker" --bridge=none \
+    --iptables=false --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
+}
+
+# write_file HOST PATH [MODE]: writes the standard input to a file.
+write_file() { on "$1" install -D -m "${3:-0644}" /dev/stdin "$2"; }
+
+# record_docker_calls HOST: from now on, appends the arguments of each call of `docker` to $WORK/HOST/calls.
+record_docker_calls() {
+  write_file "$1" /run/bin/docker 0755 <<END
+#!/bin/bash
+words="\$*"
+echo "\${words//[[:cntrl:]]/ }" >>"$WORK/$1/calls"
+exec $docker "\$@"
+END
+}
+
+# declare_in_project: appends the standard input to the source.
+declare_in_project() { cat >>"$source/cluster.herd"; }
+
+# assert_replaced SERVICE INSTANCES: no container has an ID that it had when `instances` printed INSTANCES.
+assert_replaced() {
+  local present id
+  present=$(instances "$1" | only_existing | cut -d ' ' -f 3)
+  for id in $present; do
+    [[ $2 != *"$id"* ]] || fail "container $id was not replaced"
+  done
+}
+
+# --- A service with a page, a secret, and a row in each kind of volume ---
+
+tables=(/bound/table /named/table /anonymous/table)
+
+# declare_web HOSTS: HOSTS is the value of its field `on`.
+declare_web() {
+  echo 'VOLUME /anonymous' >>"$source/web/Dockerfile"
+  declare_in_project <<END
+volume bound { host_path = "/srv/bound" }
+volume named {}
+secret token { command = ["echo", "hunter2"] }
+
+service web from small {
+  on      = $1
+  memory  = 64MiB
+  cpus    = 0.5
+  restart = "always"
+  secrets = [token]
+  env { VERSION = "v1" }
+  ports { http = 8080 }
+  mounts { "/bound" = bound, "/named" = named }
+  health { path = "/", start_period = 1s, interval = 1s }
+
+  allow HERD4142 because "an anonymous volume must survive too"
+}
+END
+}
+
+write_rows() {
+  local host
+  for host in "${machines[@]}"; do
+    on "$host" docker exec --interactive web tee "${tables[@]}" <<<"$host" >/dev/null
+  done
+}
+
+assert_rows() {
+  local host
+  for host in "${machines[@]}"; do
+    assert_equal "the rows on $host" "$host $host $host" "$(on "$host" docker exec web cat "${tables[@]}" | xargs)"
+  done
+}
