@@ -6,6 +6,7 @@ import fcntl
 import hashlib
 import json
 import os
+import pickle
 import pty
 import shutil
 import signal
@@ -45,6 +46,8 @@ match words:
     case ["version", _, "{{.Server.Arch}}"]: print("amd64")
     case ["version", *_]: print("20.10.24")
     case ["image", "inspect", _, "{{.Id}}", name]: print(load(name).id)
+    case ["image", "inspect", _, template, *names] if template.startswith("id "):
+        print(*(f"id {load(name).id}" for name in names), sep="\\n")
     case ["image", "inspect", *_] | ["push", _] | ["info", *_]: pass
     case ["tag", source, name]: tag(load(source), name)
     case ["save", name]: sys.stdout.buffer.write(docker_archive(load(name)))
@@ -492,8 +495,11 @@ class Images(Remote):
         return sorted(line.split("--tag ")[1].split(":")[0].split("/")[-1] for line in self.docker("build"))
 
     def forget(self, image):
-        """Removes an image from the fake engine."""
-        (self.state / "images" / self.ids()[image]).unlink()
+        """Removes an image and its tags from the fake engine."""
+        identifier = self.ids()[image]
+        for path in list((self.state / "images").iterdir()):
+            if pickle.loads(path.read_bytes()).id == identifier:
+                path.unlink()
 
     def test_builds_and_records(self):
         self.version("1")
