@@ -11,7 +11,9 @@ image_to_run='' # what Docker receives: `image`, unless that tag points to anoth
 find_service_image() {
   local how=$1 tagged_id
   local -a wanted=("$image" "$recorded_id" "$recorded_digest" "$architecture")
-  image_id_of "$image" || true # first, because this usually finds the recorded ID as well
+  if [[ $how == fetch ]]; then
+    image_id_of "$image" || true # first, because this usually finds the recorded ID as well
+  fi
 
   case $how in
     fetch) fetch_image "${wanted[@]}" || exit "$could_not_run" ;;

@@ -10,7 +10,9 @@ if ! { exec 3<>"/dev/tcp/$address/$port"; } 2>/dev/null; then
 fi
 [[ $protocol == HTTP ]] || exit 0
 
-printf 'GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: herdc\r\nConnection: close\r\n\r\n' "$path" "$host" >&3
+# Bash writes one line at a time, and a server may answer and hang up after the first.
+trap '' PIPE
+printf 'GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: herdc\r\nConnection: close\r\n\r\n' "$path" "$host" >&3 2>/dev/null
 read -r -n 200 status_line <&3 2>/dev/null
 if [[ ! $status_line =~ ^HTTP/1\.[01]\ [23][0-9][0-9] ]]; then
   echo "GET $path returned \"${status_line%$'\r'}\""
