@@ -44,7 +44,7 @@ check_adoptable() { # PREPARATION OPTIONS MESSAGE
   eval "$1" >/dev/null
   run_bash service/adoptable 'load_project; service=db; eval "$1"; parse_options $2
     flags=("--mount=type=bind,source=$HERD_ROOT/srv/db,target=/data")
-    read_service_containers; require_adoptable; echo "adopting: ${is_adopting:-no}"' "${settings-}" "$2"
+    read_service_containers; require_adoptable; echo "adopting: ${may_adopt:-no}"' "${settings-}" "$2"
   assert_output "$3"
   if [[ $3 != adopting:* ]]; then
     assert_status 2
