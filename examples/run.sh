@@ -34,6 +34,7 @@ declare -A contents=(
   [dhcp]='the configuration of Kea' [dns]='zones for BIND' [haproxy]='the configuration of HAProxy'
   [images]='a Dockerfile for each image'
   [machines]='scripts that prepare a host' [pxe]='network boot and installation'
+  [runtime]='the Bash library that the scripts use'
   [slaves]='the configuration of the agents'
 )
 trees=("examples/$example/generated"/*/)
