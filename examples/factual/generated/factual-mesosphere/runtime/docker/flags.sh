@@ -27,7 +27,7 @@ is_updatable() {
 to_inspected_unit() {
   local name=$1 value=$2 fraction=''
   case $name:$value in
-    restart:*) REPLY=${value:-no} ;;
+    restart:*) REPLY=${value%:0} REPLY=${REPLY:-no} ;; # `on-failure:0` is `on-failure`
     cpus:*)
       if [[ $value == *.* ]]; then
         fraction=${value#*.}

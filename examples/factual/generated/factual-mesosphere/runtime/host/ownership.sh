@@ -29,9 +29,13 @@ require_ownership() {
         "run machines/GROUP/prepare.sh --take-over${*:+ $*}"
     fi
   fi
+  read_own_history
+}
 
+# Sets `owner_history` and `first_name`, as if the deployment were new unless it is the recorded owner.
+read_own_history() {
   owner_history=("$deployment $host $identity")
-  if has_history "$deployment"; then
+  if owns; then
     mapfile -t owner_history <"$owners/$deployment/history"
   fi
   first_name=${owner_history[0]%% *}

@@ -41,8 +41,7 @@ build_main() {
 plan_builds() {
   local name needed status=$converged
   for name in "${image_names[@]}"; do
-    select_image "$name" "$engine_architecture" || continue
-    [[ -z ${missing_pins[$name]-} ]] || continue
+    select_image "$name" "$engine_architecture" && ! lacks_pins "$name" || continue
     find_checkout_digest
     if is_lock_current; then
       continue

@@ -37,7 +37,6 @@ ignore_rules=()      # triples: `ignore` or `keep`, regex for paths, regex for d
 
 read_images() {
   local row
-  missing_pins=() # the files fill this table too
   source_entries images/bases.d
   source_entries images/build.d
   if [[ -n $ignores_recorded_builds ]]; then
@@ -77,3 +76,6 @@ select_image() {
 }
 
 is_hermetic() { [[ ${image_flags[0]-} == --network=none ]]; }
+
+# lacks_pins NAME: tests whether the file of an image says that it depends on a pin that herd.lock lacks.
+lacks_pins() { [[ -n ${missing_pins[$1]-} ]]; }

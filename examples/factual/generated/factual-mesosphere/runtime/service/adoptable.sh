@@ -3,20 +3,20 @@
 import common/lists common/messages docker/containers docker/volumes host/inventory
 import service/containers service/definition service/options service/phase service/settings
 
-is_adopting='' # `yes` if this run may adopt a container; set by require_adoptable
+may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
 
 # Exits if an adoption was requested, but there is nothing to adopt or it is not safe.
 require_adoptable() {
   local id=${id_of[$service]-}
   [[ -n ${options[adopt]} ]] || return 0
-  is_adopting=yes
+  may_adopt=yes
   if is_adoption_unfinished || exists "$service.prev"; then
     return 0 # recovery.sh comes first
   fi
 
   require_same_project
   if [[ ${options[adopt]} == any && (-z $id || -n ${service_of[$id]-}) ]]; then
-    is_adopting=''
+    may_adopt=''
     return 0
   fi
   [[ -n $id ]] ||

@@ -19,7 +19,7 @@ find_anonymous_volumes() {
     role=$service.prev
   elif ! exists "$service" && is_adoption_unfinished; then
     role=$service.pre-herd
-  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $is_adopting ]] && ! is_adoption_unfinished; then
+  elif exists "$service" && ! is_managed "${id_of[$service]}" && [[ -z $may_adopt ]] && ! is_adoption_unfinished; then
     return 0 # `decide` refuses it
   fi
 
@@ -71,7 +71,7 @@ read_anonymous_record() {
   local file=$owners/$deployment/anonymous/$service name target
   [[ -f $file ]] || return 0
   while read -r name target; do
-    [[ -n $target ]] || continue
+    is_anonymous "$name" && [[ -n $target ]] || continue
     recorded_at["$target"]=$name
   done <"$file"
 }
@@ -93,6 +93,8 @@ record_anonymous_volumes() {
   local -a lines=()
   read_anonymous_mounts "$1" names directories
   for target in "${!names[@]}"; do
+    # The image chooses the path. With a line break, it could add an entry for the volume of another service.
+    [[ $target != *$'\n'* ]] || continue
     lines+=("${names[$target]} $target")
   done
   update_record "$deployment/anonymous/$service" "${lines[@]}"

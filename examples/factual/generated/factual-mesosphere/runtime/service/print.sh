@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Printing the script's command for this host, in a form that can be pasted into a shell.
-import common/messages common/this_host host/ownership
+import common/messages common/this_host docker/images host/ownership
 import service/anonymous_volumes service/definition service/network service/settings
 
 # Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
@@ -11,7 +11,7 @@ print_command() {
   identify_host
   at_host "$host" ||
     die "$could_not_run" "this script does not apply to host $host; set HERD_HOST to one of ${hosts[*]}"
-  require_ownership "$service"
+  read_own_history
   load_definition
 
   find_secret_variables variables
@@ -19,12 +19,23 @@ print_command() {
   words=("--name=$service" "${plain_flags[@]}" "${variables[@]/#/--env=}")
   anonymous_mount_flags kept_volumes words
   print_omissions "${variables[@]}"
-  print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$image" "${args[@]}"
+  print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$(print_image_to_run)" "${args[@]}"
 
   alias_flags aliases "${flags[@]}"
   for network in "${joined_networks[@]:1}"; do
     print_words 'docker network connect' ' ' "${aliases[@]}" "$network" "$service"
   done
+}
+
+# Prints the ID of the image if this machine has the recorded build without its tag, and otherwise the reference.
+print_image_to_run() {
+  local id tagged_id
+  # The subshells keep a user without access to Docker from ending the script.
+  if [[ -n $recorded_id ]] && id=$(find_local_image "$image" "$recorded_id" "$recorded_digest" && echo "$REPLY"); then
+    tagged_id=$(image_id_of "$image" && echo "$REPLY") || true
+    [[ $tagged_id == "$id" ]] || { echo "$id" && return; }
+  fi 2>/dev/null
+  echo "$image"
 }
 
 # find_secret_variables ARRAY_NAME: appends the names of the variables that are or contain secrets.

@@ -43,7 +43,7 @@ recover() {
 recover_unstarted() {
   require_managed "$service.next"
   if exists "$service" && ! exists "$service.prev" && was_stopped_for_replacement; then
-    start_previous recovery
+    try_restore_previous recovery
   fi
   log "recovering from an interrupted run: removing $service.next, which was never started"
   remove_container --force "$service.next" || die "$failed" "cannot remove $service.next"
@@ -59,7 +59,7 @@ was_stopped_for_replacement() {
 }
 
 # can_resume ID: tests whether only the health check of an inspected new container remains.
-can_resume() { is_managed "$1" && is_running "$1" && is_current "$1"; }
+can_resume() { is_managed "$1" && is_running "$1" && needs_no_replacement "$1"; }
 
 recover_replacement() {
   local id=${id_of[$service]-}
@@ -79,7 +79,7 @@ recover_replacement() {
   log "recovering from an interrupted run: restoring $service.prev"
   rename_container "$service.prev" "$service" || die "$failed" "cannot rename $service.prev"
   find_service_containers
-  start_previous recovery # now, so that the service runs even if the rest of this run fails
+  try_restore_previous recovery # now, so that the service runs even if the rest of this run fails
 }
 
 recover_adoption() {

@@ -69,10 +69,10 @@ read_secret_values() {
   done
 }
 
-# Sets `secret_values` and `full_args` for a user who cannot read the secrets.
+# Empties `secret_values` and `full_args` for a user who cannot read the secrets, so that they are not compared.
 ignore_secret_values() {
   secret_values=()
-  full_args=("${args[@]}")
+  full_args=()
 }
 
 # set_secret_value VARIABLE SECRET VALUE
@@ -133,7 +133,7 @@ create_with_secrets() (
 has_secret_values() {
   local id=$1 variable
   local -a present_args
-  if ((${#assembled_args[@]} > 0)); then
+  if ((${#assembled_args[@]} > 0 && ${#full_args[@]} > 0)); then
     container_arguments "$id" present_args
     [[ ${present_args[*]@Q} == "${full_args[*]@Q}" ]] || return 1
   fi

@@ -83,7 +83,7 @@ is_unfinished() {
   if was_interrupted || exists "$service.surge"; then
     return 0
   fi
-  exists "$service" && is_outcome_unreported && inspect_role "$service" && is_current "$REPLY"
+  exists "$service" && is_outcome_unreported && inspect_role "$service" && needs_no_replacement "$REPLY"
 }
 
 # report_container ID

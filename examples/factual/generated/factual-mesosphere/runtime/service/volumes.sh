@@ -101,14 +101,14 @@ check_host_path() {
   fi
   [[ -n ${volume[$i.is_writable]} ]] || return 0
 
-  require_own_path "$path"
-  require_own_data "$path" "${volume[$i.writers]},$service"
-  if [[ -n $is_adopting && -d $path ]]; then
+  require_no_overlap "$path"
+  require_valid_marker "$path" "${volume[$i.writers]},$service"
+  if [[ -n $may_adopt && -d $path ]]; then
     require_owner "$path" "${volume[$i.owner]}"
   fi
 }
 
-# is_single_file INDEX: a read-only file or socket need not be declared as one.
+# is_single_file INDEX: a read-only file or socket need not be declared as one. Sockets are always read-only.
 is_single_file() {
   local path=${volume_storage[$1]}
   [[ ${volume[$1.type]} == file || (-z ${volume[$1.is_writable]} && (-f $path || -S $path)) ]]
@@ -118,14 +118,14 @@ is_single_file() {
 # the service.
 require_owner() {
   local path=$1 wanted=$2 present
-  present=$(stat --format %u -- "$path")
+  present=$(stat --dereference --format %u -- "$path")
   [[ $wanted == 0:0 || $present == "${wanted%:*}" ]] ||
     die "$could_not_run" "$path is owned by user $present, but $service runs as user ${wanted%:*};" \
       "nothing was changed. Run chown -R $wanted $path, then run this script again"
 }
 
-# require_own_path PATH: exits if a directory that is new to the service overlaps with one of another deployment.
-require_own_path() {
+# require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
+require_no_overlap() {
   local path=$1 file other ours theirs
   if recorded_volume_name "$service" "$path"; then
     return 0

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The probe, which compares this host with the files that the caller has sent, and changes nothing.
 #
-# Docker is asked once about all containers. The scripts of the services then run in forks of this process, where they
-# find those answers and the modules already loaded. Several run at once, because each may wait for a health check.
+# Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
+# where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
+# leader check. Several run at once, because each may wait for a health check.
 import common/capture common/cluster_hosts common/messages common/paths common/project common/report
 import common/this_host docker/client docker/containers docker/volumes
 import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/takeover

@@ -6,7 +6,7 @@ import docker/client docker/containers host/inventory host/records
 
 # The results of find_conflict.
 conflict=''           # why this deployment may not use the host; empty if it may
-claimable=''          # `yes` if the conflict looks like a rename or a first project ID, which a take-over resolves
+claimable=''          # `yes` if herdc should suggest --take-over, as after a rename; it permits nothing
 declare -gA rivals=() # the reason for the conflict with each rival
 unrecorded=()         # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what herdc has deployed without a record
 

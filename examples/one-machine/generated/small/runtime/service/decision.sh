@@ -23,7 +23,7 @@ decide() {
   if [[ -z $id ]]; then
     action=add
     return 0
-  elif [[ -n $is_adopting ]] && ! is_managed "$id"; then
+  elif [[ -n $may_adopt ]] && ! is_managed "$id"; then
     inspect_role "$service"
     action=adopt
     add_change "the unmanaged container ${renamed:-$service} is renamed to $service.pre-herd"
@@ -34,7 +34,7 @@ decide() {
   [[ ${container[$id.state]} != paused ]] ||
     die "$could_not_run" "container $service is paused; run \`docker unpause $service\` first"
   compare_setting name "${renamed:-$service}" "$service"
-  if ! is_current "$id"; then
+  if ! needs_no_replacement "$id"; then
     action=replace
     find_definition_changes "$id"
   elif is_restart_pending "$id"; then
@@ -45,8 +45,8 @@ decide() {
   fi
 }
 
-# is_current ID: tests whether an inspected container has the desired definition, or can get it in place.
-is_current() {
+# needs_no_replacement ID: tests whether an inspected container has the desired definition, or can get it in place.
+needs_no_replacement() {
   local id=$1
   [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
     has_secret_values "$id" &&

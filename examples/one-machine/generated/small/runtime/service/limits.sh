@@ -7,6 +7,8 @@
 import common/files common/lists common/messages common/paths docker/client docker/containers docker/flags
 import service/changes service/definition service/settings
 
+undo_flags=() # the earlier values that restore_settings applies
+
 # applied_setting ID NAME: returns in REPLY the value that a script last gave a flag of an inspected container. The
 # container's present value may differ, after a manual change or during a replacement.
 applied_setting() {
@@ -70,20 +72,36 @@ update_in_place() {
   local -a words=()
   for name in "${updatable_flags[@]}"; do
     words+=(${flag_value[$name]:+"--$name=${flag_value[$name]}"})
+    applied_setting "$1" "$name"
+    if [[ ${flag_kind[$name]} == update && -n $REPLY && $REPLY != "${flag_value[$name]-}" ]]; then
+      undo_flags+=("--$name=$REPLY")
+    fi
   done
   # First, because recovery.sh takes the policy `no` for an interrupted replacement unless the record has it too.
   record_applied_settings "$1" || die "$failed" "cannot write to $state_root/state; the container was not changed"
   change_container update "${words[@]}" "$service" || die "$failed" "failed to update container $service"
 }
 
-# record_applied_settings ID: makes the script's values the applied ones.
+# restore_settings ID: undoes update_in_place. A raised limit stays, because lowering it could kill the process.
+restore_settings() {
+  ((${#undo_flags[@]} > 0)) || return 0
+  log_error "restoring ${undo_flags[*]}"
+  change_container update "${undo_flags[@]}" "$service" && record_applied_settings "$1" "${undo_flags[@]}"
+}
+
+# record_applied_settings ID [FLAG...]: makes the script's values, or those of the FLAGs, the applied ones.
 record_applied_settings() {
-  local id=$1 file=$state_root/state/$service.updated name other flag differs=''
+  local id=$1 file=$state_root/state/$service.updated name value other flag differs=''
   local -a lines=()
+  local -A given=()
+  for flag in "${@:2}"; do
+    given[${flag%%=*}]=${flag#*=}
+  done
   for name in "${updatable_flags[@]}"; do
-    lines+=("$id --$name=${flag_value[$name]-}")
+    value=${given["--$name"]-${flag_value[$name]-}}
+    lines+=("$id --$name=$value")
     applied_setting "$id" "$name"
-    if [[ $REPLY != "${flag_value[$name]-}" ]]; then
+    if [[ $REPLY != "$value" ]]; then
       differs=yes
     fi
   done

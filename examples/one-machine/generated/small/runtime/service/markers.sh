@@ -36,9 +36,9 @@ remember_volume() {
   fi
 }
 
-# require_own_data PATH WRITERS: exits unless a directory is new, or is marked for one of the services in the
+# require_valid_marker PATH WRITERS: exits unless a directory is new, or is marked for one of the services in the
 # comma-separated list WRITERS.
-require_own_data() {
+require_valid_marker() {
   local path=$1 writers=$2 marker marked_deployment='' marked_service='' marked_host=''
   local start_empty="use --init-volume to start $service with an empty volume"
   marker_of "$path"

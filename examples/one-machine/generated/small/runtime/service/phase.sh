@@ -2,6 +2,8 @@
 # How far this run has got, which decides what a rollback has to undo. up.sh advances it, and rollback.sh reads it.
 #
 #   unchanged    Nothing needs to be undone.
+#   approved     The gate allows the stop. Its lock is held, and other containers of an adoption may have been stopped.
+#   updating     The running container has received other limits or another restart policy.
 #   adding       The files are installed for the service's first container.
 #   starting     The files are installed for a container that had stopped.
 #   restarting   The running container is stopped and started with new files.

@@ -48,8 +48,11 @@ abort_on_exit() {
 
 # undo_phase REASON
 undo_phase() {
-  [[ $phase != unchanged ]] || return 0
+  [[ $phase != unchanged && $phase != approved ]] || return 0
   restore_inputs
+  if ! has_two_containers; then
+    restore_settings "${id_of[$service]-}"
+  fi
   case $phase in
     starting | restarting)
       if has_inputs; then
@@ -83,7 +86,7 @@ roll_back_replacement() {
 
   read_service_containers
   if exists "$service"; then
-    start_previous "$reason"
+    try_restore_previous "$reason"
   else
     log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; run this script again"
   fi
@@ -105,9 +108,9 @@ set_aside_failed() {
   fi
 }
 
-# start_previous REASON: restores the files and the restart policy of the previous container, which has its name back,
-# and starts it.
-start_previous() {
+# try_restore_previous REASON: restores the files and the restart policy of the previous container, which has its name
+# back, and starts it. A failure is only logged. REASON is that of `abort`, or `recovery`.
+try_restore_previous() {
   require_managed "$service"
   applied_setting "$REPLY" restart
   local policy=${REPLY:-always}

@@ -43,7 +43,7 @@ apply_action() {
   esac
   case $action in
     add) add ;;
-    'update in place') update_in_place "$id" ;;
+    'update in place') update "$id" ;;
     reload) reload "$id" ;;
     restart) restart "$id" ;;
     replace) replace "$id" ;;
@@ -69,6 +69,12 @@ add() {
   start_container "$service" || abort "failed to start container $service" "$?"
 }
 
+# update ID
+update() {
+  update_in_place "$1"
+  begin_phase updating
+}
+
 # reload ID
 reload() {
   update_in_place "$1"
@@ -84,6 +90,7 @@ reload() {
 restart() {
   local id=$1
   enter_gate "$id" || exit "$waiting"
+  begin_phase approved
   update_in_place "$id"
   if is_running "$id"; then
     begin_phase restarting
@@ -134,6 +141,7 @@ create_next() {
     remove_container "$service.next" || die "$failed" "cannot remove $service.next"
     exit "$waiting"
   fi
+  begin_phase approved
 }
 
 stop_previous() {
@@ -166,7 +174,9 @@ suspend_predecessors() {
 
 # --- After the action ---
 
-# Waits for the container, and then commits the action or rolls it back. Returns 3 while other hosts are missing.
+# Waits for the container, and then commits the action. If it is unhealthy, `abort` starts the previous container,
+# without waiting for its health, and exits with status 1. The exception is a container that may only lack its peers;
+# see is_waiting_for_peers. Then nothing is rolled back, and this returns `waiting`, which is 3.
 confirm_action() {
   local id=${id_of[$service]} treatment=touched status=0
   case $action:$phase in
@@ -216,17 +226,18 @@ commit_phase() {
 # commit_action ID: removes what only a rollback would have needed, and records the new state.
 commit_action() {
   local id=$1
+  if exists "$service.prev"; then
+    trap '' INT TERM HUP
+    remove_previous # before its files, because recovery.sh would restore it as long as it exists
+  fi
   commit_phase
   record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
-  if exists "$service.prev"; then
-    remove_previous
-  fi
   if exists "$service.surge" && [[ -z ${options[keep_surge]} ]]; then
     remove_surge
   fi
   write_names replace
   commit_network
-  leave_gate works || return "$waiting"
+  leave_gate works || return "$waiting" # the action is committed, but the gate keeps its lock while a member is missing
   if [[ $action != keep ]]; then
     show_manual_steps
   fi

@@ -13,7 +13,8 @@ herd_is_machine: "{{ herd_host not in groups.herd_schedulers | default([]) }}"
 herd_delegate: "{{ herd_host if herd_is_machine else 'localhost' }}"
 herd_directory: "{{ '/run' if herd_is_machine else '/dev/shm' }}/herd-ansible.{{ herd_token }}.{{ herd_host }}"
 herd_script: "{{ 'machines/deploy.sh' if herd_is_machine else 'ansible/roles/herd/files/local.sh' }}"
-herd_call: [bash, "{{ herd_directory }}/tree/{{ herd_script }}", "{{ herd_cluster.name }}", "{{ herd_cluster.identity }}", "{{ herd_host }}", "{{ herd_token }}"]
+herd_call: [bash, "{{ herd_directory }}/tree/{{ herd_script }}",
+            "{{ herd_cluster.name }}", "{{ herd_cluster.identity }}", "{{ herd_host }}", "{{ herd_token }}"]
 herd_claim: "{{ ['--take-over'] if herd_host in [herd_take_over] | flatten else [] }}"
 
 # Its entries of cluster.json. Each gets the user's options, and is `active` unless this run skips it here.
