@@ -26,8 +26,9 @@ class HostNames(Case):
             self.write(f"bin/{program}", f"#!/bin/sh\n{text}\n").chmod(0o755)
         path = self.directory / "generated/demo" / script
         definitions = path.read_text().rstrip().rpartition("\n")[0]
-        removed = 'if is_former_host; then echo "removed $host"; exit; fi' if script == "core/web.sh" else ""
-        path.with_name("probe.sh").write_text(f'{definitions}\n{removed}\nfind_host; echo "$host"\n')
+        start = {"core/web.sh": 'if is_former_host; then echo "removed $host"; exit; fi',
+                 "machines/ops/prepare.sh": 'use_hosts_of "$group"'}.get(script, "")
+        path.with_name("probe.sh").write_text(f'{definitions}\n{start}\nfind_host; echo "$host"\n')
         done = subprocess.run(["bash", path.with_name("probe.sh")], text=True, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT,
                               env={"PATH": f"{self.directory}/bin:/usr/bin:/bin", "NAME": name,
