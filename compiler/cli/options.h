@@ -43,7 +43,7 @@ struct RemoteOptions {
   std::string build_network;
   std::vector<std::string> build_hosts;
   std::size_t parallel = 32;
-  std::optional<int> wait;  ///< in seconds
+  std::optional<int> wait, timeout;  ///< in seconds
   bool verbose = false;
   bool yes = false;
   bool prune = false;

@@ -51,6 +51,10 @@ void add_remote(CLI::App& app, Options& options) {
       ->check(CLI::Range(1, 256).description(""))
       ->capture_default_str()
       ->type_name("N");
+  app.add_option("--timeout", remote.timeout,
+                 "Time limit for each answer of a host [default: 2 minutes for a query, 1 hour for a change]")
+      ->check(CLI::Range(1, 30 * 86400).description(""))
+      ->type_name("SECONDS");
   app.option_defaults()->group(group);
 }
 
@@ -204,7 +208,7 @@ void add_rollback(CLI::App& app, Options& options) {
                  "Entry of `herdc history`, or git commit [default: the previous successful deployment]")
       ->type_name("ENTRY|COMMIT");
   app.add_flag("--trust", options.remote.trust,
-               "Let that version use hosts, and send them secrets, that the current one does not");
+               "Use sources that come from a host, after you have reviewed their differences");
 }
 
 void add_history(CLI::App& app, Options& options) {

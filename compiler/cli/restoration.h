@@ -5,13 +5,11 @@
 /// What `herdc rollback` passes to `herdc deploy`.
 namespace herdc::cli {
 
-/// The earlier version that a rollback deploys. Its sources may come from a host, so by themselves they
-/// decide neither where herdc connects, nor how secrets are read, nor who receives them.
+/// The earlier version that a rollback deploys, with the secrets of today.
 struct Restoration {
   deploy::HistoryEntry entry;  ///< of the rollback
   /// The sources of all secrets of the current version.
   std::map<std::string, deploy::Deployment::Secret> secrets;
-  deploy::Names grants;  ///< those of the current version
 };
 
 /// Deploys `project` with the images that its herd.lock records, and writes no file. Returns the exit status.

@@ -73,7 +73,8 @@ class Remote(Case):
             self.write(f"bin/{name}", text.replace('"registry.json"', repr(f"{self.state}/registry.json"))).chmod(0o755)
         (self.state / "tmp").mkdir()
         self.variables = {"PATH": f"{self.state}/bin:/usr/bin:/bin", "STATE": str(self.state),
-                          "TMPDIR": f"{self.state}/tmp", "PYTHONPATH": str(Path(__file__).parent)}
+                          "TMPDIR": f"{self.state}/tmp", "PYTHONPATH": str(Path(__file__).parent),
+                          "XDG_STATE_HOME": f"{self.state}/local"}
         self.directory = self.state.resolve() / "a {{ project }}"
         self.source()
         self.lock()
@@ -117,7 +118,8 @@ class Remote(Case):
         return (self.state / "hosts/10.0.0.2/probed/site").read_text()
 
     def answer(self, operation, *reports, **more):
-        """Makes ops1 answer an operation with further reports, a `log`, a `status` or a delay of `seconds`."""
+        """Makes ops1 answer an operation with further reports, a `log`, a `status`, a delay of `seconds`, or the
+        output of a `shell` command."""
         self.write(f"{self.state}/hosts/10.0.0.1/{operation}.json", json.dumps({"reports": reports, **more}))
 
     def assert_only_the_host_script(self, calls):
@@ -139,6 +141,25 @@ class Remote(Case):
 
     def locked(self):
         return json.loads((self.directory / "herd.lock").read_text())
+
+
+class History(Remote):
+    more = ""  # further declarations
+
+    def deploy_memory(self, size):
+        self.source(more=self.more)
+        self.replace("64MiB", f"{size}MiB")
+        self.deploy()
+
+    def rollback(self, *words, **options):
+        return self.run_command("rollback", "--yes", *words, **options)
+
+    def history(self):
+        return json.loads(self.run_command("history", "--format", "json").out)["entries"]
+
+    def git(self, *words):
+        return subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
+                              cwd=self.directory, check=True, capture_output=True, text=True).stdout.strip()
 
 
 class Arguments(Remote):

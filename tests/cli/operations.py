@@ -1,10 +1,8 @@
 """Tests the parts of daily operation that need no real host. The scenario deploy-operations runs the commands."""
-import hashlib
 import json
 import shutil
-import subprocess
 
-from deploy import Remote
+from deploy import History, Remote
 from herdc import Case, main
 
 
@@ -78,24 +76,7 @@ class DnsNames(Remote):
             self.assertNotIn("addresses", self.locked())
 
 
-class Rollback(Remote):
-    def deploy_memory(self, size):
-        self.source(more=self.more)
-        self.replace("64MiB", f"{size}MiB")
-        self.deploy()
-
-    def rollback(self, *words, **options):
-        return self.run_command("rollback", "--yes", *words, **options)
-
-    def history(self):
-        return json.loads(self.run_command("history", "--format", "json").out)["entries"]
-
-    def git(self, *words):
-        return subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
-                              cwd=self.directory, check=True, capture_output=True, text=True).stdout.strip()
-
-    more = ""
-
+class Rollback(History):
     def test_each_rollback_goes_further_back_and_writes_nothing(self):
         for size in 65, 66, 67:
             self.deploy_memory(size)
@@ -136,37 +117,6 @@ class Rollback(Remote):
         self.assertIn("--memory=64m", self.script())
         self.assertEqual([(entry["commit"], entry["is_modified"]) for entry in self.history()],
                          [(self.git("rev-parse", "HEAD"), dirty) for dirty in (True, False)])
-
-    def test_a_retired_host_and_a_withdrawn_secret_need_trust(self):
-        self.more = 'secret key { command = ["echo", "x"] }\n' \
-                    'service user { image = debian, on = ops, memory = 32MiB, cpus = 0.1, args = ["a"], ' \
-                    'secrets = [key] }\n'
-        self.deploy_memory(65)
-        self.replace('1..2]"', '1..2]", retired = ["ops2"]')
-        self.replace(", secrets = [key]", "")
-        self.deploy()
-        error = self.rollback("--dry-run", code=2).err
-        for grant in "deploys to ops2 at 10.0.0.2", "sends the secret `key` to ops1":
-            self.assertIn(grant, error)
-        self.assertEqual({call["operation"] for call in self.calls()}, {"read_log"})
-        self.rollback("--trust")
-
-    def test_a_host_cannot_choose_how_a_secret_is_read(self):
-        self.more = 'secret key { command = ["echo", "harmless"] }\n' \
-                    'service user { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"], ' \
-                    'secrets = [key] }\n'
-        self.deploy_memory(65)
-        self.deploy_memory(66)
-        digest = self.history()[0]["sources"]
-        for directory in self.state.glob("hosts/*/commands"):
-            forged = (directory / digest).read_text().replace(r'\"echo\"', r'\"touch\"')
-            self.assertIn("touch", forged)
-            name = hashlib.sha256(forged.encode()).hexdigest()
-            (directory / name).write_text(forged)
-            (directory / "log").write_text((directory / "log").read_text().replace(digest, name))
-        self.rollback()
-        self.assertFalse((self.directory / "harmless").exists())
-        self.assertIn({"key": b"harmless".hex()}, [call["secrets"] for call in self.calls("probe")])
 
 
 main()

@@ -38,6 +38,8 @@ def report(kind, **members):
 
 
 def probe():
+    for name in (name for name in files if name.startswith("tree/core/")):
+        write(name, files[name].decode(errors="replace"))
     running = [path.name for path in disk.glob("running/*")]
     report("files", action="keep" if read("release") == arguments[2] else "update", linked=running)
     report("setup")
@@ -74,6 +76,9 @@ match None if "status" in extra else operation:
     case "deliver": write("release", arguments[0])
     case "update": write(f"running/{arguments[1]}", read(f"probed/{arguments[1]}"))
     case "remove": (disk / "running" / arguments[2]).unlink()
+if "shell" in extra:
+    sys.stdout.flush()
+    os.execvp("sh", ["sh", "-c", extra["shell"]])
 for line in extra.get("reports", []):
     report(**line)
 sys.stderr.buffer.write(extra.get("log", "").encode())

@@ -9,6 +9,7 @@
 #include "compiler/cli/remote.h"
 #include "compiler/cli/restoration.h"
 #include "compiler/deploy/executor/images.h"
+#include "compiler/deploy/executor/local_history.h"
 #include "compiler/deploy/executor/session.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
@@ -132,18 +133,32 @@ class DeployCommand {
 
   int roll_out() {
     const auto& skipped = options_.remote.skipped_checks;
-    const auto sources = collector_->finish(cluster_->model, project_.entry, options_.choices);
+    const auto snapshot = take_snapshot(*collector_, project_, cluster_->model, options_, environment_);
+    const auto sources = deploy::sources_for_record(snapshot, cluster_->model);
     const deploy::Target target{
         run_->compilation,   *cluster_, sources, options_.limits, {skipped.begin(), skipped.end()},
         {.root = run_->root}};
     const auto confirm = [&] {
       return options_.remote.yes || remote_.confirm("Apply these changes to " + cluster_->tree.name + "?");
     };
-    const auto snapshot =
-        deploy::write_snapshot(collector_->snapshot(cluster_->model, project_.entry, options_.choices));
-    return Remote::exit_status(deploy::deploy(
-        remote_.hosts(secrets_), {identities_, &target, tree(), options_.dry_run, confirm, entry_, snapshot},
-        remote_.emit));
+    const deploy::LocalHistory local(remote_.scope().cluster, environment_);
+    const bool needs_key = !snapshot.private_files.empty() && !options_.dry_run;
+    const auto for_hosts = deploy::without_private_files(snapshot, needs_key ? local.secret_key() : "");
+    const auto store_locally = [&](const deploy::HistoryEntry& entry) {
+      if (const auto stored = local.add(entry, snapshot); !stored) {
+        remote_.emit({Type::finding, "", "",
+                      "warning: a rollback to this version will need --trust: " + stored.failure().message});
+      }
+    };
+    const deploy::Request request{.identities = identities_,
+                                  .target = &target,
+                                  .directory = tree(),
+                                  .is_dry_run = options_.dry_run,
+                                  .confirm = confirm,
+                                  .entry = entry_,
+                                  .snapshot = deploy::write_snapshot(for_hosts),
+                                  .on_recorded = store_locally};
+    return Remote::exit_status(deploy::deploy(remote_.hosts(secrets_), request, remote_.emit));
   }
 
   /// The deployment has given the boot servers the image, and has shown that the source can be deployed.
@@ -173,14 +188,6 @@ class DeployCommand {
           fmt::format("herd.lock of that version has no up-to-date build of {}; choose an entry of `herdc "
                       "history`, or check the version out and deploy it",
                       enumerate(keys_of(builds))));
-    }
-    std::vector<std::string> further;
-    std::ranges::set_difference(deploy::grants_of(remote_.scope().cluster), restoration_->grants,
-                                std::back_inserter(further));
-    if (!further.empty() && !options_.remote.trust) {
-      further.emplace_back("If that is intended, pass --trust.");
-      remote_.emit({Type::error, "", "", "unlike the current version, that one:", further});
-      return false;
     }
     for (const auto& [name, source] : deploy::needed_secrets(remote_.scope())) {
       if (!restoration_->secrets.contains(name)) {

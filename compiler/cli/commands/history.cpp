@@ -5,9 +5,11 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/restoration.h"
+#include "compiler/deploy/executor/local_history.h"
 #include "compiler/model/views.h"
 #include "compiler/output/paths.h"
 #include "compiler/support/base/line_diff.h"
+#include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
 #include "compiler/support/platform/process.h"
@@ -37,10 +39,22 @@ std::map<std::string, std::string> differing_files(const Project& project, const
   return files;
 }
 
+/// Returns the sources of the entry that `prefix` selects, from this machine if it has them.
+Result<deploy::Snapshot> find_sources(const deploy::History& history, const std::string& prefix,
+                                      Remote& remote, Environment& environment) {
+  const deploy::LocalHistory local(remote.scope().cluster, environment);
+  const auto own = local.entries();
+  const auto entry = find_entry(history, prefix);
+  if (!entry) return entry.failure();
+  if (const auto stored = find_entry(own, prefix)) return local.sources(**stored);
+  remote.emit({deploy::Event::Type::finding, "", "",
+               "warning: these sources come from a host, which can forge them; review the patch"});
+  return deploy::read_snapshot(remote.hosts(), **entry);
+}
+
 Status print_patch(const Project& project, const deploy::History& history, const std::string& prefix,
                    Remote& remote, Environment& environment) {
-  const auto entry = find_entry(history, prefix);
-  const auto snapshot = entry ? deploy::read_snapshot(remote.hosts(), **entry) : entry.failure();
+  const auto snapshot = find_sources(history, prefix, remote, environment);
   if (!snapshot) return snapshot.failure();
   const auto files = differing_files(project, *snapshot);
   const auto name_of = [&](const std::string& path) {
@@ -65,6 +79,8 @@ Status print_patch(const Project& project, const deploy::History& history, const
   return success();
 }
 
+/// Selects an earlier version, and deploys it. Its sources decide what runs as root on every host, so they
+/// come from git or from the local history. Those of a host are used only after the user has seen them.
 class RollbackCommand {
  public:
   RollbackCommand(const Project& project, const Options& options, Environment& environment)
@@ -85,18 +101,26 @@ class RollbackCommand {
 
   /// The current version only supplies the hosts and the secrets, so the last commit is a fallback.
   bool compile_current() {
-    current_ = compile_project(project_, options_, environment_);
-    if (!current_->sink.has_errors()) return true;
+    if (compile(*project_.files)) return true;
     if (auto files = platform::open_revision(project_.root, "HEAD", git_notes_, environment_)) {
-      head_.files = std::move(*files);
-      if (auto committed = compile_project(head_, options_, environment_); !committed->sink.has_errors()) {
+      head_ = std::move(*files);
+      if (compile(*head_)) {
         environment_.err << "note: the working tree has errors, so the hosts and secrets are those of HEAD\n";
-        current_ = std::move(committed);
         return true;
       }
+      compile(*project_.files);
     }
     show_diagnostics(*current_, options_, environment_);
     return false;
+  }
+
+  /// Sets `current_`, and returns whether it has no errors.
+  bool compile(const FileSystem& files) {
+    auto collector = std::make_unique<deploy::SourceCollector>(files);
+    collector_ = collector.get();
+    collected_.files = std::move(collector);
+    current_ = compile_project(collected_, options_, environment_);
+    return !current_->sink.has_errors();
   }
 
   Status connect() {
@@ -106,8 +130,8 @@ class RollbackCommand {
     auto status = remote_.select(current_->compilation, **cluster);
     options_.remote.hosts = limit;
     if (!status) return status;
-    restoration_ = {
-        history_entry(project_, options_, environment_), {}, deploy::grants_of(remote_.scope().cluster)};
+    current_sources_ = take_snapshot(*collector_, project_, (*cluster)->model, options_, environment_);
+    restoration_.entry = history_entry(project_, options_, environment_);
     for (const auto& declaration : (*cluster)->model.declarations) {  // also the unused ones
       if (const auto secret = model::as<model::SecretView>(declaration)) {
         if (auto source = backend::source_of(secret)) restoration_.secrets[secret->name] = std::move(*source);
@@ -117,53 +141,103 @@ class RollbackCommand {
     return remote_.open();
   }
 
-  /// Sets `restored_` from --to, which is an entry of the history or a commit.
+  /// Sets `restored_` from --to, which is a commit or an entry of the history.
   Status choose_version() {
+    const deploy::LocalHistory local(remote_.scope().cluster, environment_);
+    const auto own = local.entries();
+    const auto& wanted = options_.remote.entry;
+    if (const auto commit = wanted.empty() ? "" : platform::commit_id(project_.root, wanted, environment_);
+        !commit.empty()) {
+      // The commit itself lacks the builds that its deployment has added to herd.lock.
+      const auto* entry = deploy::deployment_of(own, commit);
+      return entry != nullptr ? use_entry(*entry, local.sources(*entry)) : use_commit(commit);
+    }
+
     const auto history = deploy::read_history(remote_.hosts(), remote_.emit);
     if (!history) return history.failure();
+    const auto entry = select_entry(*history);
+    if (!entry) return entry.failure();
+    // The hosts' history may point at any entry, so the local one must confirm the choice.
+    const bool is_plausible = !wanted.empty() || deploy::can_be_previous(own, (*entry)->id);
+    const auto stored = find_entry(own, wanted.empty() ? (*entry)->id : wanted);
+    return stored && is_plausible ? use_entry(**stored, local.sources(**stored))
+                                  : use_sources_of_host(**entry);
+  }
+
+  Result<const HistoryEntry*> select_entry(const deploy::History& history) const {
     const auto& wanted = options_.remote.entry;
     if (wanted.empty()) {
-      const auto* previous = deploy::previous_deployment(*history);
-      if (previous == nullptr) {
-        return Failure{"the history has no earlier successful deployment; use `--to COMMIT`"};
-      }
-      return use_entry(*previous);
+      if (const auto* previous = deploy::previous_deployment(history)) return previous;
+      return Failure{"the history has no earlier successful deployment; use `--to COMMIT`"};
     }
-    if (const auto entry = find_entry(*history, wanted); !deploy::entries_at(*history, wanted).empty()) {
-      return entry ? use_entry(**entry) : entry.failure();
-    }
-    // The stored sources of a deployed commit are preferred, because the commit lacks the builds that its
-    // deployment has added to herd.lock. If no host has them any more, the commit itself is used.
-    const auto commit = platform::commit_id(project_.root, wanted, environment_);
-    if (const auto* entry = deploy::deployment_of(*history, commit.empty() ? wanted : commit);
-        entry != nullptr && use_entry(*entry)) {
-      return success();
-    }
-    if (commit.empty()) {
-      return Failure{fmt::format("`--to`: `{}` is neither an entry of `herdc history` nor a commit", wanted)};
-    }
+    if (!deploy::entries_at(history, wanted).empty()) return find_entry(history, wanted);
+    if (const auto* entry = deploy::deployment_of(history, wanted)) return entry;  // this checkout lacks it
+    return Failure{fmt::format("`--to`: `{}` is neither an entry of `herdc history` nor a commit", wanted)};
+  }
+
+  Status use_commit(const std::string& commit) {
     auto files = platform::open_revision(project_.root, commit, git_notes_, environment_);
     if (!files) return files.failure();
-    restored_.files = std::move(*files);
+    auto overlay = std::make_unique<OverlayFileSystem>(std::move(*files));
+    for (const auto& path : current_sources_.private_files) {  // no commit has them
+      overlay->contents[path] = current_sources_.sources.files.at(path);
+    }
+    restored_.files = std::move(overlay);
     restoration_.entry.commit = commit;
     restoration_.entry.is_modified = false;
     remote_.emit({Type::phase, "", "", fmt::format("Roll back to commit {:.12}", commit)});
     return success();
   }
 
-  Status use_entry(const HistoryEntry& entry) {
+  /// Shows how the sources of `entry` differ from the current ones, and uses them only with --trust.
+  Status use_sources_of_host(const HistoryEntry& entry) {
     auto snapshot = deploy::read_snapshot(remote_.hosts(), entry);
     if (!snapshot) return snapshot.failure();
+    const auto current = deploy::without_private_files(current_sources_, "");
+    const auto differences = deploy::describe_differences(current.sources, snapshot->sources);
+    if (!differences.empty()) {
+      remote_.emit({Type::phase, "", "", "The sources from the hosts differ from the current ones:"});
+      remote_.emit({Type::output, "", "", differences});
+      if (!options_.remote.trust) {
+        // Unlike its ID, the digest does not let a host exchange the sources after the review.
+        return Failure{fmt::format(
+            "the sources of that deployment come from a host, which can forge them; review the differences "
+            "above, and repeat the command with `--to {} --trust`",
+            digest_of(entry))};
+      }
+    }
+
+    for (const auto& path : snapshot->private_files) {
+      if (!current_sources_.private_files.contains(path)) {
+        return Failure{fmt::format(
+            "that version needs `{}`, which git ignores and the current source does not use; roll back on "
+            "the machine that deployed it, or use `--to COMMIT`",
+            path)};
+      }
+      remote_.emit({Type::finding, "", "",
+                    fmt::format("note: git ignores `{}`, so its current contents are deployed", path)});
+      snapshot->sources.files[path] = current_sources_.sources.files.at(path);
+    }
+    return use_entry(entry, std::move(snapshot));
+  }
+
+  static std::string digest_of(const HistoryEntry& entry) {
+    return entry.sources.substr(0, deploy::sources_digits);
+  }
+
+  Status use_entry(const HistoryEntry& entry, Result<deploy::Snapshot> snapshot) {
+    if (!snapshot) return snapshot.failure();
     snapshot_ = std::move(*snapshot);
+    restored_digest_ = digest_of(entry);
     restored_.entry = snapshot_.sources.entry;
     restored_.files = deploy::open_sources(snapshot_.sources);
     options_.choices.params = snapshot_.sources.choices.params;
     restoration_.entry.restores = entry.id;
     restoration_.entry.commit = entry.commit;
     restoration_.entry.is_modified = entry.is_modified;
-    remote_.emit(
-        {Type::phase, "", "",
-         fmt::format("Roll back to {}: `{}` by {}@{}", entry.id, entry.command, entry.user, entry.machine)});
+    remote_.emit({Type::phase, "", "",
+                  printable(fmt::format("Roll back to {}: `{}` by {}@{}", entry.id, entry.command, entry.user,
+                                        entry.machine))});
     return success();
   }
 
@@ -182,7 +256,7 @@ class RollbackCommand {
         paths.push_back(path_in(project_, path));
       }
       if (paths.empty()) return;
-      steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}", entry.restores,
+      steps.push_back(fmt::format("herdc history --diff {} | patch -p0    # changes {}", restored_digest_,
                                   join(paths, ", ")));
       if (std::ranges::any_of((*select_cluster(current_->compilation, options_))->images.contexts,
                               [](const auto& image) { return image.second.source != nullptr; })) {
@@ -201,9 +275,14 @@ class RollbackCommand {
   Environment& environment_;
   Remote remote_;
   std::vector<std::string> git_notes_;
-  Project head_{project_.root, project_.entry, nullptr}, restored_{project_.root, project_.entry, nullptr};
+  std::unique_ptr<FileSystem> head_;
+  Project collected_{project_.root, project_.entry, nullptr};
+  deploy::SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
   std::unique_ptr<CompiledProject> current_;
-  deploy::Snapshot snapshot_;
+  deploy::Snapshot current_sources_;
+  Project restored_{project_.root, project_.entry, nullptr};
+  deploy::Snapshot snapshot_;    ///< of `restored_`, unless that is a commit
+  std::string restored_digest_;  ///< the same
   Restoration restoration_;
 };
 

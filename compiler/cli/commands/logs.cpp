@@ -142,6 +142,7 @@ int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
         sources[i].command.on_line = [&](bool, std::string_view line) {
           remote.emit({Type::output, host, "", fmt::format("{}{}\n", prefix, line)});
         };
+        sources[i].command.limits = {};
         const auto result = remote.transport().run(hosts[host], sources[i].command);
         if (result && result->exit_code == 0) return;
         succeeded = false;

@@ -52,6 +52,9 @@ The generated files of a cluster.
 .TP
 .I $XDG_CACHE_HOME/herdc, ~/.cache/herdc
 The build cache. Safe to delete.
+.TP
+.I $XDG_STATE_HOME/herdc, ~/.local/state/herdc
+The sources of your last deployments, for \fBherdc rollback\fR, and the Compose projects of \fBherdc up\fR.
 .SH EXAMPLES
 .EX
 herdc init shop && cd shop

@@ -12,6 +12,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/state_directory.h"
 #include "compiler/tools/local/project.h"
 
 /// `herdc up` and `herdc down`: run a cluster on the local Docker engine.
@@ -28,12 +29,9 @@ std::string checkout_id(const Project& project) {
 /// Returns the directory that has one Compose project for each cluster. It holds secrets, so it is outside
 /// the checkout, where a build context could include it.
 Result<fs::path> state_directory(const Project& project, const Environment& environment) {
-  fs::path base = environment.variable("XDG_STATE_HOME").value_or("");
-  if (!base.is_absolute()) base = fs::path(environment.variable("HOME").value_or("")) / ".local/state";
-  if (!base.is_absolute()) {
-    return Failure{"set HOME or XDG_STATE_HOME to a directory for the Compose project"};
-  }
-  return base / "herdc" / checkout_id(project);
+  const auto state = platform::state_directory(environment);
+  if (!state) return state.failure();
+  return fs::path(*state) / checkout_id(project);
 }
 
 /// Writes `files` to `directory`. Keeps the configuration files that exist, because containers mount them.

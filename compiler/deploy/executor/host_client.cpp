@@ -13,6 +13,10 @@
 namespace herdc::deploy {
 namespace {
 
+/// The operations of the host script that wait for nothing but its locks.
+constexpr std::array queries = {"identify", "lock",        "unlock", "probe",   "record",
+                                "read_log", "log_command", "member", "measure", "count_layers"};
+
 Answer parse_answer(const Result<platform::ProgramResult>& result) {
   if (!result) return {.log = result.failure().message};
   auto report = parse_report(result->output);
@@ -131,9 +135,36 @@ std::map<std::string, Answer> Hosts::on_each(const Names& names,
 
 Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
   const auto script = std::string("tree/") + backend::host_script;
+  command.limits.time = time_limit(command.words);
   command.words = concat({{script, scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
   command.files.merge(host_script_files(tree_));
   return transport_.run(hosts_.at(host), command);
+}
+
+Result<platform::ProgramResult> Hosts::run_locally(const std::string& host, Command command) const {
+  command.limits.time = time_limit({"launch"});
+  command.user = Command::User::any;
+  return transport_.run(hosts_.at(host), command);
+}
+
+std::chrono::seconds Hosts::time_limit(const Words& operation) const {
+  using namespace std::chrono_literals;
+  if (settings.timeout_seconds) return std::chrono::seconds(*settings.timeout_seconds);
+  const auto& name = operation.front();
+
+  // A job may have no time limit, and a launcher waits for each of its jobs and tasks.
+  const auto* service = name == "update" ? scope.cluster.find_service(operation.at(2)) : nullptr;
+  const bool runs_jobs = name == "launch" || name == "run_job" || (service != nullptr && service->job);
+  const auto for_change = (runs_jobs ? 24h : 1h) + 10 * std::chrono::seconds(settings.wait_seconds);
+  if (std::ranges::count(queries, name) == 0) return for_change;
+
+  auto for_query = 120s + std::chrono::seconds(scope.cluster.services.size());
+  for (const auto& launcher : scope.cluster.launchers) {
+    for_query += std::chrono::seconds(launcher.workloads.size());
+  }
+  // A lock is granted once the running step of its last holder has ended. See runtime/deploy/lock.sh.
+  const bool takes_lock = std::ranges::count(operation, lock_owner) > 0;
+  return takes_lock ? for_query + 15min : for_query;
 }
 
 Answer Hosts::call(const std::string& host, Command command) const {
@@ -154,17 +185,17 @@ Answer Hosts::launch(const Deployment::Launcher& launcher, const Words& argument
   if (on_log) {
     command.on_line = [&](bool is_stderr, std::string_view line) {
       (is_stderr ? log : output).append(line).append("\n");
+      platform::keep_end_of_log(log);
       if (is_stderr) on_log(redact(std::string(line), secrets_));
     };
   }
   if (launcher.is_local) {
     command.words = launch_command(launcher, concat({{"--json"}, arguments}));
     command.files.merge(launcher_files(tree_, launcher.engine));
-    command.user = Command::User::any;
   } else {
     command.words = concat({{"launch", release(host), launcher.name}, launch_command(launcher, arguments)});
   }
-  auto result = launcher.is_local ? transport_.run(hosts_.at(host), command) : run(host, std::move(command));
+  auto result = launcher.is_local ? run_locally(host, std::move(command)) : run(host, std::move(command));
   if (result) *result = {result->exit_code, output + result->output, log + result->errors};
   auto answer = parse_answer(result);
   if (launcher.is_local) redact(answer, secrets_);
@@ -251,9 +282,7 @@ Answer Hosts::run_launcher(const Deployment::Launcher& launcher, const Words& ar
   const auto host = scope.host_of(launcher);
   const auto words = concat({launcher_words(launcher), arguments});
   if (!launcher.is_local) return call(host, {concat({{"run_script"}, words}), release_files(host)});
-  const auto result = transport_.run(
-      hosts_.at(host),
-      {.words = words, .files = launcher_files(tree_, launcher.engine), .user = Command::User::any});
+  const auto result = run_locally(host, {.words = words, .files = launcher_files(tree_, launcher.engine)});
   return result ? Answer{result->exit_code, {}, result->output + result->errors} : parse_answer(result);
 }
 
@@ -367,30 +396,6 @@ std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope) {
   auto sources = scope.cluster.secrets;
   std::erase_if(sources, [&](const auto& entry) { return !names.contains(entry.first); });
   return sources;
-}
-
-Names grants_of(const Deployment& cluster) {
-  Scope everything{cluster, {}};
-  for (const auto& host : cluster.hosts) everything.hosts.insert(host.name);
-  Names grants;
-  const auto add = [&](const std::string& place, const std::string& way, const Names& secrets) {
-    grants.insert(fmt::format("deploys to {} {}", place, way));
-    for (const auto& name : secrets) grants.insert(fmt::format("sends the secret `{}` to {}", name, place));
-  };
-  for (const auto& host : cluster.hosts) {
-    if (const auto& ssh = host.ssh; !host.is_retired) {
-      add(host.name,
-          ssh.is_local
-              ? "on this machine"
-              : fmt::format("at {}{}{}", ssh.host, ssh.port ? fmt::format(", port {}", *ssh.port) : "",
-                            ssh.jump_host.empty() ? "" : ", through " + ssh.jump_host),
-          host_secrets(everything, host));
-    }
-  }
-  for (const auto& launcher : cluster.launchers) {
-    if (launcher.is_local) add(launcher.name, "from this machine", launcher_secrets(everything, launcher));
-  }
-  return grants;
 }
 
 Files launcher_files(const artifact::Tree& tree, std::string_view engine) {

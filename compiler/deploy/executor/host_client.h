@@ -21,6 +21,7 @@ struct Settings {
   Words service_options = {}, provision_options = {};
   std::map<std::string, Words> launch_options = {};  ///< by engine
   std::optional<int> launch_wait_seconds = {};       ///< overrides the launchers' own time limits
+  std::optional<int> timeout_seconds = {};           ///< overrides the deadline of every answer
 };
 
 /// The outcome of one call of a script.
@@ -117,6 +118,10 @@ class Hosts {
 
  private:
   Result<platform::ProgramResult> run(const std::string& host, Command command) const;
+  /// Runs a script on this machine, for a launcher that needs no host.
+  Result<platform::ProgramResult> run_locally(const std::string& host, Command command) const;
+  /// Returns the time in which a host must answer an operation with its arguments.
+  std::chrono::seconds time_limit(const Words& operation) const;
   std::string checksums(const Names& paths) const;
   Words probe_commands(const std::string& host, const std::string& mode) const;
 
@@ -136,9 +141,6 @@ Names host_secrets(const Scope& scope, const Deployment::Host& host);
 
 /// Returns the sources of all secrets that a deployment sends.
 std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope);
-
-/// Describes whom a deployment of `cluster` trusts with what: "sends the secret `key` to ops1".
-Names grants_of(const Deployment& cluster);
 
 /// Returns the files of a launcher that runs on this machine.
 Files launcher_files(const artifact::Tree& tree, std::string_view engine);

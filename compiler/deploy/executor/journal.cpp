@@ -75,7 +75,8 @@ Result<Snapshot> read_snapshot(const Hosts& hosts, const HistoryEntry& entry) {
     return Failure{fmt::format("{} is not a deployment, but `{}`", entry.id, entry.command)};
   }
   for (const auto& host : record_keepers(hosts)) {
-    if (const auto answer = hosts.read(host, {{"read_log", entry.sources}});
+    if (const auto answer =
+            hosts.read(host, {.words = {"read_log", entry.sources}, .limits = limits_for_sources});
         answer.ok() && sha256(answer.log) == entry.sources) {
       return parse_snapshot(answer.log);
     }

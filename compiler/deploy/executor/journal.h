@@ -6,6 +6,9 @@
 /// Reads and writes the history on the hosts.
 namespace herdc::deploy {
 
+/// The limits of an answer that has sources, which include the project's copied files.
+inline constexpr platform::ProgramLimits limits_for_sources{.output_bytes = 256u << 20};
+
 /// Returns an entry for a command that this process starts now.
 HistoryEntry start_entry(std::string command);
 
@@ -24,7 +27,8 @@ void append_entry(const Hosts& hosts, const std::string& preferred, const Histor
 /// can.
 Result<History> read_history(const Hosts& hosts, const EventSink& emit);
 
-/// Returns the sources of a deployment from the first host in the scope that still has them.
+/// Returns the sources of a deployment from the first host in the scope that still has them. Any host can
+/// forge them together with their entry.
 Result<Snapshot> read_snapshot(const Hosts& hosts, const HistoryEntry& entry);
 
 }  // namespace herdc::deploy

@@ -73,7 +73,9 @@ void append_column(std::vector<std::string>& lines, const std::string& title,
   for (std::size_t row = 0; row + 1 < lines.size(); ++row) {
     cells.push_back(cell(row).empty() ? "-" : printable(cell(row)));
   }
-  const auto width = std::ranges::max(cells, {}, &std::string::size).size();
+  // A longer cell only shifts the rest of its own line, or else one host could inflate all lines.
+  constexpr std::size_t max_width = 80;
+  const auto width = std::min(std::ranges::max(cells, {}, &std::string::size).size(), max_width);
   for (std::size_t i = 0; i < cells.size(); ++i) lines[i] += fmt::format("{:{}}  ", cells[i], width);
 }
 

@@ -141,6 +141,7 @@ class DeploymentRun {
       }
       return hosts_.call(host, std::move(command));
     };
+    if (is_in_history()) request_.on_recorded(end_entry(entry(), succeeded));
     const bool has_first = locked_.erase(first_host_) > 0;
     auto answers = hosts_.on_each(locked_, unlock_host);
     if (has_first) answers[first_host_] = unlock_host(first_host_);
@@ -183,7 +184,8 @@ class DeploymentRun {
     Names seen = {""};  // first lines
     for (const auto& [host, report] : identities_) {
       if (host != first_host_ && (!hosts_.keeps_records(host) || seen.contains(record_on(host)))) continue;
-      const auto answer = hosts_.read(host, {concat({{"record"}, hosts_.claims(host)})});
+      const auto answer = hosts_.read(
+          host, {.words = concat({{"record"}, hosts_.claims(host)}), .limits = limits_for_sources});
       if (!collect({{host, answer}}, reports_, emit_)) return false;
       if (auto record = parse_record(answer.log)) {
         seen.insert(answer.log.substr(0, answer.log.find('\n')));

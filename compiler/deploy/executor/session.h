@@ -21,6 +21,8 @@ struct Request {
   std::function<bool()> confirm = [] { return true; };
   HistoryEntry entry = {};    ///< is added to the history if the command changes something
   std::string snapshot = {};  ///< the result of `write_snapshot`, which is stored with the entry
+  /// Receives the complete entry, if it is added to the history.
+  std::function<void(const HistoryEntry&)> on_recorded = [](const HistoryEntry&) {};
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment
 };
 

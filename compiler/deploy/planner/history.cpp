@@ -1,13 +1,15 @@
 #include "compiler/deploy/planner/history.h"
 
 #include <algorithm>
+#include <functional>
 #include <ranges>
 
 #include "compiler/support/base/regex.h"
-#include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {
+
+constexpr std::size_t max_log_lines = 2000;  // `kept_log_lines` in runtime/deploy/history.sh
 
 constexpr std::pair<const char*, std::string HistoryEntry::*> entry_strings[] = {
     {"id", &HistoryEntry::id},           {"user", &HistoryEntry::user},
@@ -29,8 +31,8 @@ json::Value to_json(const HistoryEntry& entry) {
 History merge_logs(const std::vector<std::string>& logs) {
   std::map<std::pair<std::string, std::string>, HistoryEntry> entries;
   for (const auto& log : logs) {
-    for (const auto& line : split(log, "\n")) {
-      const auto object = json::parse(line);
+    for (const auto line : std::views::split(log, '\n') | std::views::take(max_log_lines)) {
+      const auto object = json::parse(std::string_view(line.begin(), line.end()));
       if (!object || object->text_at("id").empty()) continue;
       auto& entry = entries[{object->text_at("id"), object->text_at("machine")}];
       if (!entry.result.empty()) continue;  // the line for a command's end supersedes the one for its start
@@ -63,6 +65,9 @@ const HistoryEntry* previous_deployment(const History& history) {
 }
 
 std::vector<const HistoryEntry*> entries_at(const History& history, const std::string& prefix) {
+  for (const auto& entry : history | std::views::reverse) {
+    if (prefix.size() >= sources_digits && entry.sources.starts_with(prefix)) return {&entry};
+  }
   std::vector<const HistoryEntry*> found;
   if (!Regex(R"(\d{4}-\d\d-\d\d.*)").matches(prefix)) return found;
   for (const auto& entry : history) {
@@ -75,11 +80,17 @@ const HistoryEntry* deployment_of(const History& history, const std::string& com
   constexpr std::size_t shortest_abbreviation = 7;
   for (const auto& entry : history | std::views::reverse) {
     if (commit.size() >= shortest_abbreviation && entry.commit.starts_with(commit) && !entry.is_modified &&
-        !entry.sources.empty() && entry.has_succeeded()) {
+        !entry.sources.empty() && entry.restores.empty() && entry.has_succeeded()) {
       return &entry;
     }
   }
   return nullptr;
+}
+
+bool can_be_previous(const History& own, const std::string& id) {
+  if (const auto* previous = previous_deployment(own); previous != nullptr && previous->id == id) return true;
+  const auto last_success = std::find_if(own.rbegin(), own.rend(), std::mem_fn(&HistoryEntry::has_succeeded));
+  return last_success != own.rend() && last_success->id == id;
 }
 
 }  // namespace herdc::deploy

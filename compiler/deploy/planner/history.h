@@ -26,17 +26,27 @@ using History = std::vector<HistoryEntry>;
 
 json::Value to_json(const HistoryEntry& entry);
 
-/// Combines the logs of several hosts, each of which has one `to_json` per line. Skips damaged lines.
+/// Combines the logs of several hosts, each of which has one `to_json` per line. Skips damaged lines, and
+/// those beyond the number that a host keeps.
 History merge_logs(const std::vector<std::string>& logs);
 
 /// Returns the deployment that `herdc rollback` repeats: after a failure the last successful one, and
 /// otherwise the one before it with other sources. Each further rollback goes further back. May return null.
 const HistoryEntry* previous_deployment(const History& history);
 
-/// Returns the entries whose `id` starts with `prefix`, which must at least be a date.
+/// Returns the entries whose `id` starts with `prefix`, which must at least be a date, or else the last
+/// deployment whose `sources` start with it.
 std::vector<const HistoryEntry*> entries_at(const History& history, const std::string& prefix);
 
-/// Returns the last successful deployment of an unmodified commit, or null.
+/// The number of digits of `HistoryEntry::sources` that `entries_at` needs. Nobody can forge that many.
+inline constexpr std::size_t sources_digits = 32;
+
+/// Returns the last successful deployment of an unmodified commit, or null. Ignores the rollbacks to an
+/// entry, which only repeat its claim about the commit.
 const HistoryEntry* deployment_of(const History& history, const std::string& commit);
+
+/// Tests whether `id` is a plausible result of `previous_deployment` for a history that contains `own`:
+/// either nobody else has deployed since, or somebody has replaced the last version in `own`.
+bool can_be_previous(const History& own, const std::string& id);
 
 }  // namespace herdc::deploy

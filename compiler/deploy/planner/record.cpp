@@ -11,6 +11,7 @@
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/hex.h"
 #include "compiler/support/base/json.h"
+#include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
@@ -29,8 +30,11 @@ Names names_at(const json::Value& object, const std::string& key) {
   return {strings.begin(), strings.end()};
 }
 
-json::Value to_json(const Record::Version& version) {
-  const auto& sources = version.sources;
+Array to_json(const Names& names) {
+  return {names.begin(), names.end()};
+}
+
+Object to_json(const Sources& sources) {
   Array params, files;
   for (const auto& [name, value] : sources.choices.params) {
     params.push_back(Object{{"name", name}, {"value", value}});
@@ -44,11 +48,10 @@ json::Value to_json(const Record::Version& version) {
                 {"environment", sources.choices.environment},
                 {"params", std::move(params)},
                 {"files", std::move(files)},
-                {"executables", Array(sources.executables.begin(), sources.executables.end())},
-                {"names", Array(version.names.begin(), version.names.end())}};
+                {"executables", to_json(sources.executables)}};
 }
 
-Record::Version version_from(const json::Value& object) {
+Sources sources_from(const json::Value& object) {
   Sources sources{object.text_at("entry"), object.text_at("cluster"), {object.text_at("environment"), {}}};
   for (const auto& param : object.items_at("params")) {
     sources.choices.params.emplace_back(param.text_at("name"), param.text_at("value"));
@@ -57,7 +60,19 @@ Record::Version version_from(const json::Value& object) {
     sources.files[file.text_at("path")] = file.text_at("text") + from_hex(file.text_at("hex")).value_or("");
   }
   sources.executables = names_at(object, "executables");
-  return {std::move(sources), names_at(object, "names")};
+  return sources;
+}
+
+/// Lists what determines a compilation besides the contents of the files, one item per line.
+std::string outline_of(const Sources& sources) {
+  auto text = fmt::format("entry {}\n", printable(sources.entry));
+  for (const auto& [name, value] : sources.choices.params) {
+    text += fmt::format("--param {}={}\n", printable(name), printable(value));
+  }
+  for (const auto& [path, bytes] : sources.files) {
+    text += fmt::format("{} {}\n", sources.executables.contains(path) ? "executable" : "file", path);
+  }
+  return text;
 }
 
 /// Compiles sources that are already deployed. They may break rules that herdc has gained since, so this
@@ -128,21 +143,69 @@ Status check_version(const Record::Version& version, const Target& target, const
 }  // namespace
 
 std::string write_snapshot(const Snapshot& snapshot) {
-  // A snapshot has the format of a version, with the placeholders as its `names`.
-  return json::write_line(to_json(Record::Version{snapshot.sources, snapshot.placeholders}));
+  auto object = to_json(snapshot.sources);
+  object["placeholders"] = to_json(snapshot.placeholders);
+  object["private_files"] = to_json(snapshot.private_files);
+  object["private_digest"] = snapshot.private_digest;
+  return json::write_line(object);
 }
 
 Result<Snapshot> parse_snapshot(std::string_view text) {
   const auto document = json::parse(text);
   if (!document) return document.failure();
-  auto [sources, names] = version_from(*document);
+  auto sources = sources_from(*document);
   for (const auto& [path, bytes] : sources.files) {
     if (path.empty() || printable(path) != path || normalize_path(path) != path ||
         std::ranges::count(split(path, "/"), ".git") > 0) {
       return Failure{fmt::format("the stored sources have the invalid path `{}`", path)};
     }
   }
-  return Snapshot{std::move(sources), std::move(names)};
+  return Snapshot{.sources = std::move(sources),
+                  .placeholders = names_at(*document, "placeholders"),
+                  .private_files = names_at(*document, "private_files"),
+                  .private_digest = document->text_at("private_digest")};
+}
+
+Snapshot without_private_files(Snapshot snapshot, const std::string& secret_key) {
+  std::string digests;
+  for (const auto& path : snapshot.private_files) {
+    digests += sha256(std::exchange(snapshot.sources.files[path], ""));
+    snapshot.placeholders.insert(path);
+  }
+  if (!digests.empty()) snapshot.private_digest = sha256(secret_key + sha256(digests));
+  return snapshot;
+}
+
+Sources sources_for_record(const Snapshot& snapshot, const model::Model& model) {
+  auto sources = snapshot.sources;
+  for (const auto& path : copied_files(snapshot, model)) {
+    if (auto& bytes = sources.files.at(path); snapshot.private_files.contains(path)) {
+      bytes.clear();
+    } else if (bytes.size() > max_copied_bytes) {
+      bytes = sha256(bytes);
+    }
+  }
+  return sources;
+}
+
+Names copied_files(const Snapshot& snapshot, const model::Model& model) {
+  Names paths;
+  for (const auto& file : model.files) {
+    // The files of the standard library are not among the sources.
+    if (snapshot.sources.files.contains(file.path) && !snapshot.placeholders.contains(file.path)) {
+      paths.insert(file.path);
+    }
+  }
+  return paths;
+}
+
+std::string describe_differences(const Sources& before, const Sources& after) {
+  auto text = unified_diff("(arguments and files)", outline_of(before), outline_of(after));
+  for (const auto& [path, bytes] : after.files) {
+    const auto old = before.files.find(path);
+    text += unified_diff(path, old == before.files.end() ? "" : old->second, bytes);
+  }
+  return text;
 }
 
 std::unique_ptr<FileSystem> open_sources(const Sources& sources) {
@@ -184,30 +247,22 @@ Snapshot SourceCollector::snapshot(const model::Model& model, const std::string&
       snapshot.placeholders.insert(vault.file()->path);
     }
   }
+  const auto copied = copied_files(snapshot, model);
+  const auto ignored = dockerfile::git_ignored_files(files_, {copied.begin(), copied.end()});
+  snapshot.private_files = {ignored.begin(), ignored.end()};
   return snapshot;
-}
-
-Sources SourceCollector::finish(const model::Model& model, const std::string& entry,
-                                const sema::BuildConfig& choices) const {
-  auto [sources, placeholders] = snapshot(model, entry, choices);
-  std::vector<std::string> copied;
-  for (const auto& file : model.files) {
-    if (!sources.files.contains(file.path)) continue;  // it is in the standard library
-    if (placeholders.contains(file.path)) continue;
-    copied.push_back(file.path);
-    if (file.bytes.size() > max_copied_bytes) sources.files[file.path] = sha256(file.bytes);
-  }
-  for (const auto& path : dockerfile::git_ignored_files(files_, copied)) sources.files[path] = "";
-  return sources;
 }
 
 std::string write_record(const Record& record) {
   Array versions, data;
-  for (const auto& version : record.versions) versions.push_back(to_json(version));
+  for (const auto& version : record.versions) {
+    auto object = to_json(version.sources);
+    object["names"] = to_json(version.names);
+    versions.push_back(std::move(object));
+  }
   for (const auto& [service, by_host] : record.data) {
     for (const auto& [host, volumes] : by_host) {
-      data.push_back(
-          Object{{"service", service}, {"host", host}, {"volumes", Array(volumes.begin(), volumes.end())}});
+      data.push_back(Object{{"service", service}, {"host", host}, {"volumes", to_json(volumes)}});
     }
   }
   const auto body = json::write(Object{{"versions", std::move(versions)}, {"data", std::move(data)}});
@@ -226,7 +281,7 @@ Result<Record> parse_record(std::string_view text) {
   std::from_chars(first_line.data(), first_line.data() + first_line.size(), record.serial);
   if (first_line.find(" stale ") == std::string_view::npos) {
     for (const auto& version : document->items_at("versions")) {
-      record.versions.push_back(version_from(version));
+      record.versions.push_back({sources_from(version), names_at(version, "names")});
     }
   }
   for (const auto& entry : document->items_at("data")) {

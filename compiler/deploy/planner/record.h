@@ -22,11 +22,29 @@ struct Sources {
 /// The inputs of a compilation, from which it can be repeated. It has neither secrets nor build contexts.
 struct Snapshot {
   Sources sources;
-  Names placeholders;  ///< the files whose contents are left out
+  Names placeholders = {};  ///< the files whose contents are left out
+  /// The copied files that git ignores. Only the hosts that use one may receive its contents.
+  Names private_files = {};
+  std::string private_digest = {};  ///< see `without_private_files`
 };
 
 std::string write_snapshot(const Snapshot& snapshot);
 Result<Snapshot> parse_snapshot(std::string_view text);
+
+/// Returns the part of `snapshot` that every host may read, in which the private files are placeholders.
+/// Their digest keeps versions apart that differ only in them. It depends on `secret_key`, so that a host
+/// cannot test guesses of their contents.
+Snapshot without_private_files(Snapshot snapshot, const std::string& secret_key);
+
+/// Returns the sources for the deployment record, which also lack the large files that `model` copies.
+Sources sources_for_record(const Snapshot& snapshot, const model::Model& model);
+
+/// Returns the paths of the files in `snapshot` that `model` uses as data, as opposed to its own source.
+Names copied_files(const Snapshot& snapshot, const model::Model& model);
+
+/// Describes every difference that can affect a compilation, mostly as a unified diff. Returns "" if there is
+/// none.
+std::string describe_differences(const Sources& before, const Sources& after);
 
 /// Returns the files of `sources`.
 std::unique_ptr<FileSystem> open_sources(const Sources& sources);
@@ -50,11 +68,10 @@ class SourceCollector : public FileSystem {
   Result<std::string> read_link(const std::string& path) const override { return files_.read_link(path); }
   std::string location() const override { return files_.location(); }
 
-  /// Returns the sources of `model`, which was compiled from this view.
+  /// Returns the sources of `model`, which was compiled from this view. The `.gitignore` files determine
+  /// which are private.
   Snapshot snapshot(const model::Model& model, const std::string& entry,
                     const sema::BuildConfig& choices) const;
-  /// Works like `snapshot`, but placeholders also replace copied files that are large or that git ignores.
-  Sources finish(const model::Model& model, const std::string& entry, const sema::BuildConfig& choices) const;
 
  private:
   const FileSystem& files_;

@@ -2,12 +2,17 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {
+
+// Each line, and each item of a list, may become a row of a table, and a string may be repeated in many rows.
+constexpr std::size_t max_lines_and_items = 100'000;
+constexpr std::size_t max_string_bytes = 8192;
 
 // Both are in the order of their enumeration.
 constexpr std::array kind_names = {"host",    "lock",         "files",  "setup", "service", "container",
@@ -50,6 +55,20 @@ constexpr std::pair<const char*, Report::Strings Report::*> list_members[] = {
     {"removals", &Report::removals},   {"restarts", &Report::restarts},   {"drift", &Report::drift},
     {"endpoints", &Report::endpoints}, {"addresses", &Report::addresses}, {"hosts", &Report::hosts}};
 
+std::string shortened(std::string text) {
+  if (text.size() <= max_string_bytes) return text;
+  auto end = max_string_bytes;
+  while ((text[end] & 0xC0) == 0x80)
+    --end;  // the start of a character; the JSON parser has checked the UTF-8
+  return text.substr(0, end) + "...";
+}
+
+std::size_t count_items(const Report& report) {
+  std::size_t count = 0;
+  for (const auto& [key, member] : list_members) count += (report.*member).size();
+  return count;
+}
+
 std::optional<Report> parse_line(std::string_view line) {
   const auto object = json::parse(line);
   if (!object) return std::nullopt;
@@ -62,8 +81,11 @@ std::optional<Report> parse_line(std::string_view line) {
   Report report{static_cast<Report::Kind>(kind - kind_names.begin())};
   report.action = static_cast<Report::Action>(action - action_names.begin());
   for (const auto& [key, member] : flag_members) report.*member = object->is_true_at(key);
-  for (const auto& [key, member] : string_members) report.*member = object->text_at(key);
-  for (const auto& [key, member] : list_members) report.*member = object->texts_at(key);
+  for (const auto& [key, member] : string_members) report.*member = shortened(object->text_at(key));
+  for (const auto& [key, member] : list_members) {
+    report.*member = object->texts_at(key);
+    for (auto& item : report.*member) item = shortened(std::move(item));
+  }
   return report;
 }
 
@@ -103,10 +125,14 @@ std::string_view to_text(Report::Action action) {
 
 Result<HostReport> parse_report(std::string_view text) {
   HostReport report;
-  for (const auto& line : split(text, "\n")) {
+  std::size_t lines_and_items = 0;
+  for (const auto part : std::views::split(text, '\n')) {
+    const std::string_view line(part.begin(), part.end());
     if (line.empty()) continue;
     auto parsed = parse_line(line);
-    if (!parsed) return Failure{"invalid report: " + line.substr(0, 200)};
+    if (!parsed) return Failure{"invalid report: " + std::string(line.substr(0, 200))};
+    lines_and_items += 1 + count_items(*parsed);
+    if (lines_and_items > max_lines_and_items) return Failure{"the report has too many entries"};
     report.lines.push_back(std::move(*parsed));
   }
   return report;

@@ -86,7 +86,8 @@ using HostReports = std::map<std::string, HostReport>;
 /// Returns the name of an action, such as "update in place".
 std::string_view to_text(Report::Action action);
 
-/// Parses JSON lines. Fails on anything that it cannot interpret, so that no change is overlooked.
+/// Parses JSON lines. Fails on anything that it cannot interpret, so that no change is overlooked, and on
+/// more than 100,000 lines and list items. Shortens each string to 8 KiB.
 Result<HostReport> parse_report(std::string_view text);
 
 }  // namespace herdc::deploy

@@ -184,7 +184,8 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
                                .input = {stream_of(password), stream_of(archive)},
                                .keeps_input_open = command.on_line && command.files.empty(),
                                .blocks_sigint = command.user != Command::User::any,
-                               .tolerated_interrupts = command.tolerated_interrupts};
+                               .tolerated_interrupts = command.tolerated_interrupts,
+                               .limits = command.limits};
   if (command.input) program.input.push_back(command.input);
 
   Attempt attempt;
@@ -197,6 +198,8 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
     };
   }
   attempt.result = platform::run(std::move(program));
+  if (attempt.result.exit_code == platform::exceeded_limit)
+    return {attempt.result, true};  // it may have started
   attempt.result.errors += early_errors;
   if (const auto marker = attempt.result.output.find(start_marker); marker != std::string::npos) {
     attempt.has_started = true;
@@ -242,6 +245,7 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
 
   const auto& [status, output, errors] = last.result;
   if (platform::InterruptCounter::count() > command.tolerated_interrupts) return Failure{"interrupted"};
+  if (status == platform::exceeded_limit) return Failure{errors};
   if (status == ssh_failed) {
     return Failure{last.has_started ? "the connection was lost" : explain_ssh_error(host, errors)};
   }
@@ -260,7 +264,7 @@ Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSetti
                           "-oStrictHostKeyChecking=accept-new", "-oUpdateHostKeys=no", "-oControlPath=none",
                           "-oPreferredAuthentications=none"});
   words.emplace_back("true");
-  const auto login = platform::run({words});
+  const auto login = platform::run({.words = words, .limits = Command{}.limits});
   // The output is "BITS FINGERPRINT HOST (TYPE)".
   const auto fields = split(last_line(platform::run({{"ssh-keygen", "-l", "-f", path}}).output), " ");
   if (fields.size() < 4) return Failure{"cannot get the host key: " + last_line(login.errors)};

@@ -34,6 +34,9 @@ struct Command {
   platform::LineHandler on_line = {};
   User user = User::root;
   int tolerated_interrupts = 0;  ///< see `platform::Subprocess`
+  /// A host must not make herdc wait forever or fill its memory. Only output that is streamed to the user
+  /// needs no limits.
+  platform::ProgramLimits limits = {.time = std::chrono::minutes(2), .output_bytes = 8u << 20};
 };
 
 /// Runs commands on hosts. Tests substitute a fake.
@@ -43,8 +46,9 @@ class Transport {
 
   /// Runs a command and waits for it. Several threads may call this at once.
   ///
-  /// Fails if the host cannot be reached, the user cannot become root, or the connection is lost or
-  /// interrupted. In the last two cases, the program may still be running.
+  /// Fails if the host cannot be reached, the user cannot become root, the connection is lost or
+  /// interrupted, or the answer exceeds its limits. In the last three cases, the program may still be
+  /// running.
   virtual Result<platform::ProgramResult> run(const backend::Deployment::Host& host,
                                               const Command& command) = 0;
 

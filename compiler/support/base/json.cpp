@@ -14,6 +14,8 @@ namespace herdc::json {
 namespace {
 
 constexpr std::size_t max_json_depth = 64;
+/// A value takes about 30 times as much memory as the two bytes in which it can be written.
+constexpr std::size_t max_json_values = 2'000'000;
 
 /// Builds a `Value` from SAX events. The library's own tree hides duplicate keys and overflows the stack on
 /// deep nesting (nlohmann/json #5387).
@@ -64,18 +66,20 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
   }
   bool put(Value value) {
     place(std::move(value));
-    return true;
+    return count_value();
   }
   bool open(Value container) {
     if (open_.size() == max_json_depth) return fail("nested too deeply");
     open_.push_back(place(std::move(container)));
-    return true;
+    return count_value();
   }
+  bool count_value() { return ++values_ <= max_json_values || fail("too many values"); }
   bool close() {
     open_.pop_back();
     return true;
   }
 
+  std::size_t values_ = 0;
   std::vector<Value*> open_;
   Value* member_ = nullptr;  ///< the member whose key was read last
 };

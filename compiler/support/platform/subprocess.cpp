@@ -1,6 +1,7 @@
 #include "compiler/support/platform/subprocess.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/wait.h>
 #include <termios.h>
@@ -18,7 +19,7 @@
 namespace herdc::platform {
 namespace {
 
-constexpr std::size_t max_line_bytes = 1u << 20, max_collected_bytes = 256u << 20;
+constexpr std::size_t max_line_bytes = 1u << 20, max_log_bytes = 1u << 20, max_collected_bytes = 256u << 20;
 constexpr int could_not_run = 127;
 /// A signal wakes only one thread, so the others look for interrupts at this interval.
 constexpr std::chrono::milliseconds tick{50};
@@ -34,12 +35,15 @@ class PipedChild {
     if (status && pid_ != 0) status = communicate();
     if (pid_ != 0) terminate();
     for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) pass_lines(stream, true);
-    if (!status) result_ = {could_not_run, "", status.failure().message};
+    if (!status)
+      result_ = {has_exceeded_limit_ ? exceeded_limit : could_not_run, "", status.failure().message};
     if (is_interrupted()) result_.exit_code = interrupted_status;
     return std::move(result_);
   }
 
  private:
+  using Clock = std::chrono::steady_clock;
+
   bool is_interrupted() const { return interrupts > program_.tolerated_interrupts; }
   std::string& buffer_of(int stream) { return stream == STDOUT_FILENO ? result_.output : result_.errors; }
 
@@ -96,9 +100,22 @@ class PipedChild {
       for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
         if (ends[stream].revents != 0) receive(stream);
       }
-      if (result_.output.size() + result_.errors.size() > max_collected_bytes) {
-        return Failure{"the output is too large"};
+      if (result_.output.size() > max_collected_bytes) return Failure{"the output is too large"};
+      if (auto within = check_limits(); !within) {
+        has_exceeded_limit_ = true;
+        return within;
       }
+    }
+    return success();
+  }
+
+  Status check_limits() const {
+    const auto& [time, bytes] = program_.limits;
+    if (time && Clock::now() - last_input_ > *time) {
+      return Failure{fmt::format("no complete answer within {} s", time->count())};
+    }
+    if (bytes && output_bytes_ > *bytes) {
+      return Failure{fmt::format("the answer is larger than {} MiB", *bytes >> 20)};
     }
     return success();
   }
@@ -111,7 +128,10 @@ class PipedChild {
       if (unsent_.empty()) ++next_input_;
     }
     const auto size = unsent_.empty() ? 0 : ::write(pipes_[0].get(), unsent_.data(), unsent_.size());
-    if (size > 0) unsent_.remove_prefix(size);
+    if (size > 0) {
+      unsent_.remove_prefix(size);
+      last_input_ = Clock::now();
+    }
     has_input_ = size > 0 || (size < 0 && errno != EPIPE);
     if (!has_input_ && !program_.keeps_input_open) pipes_[0] = Descriptor(-1);
     return success();
@@ -122,7 +142,9 @@ class PipedChild {
     const auto size = ::read(pipes_[stream].get(), bytes, sizeof bytes);
     if (size == 0) pipes_[stream] = Descriptor(-1);
     if (size > 0) buffer_of(stream).append(bytes, size);
+    if (size > 0 && stream == STDOUT_FILENO) output_bytes_ += size;
     pass_lines(stream, buffer_of(stream).size() >= max_line_bytes);
+    keep_end_of_log(result_.errors);
   }
 
   void pass_lines(int stream, bool also_incomplete) {
@@ -159,6 +181,9 @@ class PipedChild {
   bool has_input_ = true;          ///< false once all input is sent, or the program has closed its end
   std::size_t next_input_ = 0;
   std::string_view unsent_;
+  Clock::time_point last_input_ = Clock::now();
+  std::size_t output_bytes_ = 0;
+  bool has_exceeded_limit_ = false;
   ProgramResult result_;
 };
 
@@ -187,6 +212,13 @@ int InterruptCounter::count() {
 
 ProgramResult run(Subprocess program) {
   return PipedChild(std::move(program)).run();
+}
+
+void keep_end_of_log(std::string& log) {
+  if (log.size() <= max_log_bytes) return;
+  // The cut is at the end of a line, so that it leaves no part of a secret that would not be recognized.
+  const auto line_end = log.find('\n', log.size() - max_log_bytes / 2);
+  log.replace(0, line_end, "[the beginning of the log is omitted]");
 }
 
 void for_each_concurrently(std::size_t count, std::size_t limit,

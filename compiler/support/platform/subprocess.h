@@ -5,6 +5,7 @@
 #include <array>
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,17 @@ class InterruptCounter {
 /// Receives one line of a program's output, without its newline.
 using LineHandler = std::function<void(bool is_stderr, std::string_view line)>;
 
+/// The limits at which a program is terminated.
+struct ProgramLimits {
+  /// The time until it must exit. It starts again whenever the program accepts input, so that a transfer may
+  /// take any time while it makes progress.
+  std::optional<std::chrono::seconds> time = {};
+  std::optional<std::size_t> output_bytes = {};  ///< of its standard output, whether streamed or collected
+};
+
+/// The `ProgramResult::exit_code` of a program that has exceeded its limits. No program can exit with it.
+inline constexpr int exceeded_limit = 256;
+
 struct Subprocess {
   std::vector<std::string> words;      ///< a program from PATH and its arguments
   std::vector<ByteStream> input = {};  ///< sent in order
@@ -42,13 +54,18 @@ struct Subprocess {
   bool keeps_input_open = false;  ///< the end of its input then tells the program that herdc has gone
   bool blocks_sigint = false;     ///< the terminal's Ctrl-C does not reach the program and its children
   int tolerated_interrupts = 0;   ///< the program is terminated once `InterruptCounter::count` exceeds this
+  ProgramLimits limits = {};
 };
 
 /// Runs a program and waits for it. Requires an `InterruptCounter` if there is input.
 ///
 /// The exit status is `interrupted_status` after an interrupt, and 127 if the program cannot be started, its
-/// input cannot be read, or its collected output exceeds 256 MiB. `errors` then ends with the reason.
+/// input cannot be read, or its collected output exceeds 256 MiB. With that status and with `exceeded_limit`,
+/// `errors` is the reason. Otherwise it is shortened by `keep_end_of_log`.
 ProgramResult run(Subprocess program);
+
+/// Replaces the beginning of a log that has outgrown 1 MiB with a line that says so.
+void keep_end_of_log(std::string& log);
 
 /// Calls `body(i)` for each `i` in [0, count) on up to `limit` threads, and waits for all calls. Unlike
 /// `parallel_for`, it is meant for work that mostly waits.

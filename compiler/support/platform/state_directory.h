@@ -1,0 +1,11 @@
+#pragma once
+
+#include "compiler/support/platform/environment.h"
+
+namespace herdc::platform {
+
+/// Returns the user's directory for data that herdc keeps between runs, which may not exist yet. Fails if the
+/// user has no home directory. Source: the XDG Base Directory Specification, `XDG_STATE_HOME`.
+Result<std::string> state_directory(const Environment& environment);
+
+}  // namespace herdc::platform

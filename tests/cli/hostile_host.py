@@ -1,0 +1,178 @@
+"""Tests that root on one host gains nothing through the history, and cannot exhaust herdc with its answers."""
+import hashlib
+import json
+import re
+import stat
+
+from deploy import History
+from herdc import main
+
+ELSEWHERE = "elsewhere"  # the state of another machine
+
+
+class Hostile(History):
+    def rollback_elsewhere(self, *words, **options):
+        return self.rollback(*words, XDG_STATE_HOME=str(self.state / ELSEWHERE), **options)
+
+    def edit_logs(self, edit):
+        for log in self.state.glob("hosts/*/commands/log"):
+            log.write_text(edit(log.read_text()))
+
+    def forge_sources(self, edit):
+        """Applies `edit` to the sources of the first deployment, and makes the history refer to the result."""
+        digest = self.history()[0]["sources"]
+        for directory in self.state.glob("hosts/*/commands"):
+            sources = json.loads((directory / digest).read_text())
+            edit(sources)
+            forged = json.dumps(sources)
+            name = hashlib.sha256(forged.encode()).hexdigest()
+            (directory / name).write_text(forged)
+        self.edit_logs(lambda log: log.replace(digest, name))
+
+    def assert_only_read(self):
+        self.assertEqual({call["operation"] for call in self.calls()}, {"read_log"})
+
+
+def replace_text(old, new):
+    def edit(sources):
+        [entry] = [file for file in sources["files"] if file["path"] == "cluster.herd"]
+        assert old in entry["text"]
+        entry["text"] = entry["text"].replace(old, new)
+    return edit
+
+
+class ForgedSources(Hostile):
+    more = 'secret key { command = ["echo", "harmless"] }\n' \
+           'service user { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [key] }\n'
+
+    def setUp(self):
+        super().setUp()
+        self.git("init")
+        self.deploy_memory(65)
+        self.git("add", ".")
+        self.git("commit", "-m", "first")
+        self.deploy_memory(66)
+
+    def test_the_machine_that_deployed_uses_its_own_copy(self):
+        self.forge_sources(replace_text("infinity", "forged"))
+        entry = self.history()[0]["id"]
+        self.edit_logs(lambda log: log.replace('"commit":""', f'"commit":"{self.git("rev-parse", "HEAD")}"'))
+        for words in [], ["--to", entry], ["--to", "HEAD"]:
+            self.rollback("--dry-run", *words)
+            self.assertIn("--memory=65m", self.script())
+            self.assertNotIn("forged", self.script())
+        self.assertNotIn("forged", self.run_command("history", "--diff", entry).out)
+
+    def test_another_machine_prefers_the_commit(self):
+        self.forge_sources(replace_text("infinity", "forged"))
+        self.edit_logs(lambda log: log.replace('"commit":""', f'"commit":"{self.git("rev-parse", "HEAD")}"'))
+        self.rollback_elsewhere("--to", "HEAD")
+        self.assertIn("--memory=65m", self.script())
+        self.assertNotIn("forged", self.script())
+
+    def test_another_machine_shows_every_change_and_needs_trust(self):
+        def hide(sources):
+            replace_text("infinity", "forged")(sources)
+            sources["placeholders"].append("cluster.herd")
+            sources["files"].append({"path": "other.herd", "text": "# added\033[2J\n"})
+            sources["params"].append({"name": "size", "value": "1"})
+        self.forge_sources(hide)
+        for words in ["--dry-run"], [], ["--to", self.history()[0]["id"]]:
+            shown = self.rollback_elsewhere(*words, code=2).out
+            self.assert_only_read()
+            for added in '"forged"', r"# added\u{1b}", "--param size=1":
+                self.assertRegex(shown, r"(?m)^\+.*" + re.escape(added))
+
+    def test_trust_applies_to_the_sources_that_were_shown(self):
+        words = re.search(r"`(--to \w+ --trust)`", self.rollback_elsewhere(code=2).err)[1].split()
+        self.rollback_elsewhere("--dry-run", *words)
+        self.assertIn("--memory=65m", self.script())
+        self.forge_sources(replace_text("infinity", "forged"))
+        self.rollback_elsewhere(*words, code=2)
+        self.assert_only_read()
+
+    def test_trusted_sources_do_not_choose_how_a_secret_is_read(self):
+        self.forge_sources(replace_text('"echo"', '"touch"'))
+        self.rollback_elsewhere("--trust")
+        self.assertFalse((self.directory / "harmless").exists())
+        self.assertIn({"key": b"harmless".hex()}, [call["secrets"] for call in self.calls("probe")])
+
+    def test_a_host_cannot_select_an_older_version(self):
+        self.deploy_memory(67)
+        hidden = self.history()[1]["id"]
+        self.edit_logs(lambda log: re.sub(f".*{hidden}.*\n", "", log))
+        self.rollback(code=2)
+        self.assert_only_read()
+
+
+class PrivateFiles(Hostile):
+    more = 'service app { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"]\n' \
+           '  config { mounts { "/etc/app" = "conf" } } }\n'
+
+    def deploy_password(self, password):
+        self.write("conf/by-project.ini", f"first {password}\n")
+        self.write("conf/by-user.ini", f"second {password}\n")
+        self.deploy_memory(65)
+
+    def setUp(self):
+        super().setUp()
+        self.git("init")
+        self.write(".gitignore", "by-project.ini\n")
+        self.write(".git/info/exclude", "by-user.ini\n")
+        self.write("conf/public.ini", "public\n")
+        self.deploy_password("old-word")
+
+    def hosts_with(self, text):
+        return {path.relative_to(self.state / "hosts").parts[0] for path in self.state.glob("hosts/**/*")
+                if path.is_file() and text in path.read_text()}
+
+    def test_only_their_host_receives_them(self):
+        self.assertEqual(self.hosts_with("old-word"), {"10.0.1.1"})
+        [directory] = self.state.glob("local/herdc/deployments/*")
+        self.assertEqual(stat.S_IMODE(directory.stat().st_mode), 0o700)
+
+    def test_a_rollback_restores_them_only_where_they_are_stored(self):
+        self.deploy_password("new-word")
+        self.rollback("--dry-run")
+        self.assertEqual(self.hosts_with("second old-word"), {"10.0.1.1"})
+        self.assertIn("current contents are deployed", self.rollback_elsewhere("--dry-run").err)
+        self.assertEqual(self.hosts_with("second new-word"), {"10.0.1.1"})
+
+    def test_a_host_cannot_request_another_file(self):
+        self.write(".env", "local-word\n")
+        self.deploy_memory(66)
+        self.forge_sources(lambda sources: sources["private_files"].append(".env"))
+        self.rollback_elsewhere("--trust", code=2)
+        self.assert_only_read()
+
+
+class Answers(Hostile):
+    def assert_only_ops1_fails(self, reason, *words):
+        rows = json.loads(self.run_command("status", "--format", "json", *words, code=1).out)["services"]
+        [failure] = [row for row in rows if row["host"] == "ops1"]
+        self.assertIn(reason, failure["drift"][0])
+        self.assertIn("absent", [row["health"] for row in rows if row["host"] == "ops2"])
+
+    def test_an_answer_that_never_ends(self):
+        self.answer("probe", shell="while echo; do sleep 0.1; done")
+        self.assert_only_ops1_fails("within 5 s", "--timeout", "5", "--limit", "ops")
+
+    def test_answers_that_are_too_large(self):
+        self.answer("probe", shell="yes")
+        self.assert_only_ops1_fails("larger than 8 MiB")
+        self.answer("probe", {"kind": "certificates", "resource": "site", "notes": [""] * 200_000})
+        self.assert_only_ops1_fails("too many entries")
+
+    def test_the_output_is_no_larger_than_the_answer(self):
+        strays = [{"kind": "container", "resource": str(number)} for number in range(3000)]
+        self.answer("probe", {"kind": "container", "resource": "x" * 600_000}, *strays)
+        self.assertLess(len(self.run_command("status", code=1).out), 1_000_000)
+
+    def test_a_long_log_keeps_its_end(self):
+        self.answer("update", shell="seq 2000000 >&2; exit 1")
+        error = self.deploy(code=1).err
+        self.assertIn("2000000", error)
+        self.assertLess(len(error), 2_000_000)
+
+
+main()
