@@ -2,7 +2,9 @@
 import hashlib
 import json
 import re
+import shutil
 import stat
+import tempfile
 
 from deploy import History
 from herdc import main
@@ -11,6 +13,21 @@ ELSEWHERE = "elsewhere"  # the state of another machine
 
 
 class Hostile(History):
+    saved = None  # the result of `prepare`, which all tests of a class share
+
+    def prepare(self):
+        """Makes the deployments that each test starts from."""
+
+    def setUp(self):
+        super().setUp()
+        cls = type(self)
+        if cls.saved is None:
+            self.prepare()
+            cls.saved = cls.enterClassContext(tempfile.TemporaryDirectory())
+            shutil.copytree(self.state, cls.saved, ignore=shutil.ignore_patterns("bin"), dirs_exist_ok=True)
+        else:
+            shutil.copytree(cls.saved, self.state, dirs_exist_ok=True)
+
     def rollback_elsewhere(self, *words, **options):
         return self.rollback(*words, XDG_STATE_HOME=str(self.state / ELSEWHERE), **options)
 
@@ -45,8 +62,7 @@ class ForgedSources(Hostile):
     more = 'secret key { command = ["echo", "harmless"] }\n' \
            'service user { image = debian, on = edge, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [key] }\n'
 
-    def setUp(self):
-        super().setUp()
+    def prepare(self):
         self.git("init")
         self.deploy_memory(65)
         self.git("add", ".")
@@ -114,8 +130,7 @@ class PrivateFiles(Hostile):
         self.write("conf/by-user.ini", f"second {password}\n")
         self.deploy_memory(65)
 
-    def setUp(self):
-        super().setUp()
+    def prepare(self):
         self.git("init")
         self.write(".gitignore", "by-project.ini\n")
         self.write(".git/info/exclude", "by-user.ini\n")

@@ -3,6 +3,7 @@
 #include <csignal>
 
 #include "compiler/deploy/executor/rollout.h"
+#include "compiler/deploy/executor/traffic.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
@@ -68,6 +69,14 @@ TEST_CASE("the number of calls of a rolling update is linear in hosts") {
   CHECK(rollout.succeeds());
   const std::size_t updates = 200, rechecks = 3 * 200, proxy_calls = 3 * 200 / batch_size;
   CHECK(rollout.calls.size() <= updates + rechecks + proxy_calls);
+}
+
+TEST_CASE("a host can divert the requests of another host's proxy only to itself") {
+  const Deployment::Host host{.name = "h2", .group = "web", .address = "10.0.0.2"};
+  const Words reported = {"host:80=10.0.0.2:32000", "host:81=127.0.0.1:2375", "local:80=172.18.0.9:80",
+                          "host:82=10.0.0.2:1,host:80=10.0.0.3:5000"};
+  CHECK(own_endpoints(reported, host, "h1") == Words{reported.front()});
+  CHECK(own_endpoints(reported, host, "h2") == reported);
 }
 
 TEST_CASE("a deployment fails if its routes cannot be checked") {

@@ -177,7 +177,7 @@ class Executor {
         return progress_.fail(step.host, fmt::format("{}: {} failed", step.name, step.action), answer);
       }
       const std::lock_guard lock(mutex_);
-      if (line != nullptr && !line->endpoints.empty()) surges[step.host] = join(line->endpoints, ",");
+      if (line != nullptr && !line->endpoints.empty()) surges[step.host] = line->endpoints;
     });
     return surges;
   }

@@ -1,5 +1,6 @@
 #include "compiler/deploy/executor/traffic.h"
 
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -24,9 +25,11 @@ bool Traffic::drain(const Batch& batch, const Surges& surges) {
   std::map<std::string, Words> servers;
   for (const auto* step : batch) {
     if (!step->stops) continue;
-    const auto suffix = surges.contains(step->host) ? "=" + surges.at(step->host) : "";
+    const auto reported = surges.contains(step->host) ? surges.at(step->host) : Words{};
     for (const auto& [host, names] : servers_of(*step)) {
       drained_.insert(host);
+      const auto endpoints = own_endpoints(reported, hosts_[step->host], host);
+      const auto suffix = endpoints.empty() ? "" : "=" + join(endpoints, ",");
       for (const auto& name : names) servers[host].push_back(name + suffix);
     }
   }
@@ -114,6 +117,13 @@ void Traffic::hand_over(const Step& step) const {
           host, "a proxy still depends on the previous tasks, so they keep running on " + step.name, answer);
     }
   }
+}
+
+Words own_endpoints(Words endpoints, const Deployment::Host& host, const std::string& proxy_host) {
+  if (host.name == proxy_host) return endpoints;
+  const Regex published(R"(host:\d+=\Q)" + host.address + R"(\E:\d+)");
+  std::erase_if(endpoints, [&](const auto& endpoint) { return !published.matches(endpoint); });
+  return endpoints;
 }
 
 }  // namespace herdc::deploy

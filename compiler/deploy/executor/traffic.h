@@ -15,8 +15,8 @@ class Traffic {
   /// returned.
   Answer call(const std::string& host, Words words, Files files = {}) const;
 
-  /// The `endpoints` of the surge containers, separated by commas, by host.
-  using Surges = std::map<std::string, std::string>;
+  /// The `endpoints` of the surge containers, by host.
+  using Surges = std::map<std::string, Words>;
   /// Takes the hosts of a batch out of all proxies, which use `surges` instead. Returns false if a proxy
   /// refuses.
   bool drain(const Batch& batch, const Surges& surges);
@@ -45,5 +45,9 @@ class Traffic {
   bool has_surges_ = false;
   Names lost_proxies_;  ///< hosts outside the scope that could not be reached
 };
+
+/// Returns the `endpoints` that `host` has reported, except those that would let it send the requests of the
+/// proxies on `proxy_host` to anything but itself. Their format is described in runtime/deploy/diversion.sh.
+Words own_endpoints(Words endpoints, const Deployment::Host& host, const std::string& proxy_host);
 
 }  // namespace herdc::deploy
