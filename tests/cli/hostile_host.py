@@ -69,10 +69,16 @@ class ForgedSources(Hostile):
         self.git("commit", "-m", "first")
         self.deploy_memory(66)
 
+    def claim_head(self):
+        """Makes the first deployment, which preceded the commit, appear as one of that commit."""
+        head = self.git("rev-parse", "HEAD")
+        self.edit_logs(lambda log: re.sub('"commit": *""', f'"commit": "{head}"', log))
+        self.assertEqual(self.history()[0]["commit"], head)
+
     def test_the_machine_that_deployed_uses_its_own_copy(self):
         self.forge_sources(replace_text("infinity", "forged"))
         entry = self.history()[0]["id"]
-        self.edit_logs(lambda log: log.replace('"commit":""', f'"commit":"{self.git("rev-parse", "HEAD")}"'))
+        self.claim_head()
         for words in [], ["--to", entry], ["--to", "HEAD"]:
             self.rollback("--dry-run", *words)
             self.assertIn("--memory=65m", self.script())
@@ -81,7 +87,7 @@ class ForgedSources(Hostile):
 
     def test_another_machine_prefers_the_commit(self):
         self.forge_sources(replace_text("infinity", "forged"))
-        self.edit_logs(lambda log: log.replace('"commit":""', f'"commit":"{self.git("rev-parse", "HEAD")}"'))
+        self.claim_head()
         self.rollback_elsewhere("--to", "HEAD")
         self.assertIn("--memory=65m", self.script())
         self.assertNotIn("forged", self.script())
