@@ -29,9 +29,9 @@ Result<std::string> draw_with_graphviz(const std::string& dot, std::string_view 
         "the format `{}` needs the program `dot`; install Graphviz, or use `--format mermaid`", format)};
   }
   const platform::TemporaryDirectory directory;
-  const auto input = directory.path() + "/graph.dot";
+  const platform::Destination input{directory.path(), "graph.dot"};
   if (const auto written = platform::create_file(input, dot); !written) return written.failure();
-  auto drawn = environment.run({"dot", fmt::format("-T{}", format), input});
+  auto drawn = environment.run({"dot", fmt::format("-T{}", format), input.display_path()});
   if (drawn.exit_code != 0) return Failure{fmt::format("`dot` failed: {}", trim(drawn.errors, " \n"))};
   return std::move(drawn.output);
 }
@@ -62,7 +62,7 @@ int write_picture(std::string text, const PictureFormat& format, const Options& 
     text = std::move(*drawn);
   }
   if (options.output.empty()) return environment.out << text, exit_success;
-  const auto written = platform::replace_file(options.output, text);
+  const auto written = platform::replace_file(platform::Destination::from_argument(options.output), text);
   return written ? exit_success : report_fatal(written.failure().message, environment);
 }
 

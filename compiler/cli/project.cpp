@@ -10,7 +10,6 @@
 #include "compiler/output/paths.h"
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/repository.h"
 
 namespace herdc::cli {
@@ -121,7 +120,7 @@ int save_lock(const Project& project, const sema::Lock& lock, const sema::Lock& 
   const auto path = path_in(project, pipeline::lock_file);
   const bool current = lock == previous;
   if (!current) {
-    if (const auto replaced = platform::replace_file(path, sema::write_lock(lock)); !replaced) {
+    if (const auto replaced = tools::write_lock_file(project, lock); !replaced) {
       return report_fatal(replaced.failure().message, environment);
     }
   }

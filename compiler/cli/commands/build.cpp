@@ -6,7 +6,6 @@
 #include "compiler/cli/project.h"
 #include "compiler/output/write.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/disk.h"
 #include "compiler/tools/project/build_cache.h"
 
 namespace herdc::cli {
@@ -225,8 +224,7 @@ int write(const Project& project, CompiledProject& run, const std::string& direc
     if (run.sink.has_errors()) return show_diagnostics(run, options, environment);
   }
   if (lock_changed) {
-    const auto replaced =
-        platform::replace_file(path_in(project, pipeline::lock_file), sema::write_lock(c.lowered.lock));
+    const auto replaced = tools::write_lock_file(project, c.lowered.lock);
     if (!replaced) return report_fatal(replaced.failure().message, environment);
   }
   return write_trees(project, run, directory, files, options, environment);

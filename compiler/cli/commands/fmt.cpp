@@ -79,7 +79,8 @@ class Formatter {
     if (options_.dry_run && !options_.diff) environment_.out << path << "\n";
     if (dry_run) return raise_status(exit_findings);
     if (path == standard_input) return;
-    if (const auto written = platform::rewrite_file(path, after); !written) return fail(written.failure());
+    const auto file = platform::Destination::in_own_directory(path);
+    if (const auto written = platform::rewrite_file(file, after); !written) return fail(written.failure());
     environment_.out << path << "\n";
   }
 

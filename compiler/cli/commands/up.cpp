@@ -51,7 +51,7 @@ Status write_files(const artifact::Tree& files, const fs::path& directory) try {
       fs::permissions(parent, fs::perms{0755});
     }
     if (!name.starts_with("config/") || !fs::exists(path)) {
-      if (auto written = platform::replace_file(path.string(), file.bytes); !written) return written;
+      if (auto written = platform::replace_file({directory, name}, file.bytes); !written) return written;
     }
     fs::permissions(path, file.executable ? fs::perms{0755} : fs::perms{0644});
   }
@@ -72,7 +72,7 @@ Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> so
   if (!secrets) return secrets.failure();
   fs::create_directory(directory / "secrets", directory);
   for (const auto& [name, value] : *secrets) {
-    if (auto written = platform::replace_file(directory / "secrets" / (".vault-" + name), value); !written) {
+    if (auto written = platform::replace_file({directory, "secrets/.vault-" + name}, value); !written) {
       return written;
     }
   }

@@ -19,11 +19,11 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t shown_log_lines = 60;
 constexpr int status_rejected = 1, status_not_sent = 2;  ///< the outcomes of sending an archive
-constexpr const char *builds_file = "/images/built.json", *bundle_directory = "/images/bundle";
+constexpr const char *builds_file = "images/built.json", *bundle_directory = "/images/bundle";
 
 Status copy_builds(const std::string& from, const std::string& to) {
-  const auto builds = platform::read_file(from + builds_file);
-  return builds ? platform::replace_file(to + builds_file, *builds) : success();
+  const auto builds = platform::read_file(join_path(from, builds_file));
+  return builds ? platform::replace_file({to, builds_file}, *builds) : success();
 }
 
 Status write_build_directory(const artifact::Tree& tree, const std::string& directory,

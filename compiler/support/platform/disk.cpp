@@ -13,6 +13,9 @@
 #include <filesystem>
 #include <memory>
 
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/random.h"
+#include "compiler/support/platform/repository.h"
 #include "compiler/support/platform/system.h"
 
 namespace herdc::platform {
@@ -312,53 +315,108 @@ bool copy_attributes(int fd, const struct stat& old) {
   return ::fchmod(fd, old.st_mode & 07777) == 0;
 }
 
-/// Writes a temporary file next to `path` and returns its name.
-Result<std::string> stage(const std::string& path, std::string_view bytes, int (*flush)(int),
-                          const struct stat* old) {
-  const auto slash = path.rfind('/');
-  const auto directory = slash == std::string::npos ? std::string() : path.substr(0, slash + 1);
-  std::string name = directory + ".herdc-XXXXXX";
-  const int fd = ::mkostemp(name.data(), O_CLOEXEC);
-  if (fd < 0) return system_failure("write", path);
-  const bool written = write_all(fd, bytes) &&
-                       (old != nullptr ? copy_attributes(fd, *old) : ::fchmod(fd, 0644) == 0) &&
-                       flush(fd) == 0;
-  const auto problem = system_failure("write", path);
-  if (::close(fd) == 0 && written) return name;
-  ::unlink(name.c_str());
-  return problem;
+/// Repeats a failure of the system as one to write `file`.
+Failure write_failure(const Destination& file, int error_number) {
+  errno = error_number;
+  return system_failure("write", file.display_path());
 }
 
-Status publish(const std::string& path, std::string_view bytes, int (*put)(const char*, const char*),
-               int (*flush)(int) = flush_file, const struct stat* old = nullptr) {
-  const auto staged = stage(path, bytes, flush, old);
-  if (!staged) return staged.failure();
-  if (put(staged->c_str(), path.c_str()) == 0) {
-    ::unlink(staged->c_str());  // link(2) leaves the temporary name behind
+enum class Missing { fail, create };
+
+/// Opens the directory that contains `file`, without following a link below the root.
+Result<Directory> directory_of(const Destination& file, Missing missing = Missing::fail) {
+  // A path that leaves the root is resolved from the top of the repository.
+  const auto location = levels_up(file.path) > 0 ? find_location(file.root) : "";
+  const auto path = normalize_path(join_path(location, file.path));
+  if (file.path.starts_with('/') || levels_up(path) > 0 ||
+      std::ranges::count(split(to_lower(path), "/"), ".git") > 0) {
+    return Failure{fmt::format("cannot write `{}`: it is outside the project", file.display_path()), EXDEV};
+  }
+  const auto top = Directory::open(join_path(join_path(file.root, path_to_top(location)), "."));
+  if (!top) return write_failure(file, top.failure().error_number);
+  auto parent =
+      missing == Missing::create ? top->make_below(parent_path(path)) : top->open_below(parent_path(path));
+  if (!parent) return write_failure(file, parent.failure().error_number);
+  return std::move(*parent).with_display_path(parent_path(file.display_path()));
+}
+
+struct Replacement {
+  bool is_flushed = true;
+  bool keeps_attributes = false;  ///< the file must exist and be writable
+};
+
+/// Writes a temporary file next to `file`, and renames it.
+Status publish(const Destination& file, std::string_view bytes, Replacement how) {
+  const auto parent = directory_of(file);
+  if (!parent) return parent.failure();
+  const auto name = base_name(file.path), staged = ".herdc-" + random_hex(6);
+  struct stat old{};
+  if (::fstatat(parent->fd(), name.c_str(), &old, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(old.st_mode)) {
+    return write_failure(file, ELOOP);
+  }
+  if (how.keeps_attributes && ::faccessat(parent->fd(), name.c_str(), W_OK, 0) != 0) {
+    return write_failure(file, errno);
+  }
+  auto output = open_beneath(parent->fd(), staged, O_WRONLY | O_CREAT | O_EXCL, 0600);
+  const int fd = output.get();
+  if (fd < 0) return write_failure(file, errno);
+  const bool is_written = write_all(fd, bytes) &&
+                          (how.keeps_attributes ? copy_attributes(fd, old) : set_mode(fd, 0644)) &&
+                          (!how.is_flushed || flush_file(fd) == 0) && close_checked(std::move(output));
+  if (is_written && ::renameat(parent->fd(), staged.c_str(), parent->fd(), name.c_str()) == 0) {
     return success();
   }
-  const auto problem = system_failure("write", path);
-  ::unlink(staged->c_str());
+  const auto problem = write_failure(file, errno);
+  (void)parent->remove_file(staged);
   return problem;
 }
 
 }  // namespace
 
-Status replace_file(const std::string& path, std::string_view bytes) {
-  return publish(path, bytes, ::rename);
+Destination Destination::in_own_directory(const std::string& path) {
+  const auto slash = path.rfind('/');
+  return {slash == std::string::npos ? "." : path.substr(0, slash + 1), base_name(path)};
 }
-Status rewrite_file(const std::string& path, std::string_view bytes) {
-  struct stat old{};
-  if (::access(path.c_str(), W_OK) != 0 || ::stat(path.c_str(), &old) != 0) {
-    return system_failure("write", path);
-  }
-  return publish(path, bytes, ::rename, flush_file, &old);
+
+Destination Destination::from_argument(const std::string& path) {
+  const bool is_below = !path.starts_with('/') && std::ranges::count(split(path, "/"), "..") == 0;
+  return is_below ? Destination{".", normalize_path(path)} : in_own_directory(path);
 }
+
+std::string Destination::display_path() const {
+  return (std::filesystem::path(root) / path).lexically_normal().string();
+}
+
+Status check_new_file(const Destination& file) {
+  const auto parent = directory_of(file);
+  if (!parent) return parent.failure().error_number == ENOENT ? success() : parent.failure();
+  const auto found = parent->entry(base_name(file.path));
+  if (!found) return found.failure();
+  return found->exists() ? Failure{fmt::format("`{}` already exists", file.display_path())} : success();
+}
+
+Status make_parents(const Destination& file) {
+  if (auto made = make_directories(file.root); !made) return made;
+  const auto parent = directory_of(file, Missing::create);
+  return parent ? success() : parent.failure();
+}
+
+Status create_file(const Destination& file, std::string_view bytes, unsigned mode) {
+  if (auto made = make_parents(file); !made) return made;
+  const auto parent = directory_of(file);
+  return parent ? parent->create_file(base_name(file.path), bytes, mode) : parent.failure();
+}
+
+Status replace_file(const Destination& file, std::string_view bytes) {
+  return publish(file, bytes, {});
+}
+
+Status rewrite_file(const Destination& file, std::string_view bytes) {
+  return publish(file, bytes, {.keeps_attributes = true});
+}
+
 Status replace_cache_file(const std::string& path, std::string_view bytes) {
-  return publish(path, bytes, ::rename, [](int) { return 0; });
-}
-Status create_file(const std::string& path, std::string_view bytes) {
-  return publish(path, bytes, ::link);
+  return publish(Destination::in_own_directory(path), bytes, {.is_flushed = false});
 }
 
 Status make_directories(const std::string& path) {

@@ -129,18 +129,39 @@ class DiskFileSystem : public FileSystem {
   Directory root_;
 };
 
-/// Atomically replaces `path` with `bytes` (mode 0644) using a temporary file, fsync and rename. A failure
+/// A file to write in a project. The functions that take one follow links only in `root`. They fail if a part
+/// of `path` is a symbolic link or `.git`, or if `path` leaves the git repository that contains `root`.
+struct Destination {
+  std::string root;  ///< a directory that the user has chosen
+  std::string path;  ///< relative to `root`, and normalized
+
+  /// Splits a path whose directory is the root.
+  static Destination in_own_directory(const std::string& path);
+  /// Splits a path from the command line. For a file below the working directory, that is the root.
+  static Destination from_argument(const std::string& path);
+  /// Returns the path for use in messages.
+  std::string display_path() const;
+};
+
+/// Checks that `create_file` would accept `file`, and changes nothing.
+Status check_new_file(const Destination& file);
+
+/// Creates the missing directories above `file`, including its root.
+Status make_parents(const Destination& file);
+
+/// Creates `file` with exactly `mode`, and its missing directories. Fails if it exists.
+Status create_file(const Destination& file, std::string_view bytes, unsigned mode = 0644);
+
+/// Atomically replaces `file` with `bytes` (mode 0644) using a temporary file, fsync and rename. A failure
 /// leaves the old contents in place.
-Status replace_file(const std::string& path, std::string_view bytes);
+Status replace_file(const Destination& file, std::string_view bytes);
 
 /// Replaces an existing, writable file like `replace_file`, preserving its mode and owner.
-Status rewrite_file(const std::string& path, std::string_view bytes);
+Status rewrite_file(const Destination& file, std::string_view bytes);
 
-/// Replaces a file like `replace_file` but without fsync, so a power failure may corrupt it.
+/// Replaces a file in a cache or a temporary directory of herdc. Unlike `replace_file`, it follows links to
+/// the directory, and omits fsync, so a power failure may corrupt the file.
 Status replace_cache_file(const std::string& path, std::string_view bytes);
-
-/// Atomically creates a file. Fails if `path` exists.
-Status create_file(const std::string& path, std::string_view bytes);
 
 /// Creates a directory and its missing parents.
 Status make_directories(const std::string& path);

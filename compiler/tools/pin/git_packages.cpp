@@ -92,10 +92,7 @@ Status vendor_git_packages(const tools::Project& project, const pipeline::Compil
     }
     pin = {wanted.url, wanted.tag, *commit};
     if (!is_pinned) lock.packages.erase(root);
-    if (auto saved = platform::replace_file(path_in(project, pipeline::lock_file), sema::write_lock(lock));
-        !saved) {
-      return saved;
-    }
+    if (auto saved = tools::write_lock_file(project, lock); !saved) return saved;
     if (!settings.quiet) {
       environment.out << fmt::format("fetched {} ({:.12}) into {}; review and commit it\n", wanted.tag,
                                      *commit, root);

@@ -114,7 +114,7 @@ Result<std::vector<std::string>> apply_fixes(Project& project, const CompileSett
     done.insert(done.end(), pass.done.begin(), pass.done.end());
   }
   for (const auto& [path, text] : overlay.contents) {
-    if (const auto status = platform::replace_file(path_in(project, path), text); !status) {
+    if (const auto status = platform::replace_file({project.root, path}, text); !status) {
       return status.failure();
     }
   }

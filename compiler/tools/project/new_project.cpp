@@ -134,28 +134,16 @@ std::string format_source(const std::string& text) {
 
 Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
                        const std::string& secrets, platform::Environment& environment) {
-  namespace fs = std::filesystem;
-  const auto shown = [&](const std::string& path) {
-    return (fs::path(root) / path).lexically_normal().string();
-  };
-  std::error_code ignored;
   for (const auto& [path, contents] : files) {
-    if (fs::exists(fs::symlink_status(shown(path), ignored))) {
-      return Failure{fmt::format("`{}` already exists; nothing was written", shown(path))};
+    if (const auto checked = platform::check_new_file({root, path}); !checked) {
+      return Failure{checked.failure().message + "; nothing was written"};
     }
   }
   for (const auto& [path, contents] : files) {
-    const auto parent = (fs::path(root) / path).parent_path().string();
-    if (auto made = platform::make_directories(parent); !made) return made;
-    const auto directory = platform::Directory::open(parent + "/.");
-    if (!directory) return directory.failure();
-    const auto name = fs::path(path).filename().string();
-    if (auto made = directory->create_file(
-            name, contents, path.starts_with(secrets + "/") && name != ".gitignore" ? 0600 : 0644);
-        !made) {
-      return made;
-    }
-    environment.out << fmt::format("wrote {}\n", printable(shown(path)));
+    const platform::Destination file{root, path};
+    const bool is_secret = path.starts_with(secrets + "/") && base_name(path) != ".gitignore";
+    if (auto made = platform::create_file(file, contents, is_secret ? 0600 : 0644); !made) return made;
+    environment.out << fmt::format("wrote {}\n", printable(file.display_path()));
   }
   return success();
 }

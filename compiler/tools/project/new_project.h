@@ -10,7 +10,7 @@
 /// What `herdc init` and `herdc import` share.
 namespace herdc::tools {
 
-/// A host of a new project. All members are valid for their field, so they need no escaping in a string.
+/// A host of a new project. All members are valid for their field.
 struct NewHost {
   std::string name;
   std::string address;
@@ -37,7 +37,8 @@ std::string directory_name(const std::string& directory);
 std::string format_source(const std::string& text);
 
 /// Creates `files`, by their paths below `root`, and prints each name. Only the owner can read those in the
-/// directory `secrets`. Fails before writing anything if one of them exists.
+/// directory `secrets`. Fails before writing anything if one of them exists, or is not a valid
+/// `platform::Destination`.
 Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
                        const std::string& secrets, platform::Environment& environment);
 

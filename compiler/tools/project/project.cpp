@@ -2,10 +2,16 @@
 
 #include <fmt/format.h>
 
+#include "compiler/support/platform/disk.h"
+
 namespace herdc::tools {
 
 std::string path_in(const Project& project, std::string_view name) {
   return project.root == "." ? std::string(name) : fmt::format("{}/{}", project.root, name);
+}
+
+Status write_lock_file(const Project& project, const sema::Lock& lock) {
+  return platform::replace_file({project.root, std::string(pipeline::lock_file)}, sema::write_lock(lock));
 }
 
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const CompileSettings& settings,
