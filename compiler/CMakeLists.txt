@@ -48,7 +48,7 @@ herdc_layer(tools/local INCLUDES backend)
 herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
 herdc_layer(tools/project INCLUDES tools diff format)
 herdc_layer(tools/pin INCLUDES project secrets)
-herdc_layer(tools/import INCLUDES pin)
+herdc_layer(tools/import INCLUDES pin transport)
 herdc_layer(tools/lsp INCLUDES project FENCE nlohmann_json::nlohmann_json)
 
 herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import executor local FENCE CLI11::CLI11)

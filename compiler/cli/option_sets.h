@@ -18,6 +18,7 @@ void add_color(CLI::App& app, Options& options);
 void add_limits(CLI::App& app, Options& options);
 void add_choices(CLI::App& app, Options& options);
 void add_data_changes(CLI::App& app, Options& options);
+void add_ssh_options(CLI::App& app, Options& options);
 
 /// Each adds the options of one command.
 void add_deploy(CLI::App& app, Options& options);

@@ -341,6 +341,7 @@ void add_import(CLI::App& app, Options& options) {
   app.add_flag("--traefik-routes", import.routes,
                "Turn Traefik's host and path labels into the routes of a proxy");
   app.add_flag("--accept-losses", import.accepts_losses, "Exit with status 0 even if settings are lost");
+  add_ssh_options(app, options);
 }
 
 void add_lock(CLI::App& app, Options& options) {

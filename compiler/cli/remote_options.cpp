@@ -27,19 +27,9 @@ CLI::Option* add_words(CLI::App& app, const char* name, const char* value, std::
 void add_remote(CLI::App& app, Options& options) {
   auto& remote = options.remote;
   add_cluster(app, options);
-  const auto add_ssh = [&](const char* name, const char* flag, const char* value, const char* help) {
-    const auto add = [&remote, flag](const std::vector<std::string>& words) {
-      for (const auto& word : words) remote.ssh_options.insert(remote.ssh_options.end(), {flag, word});
-    };
-    app.add_option_function<std::vector<std::string>>(name, add, help)
-        ->type_name(value)
-        ->allow_extra_args(false);
-  };
   const auto group = app.option_defaults()->get_group();
   app.option_defaults()->group("Connection");
-  add_ssh("-i,--identity-file", "-i", "FILE", "SSH private key");
-  add_ssh("--ssh-config", "-F", "FILE", "SSH configuration to use instead of ~/.ssh/config");
-  add_ssh("--ssh-option", "-o", "NAME=VALUE", "SSH setting, as in ssh_config(5)");
+  add_ssh_options(app, options);
   auto* file = app.add_option("--sudo-password-file", remote.sudo_password_file,
                               "File with the password for sudo, or a program that prints it")
                    ->type_name("FILE");
@@ -167,6 +157,22 @@ void add_rollout(CLI::App& app, Options& options) {
 }
 
 }  // namespace
+
+void add_ssh_options(CLI::App& app, Options& options) {
+  auto& remote = options.remote;
+  const auto add_ssh = [&](const char* name, const char* flag, const char* value, const char* help) {
+    const auto add = [&remote, flag](const std::vector<std::string>& words) {
+      for (const auto& word : words) remote.ssh_options.insert(remote.ssh_options.end(), {flag, word});
+    };
+    app.add_option_function<std::vector<std::string>>(name, add, help)
+        ->type_name(value)
+        ->group("Connection")
+        ->allow_extra_args(false);
+  };
+  add_ssh("-i,--identity-file", "-i", "FILE", "SSH private key");
+  add_ssh("--ssh-config", "-F", "FILE", "SSH configuration to use instead of ~/.ssh/config");
+  add_ssh("--ssh-option", "-o", "NAME=VALUE", "SSH setting, as in ssh_config(5)");
+}
 
 void add_deploy(CLI::App& app, Options& options) {
   auto& remote = options.remote;

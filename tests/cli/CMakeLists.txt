@@ -11,7 +11,7 @@ function(herdc_cli_tests set)
 endfunction()
 
 # These run without root, and use only the package set `test` of tests/packages.sh.
-herdc_cli_tests(default commands every_command hostile_host init)
+herdc_cli_tests(default commands every_command hostile_host import_hostile init)
 
 herdc_cli_tests(
   extended

@@ -8,6 +8,7 @@
 #include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/import_project.h"
+#include "compiler/tools/import/printer.h"
 
 namespace herdc::cli {
 namespace {
@@ -23,14 +24,15 @@ void show_remarks(const importer::Draft& draft, bool has_services, std::ostream&
     if (std::exchange(section, remark.kind) != remark.kind) {
       out << fmt::format("\n{}:\n", titles[static_cast<std::size_t>(remark.kind)]);
     }
-    const auto listed = fmt::format("{}", fmt::join(paths, paths.size() > most_listed ? ",\n  " : ", "));
-    for (const auto& line : split(fmt::format("{}: {}", listed, remark.text), "\n")) {
-      out << "  " << printable(trim(line)) << "\n";
-    }
+    // A line break in the input must not start a line of the summary.
+    std::vector<std::string> listed;
+    for (const auto& path : paths) listed.push_back(printable(path));
+    out << fmt::format("  {}: {}\n", join(listed, paths.size() > most_listed ? ",\n  " : ", "),
+                       printable(trim(remark.text)));
   }
   std::vector<std::string> publishers;
   for (const auto& field : draft.blocks.front().fields) {
-    if (field.group == "trusted_publishers") publishers.push_back(field.value.text);
+    if (field.group == "trusted_publishers") publishers.push_back(importer::to_source(field.value));
   }
   if (!publishers.empty()) out << fmt::format("\nTrusted publishers: {}\n", join(publishers, ", "));
   if (has_services) {
@@ -47,8 +49,15 @@ int run_import(const Options& options, Environment& environment) {
   const std::filesystem::path output = options.output.empty() ? default_entry : options.output;
   const auto root = output.has_parent_path() ? output.parent_path().string() : ".";
   const auto entry = output.filename().string();
-  const auto outcome = importer::import_project(
-      {given.kind, given.inputs, root, entry, options.new_hosts, given.routes, options.limits}, environment);
+  const importer::Request request{.kind = given.kind,
+                                  .inputs = given.inputs,
+                                  .root = root,
+                                  .entry = entry,
+                                  .hosts = options.new_hosts,
+                                  .converts_routes = given.routes,
+                                  .limits = options.limits,
+                                  .ssh = {options.remote.ssh_options}};
+  const auto outcome = importer::import_project(request, environment);
   if (!outcome) return report_fatal(outcome.failure().message, environment);
 
   const bool has_services = given.kind == "compose" || given.kind == "host";

@@ -11,6 +11,7 @@
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/random.h"
+#include "compiler/tools/import/printer.h"
 #include "compiler/tools/pin/update_lock.h"
 #include "compiler/tools/project/new_project.h"
 #include "herdc/embedded_starter_app.h"
@@ -27,21 +28,22 @@ constexpr auto starter_names = std::to_array<std::string_view>(
 constexpr std::string_view password_file = "secrets/db-password", backup_key_file = "secrets/backup-key";
 
 /// Derives the cluster's name from the name of its directory.
-std::string starter_cluster_name(const std::string& directory) {
+importer::Name starter_cluster_name(const std::string& directory) {
   auto name = tools::directory_name(directory);
   if (!sema::validate_declared_name(name).empty()) name = sema::suggest_declared_name(name);
-  const bool is_usable = !name.empty() && !name.starts_with('_') && !sema::is_root(name) &&
-                         !schema::find_kind(name) && std::ranges::count(starter_names, name) == 0;
-  return is_usable ? name : "demo";
+  const bool is_free =
+      !sema::is_root(name) && !schema::find_kind(name) && std::ranges::count(starter_names, name) == 0;
+  return is_free ? importer::Name::parse(name).value_or("demo") : "demo";
 }
 
 std::string starter_source(const Options& options, const std::vector<tools::NewHost>& hosts) {
   const auto access = hosts.size() == 1 ? "publish = false" : R"(allow_from = "cluster")";
   std::string text(embedded::starter_source.front().bytes);
-  text =
-      replace_all(text, "@INVENTORY@", join(tools::machine_fields(hosts, options.new_hosts.empty()), "\n  "));
-  text = replace_all(text, "@NAME@", starter_cluster_name(options.directory));
-  text = replace_all(text, "@DB_HOST@", hosts.front().name);
+  importer::Draft machines;
+  machines.add_machines(hosts, options.new_hosts.empty());
+  text = replace_all(text, "@MACHINES@\n", importer::render(machines).text);
+  text = replace_all(text, "@NAME@", importer::to_source(starter_cluster_name(options.directory)));
+  text = replace_all(text, "@DB_HOST@", importer::to_source(hosts.front().name));
   text = replace_all(text, "@ACCESS@", access);
   return tools::format_source(text);
 }

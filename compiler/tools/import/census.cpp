@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <ranges>
+#include <tuple>
 
 #include "compiler/formats/dockerfile/image_name.h"
 #include "compiler/formats/oci/history.h"
@@ -23,6 +24,19 @@ using Object = Value::Object;
 using Array = Value::Array;
 /// The "services", "networks" and "volumes" of a Compose project.
 using Sections = std::map<std::string, Object>;
+
+/// A container as a service of Compose.
+struct Service {
+  Object definition;   ///< only keys that `ContainerConverter` names, so that a host cannot add a `build`
+  Object unconverted;  ///< the other members of `Config` and `HostConfig`
+  RunningService running;
+};
+
+/// A Compose project on one host.
+struct HostProject {
+  std::map<std::string, Service> services;
+  Sections sections;
+};
 
 /// Members of `HostConfig` and `Config` with the key of Compose that has the same value.
 constexpr auto same_values = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -200,8 +214,8 @@ class ContainerConverter {
         host_(at(container.inspection, "HostConfig")),
         inherited_(at(container.image, "Config")) {}
 
-  Object run(const std::string& name) && {
-    service_ = {{"image", config_.text_at("Image")}, {"x-herd-digest", digest_of(container_)}};
+  Service run(const std::string& name, const std::string& adopts) && {
+    service_ = {{"image", config_.text_at("Image")}};
     for (const auto* section : {&config_, &host_}) {
       for (const auto& [key, value] : members_of(*section)) add_member(key, value);
     }
@@ -219,11 +233,13 @@ class ContainerConverter {
     add_networks(name);
     add_ports();
     add_mounts();
-    return std::move(service_);
+    return {
+        std::move(service_),
+        std::move(unconverted_),
+        {.name = name, .adopts = adopts, .digest = digest_of(container_), .mount_types = container_.types}};
   }
 
  private:
-  /// A member that has no conversion keeps its name, and is then reported as lost.
   void add_member(const std::string& key, const Value& value) {
     static const Regex converted(
         "Attach.*|StdinOnce|ArgsEscaped|OnBuild|Shell|Image|Hostname|Env|Labels|Healthcheck|ExposedPorts|"
@@ -239,7 +255,11 @@ class ContainerConverter {
     }
     const auto known =
         std::ranges::find_if(same_values, [&](const auto& entry) { return entry.first == key; });
-    service_[known == same_values.end() ? key : std::string(known->second)] = value;
+    if (known == same_values.end()) {
+      unconverted_[key] = value;
+    } else {
+      service_[std::string(known->second)] = value;
+    }
   }
 
   void add_runtime_options() {
@@ -373,7 +393,6 @@ class ContainerConverter {
                    {"source", name.empty() ? source : name},
                    {"target", target},
                    {"read_only", !mount.is_true_at("RW")}};
-      entry["x-herd-type"] = container_.types.contains(source) ? container_.types.at(source) : "directory";
       if (!mount.text_at("Propagation").empty()) {
         entry["bind"] = Object{{"propagation", at(mount, "Propagation")}};
       }
@@ -399,12 +418,12 @@ class ContainerConverter {
   Sections& project_;
   const Value &config_, &host_;
   const Value& inherited_;  ///< the `Config` of the image, whose values need not be repeated
-  Object service_;
+  Object service_, unconverted_;
 };
 
 /// Returns the running Compose projects of a host, by name. Other containers form the project "".
-std::map<std::string, Sections> projects_of(Draft& draft, const std::string& host, const Census& census) {
-  std::map<std::string, Sections> projects;
+std::map<std::string, HostProject> projects_of(Draft& draft, const std::string& host, const Census& census) {
+  std::map<std::string, HostProject> projects;
   for (const auto& container : census.containers) {
     report_pet(draft, host, container);
     // An image that was committed from a container of Compose passes its labels on.
@@ -414,17 +433,24 @@ std::map<std::string, Sections> projects_of(Draft& draft, const std::string& hos
         container.label(hash) != at(at(container.image, "Config"), "Labels").text_at(hash);
     const auto project = is_service ? container.label("com.docker.compose.project") : "";
     const auto name = is_service ? container.label("com.docker.compose.service") : container.name();
-    auto service = ContainerConverter(container, census, projects[project]).run(name);
-    if (!is_service) service["x-herd-adopts"] = name;
+    const auto adopts = project.empty() ? name : project + "/" + name;
+    auto service = ContainerConverter(container, census, projects[project].sections).run(name, adopts);
     if (is_service && !container.name().starts_with(project + "-" + name + "-") &&
         !container.name().starts_with(project + "_" + name + "_")) {
-      service["container_name"] = container.name();
+      service.definition["container_name"] = container.name();
     }
-    if (!projects[project]["services"].emplace(name, std::move(service)).second) {
+    if (!projects[project].services.emplace(name, std::move(service)).second) {
       draft.lose(host + "/" + container.name(), "its service has several containers; set `replicas`");
     }
   }
   return projects;
+}
+
+/// Reports the `members` of the service at `path` as lost, unless they are empty.
+void lose_members(Draft& draft, const std::string& path, const Object& members) {
+  const auto input = Input::parse(json::write(members), path);
+  if (!input) return draft.lose(path, input.failure().message);
+  for (const auto& member : input->items()) draft.lose_unread(member);
 }
 
 }  // namespace
@@ -435,9 +461,9 @@ std::string_view census_script() {
 
 Result<std::vector<ComposeProject>> read_census(Draft& draft,
                                                 const std::map<std::string, std::string>& outputs,
-                                                const std::string& all_hosts) {
-  // The hosts of each distinct service, by its project, its name and its definition.
-  std::map<std::array<std::string, 3>, std::vector<std::string>> services;
+                                                const Name& all_hosts) {
+  // Each distinct service with all its hosts, by its project, its name and everything else about it.
+  std::map<std::tuple<std::string, std::string, std::string, std::string, RunningService>, Service> services;
   std::map<std::string, Sections> merged;
   for (const auto& [host, output] : outputs) {
     const auto census = parse_census(output);
@@ -446,23 +472,26 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
           fmt::format("cannot read the answer of Docker on {}: {}", host, census.failure().message)};
     }
     for (auto& [project, model] : projects_of(draft, host, *census)) {
-      for (const auto& [name, service] : model["services"]) {
-        services[{project, name, compact(service)}].push_back(host);
+      for (const auto& [name, service] : model.services) {
+        const std::tuple identity{project, name, compact(service.definition), compact(service.unconverted),
+                                  service.running};
+        services.try_emplace(identity, service).first->second.running.hosts.push_back(host);
       }
-      for (const auto* key : {"networks", "volumes"}) merged[project][key].merge(model[key]);
+      for (const auto* key : {"networks", "volumes"}) merged[project][key].merge(model.sections[key]);
     }
   }
   if (services.empty()) return Failure{"no container is running that herdc does not manage"};
-  for (const auto& [identity, hosts] : services) {
-    const auto& [project, name, text] = identity;
-    auto service = members_of(*json::parse(text));
-    if (hosts.size() < outputs.size()) service["x-herd-hosts"] = quote_all(hosts);
-    if (!project.empty()) service["x-herd-adopts"] = project + "/" + name;
+  std::map<std::string, std::map<std::string, RunningService>> running;  // by project and key
+  for (auto& [identity, service] : services) {
+    const auto& project = std::get<0>(identity);
     auto& known = merged[project]["services"];
     // A service that differs between hosts becomes several, each named after its first host.
-    const bool is_variant = known.contains(name);
-    if (is_variant) service["x-herd-name"] = name;
-    known[is_variant ? name + "-" + hosts.front() : name] = std::move(service);
+    auto key = service.running.name;
+    while (known.contains(key)) key += "-" + service.running.hosts.front();
+    if (service.running.hosts.size() == outputs.size()) service.running.hosts.clear();
+    known[key] = service.definition;
+    running[project].emplace(key, service.running);
+    lose_members(draft, (project.empty() ? "" : project + ".") + "services." + key, service.unconverted);
   }
   std::vector<ComposeProject> projects;
   for (const auto& [name, model] : merged) {
@@ -470,7 +499,7 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
     document["name"] = name;
     const auto input = Input::parse(json::write(document), name);
     if (!input) return input.failure();
-    projects.push_back({*input, all_hosts});
+    projects.push_back({*input, all_hosts, running[name]});
   }
   return projects;
 }

@@ -37,10 +37,13 @@ std::map<std::string, Block*> declare_services(ComposeContext& context, const In
 
 void ServiceConverter::run() {
   add_image();
-  block_.set("on", service_["x-herd-hosts"].text(project_.hosts + (is_job() ? ".hosts[0]" : "")));
+  if (running_ != nullptr && !running_->hosts.empty()) {
+    block_.set("on", running_->hosts);
+  } else {
+    block_.set("on", is_job() ? project_.hosts.member("hosts").item(0) : project_.hosts);
+  }
   if (!is_job()) {
-    block_.set("adopts",
-               quote(service_["x-herd-adopts"].text(project_.model["name"].text() + "/" + service_.key())));
+    block_.set("adopts", running_ ? running_->adopts : project_.model["name"].text() + "/" + service_.key());
   }
   add_restart_policy();
   add_process();
@@ -61,8 +64,8 @@ void ServiceConverter::run() {
   add_flags();
 }
 
-void ServiceConverter::copy(std::string field, const Input& value, const std::string& text) {
-  if (value) block_.set(std::move(field), text, value.path());
+void ServiceConverter::copy(const Name& field, const Input& value, Expression converted) {
+  if (value) block_.set(field, std::move(converted), value.path());
 }
 
 std::string ServiceConverter::relative(const std::string& path) const {

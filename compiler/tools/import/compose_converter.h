@@ -8,15 +8,20 @@ namespace herdc::importer {
 
 using StringPair = std::pair<std::string_view, std::string_view>;
 
+/// An alias that applied to only one network or one client in the input.
+struct WidenedAlias {
+  Block* service;
+  std::string name, source;
+};
+
 /// What the services of all projects share.
 struct ComposeContext {
   Draft& draft;
   const ComposeSettings& settings;
-  std::map<std::string, std::string> volumes = {};  ///< block names, by host path or by Docker's name
-  std::set<std::string> external_networks = {};     ///< Docker's names
+  std::map<std::string, Name> volumes = {};      ///< block names, by host path or by Docker's name
+  std::set<std::string> external_networks = {};  ///< Docker's names
   std::map<const Block*, std::vector<std::string>> networks = {};  ///< those that each service joins
-  /// The aliases that applied to only one network or one client in the input, with their services.
-  std::vector<std::pair<Block*, Field>> widened_aliases = {};
+  std::vector<WidenedAlias> widened_aliases = {};
   std::set<std::string> declared_networks = {};
   bool has_several_projects = false;
   Block* proxy = nullptr;  ///< the replacement for Traefik, if any
@@ -37,6 +42,7 @@ class ServiceConverter {
         project_(project),
         blocks_(blocks),
         service_(service),
+        running_(project.running.contains(service.key()) ? &project.running.at(service.key()) : nullptr),
         block_(*blocks.at(service.key())) {}
 
   void run();
@@ -49,17 +55,17 @@ class ServiceConverter {
   };
 
   bool is_job() const { return block_.kind == "job"; }
-  /// Sets `field` to the expression `text` if the input has `value`.
-  void copy(std::string field, const Input& value, const std::string& text);
+  /// Sets `field` to `converted` if the input has `value`.
+  void copy(const Name& field, const Input& value, Expression converted);
   /// Converts an absolute path to one that is relative to the new project.
   std::string relative(const std::string& path) const;
 
   // compose_image.cpp
   void add_image();
-  std::string add_build(const Input& build);
+  Name add_build(const Input& build);
 
   // compose_process.cpp
-  void add_words(const char* field, const Input& words);
+  void add_words(const Name& field, const Input& words);
   void add_restart_policy();
   void add_process();
   void add_environment();
@@ -86,8 +92,9 @@ class ServiceConverter {
   void add_ports();
 
   // compose_storage.cpp
-  std::string declare_named_volume(const std::string& key);
-  std::string declare_host_path(const std::string& path, const std::string& type);
+  Name declare_named_volume(const std::string& key);
+  Name declare_host_path(const std::string& path, const std::string& type);
+  std::string type_on_host(const std::string& path) const;
   void add_mount(const Input& mount);
   void add_tmpfs(const std::string& path, std::int64_t size, bool is_executable, const std::string& source);
   void add_tmpfs_entry(const Input& entry);
@@ -99,11 +106,12 @@ class ServiceConverter {
   const ComposeProject& project_;
   const std::map<std::string, Block*>& blocks_;  ///< by the name in the project
   const Input service_;
+  const RunningService* running_;  ///< null unless the service is from a census
   Block& block_;
   // `add_networks` sets these for `add_ports`, which sets `port_names_` for `add_labels`.
   std::string network_mode_;
-  bool has_outside_network_ = false;               ///< without one, Docker publishes no port
-  std::map<std::string, std::string> port_names_;  ///< by TCP port in the container
+  bool has_outside_network_ = false;        ///< without one, Docker publishes no port
+  std::map<std::string, Name> port_names_;  ///< by TCP port in the container
 };
 
 }  // namespace herdc::importer

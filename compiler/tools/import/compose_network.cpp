@@ -53,11 +53,9 @@ std::string ServiceConverter::declare_network(const std::string& key) {
     draft_.approximate(network.path(), "the network has another name in Docker");
   }
   if (name != "default" && context_.declared_networks.insert(name).second) {
-    draft_.blocks.front().put("networks", name,
-                              is_external   ? "{ external = true }"
-                              : is_internal ? "{ internal = true }"
-                                            : "{}",
-                              network.path());
+    Map entries;
+    if (is_external || is_internal) entries.push_back({is_external ? "external" : "internal", true});
+    draft_.blocks.front().put("networks", name, entries, network.path());
   }
   if (!is_internal) has_outside_network_ = true;
   return name;
@@ -66,11 +64,11 @@ std::string ServiceConverter::declare_network(const std::string& key) {
 void ServiceConverter::add_networks() {
   const auto mode = service_["network_mode"];
   network_mode_ = mode.text("bridge");
-  if (network_mode_ == "host" || network_mode_ == "none") return copy("network", mode, quote(network_mode_));
+  if (network_mode_ == "host" || network_mode_ == "none") return copy("network", mode, network_mode_);
   if (network_mode_ != "bridge" && network_mode_ != "default") {
     draft_.lose(mode.path(), "containers cannot share a network namespace, so this one has no network");
     network_mode_ = "none";
-    return block_.set("network", quote(network_mode_));
+    return block_.set("network", network_mode_);
   }
   if (mode) {
     draft_.approximate(mode.path(), "it is on the cluster's network instead of Docker's default bridge");
@@ -81,7 +79,7 @@ void ServiceConverter::add_networks() {
     for (const auto& alias : network["aliases"].items()) {
       add_alias(alias.text(), alias.path());
       if (service_["networks"].items().size() > 1) {
-        context_.widened_aliases.push_back({&block_, {"aliases", "", quote(alias.text()), alias.path()}});
+        context_.widened_aliases.push_back({&block_, alias.text(), alias.path()});
       }
     }
   }
@@ -93,18 +91,18 @@ void ServiceConverter::add_networks() {
   }
   context_.networks[&block_] = names.empty() ? std::vector<std::string>{"default"} : names;
   if (!names.empty() && names != std::vector<std::string>{"default"}) {
-    block_.set("networks", quote_all(names), service_["networks"].path());
+    block_.set("networks", names, service_["networks"].path());
   }
-  add_alias(service_["x-herd-name"].text(service_.key()), service_.path());
+  add_alias(running_ ? running_->name : service_.key(), service_.path());
   add_alias(service_["container_name"].text(), service_["container_name"].path());
 }
 
 void ServiceConverter::add_alias(const std::string& name, const std::string& source) {
-  if (!name.empty() && name != block_.name && !is_job()) block_.append("aliases", quote(name), source);
+  if (!name.empty() && name != block_.name.text() && !is_job()) block_.append("aliases", name, source);
 }
 
 void ServiceConverter::add_dependencies() {
-  if (const auto name = service_["container_name"]; name && name.text() != block_.name) {
+  if (const auto name = service_["container_name"]; name && name.text() != block_.name.text()) {
     draft_.approximate(name.path(),
                        "the container is named after its service, and has this name as an alias");
   }
@@ -118,9 +116,9 @@ void ServiceConverter::add_dependencies() {
     const auto names = split(link.text(), ":");
     const auto other = blocks_.find(names.front());
     if (other == blocks_.end()) draft_.lose(link.path(), "that container is not imported");
-    if (other == blocks_.end() || names.back() == other->second->name) continue;
-    other->second->append("aliases", quote(names.back()), link.path());
-    context_.widened_aliases.push_back({other->second, {"aliases", "", quote(names.back()), link.path()}});
+    if (other == blocks_.end() || names.back() == other->second->name.text()) continue;
+    other->second->append("aliases", names.back(), link.path());
+    context_.widened_aliases.push_back({other->second, names.back(), link.path()});
   }
 }
 
@@ -129,7 +127,7 @@ void ServiceConverter::add_dependencies() {
 const Block* ServiceConverter::add_links(const std::string& variable, const std::string& value) {
   static const Regex host_variable("(?i).*(host|hostname|server|addr|address)");
   for (const auto& [key, other] : blocks_) {
-    if (other == &block_ || other->name != key || other->kind != "service") continue;
+    if (other == &block_ || other->name.text() != key || other->kind != "service") continue;
     const bool is_whole = value == key && host_variable.matches(variable);
     if (service_["depends_on"][key] && is_whole) return other;
     if (!service_["depends_on"][key] &&
@@ -204,38 +202,37 @@ void ServiceConverter::add_ports() {
                     ? std::string(known->second)
                     : fmt::format("{}{}", port.protocol, port.listen);
     while (!names.insert(name).second) name += fmt::format("-{}", names.size());
-    std::vector entries{fmt::format("listen = {}", port.listen)};
-    if (port.last != port.listen) entries.push_back(fmt::format("last = {}", port.last));
-    if (port.protocol != "tcp") entries.push_back("protocol = " + quote(port.protocol));
+    Map entries{{"listen", port.listen}};
+    if (port.last != port.listen) entries.push_back({"last", port.last});
+    if (port.protocol != "tcp") entries.push_back({"protocol", port.protocol});
     if (port.published != 0 && port.published != port.listen) {
-      entries.push_back(fmt::format("host_port = {}", port.published));
+      entries.push_back({"host_port", port.published});
     }
-    entries.push_back(port.published == 0 ? "publish = false" : "address = " + quote(port.address));
+    entries.push_back(port.published == 0 ? Entry{"publish", false} : Entry{"address", port.address});
     if (port.published != 0 && port.address == "0.0.0.0") {
       draft_.approximate(port.source, "it is published on all IPv4 addresses, but not on IPv6");
     }
-    block_.put("ports", name, record(entries), port.source);
-    if (port.protocol == "tcp") port_names_.emplace(std::to_string(port.listen), name);
+    block_.put("ports", name, entries, port.source);
+    if (const auto identifier = Name::parse(name); identifier && port.protocol == "tcp") {
+      port_names_.emplace(std::to_string(port.listen), *identifier);
+    }
   }
 }
 
 void drop_ambiguous_aliases(ComposeContext& context) {
-  std::vector<std::pair<Block*, Field>> ambiguous;
-  for (const auto& [block, alias] : context.widened_aliases) {
+  std::vector<WidenedAlias> ambiguous;
+  for (const auto& alias : context.widened_aliases) {
     for (const auto& [other, networks] : context.networks) {
-      const auto is_same = [&](const Field& f) {
-        return f.group == "aliases" && f.value.text == alias.value.text;
-      };
-      if (other != block && context.networks.contains(block) &&
-          std::ranges::find_first_of(networks, context.networks.at(block)) != networks.end() &&
-          (quote(other->name) == alias.value.text || std::ranges::any_of(other->fields, is_same))) {
-        ambiguous.emplace_back(block, alias);
+      if (other != alias.service && context.networks.contains(alias.service) &&
+          std::ranges::find_first_of(networks, context.networks.at(alias.service)) != networks.end() &&
+          (other->name.text() == alias.name || other->has_item("aliases", alias.name))) {
+        ambiguous.push_back(alias);
       }
     }
   }
-  for (const auto& [block, alias] : ambiguous) {
-    std::erase_if(block->fields,
-                  [&](const Field& f) { return f.group == "aliases" && f.value.text == alias.value.text; });
+  for (const auto& alias : ambiguous) {
+    std::erase_if(alias.service->fields,
+                  [&](const Field& f) { return f.group == "aliases" && f.value == Expression(alias.name); });
     context.draft.lose(alias.source, "the name would also lead to another service");
   }
 }

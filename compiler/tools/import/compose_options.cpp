@@ -45,7 +45,7 @@ void ServiceConverter::add_flag(std::string_view name, const Input& value) {
   const auto text = value.text();
   if (text.empty() || text == "false") return;
   block_.append("docker_flags",
-                quote(text == "true" ? fmt::format("--{}", name) : fmt::format("--{}={}", name, text)),
+                text == "true" ? fmt::format("--{}", name) : fmt::format("--{}={}", name, text),
                 value.path());
 }
 
@@ -55,20 +55,22 @@ void ServiceConverter::add_limits() {
   for (const auto& value : {service_["mem_limit"], limits["memory"]}) {
     if (const auto bytes = integer_of(value.text()); bytes > 0) {
       memory = bytes;
-      copy("memory", value, size_literal(bytes));
+      copy("memory", value, model::Bytes{bytes});
     }
   }
   // Docker's limit includes the memory, whereas `swap` does not.
   if (const auto total = service_["memswap_limit"]; integer_of(total.text()) < 0) {
     draft_.lose(total.path(), "`swap` cannot be unlimited");
   } else if (total && integer_of(total.text()) != memory) {
-    copy("swap", total, size_literal(integer_of(total.text()) - memory));
+    copy("swap", total, model::Bytes{integer_of(total.text()) - memory});
   }
   for (const auto& value : {service_["cpus"], limits["cpus"]}) {
-    if (value.text() != "0") copy("cpus", value, value.text());
+    if (value.text() != "0") copy("cpus", value, number_of(value.text()));
   }
-  for (const auto& value : {service_["pids_limit"], limits["pids"]}) copy("pids", value, value.text());
-  copy("shm_size", service_["shm_size"], size_literal(integer_of(service_["shm_size"].text())));
+  for (const auto& value : {service_["pids_limit"], limits["pids"]}) {
+    copy("pids", value, number_of(value.text()));
+  }
+  copy("shm_size", service_["shm_size"], model::Bytes{integer_of(service_["shm_size"].text())});
   add_flag("memory-reservation", resources["reservations"]["memory"]);
   resources["reservations"]["cpus"].accept();  // only Swarm reads it
   for (const auto& request : {resources["reservations"]["devices"], service_["gpus"]}) {
@@ -79,15 +81,14 @@ void ServiceConverter::add_limits() {
 void ServiceConverter::add_ulimits() {
   for (const auto& limit : service_["ulimits"].items()) {
     static const Regex sizes("memlock|core|stack|data|fsize|msgqueue");
-    const auto literal = [&](const Input& value) {
+    const auto literal = [&](const Input& value) -> Expression {
       const auto number = integer_of(value.text());
-      return number < 0                   ? quote("unlimited")
-             : sizes.matches(limit.key()) ? size_literal(number)
-                                          : std::to_string(number);
+      if (number < 0) return "unlimited";
+      return sizes.matches(limit.key()) ? Number(model::Bytes{number}) : Number(number);
     };
     const auto soft = literal(limit.is_map() ? limit["soft"] : limit),
                hard = literal(limit.is_map() ? limit["hard"] : limit);
-    block_.put("ulimits", limit.key(), soft == hard ? soft : record({"soft = " + soft, "hard = " + hard}),
+    block_.put("ulimits", limit.key(), soft == hard ? soft : Map{{"soft", soft}, {"hard", hard}},
                limit.path());
   }
 }
@@ -99,10 +100,10 @@ void ServiceConverter::add_gpus(const Input& device) {
   auto capabilities = strings_of(device["capabilities"]);
   std::erase(capabilities, "gpu");
   const auto count = integer_of(device["count"].text());
-  std::vector entries{device["device_ids"] ? "ids = " + quote_all(strings_of(device["device_ids"]))
-                                           : "count = " + (count > 0 ? std::to_string(count) : quote("all"))};
-  if (!capabilities.empty()) entries.push_back("capabilities = " + quote_all(capabilities));
-  block_.set("gpus", record(entries), device.path());
+  Map entries{device["device_ids"] ? Entry{"ids", strings_of(device["device_ids"])}
+                                   : Entry{"count", count > 0 ? Expression(count) : "all"}};
+  if (!capabilities.empty()) entries.push_back({"capabilities", capabilities});
+  block_.set("gpus", entries, device.path());
 }
 
 void ServiceConverter::add_host_options() {
@@ -110,45 +111,46 @@ void ServiceConverter::add_host_options() {
     auto names = strings_of(service_[key]);
     for (auto& name : names) name = replace_all(to_upper(name), "CAP_", "");
     if (!names.empty()) {
-      block_.put("capabilities", std::string(field), quote_all(names), service_[key].path());
+      block_.put("capabilities", std::string(field), names, service_[key].path());
     }
   }
   for (const auto& device : service_["devices"].items()) {
     const auto source = device["source"].text(), target = device["target"].text(source),
                permissions = device["permissions"].text("rwm");
-    std::vector entries{"host_path = " + quote(source)};
-    if (target != source) entries.push_back("to = " + quote(target));
-    if (permissions != "rwm") entries.push_back("permissions = " + quote(permissions));
-    block_.append("devices", entries.size() == 1 ? quote(source) : record(entries), device.path());
+    Map entries{{"host_path", source}};
+    if (target != source) entries.push_back({"to", target});
+    if (permissions != "rwm") entries.push_back({"permissions", permissions});
+    block_.append("devices", entries.size() == 1 ? Expression(source) : entries, device.path());
   }
   for (const auto& server : service_["dns"].items()) {
-    block_.append("dns", quote(server.text()), server.path());
+    block_.append("dns", server.text(), server.path());
   }
   for (const auto& entry : service_["extra_hosts"].items()) {
     const auto text = entry.text();
     const auto separator = std::min(text.find_first_of("=:"), text.size());
-    block_.put("extra_hosts", text.substr(0, separator),
-               quote(text.substr(std::min(separator + 1, text.size()))), entry.path());
+    block_.put("extra_hosts", text.substr(0, separator), text.substr(std::min(separator + 1, text.size())),
+               entry.path());
   }
   for (const auto& sysctl : service_["sysctls"].items()) {
-    block_.put("sysctls", sysctl.key(), quote(sysctl.text()), sysctl.path());
+    block_.put("sysctls", sysctl.key(), sysctl.text(), sysctl.path());
   }
 }
 
 void ServiceConverter::add_logging() {
   const auto logging = service_["logging"];
   const auto driver = logging["driver"].text("json-file");
-  if (driver != "json-file") block_.put("log", "driver", quote(driver), logging["driver"].path());
+  if (driver != "json-file") block_.put("log", "driver", driver, logging["driver"].path());
   for (const auto& option : logging["options"].items()) {
     const auto text = to_lower(option.text());
     const auto unit = text.find_first_of("kmg");
     if (option.key() == "max-file") {
-      block_.put("log", "files", std::to_string(integer_of(text)), option.path());
+      block_.put("log", "files", integer_of(text), option.path());
     } else if (option.key() == "max-size" && unit != std::string::npos) {
       block_.put("log", "max_size",
-                 fmt::format("{}{}iB", text.substr(0, unit), to_upper(text.substr(unit, 1))), option.path());
+                 number_of(std::string(trim(text.substr(0, unit))), to_upper(text.substr(unit, 1)) + "iB"),
+                 option.path());
     } else {
-      block_.put("log.options", option.key(), quote(option.text()), option.path());
+      block_.put("log.options", option.key(), option.text(), option.path());
     }
   }
 }

@@ -13,12 +13,12 @@ namespace herdc::importer {
 namespace {
 
 /// Keys with the field that takes the same value.
-constexpr auto string_fields = std::to_array<StringPair>(
+constexpr auto string_fields = std::to_array<std::pair<const char*, const char*>>(
     {{"hostname", "hostname"}, {"stop_signal", "stop_signal"}, {"user", "user"}, {"working_dir", "workdir"}});
 constexpr std::array switch_fields = {"init", "privileged", "read_only"};
 
-/// Converts a duration in Go's syntax, such as "1m30s", to milliseconds.
-std::int64_t milliseconds_of(std::string_view text) {
+/// Converts a duration in Go's syntax, such as "1m30s".
+model::Duration duration_of(std::string_view text) {
   double total = 0;
   while (!text.empty()) {
     double number = 0;
@@ -30,25 +30,22 @@ std::int64_t milliseconds_of(std::string_view text) {
     total += number * (unit == "h" ? 3600e3 : unit == "m" ? 60e3 : unit == "s" ? 1e3 : unit == "ms" ? 1 : 0);
     text.remove_prefix(unit.size());
   }
-  return total > 0 ? static_cast<std::int64_t>(std::min(total, 1e15)) : 0;  // also for "nan"
+  return {total > 0 ? static_cast<std::int64_t>(std::min(total, 1e15)) : 0};  // also for "nan"
 }
 
 }  // namespace
 
-void ServiceConverter::add_words(const char* field, const Input& words) {
-  Expression list("");
+void ServiceConverter::add_words(const Name& field, const Input& words) {
+  List list;
   std::string option;  // the previous word, if it takes this one as its value
   for (const auto& word : strings_of(words)) {
-    auto item = draft_.hide_secrets(block_.name, option, word);
+    const auto item = draft_.hide_secrets(block_.name, option, word);
     option = dockerfile::pending_option(word);
-    if (!item.text.starts_with('"')) item.text = "\"\\(" + item.text + ")\"";  // a whole secret
-    list.text += (list.text.empty() ? "" : ", ") + item.text;
-    list.uses.insert(list.uses.end(), item.uses.begin(), item.uses.end());
+    const auto* whole_secret = std::get_if<Name>(&item.data);
+    list.push_back(whole_secret ? Interpolation{{*whole_secret}} : item);
   }
   // An empty `entrypoint` removes that of the image, whereas an empty `command` has no effect.
-  if (!list.text.empty() || (words && words.key() == "entrypoint")) {
-    block_.set(field, {"[" + list.text + "]", list.uses}, words.path());
-  }
+  if (!list.empty() || (words && words.key() == "entrypoint")) block_.set(field, list, words.path());
 }
 
 void ServiceConverter::add_restart_policy() {
@@ -66,7 +63,7 @@ void ServiceConverter::add_restart_policy() {
         service_.path(),
         "it is a job, which runs again only after a change, with 512MiB and 1 CPU unless it has limits");
   } else if (restart != "always") {
-    block_.set("restart", quote(restart), service_["restart"].path());
+    block_.set("restart", restart, service_["restart"].path());
   }
 }
 
@@ -75,16 +72,15 @@ void ServiceConverter::add_process() {
   add_words("args", service_["command"]);
   for (const auto& [key, field] : string_fields) {
     if (const auto text = service_[key].text(); !text.empty()) {
-      copy(std::string(field), service_[key], quote(text));
+      copy(field, service_[key], text);
     }
   }
   for (const auto* key : switch_fields) {
-    if (service_[key].is_true()) copy(key, service_[key], "true");
+    if (service_[key].is_true()) copy(key, service_[key], true);
   }
-  copy("stop_timeout", service_["stop_grace_period"],
-       duration_literal(milliseconds_of(service_["stop_grace_period"].text())));
+  copy("stop_timeout", service_["stop_grace_period"], duration_of(service_["stop_grace_period"].text()));
   for (const auto& count : {service_["scale"], service_["deploy"]["replicas"]}) {
-    if (count.text() != "1") copy("replicas", count, count.text());
+    if (count.text() != "1") copy("replicas", count, number_of(count.text()));
   }
   for (const auto* only_for_swarm :
        {"endpoint_mode", "labels", "mode", "placement", "rollback_config", "update_config"}) {
@@ -98,7 +94,7 @@ void ServiceConverter::add_environment() {
     if (!variable) continue;  // it is not set
     const auto* other = add_links(variable.key(), variable.text());
     block_.put("env", variable.key(),
-               other != nullptr ? other->name + ".name"
+               other != nullptr ? other->name.member("name")
                                 : draft_.hide_secrets(block_.name, variable.key(), variable.text()),
                variable.path());
   }
@@ -112,7 +108,7 @@ void ServiceConverter::add_labels() {
     if (draft_.has_secret(label.key(), label.text())) {
       draft_.lose(label.path(), "a label cannot contain a secret");
     } else {
-      block_.put("labels", label.key(), quote(label.text()), label.path());
+      block_.put("labels", label.key(), label.text(), label.path());
     }
   }
 }
@@ -135,7 +131,7 @@ void ServiceConverter::add_health_check() {
   auto words = strings_of(check["test"]);
   if (check["disable"].is_true() || (!words.empty() && words.front() == "NONE")) {
     check.accept();
-    return block_.append("docker_flags", quote("--no-healthcheck"), check.path());
+    return block_.append("docker_flags", "--no-healthcheck", check.path());
   }
   if (words.size() < 2) return;
   if (words.front() == "CMD-SHELL") {
@@ -148,16 +144,16 @@ void ServiceConverter::add_health_check() {
     return draft_.lose(check.path(),
                        "a health check cannot contain a secret; let a shell read it from a variable");
   }
-  block_.put("health", "command", quote_all(words), check.path());
+  block_.put("health", "command", words, check.path());
   // Each key with Docker's default, and then herd's.
   for (const auto& [key, theirs, ours] : std::to_array<std::array<const char*, 3>>(
            {{"interval", "30s", "10s"}, {"timeout", "30s", "5s"}, {"start_period", "0s", "30s"}})) {
-    if (const auto value = duration_literal(milliseconds_of(check[key].text(theirs))); value != ours) {
+    if (const auto value = duration_of(check[key].text(theirs)); value != duration_of(ours)) {
       block_.put("health", key, value, check[key].path());
     }
   }
   if (const auto retries = check["retries"].text("3"); retries != "3") {
-    block_.put("health", "retries", retries, check["retries"].path());
+    block_.put("health", "retries", number_of(retries), check["retries"].path());
   }
   add_flag("health-start-interval", check["start_interval"]);
 }

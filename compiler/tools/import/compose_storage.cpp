@@ -26,38 +26,39 @@ std::int64_t tmpfs_bytes(const std::string& size) {
 }  // namespace
 
 /// Returns the name of the block. It keeps Docker's name of the volume, so that the service finds the data.
-std::string ServiceConverter::declare_named_volume(const std::string& key) {
+Name ServiceConverter::declare_named_volume(const std::string& key) {
   const auto volume = project_.model["volumes"][key];
   const auto docker_name = volume["name"].text(key), driver = volume["driver"].text("local");
   volume["external"].accept();
-  std::vector<std::string> entries{"driver = " + quote(driver), "name = " + quote(docker_name)}, options;
-  for (const auto& option : volume["driver_opts"].items()) {
-    options.push_back(key_literal(option.key()) + " = " + quote(option.text()));
-  }
-  if (!options.empty()) entries.push_back("options = " + record(options));
-  auto& name = context_.volumes[docker_name];
-  if (name.empty()) {
-    auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key);
-    block.set("external", record(entries));
-    name = block.name;
-  }
-  return name;
+  Map entries{{"driver", driver}, {"name", docker_name}}, options;
+  for (const auto& option : volume["driver_opts"].items()) options.push_back({option.key(), option.text()});
+  if (!options.empty()) entries.push_back({"options", options});
+  if (context_.volumes.contains(docker_name)) return context_.volumes.at(docker_name);
+  auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key);
+  block.set("external", entries);
+  context_.volumes.emplace(docker_name, block.name);
+  return block.name;
 }
 
-std::string ServiceConverter::declare_host_path(const std::string& path, const std::string& type) {
-  auto& name = context_.volumes[path];
-  if (!name.empty()) return name;
+Name ServiceConverter::declare_host_path(const std::string& path, const std::string& type) {
+  if (context_.volumes.contains(path)) return context_.volumes.at(path);
+  const auto& owner = block_.name.text();
   const auto last = path == "/" ? "host-root" : path.substr(path.rfind('/') + 1);
   const bool is_obvious = path.ends_with(".sock") || path == "/etc/localtime" || path == "/etc/timezone";
-  auto& block =
-      draft_.add("volume", is_obvious || last.starts_with(block_.name) ? last : block_.name + "-" + last);
-  block.set("host_path", quote(path));
-  if (type != "directory" && !is_obvious) block.set("type", quote(type));
+  auto& block = draft_.add("volume", is_obvious || last.starts_with(owner) ? last : owner + "-" + last);
+  block.set("host_path", path);
+  if (type != "directory" && !is_obvious) block.set("type", type);
   if (is_absolute_below(path, context_.settings.directory)) {
     draft_.approximate(path, "the relative path has become this absolute one, on each host");
   }
-  name = block.name;
-  return name;
+  context_.volumes.emplace(path, block.name);
+  return block.name;
+}
+
+/// Returns "file", "socket" or "directory".
+std::string ServiceConverter::type_on_host(const std::string& path) const {
+  if (running_ == nullptr) return context_.settings.type_of(path);
+  return running_->mount_types.contains(path) ? running_->mount_types.at(path) : "directory";
 }
 
 void ServiceConverter::add_mount(const Input& mount) {
@@ -73,42 +74,41 @@ void ServiceConverter::add_mount(const Input& mount) {
   if (!mount["bind"]["selinux"].text().empty()) {
     draft_.approximate(mount.path(), "the files are not relabeled, which matters only with SELinux");
   }
-  std::string volume;
+  std::optional<Name> volume;
   if (type == "bind") {
     const auto path =
         source == "/"
             ? source
             : "/" + std::string(trim(std::filesystem::path(source).lexically_normal().string(), "/"));
-    const auto kind = mount["x-herd-type"] ? mount["x-herd-type"].text() : context_.settings.type_of(path);
     // `config.mounts` copies the file to the generated directory, so it must be public and have no secret.
     const bool is_local =
-        is_read_only && !mount["x-herd-type"] && is_absolute_below(path, context_.settings.directory);
+        is_read_only && running_ == nullptr && is_absolute_below(path, context_.settings.directory);
     if (const auto text = is_local ? context_.settings.read_public(path) : std::nullopt;
         text && !draft_.has_secret("", *text)) {
-      return block_.put("config.mounts", target, quote(relative(path)), mount.path());
+      return block_.put("config.mounts", target, relative(path), mount.path());
     }
-    volume = declare_host_path(path, kind);
+    volume = declare_host_path(path, type_on_host(source));
   } else if (source.empty()) {
-    volume = draft_.add("volume", block_.name + "-" + target.substr(target.rfind('/') + 1)).name;
+    volume = draft_.add("volume", block_.name.text() + "-" + target.substr(target.rfind('/') + 1)).name;
     draft_.approximate(mount.path(),
                        "the anonymous volume has a name; to adopt its data, use `herdc import host`");
   } else {
     volume = declare_named_volume(source);
   }
-  std::vector entries{"volume = " + volume};
-  if (is_read_only) entries.emplace_back("read_only = true");
+  Map entries{{"volume", *volume}};
+  if (is_read_only) entries.push_back({"read_only", true});
   if (const auto propagation = mount["bind"]["propagation"].text("rprivate"); propagation != "rprivate") {
-    entries.push_back("propagation = " + quote(propagation));
+    entries.push_back({"propagation", propagation});
   }
-  block_.put("mounts", target, {entries.size() == 1 ? volume : record(entries), {volume}}, mount.path());
+  block_.put("mounts", target, entries.size() == 1 ? Expression(*volume) : entries, mount.path());
 }
 
 void ServiceConverter::add_tmpfs(const std::string& path, std::int64_t size, bool is_executable,
                                  const std::string& source) {
-  std::vector<std::string> entries;
-  if (size > 0) entries.push_back("size = " + size_literal(size));
-  if (is_executable) entries.emplace_back("exec = true");
-  block_.put("tmpfs", path, record(entries), source);
+  Map entries;
+  if (size > 0) entries.push_back({"size", model::Bytes{size}});
+  if (is_executable) entries.push_back({"exec", true});
+  block_.put("tmpfs", path, entries, source);
 }
 
 /// Converts an item of `tmpfs`, such as "/run:size=64m,exec".
@@ -131,7 +131,7 @@ void ServiceConverter::add_config_file(const Input& use) {
   const auto target = use["target"].text("/" + config.key());
   config["name"].accept();
   if (config["file"]) {
-    block_.put("config.mounts", target, quote(relative(config["file"].text())), use.path());
+    block_.put("config.mounts", target, relative(config["file"].text()), use.path());
   } else if (config["content"]) {
     block_.put("config.content", target,
                draft_.hide_secrets(block_.name, config.key(), config["content"].text()), use.path());
@@ -144,19 +144,27 @@ void ServiceConverter::add_secret_file(const Input& use) {
   const auto file = replace_all(use["target"].text(secret.key()), "/run/secrets/", "");
   secret["name"].accept();
   if (secret["external"].is_true()) return draft_.lose(use.path(), "only Swarm has external secrets");
-  const auto field = secret["file"]
-                         ? Field{"", "command", quote_all({"cat", relative(secret["file"].text())}), ""}
-                         : Field{"", "from_env", quote(secret["environment"].text()), ""};
+  const auto path = secret["file"].text(), variable = secret["environment"].text();
+  if (secret["file"] && !context_.settings.is_in_project(path)) {
+    return draft_.lose(use.path(), fmt::format("{} is outside the project; declare a `secret` for it", path));
+  }
+  const auto argument = (relative(path).starts_with('-') ? "./" : "") + relative(path);  // not an option
+  const auto field = secret["file"] ? Field{.key = "command", .value = List{"cat", argument}}
+                                    : Field{.key = "from_env", .value = variable};
   auto* block = draft_.find(file);
-  if (block == nullptr || block->kind != "secret" || block->fields.front().value.text != field.value.text) {
+  if (block == nullptr || block->kind != "secret" || block->fields.front().value != field.value) {
     block = &draft_.add("secret", file);
     block->fields = {field};
   }
-  if (block->name != file) {
-    draft_.lose(use.path(), fmt::format("its file is now /run/secrets/{}", block->name));
+  if (block->name.text() != file) {
+    draft_.lose(use.path(), fmt::format("its file is now /run/secrets/{}", block->name.text()));
+  }
+  if (!secret["file"]) {
+    draft_.approximate(use.path(),
+                       fmt::format("each deployment sends your variable {} to the hosts", variable));
   }
   draft_.approximate(use.path(), "the file has no final newline, and only the container's user can read it");
-  block_.append("secrets", {block->name, {block->name}}, use.path());
+  block_.append("secrets", block->name, use.path());
 }
 
 }  // namespace herdc::importer

@@ -3,21 +3,25 @@
 #include <functional>
 
 #include "compiler/pipeline/compile.h"
-#include "compiler/tools/import/draft.h"
+#include "compiler/tools/import/printer.h"
 
 namespace herdc::importer {
 
-/// A project in the format of `docker compose config --format json`, with `$` no longer escaped.
-///
-/// `read_census` adds these extensions to a service:
-///   x-herd-adopts  the value of `adopts`
-///   x-herd-digest  the digest of the running image, or "" if that is in no registry
-///   x-herd-hosts   the expression for `on`, unless the service runs on all hosts
-///   x-herd-name    the original name of a variant, whose key has a host as a suffix
-///   x-herd-type    in a mount, the result of `ComposeSettings::type_of` on that host
+/// What `read_census` knows about a running service, beyond its definition in the format of Compose.
+struct RunningService {
+  std::string name;    ///< the original name; the key of a variant has a host as a suffix
+  std::string adopts;  ///< the value of `adopts`
+  std::string digest;  ///< of the running image, or "" if that is in no registry
+  std::map<std::string, std::string> mount_types = {};  ///< "file" or "socket", by path on the host
+  std::vector<std::string> hosts = {};                  ///< empty if it runs on all hosts
+
+  auto operator<=>(const RunningService&) const = default;
+};
+
 struct ComposeProject {
-  Input model;
-  std::string hosts;  ///< the expression for `on`
+  Input model;  ///< in the format of `docker compose config --format json`, with `$` no longer escaped
+  Name hosts;   ///< the `machines` block
+  std::map<std::string, RunningService> running = {};  ///< by the key of the service; empty for a file
 };
 
 struct ComposeSettings {
@@ -26,6 +30,8 @@ struct ComposeSettings {
   std::function<std::string(const std::string& path)> type_of;
   /// Returns the contents of a small regular file that all users may read.
   std::function<std::optional<std::string>(const std::string& path)> read_public;
+  /// Returns whether a file of this machine belongs to the imported projects or the new one.
+  std::function<bool(const std::string& path)> is_in_project;
   bool converts_routes = false;  ///< whether a proxy replaces Traefik
 };
 
@@ -40,7 +46,7 @@ std::string_view census_script();
 /// several hosts become one service. `all_hosts` is the block that has these hosts.
 Result<std::vector<ComposeProject>> read_census(Draft& draft,
                                                 const std::map<std::string, std::string>& outputs,
-                                                const std::string& all_hosts);
+                                                const Name& all_hosts);
 
 /// Adds the apps of each input, which is an app, a group, a list of apps or a response of Marathon's API, and
 /// a placeholder for the Mesos cluster. Fails if an input has no app.

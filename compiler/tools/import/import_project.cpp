@@ -7,7 +7,6 @@
 #include <ostream>
 #include <sstream>
 
-#include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -24,15 +23,17 @@ namespace {
 
 using platform::Environment;
 
-/// Runs a program, and returns its output or its last error.
+/// Returns the output of a program that has succeeded, or else its last error.
+Result<std::string> output_of(const platform::ProgramResult& result) {
+  if (result.exit_code == 0) return result.output;
+  return Failure{split(trim(result.errors, " \n"), "\n").back()};
+}
+
+/// Runs a program on this machine, and returns its output or its last error.
 Result<std::string> output_of(const std::vector<std::string>& words, Environment& environment) {
-  auto result = environment.run(words);
-  if (result.exit_code == 0) return std::move(result.output);
-  const auto message = split(trim(result.errors, " \n"), "\n").back();
-  if (result.exit_code == 127 && words.front() != "ssh") {
-    return Failure{fmt::format("`{}` is required", words.front())};
-  }
-  return Failure{message};
+  const auto result = environment.run(words);
+  if (result.exit_code == 127) return Failure{fmt::format("`{}` is required", words.front())};
+  return output_of(result);
 }
 
 Result<Input> parse_input(const std::string& name, const Result<std::string>& text,
@@ -70,7 +71,8 @@ class ProjectImporter {
   }
 
   Status start() {
-    if (auto made = platform::make_directories(project_.root); !made) return made;
+    const auto entry = platform::Destination::from_argument(path_in(project_, project_.entry));
+    if (auto made = platform::make_parents(entry); !made) return made;
     auto files = platform::open_working_tree(project_.root, environment_);
     if (!files) return files.failure();
     project_.files = std::move(*files);
@@ -114,10 +116,19 @@ class ProjectImporter {
     }
   }
 
-  std::string add_machines(const std::vector<tools::NewHost>& hosts, bool is_local) {
-    auto& block = draft_.add("machines", "servers");
-    block.lines = tools::machine_fields(hosts, is_local);
-    return block.name;
+  /// Returns whether the file at `path`, with all links resolved, is in the repository of the new project or
+  /// in the directory of a Compose project, and not in `.git`.
+  bool is_in_project(const std::string& path) const {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    const auto file = fs::weakly_canonical(path, error);
+    if (error || std::ranges::count(split(to_lower(file.string()), "/"), ".git") > 0) return false;
+    auto directories = compose_directories_;
+    directories.insert(join_path(project_.root, path_to_top(project_.files->location())));
+    return std::ranges::any_of(directories, [&](const std::string& directory) {
+      const auto top = fs::canonical(directory, error);
+      return !error && is_within(file.string(), top.string());
+    });
   }
 
   ComposeSettings compose_settings() const {
@@ -137,7 +148,11 @@ class ProjectImporter {
       }
       return *text;
     };
-    return {directory, type_of, read_public, request_.converts_routes};
+    return {.directory = directory,
+            .type_of = type_of,
+            .read_public = read_public,
+            .is_in_project = [this](const std::string& path) { return is_in_project(path); },
+            .converts_routes = request_.converts_routes};
   }
 
   /// Compose merges the files of a project in order. A file starts another project if it has a default name
@@ -152,7 +167,7 @@ class ProjectImporter {
     }
     auto hosts = tools::parse_new_hosts(request_.hosts, environment_);
     if (!hosts) return hosts.failure();
-    const auto machines = add_machines(*hosts, request_.hosts.empty());
+    const auto machines = draft_.add_machines(*hosts, request_.hosts.empty()).name;
     std::map<std::string, std::vector<std::string>> commands;
     std::string current;
     for (const auto& file : request_.inputs) {
@@ -162,6 +177,7 @@ class ProjectImporter {
           !path.string().starts_with(current + "/")) {
         current = path.parent_path();
       }
+      compose_directories_.insert(current);
       commands.try_emplace(current, compose).first->second.push_back("--file=" + file);
     }
     std::vector<ComposeProject> projects;
@@ -187,22 +203,31 @@ class ProjectImporter {
     auto hosts =
         tools::parse_new_hosts(is_local ? std::vector<std::string>{} : request_.inputs, environment_);
     if (!hosts) return Failure{replace_all(hosts.failure().message, "`--hosts`: ", "")};
+    if (!is_local &&
+        !platform::is_installed("ssh", environment_.variable("PATH").value_or("/usr/bin:/bin"))) {
+      return Failure{"`ssh` was not found; install it with `apt-get install openssh-client`"};
+    }
+    const platform::InterruptCounter interrupts;
+    deploy::SshTransport transport(request_.ssh);
+    // The script calls sudo itself, and only if the user has no access to Docker.
+    const deploy::Command census{.words = {"sh", "-c", std::string(census_script())},
+                                 .user = deploy::Command::User::any};
     std::map<std::string, std::string> outputs;
-    const std::string script(census_script());
     for (const auto& host : *hosts) {
-      const auto target =
-          (host.user.empty() ? "" : host.user + "@") + (host.is_resolved ? host.name : host.address);
-      const auto output =
-          is_local ? output_of({"sh", "-c", script}, environment_)
-                   : output_of({"ssh", "--", target, "sh -c " + artifact::ShellWord::literal(script).text()},
-                               environment_);
+      const topology::SshTarget target{.host = host.is_resolved ? host.name : host.address,
+                                       .user = host.user,
+                                       .jump_host = "",
+                                       .port = {},
+                                       .is_local = is_local};
+      const auto result = transport.run({.name = host.name, .group = "", .ssh = target}, census);
+      const auto output = result ? output_of(*result) : result.failure();
       if (!output) {
         return Failure{
             fmt::format("cannot list the containers of {}: {}", host.name, output.failure().message)};
       }
       outputs[host.name] = *output;
     }
-    const auto projects = read_census(draft_, outputs, add_machines(*hosts, is_local));
+    const auto projects = read_census(draft_, outputs, draft_.add_machines(*hosts, is_local).name);
     if (!projects) return projects.failure();
     add_compose_projects(draft_, *projects, compose_settings());
     return success();
@@ -285,6 +310,7 @@ class ProjectImporter {
   const Request& request_;
   Environment& environment_;
   tools::Project project_{request_.root, request_.entry, nullptr};
+  std::set<std::string> compose_directories_;
   Draft draft_;
   sema::Lock lock_;
   std::set<std::string> tried_;  ///< the images whose registries have been asked

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "compiler/deploy/transport/ssh.h"
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/platform/environment.h"
 #include "compiler/tools/import/draft.h"
@@ -14,6 +15,7 @@ struct Request {
   std::vector<std::string> hosts;   ///< those that run a Compose project; see `tools::parse_new_hosts`
   bool converts_routes = false;     ///< whether a proxy replaces Traefik
   Limits limits = {};
+  deploy::SshSettings ssh = {};
 };
 
 struct Outcome {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/model/validation/string_types.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/import.h"
 
@@ -49,12 +50,17 @@ std::string host_name(const std::string& name) {
   return is_address ? "host-" + replace_all(name, ".", "-") : replace_all(to_lower(name), "_", "-");
 }
 
+/// Returns whether a column with this name would change how herdc reaches or installs the host.
+bool is_setting(const std::string& column) {
+  static const Regex facts("architecture|cpus|firmware|mac|memory|public_address");
+  return schema::find_field(schema::BlockType::machines, column) && !facts.matches(column);
+}
+
 /// Returns the address of a host, and its own scalar variables as further columns.
-std::string facts_of(Draft& draft, const std::string& host, const Input& variables) {
-  std::vector facts{"address = " +
-                    quote(variables["ansible_host"].text(variables["ansible_ssh_host"].text(host)))};
+Map facts_of(Draft& draft, const std::string& host, const Input& variables) {
+  Map facts{{"address", variables["ansible_host"].text(variables["ansible_ssh_host"].text(host))}};
   if (variables["ansible_connection"].text() == "local") {
-    facts.emplace_back(R"(connection = "local")");
+    facts.push_back({"connection", "local"});
   } else if (variables["ansible_connection"].text("ssh") != "ssh") {
     draft.lose(variables["ansible_connection"].path(), "herdc connects with SSH");
   }
@@ -65,14 +71,16 @@ std::string facts_of(Draft& draft, const std::string& host, const Input& variabl
     const auto text = variable.text();
     if (text.find("{{") != std::string::npos || draft.has_secret(variable.key(), text)) {
       draft.lose(variable.path(), "a column cannot be a template or a secret");
+    } else if (is_setting(variable.key())) {
+      draft.lose(variable.path(), "a field of `machines` has this name");
     } else {
-      facts.push_back(key_literal(variable.key()) + " = " + (variable.is_string() ? quote(text) : text));
+      facts.push_back({variable.key(), scalar_of(variable)});
     }
   }
   for (const auto* key : {"ansible_python_interpreter", "ansible_become"}) {
     variables[key].accept();  // herdc needs neither
   }
-  return record(facts);
+  return facts;
 }
 
 }  // namespace
@@ -90,16 +98,18 @@ Status add_inventory(Draft& draft, const Input& inventory) {
     auto*& block = blocks[{home, user, port}];
     if (block == nullptr) {
       block = &draft.add("machines", home);
-      if (!user.empty()) block->put("ssh", "user", quote(user), variables["ansible_user"].path());
+      if (!user.empty()) block->put("ssh", "user", user, variables["ansible_user"].path());
       if (port != "22") {
-        block->put("ssh", "port", std::to_string(integer_of(port)), variables["ansible_port"].path());
+        block->put("ssh", "port", integer_of(port), variables["ansible_port"].path());
       }
     }
     if (host_name(host) != host) draft.approximate(host, "the host is named " + host_name(host));
     const auto facts = facts_of(draft, host, variables);
-    const auto before_ssh = block->fields.end() - std::ranges::count(block->fields, "ssh", &Field::group);
-    block->fields.insert(before_ssh, {"hosts", quote(host_name(host)), facts, host});
-    members[block->name].insert(host);
+    const auto before_ssh =
+        block->fields.end() - std::ranges::count(block->fields, Name("ssh"), &Field::group);
+    block->fields.insert(before_ssh,
+                         {.group = "hosts", .key = host_name(host), .value = facts, .source = host});
+    members[block->name.text()].insert(host);
     draft.lose_unread(variables);
   }
   for (const auto& [name, hosts] : groups) {
@@ -109,7 +119,7 @@ Status add_inventory(Draft& draft, const Input& inventory) {
     }
     std::vector<std::string> names;
     for (const auto& host : hosts) names.push_back(host_name(host));
-    draft.add("let", name).set("value", quote_all(names));
+    draft.add("variable", name).set("value", names);
     draft.approximate(name,
                       "the group is a list of hosts, because each host belongs to one `machines` block");
   }

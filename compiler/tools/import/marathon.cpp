@@ -51,22 +51,27 @@ void find_apps(const Input& input, const std::string& base, std::vector<App>& ap
 }
 
 /// Converts a value for the `marathon` block. The keys of a map with free names stay as they are.
-std::string raw_value(const Input& value) {
+Expression raw_value(const Input& value) {
   static const Regex free_keys("labels|options|env|secrets");
-  if (!value.is_map() && !value.is_list()) return value.is_string() ? quote(value.text()) : value.text();
-  std::vector<std::string> parts;
+  if (!value.is_map() && !value.is_list()) return scalar_of(value);
+  List items;
+  Map entries;
   for (const auto& item : value.items()) {
-    const auto key = free_keys.matches(value.key()) ? item.key() : schema::snake_case(item.key());
-    if (item) parts.push_back((value.is_map() ? key_literal(key) + " = " : "") + raw_value(item));
+    if (!item) continue;
+    if (value.is_list()) {
+      items.push_back(raw_value(item));
+    } else {
+      const auto key = free_keys.matches(value.key()) ? item.key() : schema::snake_case(item.key());
+      entries.push_back({key, raw_value(item)});
+    }
   }
-  return value.is_map() ? record(parts) : "[" + join(parts, ", ") + "]";
+  return value.is_list() ? Expression(items) : entries;
 }
 
-/// Converts a number of MiB, which may have a fraction, to a size literal.
-std::string mebibytes(const std::string& number) {
-  return number.find('.') == std::string::npos
-             ? size_literal(std::min<std::int64_t>(integer_of(number), 1 << 30) << 20)
-             : number + "MiB";
+/// Converts a number of MiB, which may have a fraction, to a size.
+Expression mebibytes(const std::string& number) {
+  if (number.find('.') != std::string::npos) return number_of(number, "MiB");
+  return model::Bytes{std::min<std::int64_t>(integer_of(number), 1 << 30) << 20};
 }
 
 class AppConverter {
@@ -82,10 +87,10 @@ class AppConverter {
 
   void run() {
     const auto slash = id_.rfind('/');
-    if (id_.substr(slash + 1) != block_.name) {
-      block_.set("name", quote(id_.substr(slash + 1)), app_["id"].path());
+    if (id_.substr(slash + 1) != block_.name.text()) {
+      block_.set("name", id_.substr(slash + 1), app_["id"].path());
     }
-    if (slash > 0) block_.set("group", quote(id_.substr(0, slash)), app_["id"].path());
+    if (slash > 0) block_.set("group", id_.substr(0, slash), app_["id"].path());
     add_container();
     add_network();
     add_docker_parameters();
@@ -107,28 +112,29 @@ class AppConverter {
 
  private:
   /// Passes the unread parts of `value` to Marathon unchanged.
-  void pass_on(const Input& value, const std::string& group) {
+  void pass_on(const Input& value, const Name& group) {
     const auto key = schema::snake_case(value.key());
     if (!value.is_touched() && !value.unread().empty()) {
       block_.put(group, key, raw_value(value), value.path());
-    } else if (value.is_map()) {
-      for (const auto& member : value.items()) pass_on(member, group + "." + key);
+    } else if (const auto name = Name::parse(key); name && value.is_map()) {
+      for (const auto& member : value.items()) pass_on(member, group.member(*name));
     }
   }
 
-  /// Sets a field to `text`, unless `value` is missing or `text` is the default of both Marathon and herd.
-  void copy(std::string field, const Input& value, const std::string& text, std::string_view usual = "") {
-    if (value && text != usual) block_.set(std::move(field), text, value.path());
+  /// Sets a field to `converted`, unless `value` is missing or that is the default of both Marathon and herd.
+  void copy(const Name& field, const Input& value, const Expression& converted,
+            const std::optional<Expression>& usual = {}) {
+    if (value && converted != usual) block_.set(field, converted, value.path());
   }
 
   void add_container() {
     if (docker_["image"]) {
-      block_.set("image", image_literal(docker_["image"].text()), docker_["image"].path());
+      block_.set("image", with_tag(docker_["image"].text()), docker_["image"].path());
     }
     if (to_upper(container_["type"].text()) == "MESOS" && docker_["image"]) {
-      copy("containerizer", container_["type"], quote("mesos"));
+      copy("containerizer", container_["type"], "mesos");
     }
-    copy("force_pull", docker_["forcePullImage"], docker_["forcePullImage"].text(), "false");
+    copy("force_pull", docker_["forcePullImage"], scalar_of(docker_["forcePullImage"]), false);
   }
 
   /// Reads `networks`, or else `docker.network`, which Marathon used before 1.5.
@@ -141,14 +147,14 @@ class AppConverter {
     }
     is_on_host_ = mode == "host" && !app_["ipAddress"];
     is_bridged_ = mode.ends_with("bridge");
-    if (is_on_host_ && docker_["image"]) block_.set("network", quote("host"));
+    if (is_on_host_ && docker_["image"]) block_.set("network", "host");
     if (mode == "container") {
-      block_.put("marathon", "networks", R"([{ mode = "container" }])", app_["networks"].path());
+      block_.put("marathon", "networks", List{Map{{"mode", "container"}}}, app_["networks"].path());
     }
   }
 
   void add_docker_parameters() {
-    std::vector<std::string> parameters;
+    List parameters;
     for (const auto& parameter : docker_["parameters"].items()) {
       const auto key = parameter["key"].text(), value = parameter["value"].text();
       const auto equals = value.find('=');
@@ -160,8 +166,7 @@ class AppConverter {
       draft_.approximate(parameter.path(), "it is a variable in `env`");
     }
     if (!parameters.empty()) {
-      block_.put("marathon.container.docker", "parameters", "[" + join(parameters, ", ") + "]",
-                 docker_["parameters"].path());
+      block_.put("marathon.container.docker", "parameters", parameters, docker_["parameters"].path());
     }
   }
 
@@ -170,30 +175,31 @@ class AppConverter {
   }
 
   void add_process() {
-    copy("cmd", app_["cmd"], quote(app_["cmd"].text()), quote(""));
-    copy("args", app_["args"], quote_all(strings_of(app_["args"])), "[]");
+    copy("cmd", app_["cmd"], app_["cmd"].text(), "");
+    copy("args", app_["args"], strings_of(app_["args"]), List{});
     if (app_["user"] && docker_["image"] && to_upper(container_["type"].text()) != "MESOS") {
-      block_.put("marathon", "user", quote(app_["user"].text()), app_["user"].path());
+      block_.put("marathon", "user", app_["user"].text(), app_["user"].path());
     } else {
-      copy("user", app_["user"], quote(app_["user"].text()));
+      copy("user", app_["user"], app_["user"].text());
     }
-    copy("instances", app_["instances"], app_["instances"].text(), "1");
-    block_.set("cpus", app_["cpus"].text("1"), app_["cpus"].path());
+    copy("instances", app_["instances"], number_of(app_["instances"].text()), 1);
+    block_.set("cpus", number_of(app_["cpus"].text("1")), app_["cpus"].path());
     block_.set("memory", mebibytes(app_["mem"].text("128")), app_["mem"].path());
-    copy("disk", app_["disk"], mebibytes(app_["disk"].text()), "0B");
-    copy("gpus", app_["gpus"], app_["gpus"].text(), "0");
-    copy("stop_timeout", app_["taskKillGracePeriodSeconds"], app_["taskKillGracePeriodSeconds"].text() + "s");
+    copy("disk", app_["disk"], mebibytes(app_["disk"].text()), model::Bytes{0});
+    copy("gpus", app_["gpus"], number_of(app_["gpus"].text()), 0);
+    copy("stop_timeout", app_["taskKillGracePeriodSeconds"],
+         number_of(app_["taskKillGracePeriodSeconds"].text(), "s"));
     for (const auto& variable : app_["env"].items()) {
       if (!variable.is_map()) {
         add_variable(variable.key(), variable.text(), variable.path());
         continue;
       }
       auto& secret = draft_.add("secret", variable["secret"].text());
-      secret.set("marathon", quote(app_["secrets"][variable["secret"].text()]["source"].text()));
-      block_.put("env", variable.key(), {secret.name, {secret.name}}, variable.path());
+      secret.set("marathon", app_["secrets"][variable["secret"].text()]["source"].text());
+      block_.put("env", variable.key(), secret.name, variable.path());
     }
     for (const auto& label : app_["labels"].items()) {
-      block_.put("labels", label.key(), quote(label.text()), label.path());
+      block_.put("labels", label.key(), label.text(), label.path());
     }
   }
 
@@ -208,12 +214,12 @@ class AppConverter {
     const bool is_fixed = app_["requirePorts"].is_true();
     if (is_on_host_ && !ports) {  // Marathon then assigns one port
       port_names_.emplace_back("default");
-      block_.put("ports", "default", "{}");
+      block_.put("ports", "default", Map{});
     }
     for (const auto& port : ports.items()) {
-      std::vector<std::string> entries;
+      Map entries;
       const auto add = [&](const char* field, const Input& number) {
-        if (integer_of(number.text()) > 0) entries.push_back(fmt::format("{} = {}", field, number.text()));
+        if (integer_of(number.text()) > 0) entries.push_back({field, number_of(number.text())});
       };
       if (is_on_host_) add(is_fixed ? "host_port" : "service", port.is_map() ? port["port"] : port);
       add("listen", port["containerPort"]);
@@ -224,11 +230,11 @@ class AppConverter {
       }
       add("service", port["servicePort"]);
       if (const auto protocol = port["protocol"].text("tcp"); protocol != "tcp") {
-        entries.push_back("protocol = " + quote(protocol));
+        entries.push_back({"protocol", protocol});
       }
-      if (!port["labels"].items().empty()) entries.push_back("labels = " + raw_value(port["labels"]));
+      if (!port["labels"].items().empty()) entries.push_back({"labels", raw_value(port["labels"])});
       port_names_.push_back(port["name"].text(fmt::format("port{}", port_names_.size())));
-      block_.put("ports", port_names_.back(), record(entries), port.path());
+      block_.put("ports", port_names_.back(), entries, port.path());
     }
   }
 
@@ -254,7 +260,7 @@ class AppConverter {
       for (const auto& volume : volumes) add_volume(volume);
       return;
     }
-    if (!docker_["image"]) block_.put("marathon.container", "type", quote("MESOS"));
+    if (!docker_["image"]) block_.put("marathon.container", "type", "MESOS");
     block_.put("marathon.container", "volumes", raw_value(container_["volumes"]),
                container_["volumes"].path());
   }
@@ -270,28 +276,25 @@ class AppConverter {
     const auto origin = path.starts_with('/') || find("containerPath", path) == siblings.end()
                             ? volume
                             : *find("containerPath", path);
-    auto& block = draft_.add("volume", block_.name + "-" + target.substr(target.rfind('/') + 1));
+    auto& block = draft_.add("volume", block_.name.text() + "-" + target.substr(target.rfind('/') + 1));
     if (const auto persistent = origin["persistent"]) {
       block.set("size", mebibytes(persistent["size"].text()));
-      if (persistent["type"].text("root") != "root") block.set("disk", quote(persistent["type"].text()));
+      if (persistent["type"].text("root") != "root") block.set("disk", persistent["type"].text());
       if (persistent["maxSize"]) block.set("max_size", mebibytes(persistent["maxSize"].text()));
       app_["residency"].accept();  // Marathon derives it
     } else {
-      block.set("host_path", quote(path));
+      block.set("host_path", path);
     }
     const bool is_read_only = volume["mode"].text() == "RO";
-    block_.put(
-        "mounts", target,
-        {is_read_only ? record({"volume = " + block.name, "read_only = true"}) : block.name, {block.name}},
-        volume.path());
+    const Expression read_only = Map{{"volume", block.name}, {"read_only", true}};
+    block_.put("mounts", target, is_read_only ? read_only : block.name, volume.path());
   }
 
   /// Adds `field = VALUE` unless the value is `usual`.
-  static void add_entry(std::vector<std::string>& entries, const char* field, const Input& value,
-                        std::string_view usual, const char* unit = "") {
-    if (value.text(usual) != usual) {
-      entries.push_back(fmt::format("{} = {}{}", field, raw_value(value), unit));
-    }
+  static void add_entry(Map& entries, const char* field, const Input& value, std::string_view usual,
+                        std::string_view unit = "") {
+    if (value.text(usual) == usual) return;
+    entries.push_back({field, unit.empty() ? raw_value(value) : number_of(value.text(), unit)});
   }
 
   /// Passes the checks to Marathon unchanged if one has a setting that `health` lacks.
@@ -305,10 +308,10 @@ class AppConverter {
     }
     for (const auto& check : checks.items()) {
       const auto protocol = check["protocol"].text("HTTP");
-      std::vector entries{"protocol = " + quote(protocol)};
+      Map entries{{"protocol", protocol}};
       const auto index = static_cast<std::size_t>(integer_of(check["portIndex"].text()));
       if (index > 0 && protocol != "COMMAND") {
-        entries.push_back("port = " + quote(index < port_names_.size() ? port_names_[index] : ""));
+        entries.push_back({"port", index < port_names_.size() ? port_names_[index] : ""});
       }
       if (protocol.find("HTTP") != std::string::npos) add_entry(entries, "path", check["path"], "/");
       check["path"].accept();
@@ -317,10 +320,10 @@ class AppConverter {
       add_entry(entries, "timeout", check["timeoutSeconds"], "20", "s");
       add_entry(entries, "retries", check["maxConsecutiveFailures"], "3");
       add_entry(entries, "start_period", check["gracePeriodSeconds"], "300", "s");
-      if (std::ranges::count(block_.fields, "health", &Field::key) == 0) {
-        block_.set("health", record(entries), check.path());
+      if (std::ranges::none_of(block_.fields, [](const Field& field) { return field.is("health"); })) {
+        block_.set("health", entries, check.path());
       } else {
-        block_.append("health_checks", record(entries), check.path());
+        block_.append("health_checks", entries, check.path());
       }
     }
   }
@@ -328,39 +331,38 @@ class AppConverter {
   void add_readiness_check() {
     if (const auto checks = app_["readinessChecks"].items(); !checks.empty()) {
       const auto& check = checks.front();
-      std::vector entries{"port = " + quote(check["portName"].text("http-api"))};
+      Map entries{{"port", check["portName"].text("http-api")}};
       add_entry(entries, "protocol", check["protocol"], "HTTP");
       add_entry(entries, "path", check["path"], "/");
       add_entry(entries, "interval", check["intervalSeconds"], "30", "s");
       add_entry(entries, "timeout", check["timeoutSeconds"], "10", "s");
       if (check["httpStatusCodesForReady"]) {
-        entries.push_back("statuses = " + raw_value(check["httpStatusCodesForReady"]));
+        entries.push_back({"statuses", raw_value(check["httpStatusCodesForReady"])});
       }
       check["name"].accept();
-      block_.set("readiness", record(entries), check.path());
+      block_.set("readiness", entries, check.path());
     }
   }
 
   void add_downloads() {
     if (!app_["fetch"].items().empty()) app_["uris"].accept();  // they repeat `fetch`
     for (const auto& file : (app_["fetch"].items().empty() ? app_["uris"] : app_["fetch"]).items()) {
-      std::vector entries{"uri = " + quote((file.is_map() ? file["uri"] : file).text())};
+      Map entries{{"uri", (file.is_map() ? file["uri"] : file).text()}};
       add_entry(entries, "to", file["destPath"], "");
       add_entry(entries, "extract", file["extract"], "true");
       add_entry(entries, "executable", file["executable"], "false");
       add_entry(entries, "cache", file["cache"], "false");
-      block_.append("fetch", record(entries), file.path());
+      block_.append("fetch", entries, file.path());
     }
   }
 
   void add_scheduling() {
     for (const auto& constraint : app_["constraints"].items()) {
-      block_.append("constraints", quote_all(strings_of(constraint)), constraint.path());
+      block_.append("constraints", strings_of(constraint), constraint.path());
     }
-    copy("accepted_roles", app_["acceptedResourceRoles"],
-         quote_all(strings_of(app_["acceptedResourceRoles"])), "[]");
+    copy("accepted_roles", app_["acceptedResourceRoles"], strings_of(app_["acceptedResourceRoles"]), List{});
     for (const auto& share : app_["upgradeStrategy"].items()) {
-      block_.put("upgrade", schema::snake_case(share.key()), share.text(), share.path());
+      block_.put("upgrade", schema::snake_case(share.key()), number_of(share.text()), share.path());
     }
     for (const auto& dependency : app_["dependencies"].items()) {
       const auto other = blocks_.find(absolute_id(id_.substr(0, id_.rfind('/')), dependency.text()));
@@ -384,20 +386,23 @@ class AppConverter {
 /// An app needs a scheduler and agents, of which its definition says nothing. The addresses are reserved for
 /// documentation (RFC 5737).
 void add_placeholder_cluster(Draft& draft) {
+  const auto numbered = [](std::string prefix) { return Interpolation{{prefix, Name("host.number")}}; };
   auto& machines = draft.add("machines", "mesos-hosts");
   machines.comment =
       "Replace the following hosts and services with those of your cluster, or with another scheduler.";
-  machines.set("hosts", quote("master[1..3]"));
-  machines.set("address", R"herd("192.0.2.\(host.number)")herd");
+  machines.set("hosts", "master[1..3]");
+  machines.set("address", numbered("192.0.2."));
   const auto add_service = [&](const char* name, const char* component,
                                std::vector<const char*> directories) -> Block& {
     auto& service = draft.add("service", name);
     service.component = component;
-    service.fields = {{"", "on", machines.name, ""}, {"", "memory", "1GiB", ""}, {"", "cpus", "1", ""}};
+    service.set("on", machines.name);
+    service.set("memory", model::Bytes{1 << 30});
+    service.set("cpus", 1);
     for (const auto* directory : directories) {
-      auto& volume = draft.add("volume", service.name + directory);
-      volume.set("host_path", quote("/srv/" + service.name + directory));
-      service.put("mounts", directory, {volume.name, {volume.name}});
+      auto& volume = draft.add("volume", service.name.text() + directory);
+      volume.set("host_path", "/srv/" + service.name.text() + directory);
+      service.put("mounts", directory, volume.name);
     }
     return service;
   };
@@ -408,8 +413,8 @@ void add_placeholder_cluster(Draft& draft) {
   scheduler.set("zookeeper", zookeeper.name);
   scheduler.set("masters", masters.name);
   auto& agents = draft.add("slaves", "agents-pool");
-  agents.set("hosts", quote("agent[1..3]"));
-  agents.set("address", R"herd("198.51.100.\(host.number)")herd");
+  agents.set("hosts", "agent[1..3]");
+  agents.set("address", numbered("198.51.100."));
   agents.set("masters", masters.name);
 }
 

@@ -34,7 +34,7 @@ bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) 
       const auto parts = split(use.name.repository, "/");
       const auto publisher = parts[0] + "/" + parts[1];
       if (publisher != "docker.io/library" && use.name.repository != "docker.io/docker/dockerfile") {
-        cluster.append("trusted_publishers", quote(publisher));
+        cluster.append("trusted_publishers", publisher);
       }
     }
   }
@@ -56,9 +56,10 @@ class Round {
     const auto why = fmt::format("HERD{}: {}", diagnostic.code.number, diagnostic.message);
     if (is_risk) {
       has_changed_ |= block.allowed.insert(diagnostic.code.number).second;
-      draft_.remarks[{Remark::Kind::suppressed, why}].insert(block.name);
+      draft_.remarks[{Remark::Kind::suppressed, why}].insert(block.name.text());
       return;
     }
+    if (block.is_from_arguments) return;
     if (!block.is_auxiliary()) {
       for (const auto index : region->fields) rejected_.emplace(&block.fields[index], why);
       return;
@@ -66,7 +67,7 @@ class Round {
     // Drop the whole block through its users, because a volume without its path would be another volume.
     for (auto& user : draft_.blocks) {
       for (auto& field : user.fields) {
-        if (std::ranges::count(field.value.uses, block.name) > 0) rejected_.emplace(&field, why);
+        if (std::ranges::count(field.value.uses(), block.name.text()) > 0) rejected_.emplace(&field, why);
       }
     }
   }
@@ -79,7 +80,7 @@ class Round {
       std::vector<Field> kept;
       for (auto& field : block.fields) {
         const auto rejection = rejected_.find(&field);
-        const bool is_image = field.group.empty() && field.key == "image";
+        const bool is_image = field.is("image");
         if (rejection != rejected_.end() && is_image) replace_image(block, field, rejection->second);
         if (rejection == rejected_.end() || is_image) {
           kept.push_back(field);
@@ -107,8 +108,8 @@ class Round {
     if (auto region = region_at(diagnostic.span)) return region;
     for (const auto& region : source_.regions) {
       for (const auto& field : draft_.blocks[region.block].fields) {
-        if (diagnostic.span.known() && field.value.text == quote(sources_[diagnostic.span.file].path) &&
-            field.key == "dockerfile") {
+        if (diagnostic.span.known() && field.is("dockerfile") &&
+            field.value == Expression(sources_[diagnostic.span.file].path)) {
           return region;
         }
       }
@@ -120,9 +121,8 @@ class Round {
   }
 
   void replace_image(const Block& owner, Field& field, const std::string& why) {
-    const auto name = field.fallback.empty() ? draft_.add_skeleton(owner.name, field.source, why)
-                                             : std::exchange(field.fallback, "");
-    field.value = {name, {name}};
+    field.value = field.fallback ? *field.fallback : draft_.add_skeleton(owner.name, field.source, why);
+    field.fallback.reset();
   }
 
   Draft& draft_;

@@ -62,8 +62,8 @@ std::vector<TraefikRoute> traefik_routes(const Input& labels) {
   return routes;
 }
 
-void add_routes(Draft& draft, Block& proxy, const std::string& service, const Input& labels,
-                const std::map<std::string, std::string>& ports) {
+void add_routes(Draft& draft, Block& proxy, const Name& service, const Input& labels,
+                const std::map<std::string, Name>& ports) {
   labels["traefik.docker.network"].accept();
   if (!has_routes(labels)) return;
   for (const auto& route : traefik_routes(labels)) {
@@ -76,11 +76,10 @@ void add_routes(Draft& draft, Block& proxy, const std::string& service, const In
     draft.approximate(route.source, "it is a route of the proxy, over plain HTTP");
     for (const auto& pattern : route.patterns) {
       // HTTP and HTTPS often have a router each.
-      const auto key = "route " + quote(pattern);
-      const auto target = fmt::format("{{ to = {}.ports.{} }}", service, port->second);
+      const Expression target = Map{{"to", service.member("ports").member(port->second)}};
       if (std::ranges::none_of(proxy.fields,
-                               [&](const Field& f) { return f.key == key && f.value.text == target; })) {
-        proxy.fields.push_back({"", key, target, route.source});
+                               [&](const Field& f) { return f.label == pattern && f.value == target; })) {
+        proxy.fields.push_back({.key = "route", .label = pattern, .value = target, .source = route.source});
       }
     }
   }

@@ -20,7 +20,7 @@ bool has_routes(const Input& labels);
 std::vector<TraefikRoute> traefik_routes(const Input& labels);
 
 /// Adds the routes to `proxy`. `ports` has the names of the service's TCP ports, by number.
-void add_routes(Draft& draft, Block& proxy, const std::string& service, const Input& labels,
-                const std::map<std::string, std::string>& ports);
+void add_routes(Draft& draft, Block& proxy, const Name& service, const Input& labels,
+                const std::map<std::string, Name>& ports);
 
 }  // namespace herdc::importer

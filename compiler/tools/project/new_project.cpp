@@ -102,23 +102,6 @@ Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& wor
   return hosts;
 }
 
-std::vector<std::string> machine_fields(const std::vector<NewHost>& hosts, bool is_local) {
-  std::vector<std::string> lines{"hosts = {"}, ssh;
-  for (const auto& host : hosts) {
-    lines.push_back(fmt::format(R"(  "{}" = {{ address = "{}" }})", host.name, host.address));
-  }
-  lines.push_back("}");
-  if (is_local) lines.push_back(R"(connection = "local" # remove this line to deploy over SSH)");
-#ifdef __aarch64__
-  if (is_local) lines.emplace_back(R"(architecture = "arm64")");
-#endif
-  // The user's known_hosts and SSH configuration refer to such hosts by name.
-  if (std::ranges::all_of(hosts, &NewHost::is_resolved)) ssh.push_back("host = host.name");
-  if (!hosts.front().user.empty()) ssh.push_back(fmt::format(R"(user = "{}")", hosts.front().user));
-  if (!ssh.empty()) lines.push_back(fmt::format("ssh {{ {} }}", join(ssh, ", ")));
-  return lines;
-}
-
 std::string directory_name(const std::string& directory) {
   const auto path = std::filesystem::absolute(directory).lexically_normal();
   return (path.has_filename() ? path : path.parent_path()).filename().string();

@@ -27,9 +27,6 @@ struct NewHost {
 Result<std::vector<NewHost>> parse_new_hosts(const std::vector<std::string>& words,
                                              platform::Environment& environment);
 
-/// Returns the lines of the `machines` block of `hosts`. `is_local` means that the only host is this machine.
-std::vector<std::string> machine_fields(const std::vector<NewHost>& hosts, bool is_local);
-
 /// Returns the last part of the absolute path of `directory`.
 std::string directory_name(const std::string& directory);
 
