@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that three sources of include rules agree: the ```layers block of docs/architecture.md, the CMake files
-in compiler/, and the #include lines. Also checks that the libraries have no link cycle, and that only the wrappers
-include third-party headers.
+in compiler/, and the #include lines. Also checks that the libraries have no link cycle, that only the wrappers
+include third-party headers, and that all commands share one SSH transport and one writer.
 
   layers.py ROOT              prints each mismatch; exits with status 1 if there are any
   layers.py --try ROOT        injects errors into a copy of ROOT, one at a time, and fails if one is not detected
@@ -47,6 +47,24 @@ ENGINE_EXCEPTIONS = {
     "compiler/backend/haproxy/routes.cpp",  # the health checks of the products behind `provides`
     "compiler/cli/options.cpp",  # `herdc import marathon`
 }
+
+# What a command must not do itself: a pattern, what to use instead, and the only files or folders that may match.
+SHARED = [
+    (re.compile(r'(\{|_back\()\s*"(ssh|scp|sftp|rsync)"|"(exec )?(ssh|scp|sftp|rsync) [-{]'), "deploy::SshTransport",
+     ["compiler/deploy/transport/",
+      "compiler/checks/", "compiler/frontend/"]),  # these cannot start a program
+    (re.compile(r"\b(o?fstream|fopen|O_WRONLY|O_RDWR|O_CREAT|mko?stemp)\b(?!>)"
+                r"|\b(replace_cache_file|make_directories|write_file)\("
+                r"|\b(fs|filesystem)::(create_\w+|copy\w*|rename|remove\w*|resize_file|permissions)\("
+                r"|(?<!\w)::(mkdir|rename|unlink|link|symlink|creat|truncate|chmod)(at)?\("),
+     "a platform::Destination",
+     ["compiler/support/platform/", "compiler/output/",
+      # These write to temporary directories, and to herdc's cache and state outside the project.
+      "compiler/cli/commands/exec.cpp", "compiler/cli/commands/up.cpp", "compiler/deploy/executor/image_archives.cpp",
+      "compiler/deploy/executor/images.", "compiler/deploy/transport/ssh.cpp", "compiler/tools/lsp/documents.cpp",
+      "compiler/tools/pin/pin_packages.cpp", "compiler/tools/pin/registry_logins.cpp",
+      "compiler/tools/project/build_cache.cpp"]),
+]
 
 
 def sources(root, folder):
@@ -188,12 +206,21 @@ def engine_problems(root):
                 yield f"{name}: names the engine {found} instead of a trait"
 
 
+def sharing_problems(root):
+    for path in sources(root, "compiler"):
+        name = path.relative_to(root).as_posix()
+        code = re.sub(r"(?m)(^|\s)//.*", "", path.read_text(encoding="utf-8"))
+        for pattern, shared, inside in SHARED:
+            if not name.startswith(tuple(inside)) and (found := pattern.search(code)):
+                yield f"{name}: use {shared} instead of {found.group()}"
+
+
 def problems(root):
     table = documented(root)
     if table is None:
         return [f"{PAGE} has no block that begins with ```layers"]
     return [*table_problems(root, table), *link_problems(root), *include_problems(root, table),
-            *fence_problems(root), *engine_problems(root)]
+            *fence_problems(root), *engine_problems(root), *sharing_problems(root)]
 
 
 def append(path, text):
@@ -208,6 +235,10 @@ def replace(path, before, after):
 
 # Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
+    (lambda root: append(root / "compiler/cli/commands/import.cpp", 'auto r = run({"ssh", host});\n'),
+     "use deploy::SshTransport"),
+    (lambda root: append(root / "compiler/cli/commands/init.cpp", "std::ofstream file(path);\n"),
+     "use a platform::Destination"),
     (lambda root: append(root / "compiler/checks/jobs.cpp", 'auto engine = "nomad";\n'), "names the engine nomad"),
     (lambda root: append(root / "compiler/support/base/text.h", '#include "compiler/support/source/span.h"\n'),
      "base may not include"),
