@@ -6,6 +6,7 @@
 
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/images/dockerfile_rules.h"
+#include "compiler/support/base/file_hash.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 
@@ -39,17 +40,6 @@ bool is_copied(const dockerfile::Build& build, const std::string& path) {
     }
   }
   return false;
-}
-
-Result<std::string> hash_file(const FileSystem& files, const std::string& path) {
-  constexpr std::size_t part_bytes = 16u << 20;
-  Sha256 hash;
-  for (std::uint64_t offset = 0;; offset += part_bytes) {
-    const auto part = files.read_part(path, offset, part_bytes);
-    if (!part) return part.failure();
-    hash.update(*part);
-    if (part->size() < part_bytes) return hash.finish();
-  }
 }
 
 /// Returns one record for each file and link. Those of files have the format of `sha256sum --zero`.

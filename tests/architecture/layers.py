@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that three sources of include rules agree: the ```layers block of docs/architecture.md, the CMake files
 in compiler/, and the #include lines. Also checks that the libraries have no link cycle, that only the wrappers
-include third-party headers, and that all commands share one SSH transport and one writer.
+include third-party headers, and that all commands share one SSH transport, one git wrapper and one writer.
 
   layers.py ROOT              prints each mismatch; exits with status 1 if there are any
   layers.py --try ROOT        injects errors into a copy of ROOT, one at a time, and fails if one is not detected
@@ -50,6 +50,8 @@ ENGINE_EXCEPTIONS = {
 
 # What a command must not do itself: a pattern, what to use instead, and the only files or folders that may match.
 SHARED = [
+    (re.compile(r'(?<!=)"(\S*/)?git(-lfs)?"'), "platform::GitRepository",
+     ["compiler/support/platform/git_process.cpp"]),
     (re.compile(r'(\{|_back\()\s*"(ssh|scp|sftp|rsync)"|"(exec )?(ssh|scp|sftp|rsync) [-{]'), "deploy::SshTransport",
      ["compiler/deploy/transport/",
       "compiler/checks/", "compiler/frontend/"]),  # these cannot start a program
@@ -61,7 +63,8 @@ SHARED = [
      ["compiler/support/platform/", "compiler/output/",
       # These write to temporary directories, and to herdc's cache and state outside the project.
       "compiler/cli/commands/exec.cpp", "compiler/cli/commands/up.cpp", "compiler/deploy/executor/image_archives.cpp",
-      "compiler/deploy/executor/images.", "compiler/deploy/transport/ssh.cpp", "compiler/tools/lsp/documents.cpp",
+      "compiler/deploy/executor/images.", "compiler/deploy/executor/local_history.cpp",
+      "compiler/deploy/transport/ssh.cpp", "compiler/tools/lsp/documents.cpp",
       "compiler/tools/pin/pin_packages.cpp", "compiler/tools/pin/registry_logins.cpp",
       "compiler/tools/project/build_cache.cpp"]),
 ]
@@ -235,6 +238,8 @@ def replace(path, before, after):
 
 # Each case is an edit to the copy and a substring of the expected message.
 MISTAKES = [
+    (lambda root: append(root / "compiler/cli/remote.cpp", 'auto head = run({"git", "status"});\n'),
+     "use platform::GitRepository"),
     (lambda root: append(root / "compiler/cli/commands/import.cpp", 'auto r = run({"ssh", host});\n'),
      "use deploy::SshTransport"),
     (lambda root: append(root / "compiler/cli/commands/init.cpp", "std::ofstream file(path);\n"),

@@ -1,7 +1,10 @@
-"""Tests `herdc plan` against a revision that uses git checkout filters or submodules."""
+"""Tests `herdc plan` in checkouts with filters, Git LFS, submodules and linked working trees."""
+import hashlib
+import os
+import shutil
 import subprocess
 
-from herdc import main
+from herdc import HERDC, main
 from plan import CLUSTER, Plan
 
 WEB = """\
@@ -51,20 +54,67 @@ class Filters(Checkout):
         self.write("etc/web.conf", "one\r\nthree\r\n")
         self.assertEqual(len(self.lines()), 2, self.lines())
 
-    def test_what_git_keeps_elsewhere(self):
-        """The filter stores different content in git, as Git LFS does."""
-        self.filtered("filter=case", "ONE\nTWO\n", clean="tr A-Z a-z", smudge="tr a-z A-Z")
-        self.assert_nothing()
-        self.write("etc/web.conf", "ONE\nTHREE\n")
-        self.assertEqual({line.split("  (")[0] for line in self.lines()}, {"- TWO", "+ THREE"})
-
-    def test_a_filter_that_fails(self):
-        """A filter can fail, for example without a network. Unedited files do not need the filter."""
+    def test_a_filter_is_not_needed_for_an_unchanged_file(self):
+        """The filter stores different content in git, as git-crypt does."""
         self.filtered("filter=case", "ONE\n", clean="tr A-Z a-z", smudge="tr a-z A-Z", required="true")
-        self.git("config", "filter.case.smudge", "false")
+        os.utime(self.directory / "etc/web.conf", (1, 1))  # git distrusts a time that is as new as the index
+        self.git("status")
         self.assert_nothing()
         self.write("etc/web.conf", "TWO\n")
-        self.assertIn("note: the git filter for etc/web.conf failed in HEAD", self.herdc("plan").err)
+        self.assertIn("note: herdc runs no git filter, so etc/web.conf of HEAD", self.herdc("plan").err)
+
+    def test_an_edit_that_git_is_told_to_ignore(self):
+        self.filtered("filter=case", "one\n")
+        self.git("update-index", "--assume-unchanged", "etc/web.conf")
+        self.write("etc/web.conf", "two\n")
+        self.assertEqual(len(self.lines()), 2, self.lines())
+
+    def test_git_lfs(self):
+        digest = hashlib.sha256(b"one\n").hexdigest()
+        self.filtered("filter=lfs", f"version https://git-lfs.github.com/spec/v1\noid sha256:{digest}\nsize 4\n")
+        self.write("etc/web.conf", "one\n")
+        self.assert_nothing()
+        self.write("etc/web.conf", "two\n")
+        self.assertIn("has not been fetched from Git LFS", self.herdc("plan").err)
+        self.write(f".git/lfs/objects/{digest[:2]}/{digest[2:4]}/{digest}", "one\n")
+        self.assertEqual({line.split("  (")[0] for line in self.lines()}, {"- one", "+ two"})
+
+
+class Layouts(Checkout):
+    beside = ("etc/web.conf",)
+
+    def test_a_hook_in_a_linked_working_tree(self):
+        """Git sets GIT_DIR and GIT_INDEX_FILE for the hook."""
+        self.git("worktree", "add", "linked")
+        self.write(".git/hooks/pre-commit", f"#!/bin/sh\n'{HERDC}' plan --exit-code infra >../plan 2>&1\n").chmod(0o755)
+        self.directory /= "linked"
+        (self.directory / "infra").mkdir()
+        self.git("mv", "cluster.herd", "herd.lock", "etc", "infra")
+        self.git("commit", "--no-verify", "--message=moved")
+        self.write("README", "")
+        self.git("add", "README")
+        self.git("commit", "--all", "--message=unrelated")
+        self.assertRegex((self.directory / "../plan").read_text(), "^no changes")
+
+    def test_a_repository_that_only_variables_name(self):
+        (self.directory / ".git").rename(self.directory / "away")
+        result = self.herdc("plan", GIT_DIR=f"{self.directory}/away", GIT_WORK_TREE=str(self.directory))
+        self.assertRegex(result.out, "^no changes")
+
+    def test_sha256_and_revisions_that_need_settings_or_logs(self):
+        shutil.rmtree(self.directory / ".git")
+        self.git("init", "--object-format=sha256")
+        self.commit()
+        self.git("checkout", "--track", "-b", "topic")
+        self.git("gc")
+        for revision in "@{upstream}", "@{-1}", "topic@{0}":
+            self.assertRegex(self.herdc("plan", "--from", revision).out, "^no changes")
+
+    def test_safe_directory(self):
+        foreign = {"GIT_TEST_ASSUME_DIFFERENT_OWNER": "1", "HOME": str(self.directory), "GIT_CONFIG_NOSYSTEM": "1"}
+        self.assertIn("dubious ownership", self.herdc("plan", **foreign).err)
+        self.write(".gitconfig", "[safe]\ndirectory = *\n")
+        self.assertRegex(self.herdc("plan", **foreign).out, "^no changes")
 
 
 class Submodule(Checkout):

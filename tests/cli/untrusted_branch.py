@@ -26,7 +26,7 @@ class EmbeddedRepository(Repository):
         (self.directory / ".git").rmdir()
         result = self.herdc("plan")
         self.assertFalse((top / "executed").exists())
-        self.assertIn("looks like a bare git repository", result.err)
+        self.assertIn("the project has no git commit", result.err)
 
 
 class LocalFiles(Repository):

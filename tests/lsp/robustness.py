@@ -69,7 +69,7 @@ class Robustness(ServerCase):
         self.client.request("shutdown", None)
         calls = [line for line in (self.directory / "calls").read_text().splitlines() if "execve(" in line
                  or "socket(" in line]
-        self.assertEqual([line for line in calls[1:] if '["git"' not in line], [])
+        self.assertEqual([line for line in calls[1:] if '"git"' not in line], [])
 
 
 if __name__ == "__main__":

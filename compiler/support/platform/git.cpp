@@ -8,7 +8,10 @@
 #include <set>
 
 #include "compiler/support/base/decimal.h"
+#include "compiler/support/base/file_hash.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/git_process.h"
 #include "compiler/support/platform/repository.h"
 
 namespace herdc::platform {
@@ -19,37 +22,57 @@ namespace fs = std::filesystem;
 /// The size at which `Environment::run` truncates output.
 constexpr std::uint64_t max_git_output = 16u << 20;
 
-/// The exit status of `run_git` if it refuses to run git.
-constexpr int embedded_repository = 126;
+constexpr std::string_view nul("\0", 1);
 
 struct GitEntry {
   FileStatus status;
   std::string object;
-  std::string directory = {};  ///< the working directory for git: the project or a submodule
-  std::string path = {};       ///< relative to `directory`
-  std::string name = {};       ///< `COMMIT:./PATH`
+  GitRepository::Pointer repository = {};  ///< that of the project or of a submodule
+  std::string path = {};                   ///< relative to the directory of `repository`
+  std::string name = {};                   ///< `COMMIT:./PATH`
 };
 
 constexpr std::string_view submodule = "160000";
 
-/// Runs git in `directory`. A branch can commit files there that look like a bare repository, whose
-/// configuration would name programs to run. Source: git-config(1), `safe.bareRepository`, since git 2.38.
-/// Older versions ignore that setting, so the directory is also examined.
-ProgramResult run_git(const std::string& directory, std::vector<std::string> words,
-                      Environment& environment) {
-  std::error_code ignored;
-  for (auto path = fs::weakly_canonical(fs::absolute(directory, ignored), ignored);
-       path.has_relative_path() && !fs::exists(path / ".git" / "HEAD", ignored) &&
-       !fs::is_regular_file(path / ".git", ignored);
-       path = path.parent_path()) {
-    if (fs::exists(fs::symlink_status(path / "HEAD", ignored)) &&
-        (fs::exists(path / "refs", ignored) || fs::exists(path / "commondir", ignored))) {
-      return {embedded_repository, "",
-              path.string() + " looks like a bare git repository, which herdc does not trust"};
-    }
+/// Returns the SHA-256 digest in the Git LFS pointer `object`, or "" if the object is no pointer.
+/// Source: Git LFS 3.3, `docs/spec.md`.
+std::string lfs_digest(const GitRepository& repository, const std::string& object) {
+  static const Regex pointer(R"(version https://git-lfs\S+\noid sha256:[0-9a-f]{64}\nsize \d+\n)");
+  constexpr std::string_view label = "\noid sha256:";
+  const auto blob = repository.run({"cat-file", "blob", object}).output;
+  return pointer.matches(blob) ? blob.substr(blob.find(label) + label.size(), 64) : "";
+}
+
+/// A regular file on the disk.
+struct StoredFile {
+  std::shared_ptr<const FileSystem> files;  ///< may be null
+  std::string path;
+
+  bool has_digest(const std::string& digest) const {
+    if (files == nullptr) return false;
+    const auto actual = hash_file(*files, path);
+    return actual && *actual == digest;
   }
-  words.insert(words.begin(), {"git", "-c", "safe.bareRepository=explicit", "-C", directory});
-  return environment.run(words);
+};
+
+/// Opens a directory, or returns null.
+std::unique_ptr<FileSystem> open_or_null(const std::string& directory, Environment& environment) {
+  auto files = environment.open(directory);
+  return files ? std::move(*files) : nullptr;
+}
+
+bool has_filter(const GitEntry& entry) {
+  const auto attributes = entry.repository->run({"check-attr", "filter", "--", entry.path}).output;
+  return !attributes.ends_with(": unspecified\n") && !attributes.ends_with(": unset\n");
+}
+
+/// Returns whether the index has the object of `entry`, and the size and times of the working copy. The
+/// working copy is then what a filter has made of that object.
+bool is_unchanged_since_checkout(const GitEntry& entry) {
+  // A modified file gets a second row, and one that git does not watch has another tag than `H`.
+  const auto rows =
+      entry.repository->run({"ls-files", "-v", "--stage", "--modified", "--", entry.path}).output;
+  return Regex(fmt::format(R"(H \d+ {} 0\t.*\n)", entry.object)).matches(rows);
 }
 
 /// Parses a line of `git ls-tree --long`: `100644 blob OBJECT SIZE<tab>PATH`.
@@ -74,16 +97,17 @@ GitEntry parse_row(std::string_view row) {
 
 /// A git tree object. `names` is the prefix that turns its paths into object names.
 struct GitTree {
-  std::string directory, id, names;
-  bool is_whole;  ///< list the whole tree, not only the part below `directory`
+  GitRepository::Pointer repository;
+  std::string id, names;
+  bool is_whole;  ///< list the whole tree, not only the part below the directory of `repository`
 };
 
 class RevisionFileSystem : public FileSystem {
  public:
-  RevisionFileSystem(std::string revision, std::unique_ptr<FileSystem> checkout,
-                     std::vector<std::string>& notes, Environment& environment)
+  RevisionFileSystem(std::string revision, const std::string& directory, std::vector<std::string>& notes,
+                     Environment& environment)
       : revision_(std::move(revision)),
-        checkout_(std::move(checkout)),
+        checkout_(open_or_null(directory, environment)),
         notes_(notes),
         environment_(environment) {}
 
@@ -93,12 +117,12 @@ class RevisionFileSystem : public FileSystem {
     std::vector<std::string> words = {"ls-tree", "-r", "-z", "--long"};
     if (tree.is_whole) words.emplace_back("--full-tree");
     words.push_back(tree.id);
-    const auto listing = run_git(tree.directory, words, environment_);
+    const auto listing = tree.repository->run(words);
     if (listing.exit_code != 0) return listing.errors;
-    for (const auto& row : split(listing.output, std::string_view("\0", 1))) {
+    for (const auto& row : split(listing.output, nul)) {
       if (row.empty()) continue;
       auto entry = parse_row(row);
-      entry.directory = tree.directory;
+      entry.repository = tree.repository;
       entry.name = tree.names + entry.path;
       const auto path = below + entry.path;
       add(path, std::move(entry));
@@ -119,7 +143,7 @@ class RevisionFileSystem : public FileSystem {
     if (found == files_.end() || found->second.status.kind != FileKind::regular) {
       return Failure{fmt::format("{} is not a file in that revision", path)};
     }
-    if (is_checked_out(path)) return checkout_->read(path, max_bytes);
+    if (const auto& copy = copy_of(path)) return copy->files->read(copy->path, max_bytes);
     auto text = as_checked_out(path, found->second);
     if (text && text->size() > max_bytes) return Failure{fmt::format("{} is too large", path)};
     return text;
@@ -136,8 +160,9 @@ class RevisionFileSystem : public FileSystem {
 
   Result<std::string> read_part(const std::string& path, std::uint64_t offset,
                                 std::size_t size) const override {
-    return is_checked_out(path) ? checkout_->read_part(path, offset, size)
-                                : FileSystem::read_part(path, offset, size);
+    const auto& copy = copy_of(path);
+    return copy ? copy->files->read_part(copy->path, offset, size)
+                : FileSystem::read_part(path, offset, size);
   }
 
   Result<std::string> read_link(const std::string& path) const override {
@@ -151,8 +176,10 @@ class RevisionFileSystem : public FileSystem {
  private:
   void add(std::string path, GitEntry entry) {
     if (entry.status.kind == FileKind::directory) {
-      const auto inside = entry.directory + "/" + entry.path;
-      if (add(GitTree{inside, entry.object, entry.object + ":", true}, path + "/")) absent_.insert(path);
+      const auto inside = entry.repository->open_submodule(entry.path);
+      if (!inside || add(GitTree{inside, entry.object, entry.object + ":", true}, path + "/")) {
+        absent_.insert(path);
+      }
       return;
     }
     files_.emplace(path, std::move(entry));
@@ -164,8 +191,37 @@ class RevisionFileSystem : public FileSystem {
     }
   }
 
-  /// Returns true if the working copy hashes to the object in the revision. Line-ending conversion and Git
-  /// LFS then cause no difference.
+  const std::optional<StoredFile>& copy_of(const std::string& path) const {
+    if (!copies_.contains(path)) copies_[path] = find_copy(path);
+    return copies_[path];
+  }
+
+  /// Finds a file with the contents that a checkout of the revision gives `path`. Adds a note if only a
+  /// filter could produce them.
+  std::optional<StoredFile> find_copy(const std::string& path) const {
+    const StoredFile working_copy{checkout_, path};
+    if (is_checked_out(path)) return working_copy;
+    const auto found = files_.find(path);
+    if (found == files_.end() || !has_filter(found->second)) return std::nullopt;
+    const auto& entry = found->second;
+    if (is_in_checkout(path) && is_unchanged_since_checkout(entry)) return working_copy;
+    const auto digest = lfs_digest(*entry.repository, entry.object);
+    if (digest.empty()) {
+      note(
+          fmt::format("herdc runs no git filter, so {} of {} is compared as git stores it", path, revision_));
+      return std::nullopt;
+    }
+    if (working_copy.has_digest(digest)) return working_copy;
+    const StoredFile object{open_or_null(entry.repository->lfs_objects(), environment_),
+                            fmt::format("{}/{}/{}", digest.substr(0, 2), digest.substr(2, 2), digest)};
+    if (object.has_digest(digest)) return object;
+    note(fmt::format("{} of {} has not been fetched from Git LFS, so its pointer is compared", path,
+                     revision_));
+    return std::nullopt;
+  }
+
+  /// Returns true if the working copy hashes to the object in the revision. Line-ending conversion then
+  /// causes no difference.
   bool is_checked_out(const std::string& path) const {
     if (!is_in_checkout(path)) return false;
     if (!checked_out_.contains(path)) compare_with_checkout(path);
@@ -184,7 +240,7 @@ class RevisionFileSystem : public FileSystem {
     std::vector<std::string> words = {"hash-object", "--"}, paths;
     for (auto file = first; file != files_.end() && paths.size() < max_files; ++file) {
       const auto& [name, entry] = *file;
-      if (entry.directory != first->second.directory || checked_out_.contains(name)) break;
+      if (entry.repository != first->second.repository || checked_out_.contains(name)) break;
       if (file != first &&
           (!visited_.contains(name) || entry.status.size > max_size || !is_in_checkout(name))) {
         continue;
@@ -192,27 +248,23 @@ class RevisionFileSystem : public FileSystem {
       words.push_back(entry.path);
       paths.push_back(name);
     }
-    // The output ends early if a filter fails.
-    const auto objects = split(run_git(first->second.directory, words, environment_).output, "\n");
+    // The output ends early if a file cannot be read.
+    const auto objects = split(first->second.repository->run(words).output, "\n");
     for (std::size_t i = 0; i < std::min(paths.size(), objects.size()); ++i) {
       checked_out_[paths[i]] = objects[i] == files_.at(paths[i]).object;
     }
   }
 
-  /// Reads a file through git's checkout filters, or the raw blob if a filter fails.
+  /// Reads a file with the conversions that are built into git, such as that of line endings.
   Result<std::string> as_checked_out(const std::string& path, const GitEntry& entry) const {
-    const auto git = [&](const std::string& how, const std::string& what) {
-      return run_git(entry.directory, {"cat-file", how, what}, environment_);
-    };
-    auto answer = git("--filters", entry.name);
+    auto answer = entry.repository->run({"cat-file", "--filters", entry.name});
     if (answer.exit_code != 0) {
-      answer = git("blob", entry.object);
-      note(
-          fmt::format("the git filter for {} failed in {}; comparing the raw blob instead", path, revision_));
+      return Failure{
+          fmt::format("cannot read {} from git, and herdc does not fetch what a partial clone lacks: {}",
+                      path, split(answer.errors, "\n").front())};
     }
-    if (answer.exit_code != 0 || answer.output.size() >= max_git_output) {
-      return Failure{fmt::format("cannot read {} from git: {}", path,
-                                 answer.exit_code != 0 ? answer.errors : "it is too large")};
+    if (answer.output.size() >= max_git_output) {
+      return Failure{fmt::format("cannot read {} from git: it is too large", path)};
     }
     return std::move(answer.output);
   }
@@ -232,27 +284,53 @@ class RevisionFileSystem : public FileSystem {
   }
 
   const std::string revision_;
-  const std::unique_ptr<FileSystem> checkout_;  ///< the working tree; may be null
+  const std::shared_ptr<const FileSystem> checkout_;  ///< the working tree; may be null
   std::vector<std::string>& notes_;
   Environment& environment_;
   std::map<std::string, GitEntry> files_;
   std::map<std::string, std::set<std::string>> directories_{{"", {}}};
   mutable std::set<std::string> visited_;  ///< the arguments of `status`, which exclude ignored files
   mutable std::map<std::string, bool> checked_out_;
+  mutable std::map<std::string, std::optional<StoredFile>> copies_;
   std::set<std::string> absent_;  ///< submodules that have not been fetched
 };
 
-/// Resolves `revision`. `--end-of-options` keeps git from reading user input as an option.
-ProgramResult find_commit(const std::string& directory, const std::string& revision,
-                          Environment& environment) {
-  return run_git(directory, {"rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"},
-                 environment);
+/// Resolves `revision`, or returns "". `--end-of-options` keeps git from reading user input as an option.
+std::string find_commit(const GitRepository& repository, const std::string& revision) {
+  const auto commit =
+      repository.run({"rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"});
+  return commit.exit_code == 0 ? std::string(trim(commit.output, "\n")) : "";
 }
 
-/// Opens the working tree, or returns null.
-std::unique_ptr<FileSystem> checkout(const std::string& directory, Environment& environment) {
-  auto files = environment.open(directory);
-  return files ? std::move(*files) : nullptr;
+/// Returns whether a row of `git status --porcelain=v2` is about a file of Git LFS that has the contents of
+/// its pointer. Git cannot tell that without the filter.
+bool is_unchanged_lfs_file(const GitRepository& repository, const std::string& row,
+                           Environment& environment) {
+  // The row is `1 .M N... HEAD_MODE INDEX_MODE FILE_MODE HEAD_OBJECT INDEX_OBJECT PATH`.
+  constexpr std::size_t index_mode = 4, file_mode = 5, index_object = 7, path = 8;
+  if (!row.starts_with("1 .M N... ")) return false;
+  const auto columns = split(row, " ");
+  if (columns[index_mode] != columns[file_mode]) return false;
+  const StoredFile file{open_or_null(repository.top(), environment),
+                        join({columns.begin() + path, columns.end()}, " ")};
+  const auto digest = lfs_digest(repository, columns[index_object]);
+  return !digest.empty() && file.has_digest(digest);
+}
+
+bool has_changes(const GitRepository& repository, Environment& environment) {
+  // With `dirty`, git compares the commit of a submodule, but starts no process in it.
+  const auto status = repository.run(
+      {"status", "--porcelain=v2", "-z", "--no-renames", "--ignore-submodules=dirty", "--", "."});
+  if (status.exit_code != 0) return true;
+  for (const auto& row : split(status.output, nul)) {
+    if (!row.empty() && !is_unchanged_lfs_file(repository, row, environment)) return true;
+  }
+  for (const auto& row : split(repository.run({"ls-files", "--stage", "-z"}).output, nul)) {
+    if (!row.starts_with(submodule)) continue;
+    const auto inside = repository.open_submodule(row.substr(row.find('\t') + 1));
+    if (inside && has_changes(*inside, environment)) return true;
+  }
+  return false;
 }
 
 /// Adds the rest of the commit `id` to `files`, which are those at `location` in it.
@@ -261,30 +339,28 @@ std::unique_ptr<FileSystem> within_commit(std::unique_ptr<FileSystem> files, con
                                           std::vector<std::string>& notes, Environment& environment) {
   const auto top = join_path(directory, path_to_top(find_location(directory)));
   return within_repository(std::move(files), location, [top, id, &notes, &environment] {
-    auto all = std::make_unique<RevisionFileSystem>(id, checkout(top, environment), notes, environment);
-    return all->add({top, id, id + ":", true}) ? nullptr : std::move(all);
+    const auto repository = GitRepository::open(top, environment);
+    auto all = std::make_unique<RevisionFileSystem>(id, top, notes, environment);
+    return !repository || all->add({*repository, id, id + ":", true}) ? nullptr : std::move(all);
   });
 }
 
 }  // namespace
 
 std::string commit_id(const std::string& directory, const std::string& revision, Environment& environment) {
-  const auto commit = find_commit(directory, revision, environment);
-  return commit.exit_code == 0 ? std::string(trim(commit.output, "\n")) : "";
+  const auto repository = GitRepository::open(directory, environment);
+  return repository ? find_commit(**repository, revision) : "";
 }
 
-Result<std::string> fetch_tag(const std::string& url, const std::string& tag, const std::string& directory,
-                              Environment& environment) {
-  // In a git hook, variables such as GIT_DIR would make these commands change the user's repository.
-  const auto git = [&](std::vector<std::string> words) {
-    words.insert(words.begin(), {"env", "-u", "GIT_DIR", "-u", "GIT_WORK_TREE", "-u", "GIT_INDEX_FILE", "git",
-                                 "-C", directory});
-    return environment.run(words);
+Result<std::string> fetch_tag(const std::string& url, const std::string& tag,
+                              const TemporaryDirectory& directory, Environment& environment) {
+  const auto git = [&](const std::vector<std::string>& words) {
+    return run_git_client(directory, words, environment);
   };
   auto result = git({"init", "--quiet", "--template="});
   if (result.exit_code == 0) {
-    result =
-        git({"-c", "fetch.fsckObjects=true", "fetch", "--quiet", "--depth=1", "--", url, "refs/tags/" + tag});
+    result = git({"-c", "fetch.fsckObjects=true", "fetch", "--quiet", "--depth=1", "--no-recurse-submodules",
+                  "--", url, "refs/tags/" + tag});
   }
   if (result.exit_code == 0) result = git({"rev-parse", "--verify", "FETCH_HEAD^{commit}"});
   if (result.exit_code != 0) return Failure{split(result.errors, "\n").front()};
@@ -292,7 +368,7 @@ Result<std::string> fetch_tag(const std::string& url, const std::string& tag, co
 }
 
 Result<std::map<std::string, std::string>> list_tags(const std::string& url, Environment& environment) {
-  const auto result = run_git("/", {"ls-remote", "--tags", "--", url}, environment);
+  const auto result = run_git_client(TemporaryDirectory(), {"ls-remote", "--tags", "--", url}, environment);
   if (result.exit_code != 0) return Failure{split(result.errors, "\n").front()};
   std::map<std::string, std::string> commits;
   // The commit of an annotated tag follows the tag object, as NAME^{}.
@@ -305,9 +381,10 @@ Result<std::map<std::string, std::string>> list_tags(const std::string& url, Env
 }
 
 bool has_no_history(const std::string& directory, Environment& environment) {
-  const auto commits = run_git(directory, {"rev-list", "--all", "--max-count=1"}, environment);
-  if (commits.exit_code == 0) return commits.output.empty();
-  if (commits.exit_code == embedded_repository) return false;
+  if (const auto repository = GitRepository::open(directory, environment)) {
+    const auto commits = (*repository)->run({"rev-list", "--all", "--max-count=1"});
+    return commits.exit_code == 0 && commits.output.empty();
+  }
   // Git is not installed, has found no repository, or has found one that it cannot read.
   std::error_code ignored;
   const auto start = fs::weakly_canonical(fs::absolute(directory, ignored), ignored);
@@ -318,30 +395,23 @@ bool has_no_history(const std::string& directory, Environment& environment) {
 }
 
 bool is_modified(const std::string& directory, Environment& environment) {
-  return !run_git(directory, {"--no-optional-locks", "status", "--porcelain", "--", "."}, environment)
-              .output.empty();
+  const auto repository = GitRepository::open(directory, environment);
+  return repository && has_changes(**repository, environment);
 }
 
 Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, const std::string& revision,
                                                   std::vector<std::string>& notes, Environment& environment) {
-  const auto commit = find_commit(directory, revision, environment);
-  if (commit.exit_code == 127) {
+  const auto repository = GitRepository::open(directory, environment);
+  if (!repository) {
     return Failure{
-        "cannot compare with a revision: git is not installed; `herdc deploy --dry-run` compares with the "
-        "hosts"};
+        fmt::format("{}; use `--from DIR` to compare with a directory, or `herdc deploy --dry-run` to "
+                    "compare with the hosts",
+                    repository.failure().message)};
   }
-  if (commit.exit_code == embedded_repository) return Failure{commit.errors};
-  if (commit.exit_code != 0) {
-    const bool inside = run_git(directory, {"rev-parse", "--git-dir"}, environment).exit_code == 0;
-    return Failure{
-        inside ? fmt::format("`{}` is neither a git revision nor a directory", revision)
-               : fmt::format("{} is not in a git repository; use `--from DIR` to compare with a directory",
-                             directory)};
-  }
-  const auto id = commit.output.substr(0, commit.output.find('\n'));
-  auto files =
-      std::make_unique<RevisionFileSystem>(revision, checkout(directory, environment), notes, environment);
-  if (const auto error = files->add({directory, id, id + ":./", false})) {
+  const auto id = find_commit(**repository, revision);
+  if (id.empty()) return Failure{fmt::format("`{}` is neither a git revision nor a directory", revision)};
+  auto files = std::make_unique<RevisionFileSystem>(revision, directory, notes, environment);
+  if (const auto error = files->add({*repository, id, id + ":./", false})) {
     return Failure{fmt::format("cannot list the files of {}: {}", revision, *error)};
   }
   return within_commit(std::move(files), find_location(directory), directory, id, notes, environment);
@@ -350,9 +420,10 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,
                                        Environment& environment) {
   if (paths.empty()) return {};
-  const auto listed =
-      run_git(directory, {"ls-files", "--others", "--ignored", "--exclude-standard", "-z"}, environment);
-  auto ignored = split(listed.output, std::string_view("\0", 1));
+  const auto repository = GitRepository::open(directory, environment);
+  if (!repository) return {};
+  const auto listed = (*repository)->run({"ls-files", "--others", "--ignored", "--exclude-standard", "-z"});
+  auto ignored = split(listed.output, nul);
   std::erase_if(ignored, [&](const std::string& path) { return !paths.contains(path); });
   return ignored;
 }
@@ -360,23 +431,23 @@ std::vector<std::string> ignored_files(const std::string& directory, const std::
 std::optional<RenamedFile> open_renamed(const std::string& directory, const std::string& path,
                                         const std::string& revision, std::vector<std::string>& notes,
                                         Environment& environment) {
-  const auto git = [&](std::vector<std::string> words) {
-    return run_git(directory, std::move(words), environment).output;
-  };
+  const auto repository = GitRepository::open(directory, environment);
+  if (!repository) return std::nullopt;
+  const auto git = [&](const std::vector<std::string>& words) { return (*repository)->run(words).output; };
+  const auto id = find_commit(**repository, revision);
   const auto prefix = git({"rev-parse", "--show-prefix"});
   const auto now = prefix.substr(0, prefix.find('\n')) + path;
-  const auto renamed = split(git({"diff", "--name-status", "--find-renames", "--diff-filter=R",
-                                  "--no-relative", "-z", "--end-of-options", revision, "--"}),
-                             std::string_view("\0", 1));
+  // Unlike `git diff`, this command does not rewrite the index.
+  const auto renamed = split(git({"diff-index", "--name-status", "--find-renames", "--diff-filter=R",
+                                  "--ignore-submodules=all", "-z", id, "--"}),
+                             nul);
   for (std::size_t i = 0; i + 2 < renamed.size(); i += 3) {  // similarity, old path, new path
     if (renamed[i + 2] != now) continue;
     const auto& old = renamed[i + 1];
     const auto slash = old.rfind('/');
-    const auto id = commit_id(directory, revision, environment);
     const auto tree = id + ":" + old.substr(0, slash + 1);
-    auto files =
-        std::make_unique<RevisionFileSystem>(revision, checkout(directory, environment), notes, environment);
-    if (files->add({directory, tree, tree, true})) return std::nullopt;
+    auto files = std::make_unique<RevisionFileSystem>(revision, directory, notes, environment);
+    if (files->add({*repository, tree, tree, true})) return std::nullopt;
     return RenamedFile{old,
                        within_commit(std::move(files), parent_path(old), directory, id, notes, environment)};
   }

@@ -8,11 +8,12 @@
 #include <vector>
 
 #include "compiler/support/platform/environment.h"
+#include "compiler/support/platform/subprocess.h"
 
 namespace herdc::platform {
 
 /// Opens `directory` as it is in a git revision, including submodules. Files are read lazily by running
-/// `git`.
+/// `git`, but no filter: a file of Git LFS comes from the working tree or from the local LFS objects.
 ///
 /// Fails if git is not installed or the revision is unknown. Appends to `notes`, which must outlive the
 /// result, whenever a file cannot be reproduced exactly.
@@ -28,13 +29,14 @@ bool has_no_history(const std::string& directory, Environment& environment);
 
 /// Fetches a tag of the repository at `url` into a new repository in `directory`, without checking it out.
 /// Returns its commit.
-Result<std::string> fetch_tag(const std::string& url, const std::string& tag, const std::string& directory,
-                              Environment& environment);
+Result<std::string> fetch_tag(const std::string& url, const std::string& tag,
+                              const TemporaryDirectory& directory, Environment& environment);
 
 /// Returns the commit of each tag of the repository at `url`.
 Result<std::map<std::string, std::string>> list_tags(const std::string& url, Environment& environment);
 
-/// Returns whether `directory` has changes or new files that are not committed.
+/// Returns whether `directory` has changes or new files that are not committed, also in a submodule. Returns
+/// true if git fails in a repository that it has accepted.
 bool is_modified(const std::string& directory, Environment& environment);
 
 /// Returns the members of `paths`, relative to `directory`, that git ignores.

@@ -59,15 +59,22 @@ class NestedFileSystem : public FileSystem {
 
 }  // namespace
 
-std::string find_location(const std::string& directory) {
+std::optional<std::string> find_top(const std::string& directory) {
   std::error_code ignored;
   const auto start = fs::canonical(directory.empty() ? "." : directory, ignored);
   for (auto top = start; top.has_relative_path(); top = top.parent_path()) {
     if (fs::exists(top / ".git" / "HEAD", ignored) || fs::is_regular_file(top / ".git", ignored)) {
-      return normalize_path(start.lexically_relative(top).string());
+      return top.string();
     }
   }
-  return "";
+  return std::nullopt;
+}
+
+std::string find_location(const std::string& directory) {
+  const auto top = find_top(directory);
+  if (!top) return "";
+  std::error_code ignored;
+  return normalize_path(fs::relative(directory.empty() ? "." : directory, *top, ignored).string());
 }
 
 std::unique_ptr<FileSystem> within_repository(std::unique_ptr<FileSystem> project, std::string location,

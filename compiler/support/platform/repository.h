@@ -2,11 +2,16 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "compiler/support/platform/environment.h"
 
 namespace herdc::platform {
+
+/// Returns the canonical path of the nearest directory at or above `directory` that has a `.git`. Runs no
+/// program.
+std::optional<std::string> find_top(const std::string& directory);
 
 /// Returns the path of `directory` in the git repository that contains it. Returns "" for the top of a
 /// repository, and for a directory that is in none. Runs no program.

@@ -13,6 +13,7 @@
 #include "compiler/frontend/eval/instantiate.h"
 #include "compiler/frontend/resolve/components.h"
 #include "compiler/model/validation/declared_names.h"
+#include "compiler/support/base/text.h"
 #include "compiler/tools/report/library_reference.h"
 
 namespace herdc::lsp {
@@ -230,7 +231,9 @@ Symbol Index::declared_at(Span span) const {
   } else if (entry != nullptr && entry->package != nullptr) {
     symbol.kind = Symbol::Kind::module;
   }
-  symbol.doc = tools::comment_above(sources()[span.file].text, span.begin);
+  // The editor renders the comment as Markdown, and would load an image from any server.
+  const auto comment = tools::comment_above(sources()[span.file].text, span.begin);
+  symbol.doc = replace_all(comment, "![", "!\\[");
   return symbol;
 }
 
