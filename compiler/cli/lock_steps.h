@@ -11,8 +11,8 @@ namespace herdc::cli {
 using LockWriter = std::function<int(const sema::Lock& lock, const sema::Lock& previous)>;
 
 /// Calls `pin::update_lock` as `options` specify, and passes the result to `write`, even if only some images
-/// could be pinned. Returns the exit status.
+/// could be pinned. Returns the exit status. Only `herdc lock` may set `accepts_fetched_packages`.
 int update_lock(const Project& project, const Options& options, Environment& environment,
-                const LockWriter& write);
+                const LockWriter& write, bool accepts_fetched_packages = false);
 
 }  // namespace herdc::cli

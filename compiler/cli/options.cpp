@@ -373,6 +373,10 @@ void add_lock(CLI::App& app, Options& options) {
       ->type_name("DIR");
   app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
   add_color(app, options);
+  app.footer(
+      "Exit status:\n  0  success\n  1  errors were reported\n"
+      "  2  invalid usage, or something could not be pinned\n"
+      "  3  a package was fetched; review it, and run the command again");
 }
 
 void add_verify(CLI::App& app, Options& options) {

@@ -205,6 +205,10 @@ class GitPackages(Case):
     def use(self, tag):
         self.cluster(more=USER.replace("vendor/metrics", f"file://{self.upstream}?ref={tag}"))
 
+    def fetch_and_accept(self, *options):
+        for status in 3, 0:
+            self.assert_code(self.herdc("lock", *options), status)
+
     def assert_builds(self, text):
         self.assert_code(self.herdc("build"), 0)
         self.assertEqual((self.directory / "generated/demo/images/metrics-image/sleep.sh").read_text(), text)
@@ -216,7 +220,7 @@ class GitPackages(Case):
 
     def test_lock_vendors_it_and_the_build_is_offline(self):
         self.assert_one(self.herdc("check"), "HERD2007")
-        self.assert_code(self.herdc("lock"), 0)
+        self.fetch_and_accept()
         self.assertEqual(
             json.loads((self.directory / "herd.lock").read_text())["git_packages"]["vendor/metrics"]["commit"],
             self.git("rev-parse", "HEAD"))
@@ -226,15 +230,15 @@ class GitPackages(Case):
         self.assert_builds("one")
 
     def test_another_tag(self):
-        self.assert_code(self.herdc("lock"), 0)
+        self.fetch_and_accept()
         self.release("v1.1", "two")
         self.use("v1.1")
         self.assert_one(self.herdc("build"), "HERD2007")
-        self.assert_code(self.herdc("lock"), 0)
+        self.fetch_and_accept()
         self.assert_builds("two")
 
     def test_a_changed_digest_is_an_error_and_the_edit_is_kept(self):
-        self.assert_code(self.herdc("lock"), 0)
+        self.fetch_and_accept()
         edited = self.write("vendor/metrics/sleep.sh", "edited")
         self.assert_one(self.herdc("build"), "HERD7008")
         self.release("v1.1", "two")
@@ -243,12 +247,12 @@ class GitPackages(Case):
         self.assertEqual(edited.read_text(), "edited")
 
     def test_a_moved_tag_needs_a_refresh(self):
-        self.assert_code(self.herdc("lock"), 0)
+        self.fetch_and_accept()
         self.release("v1.0", "evil")
         shutil.rmtree(self.directory / "vendor")
         self.assert_refused("the tag has moved")
         self.assertFalse((self.directory / "vendor/metrics").exists())
-        self.assert_code(self.herdc("lock", "--refresh", "vendor/metrics"), 0)
+        self.fetch_and_accept("--refresh", "vendor/metrics")
         self.assert_builds("evil")
 
     def test_what_is_no_package(self):
@@ -264,7 +268,7 @@ class GitPackages(Case):
             self.assert_one(self.herdc("lock"), "HERD2007")
 
     def test_outdated(self):
-        self.assert_code(self.herdc("lock"), 0)
+        self.fetch_and_accept()
         for tag in "v1.9", "v1.10", "v2.0", "v3.0-rc1":
             self.release(tag, tag)
         tags = {

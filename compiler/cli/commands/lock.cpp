@@ -6,11 +6,15 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/lock_steps.h"
+#include "compiler/support/base/text.h"
 #include "compiler/tools/pin/git_packages.h"
 #include "compiler/tools/pin/update_lock.h"
 
 namespace herdc::cli {
 namespace {
+
+/// The exit status if a package was fetched, and nothing else was locked.
+constexpr int exit_awaits_review = 3;
 
 /// Compiles with the new herd.lock, and prints the diagnostics about third-party images. Returns the exit
 /// status.
@@ -31,13 +35,27 @@ int report_provenance(const Project& project, const Options& options, Environmen
   return status;
 }
 
+int request_review(const Project& project, const std::vector<std::string>& packages,
+                   Environment& environment) {
+  environment.err << "herdc: locking has stopped for a review, because a package can run commands on this "
+                     "machine and on the hosts\n";
+  for (const auto& root : packages) {
+    environment.err << fmt::format("review: {}\n", printable(path_in(project, root)));
+  }
+  environment.err
+      << "next: run `herdc lock` again with the same options, to accept the files and finish locking\n";
+  return exit_awaits_review;
+}
+
 }  // namespace
 
 int update_lock(const Project& project, const Options& options, Environment& environment,
-                const LockWriter& write) {
+                const LockWriter& write, bool accepts_fetched_packages) {
+  auto settings = pin_settings(options);
+  settings.accepts_fetched_packages = accepts_fetched_packages;
   RegistryLogins logins(secret_settings(project, options), environment);
-  const auto update = pin::update_lock(project, settings_of(options, environment), pin_settings(options),
-                                       logins, environment);
+  const auto update =
+      pin::update_lock(project, settings_of(options, environment), settings, logins, environment);
   if (!update) return report_fatal(update.failure().message, environment);
   if (update->invalid) return show_diagnostics(*update->invalid, options, environment);
   if (!update->lock) return exit_fatal;
@@ -52,13 +70,15 @@ int run_lock(const Options& options, Environment& environment) {
   auto compile_only = options;
   compile_only.print = pipeline::Phase::model;
   const auto first = compile_project(*project, compile_only, environment);
-  if (const auto vendored =
-          pin::vendor_git_packages(*project, first->compilation, pin_settings(options), environment);
-      !vendored) {
-    return report_fatal(vendored.failure().message, environment);
-  }
+  std::vector<std::string> unreviewed;
+  const auto vendored =
+      pin::vendor_git_packages(*project, first->compilation, pin_settings(options), unreviewed, environment);
+  if (!vendored) report_fatal(vendored.failure().message, environment);
+  // Even after a failure, because the next run accepts the packages that this one has fetched.
+  if (!unreviewed.empty()) return request_review(*project, unreviewed, environment);
+  if (!vendored) return exit_fatal;
   bool has_new_pins = false, has_new_id = false;
-  const int status = update_lock(*project, options, environment, [&](const auto& lock, const auto& previous) {
+  const auto write = [&](const sema::Lock& lock, const sema::Lock& previous) {
     for (const auto& [image, count] : lock.rebuilds) {
       if (std::ranges::count(options.refresh, image) > 0 && !options.quiet) {
         environment.out << fmt::format(
@@ -71,7 +91,8 @@ int run_lock(const Options& options, Environment& environment) {
     has_new_id = previous.project_id.empty();
     const int saved = save_lock(*project, pin::with_project_id(lock), previous, options, environment);
     return saved != exit_success ? saved : report_provenance(*project, options, environment);
-  });
+  };
+  const int status = update_lock(*project, options, environment, write, /*accepts_fetched_packages=*/true);
   if (status == exit_success && (has_new_pins || has_new_id) && !options.quiet) {
     environment.out << fmt::format("run `herdc build` to use the new {}\n",
                                    has_new_pins ? "pins" : "project ID");

@@ -33,8 +33,9 @@ std::string validate_manifest(const json::Value& document) {
   return document.text_at("version").empty() ? "missing `version`" : "";
 }
 
-/// Computes a digest of the paths, modes and contents of the files under `root` that a clone has.
-Result<std::string> digest_of(const std::string& root, const FileSystem& files) {
+}  // namespace
+
+Result<std::string> package_digest(const std::string& root, const FileSystem& files) {
   std::vector<std::string> found;
   if (const auto problem = collect_files(files, root, found)) return Failure{*problem};
   for (const auto& ignored : dockerfile::git_ignored_files(files, found, root)) std::erase(found, ignored);
@@ -47,8 +48,6 @@ Result<std::string> digest_of(const std::string& root, const FileSystem& files) 
   }
   return "sha256:" + sha256(listing);
 }
-
-}  // namespace
 
 std::optional<Package> open_package(const std::string& root, Span use, const FileSystem& files,
                                     SourceMap& sources, DiagnosticSink& sink) {
@@ -69,7 +68,7 @@ std::optional<Package> open_package(const std::string& root, Span use, const Fil
         .with_hint(fmt::format("the file must contain the package's name and version: {}", example));
     return std::nullopt;
   }
-  auto digest = digest_of(root, files);
+  auto digest = package_digest(root, files);
   if (digest) return Package{root, document->text_at("name"), *digest, use, false, {}, {}};
   sink.report(catalog::bad_package, use, root, digest.failure().message);
   return std::nullopt;

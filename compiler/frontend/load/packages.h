@@ -7,6 +7,9 @@ namespace herdc::sema {
 /// The manifest that makes a directory a package: a JSON object with `name` and `version`.
 inline constexpr std::string_view package_file = "herd.package";
 
+/// Computes a digest of the paths, modes and contents of the files under `root` that a clone has.
+Result<std::string> package_digest(const std::string& root, const FileSystem& files);
+
 /// Reads the manifest of the package at `root` and computes its digest, without parsing its sources. Reports
 /// an error and returns std::nullopt on failure. `use` is the span of the importing `use`.
 std::optional<Package> open_package(const std::string& root, Span use, const FileSystem& files,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/frontend/load/packages.h"
 #include "compiler/frontend/load/paths.h"
 #include "compiler/support/platform/disk.h"
@@ -18,6 +19,8 @@ namespace {
 Status install_package(const FileSystem& package, const tools::Project& project, const std::string& root) {
   std::vector<std::string> paths;
   if (const auto problem = sema::collect_files(package, "", paths)) return Failure{*problem};
+  // Neither the digest nor a review with git would cover these.
+  for (const auto& ignored : dockerfile::git_ignored_files(package, paths)) std::erase(paths, ignored);
   const auto top = platform::Directory::open(project.root + "/.");
   const auto parent = top ? top->make_below(parent_path(root)) : top.failure();
   if (!parent) return parent.failure();
@@ -44,7 +47,7 @@ Result<std::string> fetch_package(const sema::GitPackage& wanted, const std::str
                                   const tools::Project& project, const std::string& root,
                                   Environment& environment) {
   const platform::TemporaryDirectory clone;
-  const auto commit = platform::fetch_tag(wanted.url, wanted.tag, clone.path(), environment);
+  const auto commit = platform::fetch_tag(wanted.url, wanted.tag, clone, environment);
   if (!commit) return commit;
   if (!expected.empty() && *commit != expected) {
     return Failure{fmt::format("the tag has moved from {:.12} to {:.12}; to accept that, pass `--refresh {}`",
@@ -68,10 +71,17 @@ bool is_unmodified(const pipeline::Compilation& compilation, const std::string& 
          (!lock.packages.contains(root) || lock.packages.at(root) == package->second.digest);
 }
 
+/// Returns the digest that the package had before this run, or "" if it is new.
+std::string known_digest(const pipeline::Compilation& compilation, const std::string& root) {
+  if (compilation.lock.packages.contains(root)) return compilation.lock.packages.at(root);
+  return compilation.program.packages.contains(root) ? compilation.program.packages.at(root).digest : "";
+}
+
 }  // namespace
 
 Status vendor_git_packages(const tools::Project& project, const pipeline::Compilation& compilation,
-                           const Settings& settings, Environment& environment) {
+                           const Settings& settings, std::vector<std::string>& unreviewed,
+                           Environment& environment) {
   auto lock = compilation.lock;
   if (!lock.usable) return success();  // reported by the next step
   for (const auto& [root, wanted] : compilation.program.git_packages) {
@@ -90,12 +100,16 @@ Status vendor_git_packages(const tools::Project& project, const pipeline::Compil
       return Failure{
           fmt::format("cannot fetch {} of {}: {}", wanted.tag, wanted.url, commit.failure().message)};
     }
+    // The commit alone proves nothing, because a branch can pair any commit with harmless files.
+    const auto digest = sema::package_digest(root, *project.files);
+    if (*commit != pin.commit || !digest || *digest != known_digest(compilation, root)) {
+      lock.packages.erase(root);
+      unreviewed.push_back(root);
+    }
     pin = {wanted.url, wanted.tag, *commit};
-    if (!is_pinned) lock.packages.erase(root);
     if (auto saved = tools::write_lock_file(project, lock); !saved) return saved;
     if (!settings.quiet) {
-      environment.out << fmt::format("fetched {} ({:.12}) into {}; review and commit it\n", wanted.tag,
-                                     *commit, root);
+      environment.out << fmt::format("fetched {} ({:.12}) into {}\n", wanted.tag, *commit, root);
     }
   }
   return success();

@@ -16,6 +16,7 @@ struct Settings {
   std::vector<std::string> unsigned_packages;  ///< those whose index needs no signature
   bool update = false;                         ///< resolves all images and packages again
   bool quiet = false;                          ///< prints no changes
+  bool accepts_fetched_packages = false;       ///< the user has reviewed the git packages that have no digest
 };
 
 }  // namespace herdc::pin

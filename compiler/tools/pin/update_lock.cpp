@@ -59,6 +59,17 @@ bool can_lock(const CompiledProject& run, const Settings& settings) {
          });
 }
 
+/// Fails for a git package that has no digest, which means that it awaits its review.
+Status check_reviews(const pipeline::Compilation& compilation, const Settings& settings) {
+  if (settings.accepts_fetched_packages || !compilation.lock.usable) return success();
+  for (const auto& [root, wanted] : compilation.program.git_packages) {
+    if (compilation.lock.packages.contains(root)) continue;
+    return Failure{
+        fmt::format("the package `{}` has not been accepted; review it, and run `herdc lock`", root)};
+  }
+  return success();
+}
+
 std::set<std::string> dns_names_of(const ProjectCheck& check) {
   std::set<std::string> names;
   for (const auto& run : check.runs) names.merge(std::set(run->compilation.lowered.dns_names));
@@ -167,6 +178,9 @@ Result<LockUpdate> update_lock(const Project& project, tools::CompileSettings co
                                const Settings& settings, RegistryLogins& logins, Environment& environment) {
   compile.last = pipeline::Phase::graph;
   auto check = check_project(project, compile);
+  if (const auto reviewed = check_reviews(check.runs.front()->compilation, settings); !reviewed) {
+    return reviewed.failure();
+  }
   const auto previous = check.runs.front()->compilation.lock;
   // The rest of the source cannot be checked before the hosts have their addresses.
   auto overlay = std::make_unique<OverlayFileSystem>(*project.files);

@@ -19,7 +19,8 @@ struct LockUpdate {
 /// Adds the missing pins and ordinals of all environments, refreshes those that `settings` name, and removes
 /// unused ones. Prints each change and each image or package that cannot be pinned, and writes no file.
 ///
-/// Fails if a DNS name cannot be resolved, or if `settings` name something that does not exist.
+/// Fails if a DNS name cannot be resolved, or if `settings` name something that does not exist. Fails before
+/// it runs or contacts anything if a git package awaits its review.
 Result<LockUpdate> update_lock(const tools::Project& project, tools::CompileSettings compile,
                                const Settings& settings, RegistryLogins& logins, Environment& environment);
 
