@@ -11,7 +11,9 @@ function(herdc_cli_tests set)
 endfunction()
 
 # These run without root, and use only the package set `test` of tests/packages.sh.
-herdc_cli_tests(default commands every_command hostile_host import_hostile init)
+herdc_cli_tests(default commands every_command init)
+# The promises of SECURITY.md.
+herdc_cli_tests(default hostile_host import_hostile package_review sessions untrusted_repository)
 
 herdc_cli_tests(
   extended

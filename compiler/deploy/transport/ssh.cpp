@@ -43,11 +43,11 @@ Words ssh_words(const topology::SshTarget& target, const SshSettings& settings, 
   words.insert(words.end(), forced.begin(), forced.end());
   words.insert(words.end(), settings.options.begin(), settings.options.end());
   // Unknown host keys are refused, a dead connection is detected within 30 seconds, and a host gets no access
-  // to the user's agent.
-  words.insert(words.end(),
-               {"-oStrictHostKeyChecking=yes", "-oConnectTimeout=10", "-oServerAliveInterval=10",
-                "-oServerAliveCountMax=3", "-oForwardAgent=no", "-oForwardX11=no", "-oRemoteCommand=none",
-                "-oPasswordAuthentication=no", "-oKbdInteractiveAuthentication=no"});
+  // to the user's agent, display or forwarded ports.
+  words.insert(words.end(), {"-oStrictHostKeyChecking=yes", "-oConnectTimeout=10", "-oServerAliveInterval=10",
+                             "-oServerAliveCountMax=3", "-oForwardAgent=no", "-oForwardX11=no",
+                             "-oClearAllForwardings=yes", "-oRemoteCommand=none",
+                             "-oPasswordAuthentication=no", "-oKbdInteractiveAuthentication=no"});
   if (!target.user.empty()) words.push_back("-oUser=" + target.user);
   if (target.port) words.push_back(fmt::format("-oPort={}", *target.port));
   if (!target.jump_host.empty()) words.push_back("-oProxyJump=" + target.jump_host);
