@@ -6,7 +6,6 @@
 #include <fstream>
 
 #include "compiler/support/base/hash.h"
-#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/random.h"
 #include "compiler/support/platform/state_directory.h"
 #include "compiler/support/platform/streams.h"
@@ -41,7 +40,7 @@ History LocalHistory::entries() const {
 }
 
 Result<Snapshot> LocalHistory::sources(const HistoryEntry& entry) const {
-  const auto text = platform::read_file(path_of(entry));
+  const auto text = platform::read_file(file_of(entry).display_path());
   if (!text) return text.failure();
   return parse_snapshot(std::string_view(*text).substr(text->find('\n') + 1));
 }
@@ -49,12 +48,12 @@ Result<Snapshot> LocalHistory::sources(const HistoryEntry& entry) const {
 Status LocalHistory::add(const HistoryEntry& entry, const Snapshot& sources) const {
   if (auto created = create_directory(); !created) return created;
   const auto text = json::write_line(to_json(entry)) + write_snapshot(sources);
-  if (auto written = platform::replace_file(path_of(entry), text); !written) return written;
+  if (auto written = platform::replace_file(file_of(entry), text); !written) return written;
 
   const auto all = entries();
   std::error_code ignored;
   for (std::size_t i = 0; i + max_entries < all.size(); ++i) {
-    std::filesystem::remove(path_of(all[i]), ignored);
+    std::filesystem::remove(file_of(all[i]).display_path(), ignored);
   }
   return success();
 }
@@ -62,9 +61,9 @@ Status LocalHistory::add(const HistoryEntry& entry, const Snapshot& sources) con
 std::string LocalHistory::secret_key() const {
   const auto fresh = platform::random_hex(64);
   if (!create_directory()) return fresh;
-  const auto path = *directory_ + "/key";
-  if (platform::create_file(path, fresh)) return fresh;
-  const auto stored = platform::read_file(path);
+  const platform::Destination file{*directory_, "key"};
+  if (platform::create_file(file, fresh, 0600)) return fresh;
+  const auto stored = platform::read_file(file.display_path());
   return stored && stored->size() == fresh.size() ? *stored : fresh;
 }
 
@@ -76,8 +75,8 @@ Status LocalHistory::create_directory() const {
   return error ? Failure{fmt::format("cannot protect `{}`: {}", *directory_, error.message())} : success();
 }
 
-std::string LocalHistory::path_of(const HistoryEntry& entry) const {
-  return fmt::format("{}/{}{}", *directory_, entry.id, entry_suffix);
+platform::Destination LocalHistory::file_of(const HistoryEntry& entry) const {
+  return {*directory_, entry.id + std::string(entry_suffix)};
 }
 
 }  // namespace herdc::deploy

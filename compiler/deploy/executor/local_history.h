@@ -2,6 +2,7 @@
 
 #include "compiler/deploy/planner/history.h"
 #include "compiler/deploy/planner/record.h"
+#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/environment.h"
 
 namespace herdc::deploy {
@@ -27,7 +28,7 @@ class LocalHistory {
 
  private:
   Status create_directory() const;
-  std::string path_of(const HistoryEntry& entry) const;
+  platform::Destination file_of(const HistoryEntry& entry) const;
 
   Result<std::string> directory_;
 };

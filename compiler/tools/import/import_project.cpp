@@ -211,7 +211,9 @@ class ProjectImporter {
     deploy::SshTransport transport(request_.ssh);
     // The script calls sudo itself, and only if the user has no access to Docker.
     const deploy::Command census{.words = {"sh", "-c", std::string(census_script())},
-                                 .user = deploy::Command::User::any};
+                                 .user = deploy::Command::User::any,
+                                 // `docker diff` may list many files, and takes a while.
+                                 .limits = {.time = std::chrono::minutes(15), .output_bytes = 64u << 20}};
     std::map<std::string, std::string> outputs;
     for (const auto& host : *hosts) {
       const topology::SshTarget target{.host = host.is_resolved ? host.name : host.address,
