@@ -42,6 +42,24 @@ loaded_rules() { grep -E '^-A' "$FAKE/$1" | grep -vE 'ESTABLISHED| -i (lo|docker
   refute_file "$drop_in"
 }
 
+check_reach() { # EARLIER_RULE STATUS
+  restore_host loaded
+  echo "$1" | cat - "$FAKE/iptables" >"$FAKE/edited"
+  mv "$FAKE/edited" "$FAKE/iptables"
+  run_bash host/firewall 'has_contents "$firewall_state" "$(bash "$firewall_loader" --list)"'
+  assert_status "$2"
+}
+
+@test "a rule that can keep packets from the chains is a difference" {
+  as_shop 'set_rules shop.db "4 -A HERD-INPUT -j DROP"'
+  save_host loaded
+  each_row check_reach <<'END'
+    -A FORWARD -j ACCEPT                                 | 1
+    -A INPUT -m comment --comment " -j LOG " -g other    | 1
+    -A FORWARD -p tcp -j TCPMSS --clamp-mss-to-pmtu      | 0
+END
+}
+
 @test "a network is not created unless its rule is loaded" {
   stub iptables-restore 'return 1'
   as_shop 'with_network_lock create_network herd-shop || exit 7'

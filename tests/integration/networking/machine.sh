@@ -102,8 +102,8 @@ done
 
 log "flushed rules are drift"
 before=$(instances db api agent web)
-iptables -F DOCKER-USER
-ip6tables -F
+iptables -t mangle -F FORWARD
+ip6tables -t mangle -F
 reaches stranger 10.80.0.1 80 api
 reaches stranger "$(address_of db herd-net)" 5432 db
 reaches stranger "$(address_of api herd-net)" 8080 api
@@ -111,6 +111,29 @@ reaches stranger fd80::1 9100 agent
 expect_script 1 "out of date (update in place)" db --status
 expect_script 0 '"changes":["firewall: rules missing or changed' api --plan --json
 expect_script 0 "update in place" api
+check_isolation
+
+log "no rule in the table filter comes first, and an earlier one in mangle is drift"
+for command in iptables ip6tables; do "$command" -I INPUT -j ACCEPT && "$command" -I FORWARD -j ACCEPT; done
+blocked stranger 10.80.0.1 80
+blocked stranger 10.80.0.1 9100
+blocked stranger fd80::1 9100
+for command in iptables ip6tables; do "$command" -D INPUT 1 && "$command" -D FORWARD 1; done
+for row in "iptables FORWARD 10.80.0.1 80 api" "ip6tables INPUT fd80::1 9100 agent"; do
+  read -r command chain target port name <<<"$row"
+  "$command" -t mangle -I "$chain" -j ACCEPT
+  reaches stranger "$target" "$port" "$name"
+  expect_script 1 "out of date (update in place)" "$name" --status
+  expect_script 0 "update in place" "$name"
+  blocked stranger "$target" "$port"
+  expect_script 0 "up to date" "$name" --status
+done
+
+log "the chains of an earlier version are removed"
+for jump in INPUT:HERD-INPUT DOCKER-USER:HERD-FORWARD; do
+  iptables -N "${jump#*:}" && iptables -A "${jump#*:}" -j DROP && iptables -I "${jump%:*}" -j "${jump#*:}"
+done
+/etc/herd/firewall/load
 check_isolation
 
 log "allow_from changes without a restart"
@@ -145,7 +168,7 @@ blocked stranger 10.80.0.1 80
 edit 'ready = 50s, args = [8080, "crash", 7000' 'args = [8080, 7000'
 edit 'host_port = 81,' 'host_port = 80,'
 expect_script 0 "update in place" api
-[[ $(iptables -S) != *'--ctorigdstport 81 '* ]] || fail "the rules of the failed container are still loaded"
+[[ $(iptables -t mangle -S) != *'--ctorigdstport 81 '* ]] || fail "the rules of the failed container are still loaded"
 [[ $(instances db agent web) == "$(sed 2d <<<"$before")" ]] || fail "a container was restarted"
 
 log "a name follows a replacement and a rollback"
@@ -161,7 +184,7 @@ expect_script 0 "replace" db
 
 log "the rules are loaded before dockerd starts, as at boot"
 stop "$dockerd"
-for command in iptables ip6tables; do "$command" -F && "$command" -X; done
+for command in ip{,6}"tables -t "{filter,mangle}; do $command -F && $command -X; done
 /etc/herd/firewall/load
 start_docker
 wait_for 30 "the containers" "$docker" exec web bash -c \
@@ -189,6 +212,6 @@ log "removing the services removes the rules and the network"
 sed -i '/^service /,$d' "$source"
 compile
 expect_script 0 "web: removed" box-up --prune
-! { iptables -S && ip6tables -S; } | grep -e '-A HERD-.*DROP' || fail "rules are left"
+! { iptables -t mangle -S && ip6tables -t mangle -S; } | grep -e '-A HERD-.*DROP' || fail "rules are left"
 [[ -z $("$docker" network ls --quiet --filter name=herd-net) ]] || fail "the network is left"
 [[ -z $(ls /etc/herd/firewall) ]] || fail "files are left: $(ls /etc/herd/firewall)"

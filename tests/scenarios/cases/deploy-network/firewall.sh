@@ -24,6 +24,26 @@ connects ops100 2181 on ops100 || fail "ZooKeeper does not listen"
 ! connects ops100 2181 at_switch || fail "ZooKeeper is open"
 ! connects ops100 2181 on ops110 || fail "ZooKeeper is open to a host that is not declared"
 
+log "Docker restores flushed rules before it starts, and no connection succeeds meanwhile"
+on ops100 systemctl stop docker.socket docker
+# shellcheck disable=SC2016 # the inner shell expands these
+on ops100 sh -ec 'for table in filter nat mangle; do
+  for program in iptables ip6tables; do $program -t $table -F && $program -t $table -X; done
+done'
+on ops100 systemctl start --no-block docker
+for _ in 1 2 3; do
+  ! connects ops100 2181 at_switch || fail "ZooKeeper is open while Docker starts"
+done
+wait_for 60 "ZooKeeper" connects ops100 2181 on ops100
+! connects ops100 2181 at_switch || fail "ZooKeeper is open after Docker has started"
+wait_for 60 "a healthy cluster" on workstation herdc status
+
+log "a rule that keeps packets from herdc's is drift"
+on ops100 sh -c 'iptables -t mangle -I FORWARD -j ACCEPT && iptables -t mangle -I INPUT -j ACCEPT'
+expect 1 workstation herdc status
+deploy
+! connects ops100 2181 at_switch || fail "ZooKeeper is open after the repair"
+
 log "a new host cannot be added without the hosts that must admit it"
 before=$(instances zookeeper)
 change cluster.herd '["ops100"]' '["ops100", "ops110"]'
@@ -68,7 +88,7 @@ prepare_agent
 [[ $(prepare_agent --plan) == "ops120: keep" ]] || fail "a second run would change something"
 connects ops120 5052 on ops100 || fail "the agent is closed to the masters"
 ! connects ops120 5052 at_switch || fail "the agent is open"
-on ops120 sh -c 'iptables -F HERD-INPUT && systemctl restart mesos-agent'
+on ops120 sh -c 'iptables -t mangle -F HERD-INPUT && systemctl restart mesos-agent'
 wait_for 10 "the agent" connects ops120 5052 on ops100
 ! connects ops120 5052 at_switch || fail "the agent started without its rules"
 
