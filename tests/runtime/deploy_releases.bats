@@ -29,6 +29,7 @@ send_release() {
   send_release a
   deploy deliver $A web db
   refute_called gc
+  assert_equal "$(stat --format=%a "$STATE"/{releases,data})" $'750\n750'
   send_release b
   deploy deliver $B web
   assert_called gc
