@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Checks that the Bash modules in compiler/runtime/ and compiler/backend/*/runtime/ follow the conventions of
-compiler/runtime/README.md: explicit imports without cycles, one owner for each name, and no use of a caller's locals.
+compiler/runtime/README.md: explicit imports without cycles, one owner for each name, no use of a caller's locals,
+and no unchecked output of a container.
 
   modules.py [ROOT]           prints each violation; exits with status 1 if there are any
   modules.py --try ROOT       injects errors into the modules, one at a time, and fails if one is not detected
@@ -18,6 +19,12 @@ ENTRY = "import"  # import.sh, which every module may use
 
 # A command with an underscore in its name is taken for a function of the runtime, unless it is one of these.
 PROGRAMS = {"lsb_release"}
+
+# The commands of Docker whose output a container controls. An array could be any of them.
+CONTAINER_COMMANDS = r'attach|cp|diff|exec|export|logs|run|top|"\$\{\w+\[@\]\}"'
+
+# These functions stream such output to the user, and the runtime does not read it.
+UNREAD_OUTPUT = {("service/exec", "execute"), ("nomad/nodes", "engine_exec"), ("job/run", "report_run")}
 
 
 class Module:
@@ -224,11 +231,23 @@ def hiding_problems(runtime, module):
                     yield f"{place} passes {word} by name to {call.name}, whose own local hides it"
 
 
+def container_problems(_, module):
+    """What a container prints, and for how long, is limited and validated in one module."""
+    for scope in module.scopes:
+        if (module.name, scope.name) in UNREAD_OUTPUT:
+            continue
+        for call in scope.calls:
+            words = [call.name, *call.arguments]
+            for program, command in zip(words, words[1:]):
+                if program in ("docker", "docker_quiet") and re.fullmatch(CONTAINER_COMMANDS, command):
+                    yield f"{module.path}:{call.line}: runs `docker {command}` without docker/answers"
+
+
 def problems(modules):
     runtime = Runtime(modules)
     found = list(graph_problems(runtime))
     for module in modules.values():
-        for check in (import_problems, definition_problems, hiding_problems):
+        for check in (import_problems, definition_problems, hiding_problems, container_problems):
             found += check(runtime, module)
     return list(dict.fromkeys(found))
 
@@ -281,6 +300,7 @@ MISTAKES = [
     ("upper/a", "f() { local shared; start; }", "hides the global of lower/b from look"),
     ("upper/a", "f() { local constant; }", "is a constant of lower/b"),
     ("upper/a", "f() { local i; fill i; }", "passes i by name to fill"),
+    ("upper/a", "f() { REPLY=$(timeout 5 docker exec web id); }", "runs `docker exec` without docker/answers"),
 ]
 
 

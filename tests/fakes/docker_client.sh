@@ -592,7 +592,7 @@ run_command() {
     logs | diff) print_field "$command" ;;
     wait) print_field exit_code ;;
     events) echo 'container health_status' ;;
-    cp) find_container "${operands[0]%%:*}" && echo "${db[${db[$id.image]}.passwd]-}" >"${operands[1]}" ;;
+    cp) find_container "${operands[0]%%:*}" && echo "${db[${db[$id.image]}.passwd]-}" ;;
     stats) for_each_operand print_statistics ;;
     'image inspect') for_each_operand inspect_image ;;
     'image ls') printf '%s\n' ${db[images]-} ;;

@@ -52,8 +52,8 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
 }
 
 @test "health checks run concurrently" {
-  docker fake set web 'label.org.herdc.check=TCP 1 1000 0 1 web /'
-  docker fake set api 'label.org.herdc.check=TCP 2 1000 0 1 api /'
+  docker fake set web label.org.herdc.definition= 'label.org.herdc.check=TCP 1 1000 0 1 web /'
+  docker fake set api label.org.herdc.definition= 'label.org.herdc.check=TCP 2 1000 0 1 api /'
   mkfifo "$FAKE"/port{1,2}
   # Each of the two requests succeeds only while the other one is in progress.
   stub timeout '[[ $3 == */send_request.sh ]] || { "${@:2}"; return; }

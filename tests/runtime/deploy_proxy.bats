@@ -65,6 +65,30 @@ assert_waited() { assert_file "$HERD_ROOT/proc/uptime" "$((1000 + $1)).00 0.00";
   assert_equal "$status$stdout" 0
 }
 
+check_hostile_proxy() { # PREPARATION TEXT
+  rm -rf "$STATE/data/lb/drained"
+  start_proxy
+  eval "$1"
+  run_bash deploy/proxy 'start_reports; probe_routes lb'
+  assert_report_has routes lb '"health":"unhealthy"'
+  assert_output "$2"
+  refute_output private
+}
+
+@test "a proxy that blocks or floods a probe is unhealthy" {
+  write_file "$HERD_ROOT/etc/file" private
+  stub sleep 'SECONDS=$((SECONDS + 60))'
+  each_row check_hostile_proxy <<'END'
+    mkfifo "$STATE/data/lb/drained"                      | is not a list of hosts
+    ln -s "$HERD_ROOT/etc/file" "$STATE/data/lb/drained" | is not a list of hosts
+    truncate --size=1G "$STATE/data/lb/drained"          | is not a list of hosts
+    set_haproxy state=deaf                               | its runtime API does not respond
+END
+  mkdir "$STATE/data/lb/drained"
+  run_bash deploy/maintenance 'write_excluded_hosts lb ops2'
+  assert_file "$STATE/data/lb/drained" ops2
+}
+
 check_reload() { # SERVER_LINE ACCEPTS OPTION STATUS
   start_proxy 'web/ops2.health=DOWN web/ops2.address=10.0.0.2:80'
   write_file "$RELEASES/R/haproxy/lb.cfg" 'backend web' "  $1"
@@ -187,6 +211,12 @@ END
   assert_status 1
   assert_output 'ops1 fails the new health check of route lb/web at 10.0.0.1:81'
   assert_changes 'web/ops1 state ready'
+
+  restore_host drained
+  set_haproxy 'exec.curl=0 200+status[$(>$FAKE/ran)]'
+  deploy resume 0
+  assert_status 1
+  refute_file "$FAKE/ran"
 
   restore_host drained
   deploy recheck failed

@@ -128,8 +128,16 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
 }
 
 @test "an image is downloaded and verified, and the installer starts with the files that are kept" {
-  write_file "$STATE/data/boot/current/vmlinuz" image
-  (cd "$STATE/data/boot/current" && sha256sum vmlinuz >SHA256SUMS)
+  write_file "$STATE/data/boot/files.1/vmlinuz" image
+  (cd "$STATE/data/boot/files.1" && sha256sum vmlinuz >SHA256SUMS)
+  write_file "$STATE/data/other/SHA256SUMS" '# private'
+  ln -s ../other "$STATE/data/boot/link"
+  for target in ../other link; do
+    ln -sfn "$target" "$STATE/data/boot/current"
+    deploy read_os boot
+    assert_equal "$status$stdout" 1
+  done
+  ln -sfn files.1 "$STATE/data/boot/current"
   deploy read_os boot
   write_file "$WORK/SHA256SUMS" "$stdout"
   rm -r "$STATE/data"

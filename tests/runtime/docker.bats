@@ -22,6 +22,24 @@ load harness
   assert_equal "$(calls | cut -d ' ' -f 2 | paste -sd ' ')" 'ps container container'
 }
 
+check_answer() { # CONTAINER_CODE CODE STATUS_AND_OUTPUT
+  clear_docker_rules
+  on_docker '@(exec|run) *' "$1"
+  run_bash docker/answers "$2"
+  assert_equal "$status $stdout" "$3"
+}
+
+@test "the output of a container is validated, and limited in size and time" {
+  stub timeout '"$(PATH=$REAL_PATH type -P timeout)" "$@"'
+  each_row check_answer <<'END'
+    printf '2+a[0]\n3\0x'; exit 7     | container_lines 60 '[0-9]' exec web x                   | 7 3
+    exec cat /dev/urandom             | container_lines 60 never exec web x || echo $?          | 0 124
+    printf '%99999s\nend' >&2; exit 0 | container_message 60 exec web x                         | 0 end
+    exec sleep 600                    | container_message 0.1 run --rm web >/dev/null || echo $? | 0 124
+END
+  assert_called 'docker rm --force --volumes herd-temporary-*'
+}
+
 @test "the table follows the changes" {
   docker fake image web:1
   docker run --detach --name=a web:1

@@ -47,6 +47,7 @@ check_launch() { # HEALTH MEMBERS INSTANCES OPTIONS STATUS CHANGES TEXT
   each_row check_launch <<'END'
     healthy | "live_count": 5, "recorded_digest": "old" | | | 0 | replace db 5 | instances: 5 live, 2 declared
     healthy | "owner": "shop/staging/ID" | | | 2 | | belongs to cluster shop, environment staging, project ID
+    healthy | "live_count": "status[$(log_call scheduler hacked)]" | | | 1 | | has an invalid count
     healthy | "marker": "" | | | 2 | | use --adopt
     healthy | "marker": "", "owner": "" | | --adopt | 0 | update in place db 2 | owner: cluster shop
 END
@@ -140,6 +141,7 @@ check_snippet() { # CODE STATUS TEXT
     given[login]=$HERD_SECRETS/key; use_credentials login - | 2 | accessible to other users (mode 640)
     secret_templates[url]='x${secret:key|url}'; delivers_secrets && print_secret url | 0 | xa%3Ab%22c
     print_secret other | 2 | cannot read the secret other of /db
+    work=$FAKE; echo '["id/e;#", "-x", "a-1"]' >"$work/x"; echo "<$(query_names x '.[]')>" | 0 | <a-1>
     start_deadline 2; while :; do pause 'it hangs'; done | 3 | timed out after 2 seconds: it hangs
     work=$FAKE; echo 1.0 >"$work/x"; edit x '{b: ., a: 2}'; digest_of x . | 0 | 81103aa69250ea56e887eaab3cd9bf36
 END

@@ -130,6 +130,11 @@ END
   web --status
   assert_status 3
   assert_output 'TCP check of 127.0.0.1:1: cannot connect'
+
+  deploy '--restart=always web:2'
+  docker fake set web networks=' bridge' ip=127.0.0.1 'label.org.herdc.check=TCP 1 500 0 2 - /' # as if from the image
+  web --status
+  assert_status 0
 }
 
 @test "a health check without a shell is set through the Engine API" {

@@ -167,6 +167,12 @@ END
   check_members '' '' 2 'web is not running on this host (exited, exit code 0)'
 }
 
+@test "a leader check that does not end makes the service unhealthy" {
+  on_docker 'exec web is-leader' 'exit 124'
+  web --status --json
+  assert_output '"health":"unhealthy"'
+}
+
 @test "a failure after the gate's approval releases its lock" {
   write_file "$GENERATED/core/web/web.conf" new
   write_service web "$run_flags web:1" "$gated config_files=(core/web/web.conf)"

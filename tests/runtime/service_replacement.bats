@@ -200,6 +200,7 @@ check_start() { # ERROR STATUS MESSAGE
 @test "a first start that fails" {
   each_row check_start <<'END'
     bind: cannot assign requested address                  | 2 | publishes a port on an address that this host does not
+    exec: x:81 failed: port is already allocated           | 1 | failed to start
     Bind for 10.0.0.1:81 failed: port is already allocated | 0 | still reserves port 81 for a container that no longer
 END
   assert_called 'service docker restart'

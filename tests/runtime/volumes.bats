@@ -74,16 +74,65 @@ chown -- 999:0 $docker_volumes/v/_data"
   assert_equal "$(sort "$owners/shop/volumes/db")" $'- v\n'"pg $data"
 }
 
-@test "a marker names the main writer, follows a take-over, and is inside a mount point" {
+@test "a marker names the main writer, follows a take-over, and is recorded for a mount point" {
   restore_host empty
   guard 'job=once notes=(shared=main,db)'
   assert_file "$marker" 'shop main ops1'
 
-  write_file "$FAKE/mounts" "$data"
+  mount_disk A
   write_file "$data/.herd-volume" 'old main old1'
   guard 'notes=(shared=main,db)'
   assert_file "$data/.herd-volume" 'shop main ops1'
+  assert_file "$state/volumes/.disks/A.$(stat --format=%i "$data")" 'shop main ops1'
   refute_called 'chown *'
+}
+
+# mount_disk UUID: makes the volume a mount point. Without a UUID, the file system has no ID.
+mount_disk() {
+  write_file "$FAKE/mounts" "$data"
+  stub findmnt "echo $1"
+  stub stat 'if [[ $1 == --file-system ]]; then echo 0; else real stat "$@"; fi'
+}
+
+# check_disk KNOWN_UUID UUID PREPARATION [MESSAGE]: the host has recorded the first disk, unless that is `none`.
+check_disk() {
+  local label=$data/.herd-volume victim=$HERD_ROOT/etc/victim
+  restore_host deployed
+  rm "$marker"
+  write_file "$label" 'shop db ops1'
+  write_file "$victim" 'shop victim ops1'
+  write_file "$state/volumes/.disks/$1.$(stat --format=%i "$data")" 'shop db ops1'
+  mount_disk "$2"
+  eval "$3"
+  guard ''
+  assert_status "$(($# > 3 ? 2 : 0))"
+  assert_output "${4-}"
+  refute_output 'service victim'
+  assert_file "$victim" 'shop victim ops1'
+}
+
+@test "the label of a disk counts only while the disk is unknown, and is never followed" {
+  each_row check_disk <<'END'
+    A    | A | rm "$label"; ln -s "$victim" "$label.new"
+    A    | A | ln -sf "$victim" "$label"
+    A    | A | rm "$label"; mkfifo "$label"
+    A    | A | rm "$label"; mkdir "$label"
+    none | A | echo old db old1 >"$label"; ln -s "$victim" "$label.new"
+    none |   | :
+    none |   | ln -sf "$victim" "$label"     | is empty or damaged
+    none |   | rm "$label"; mkfifo "$label"  | is empty or damaged
+    A    | B | :
+    A    | B | rm "$label"                   | the disk is not mounted or is a different one
+    A    | B | echo shop db ops2 >"$label"   | contains data of service db on ops2
+    A    | A | rm "$FAKE/mounts"             | the disk is not mounted or is a different one
+END
+}
+
+# plant_link TARGET: the container of `blog` replaces a directory in its volume.
+plant_link() {
+  write_file "$owners/blog/volumes/wiki" "- $HERD_ROOT/srv"
+  mkdir -p "$HERD_ROOT/srv/own"
+  ln -s "$1" "$data"
 }
 
 give_parent_away() {
@@ -99,6 +148,9 @@ give_parent_away() {
     write_file "$data" |                            |  | exists and is not a directory
     mkdir -p "$data"   | may_adopt=yes            |  | but db runs as user 70; nothing was changed. Run chown -R 70:70
     give_parent_away   |                            |  | overlaps with the data of service wiki of blog
+    plant_link ../etc  | notes=(read-only)          |  | is a link that leads out of the volume
+    plant_link own     | notes=(read-only)          |
+    plant_link ..; ln -s srv/db "$HERD_ROOT/via" | at "$HERD_ROOT/via/etc" | | is a link that leads out of the volume
 END
 }
 
@@ -108,7 +160,7 @@ END
     rm -r "$HERD_ROOT/srv"              | |               | the disk is not mounted or is a different one
     rm -r "$HERD_ROOT/srv"              | | --init-volume
     rm -r "$data"                       | |               | of db no longer exists
-    : >"$marker"                        | | --init-volume | is empty, possibly after a power failure
+    : >"$marker"                        | | --init-volume | is empty or damaged, possibly after a power failure
     echo shop db ops2 >"$marker"        | | --init-volume | contains data of service db on ops2 in cluster shop
     rm "$data/table"                    | |
     rm "$data/table"; mkdir "$data/lost+found"; docker stop db | | | which is now empty

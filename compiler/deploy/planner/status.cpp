@@ -88,6 +88,7 @@ class StatusTable {
       }
     }
     if (const auto* routes = report_.find(Kind::routes, service.name)) {
+      if (!routes->health.empty()) add_problem(service.name + " (routes)", routes->health, routes->summary);
       for (const auto& route : routes->notes) {
         if (cluster_.needs_server(service.name, route)) {
           add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");

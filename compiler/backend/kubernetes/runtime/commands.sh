@@ -160,14 +160,14 @@ engine_logs() {
 }
 
 engine_exec() {
-  kube_once exec --stdin --tty="$(true_or_false "$tty")" "$(query live 'workload | reference')" -- "$@"
+  kube_once exec --stdin --tty="$(true_or_false "$tty")" "$(query_names live 'workload | reference')" -- "$@"
 }
 
 # --- Removing ---
 
 engine_destroy() {
   local pod=$1 claim
-  for claim in $(query live 'workload.spec.volumeClaimTemplates[]?.metadata.name'); do
+  for claim in $(query_names live 'workload.spec.volumeClaimTemplates[]?.metadata.name'); do
     kube delete persistentvolumeclaim "$claim-$pod" --ignore-not-found --wait=false >/dev/null
   done
   kube delete pod "$pod" --ignore-not-found --force >/dev/null
@@ -187,7 +187,7 @@ engine_has_data() {
 
 engine_remove() {
   local objects
-  objects=$(query owned --arg name "$name" '.[] | select(declared_name == $name) | reference')
+  objects=$(query_names owned --arg name "$name" '.[] | select(declared_name == $name) | reference')
   # shellcheck disable=SC2086 # one word for each object
   delete $objects $claims
 }

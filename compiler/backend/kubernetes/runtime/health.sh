@@ -88,7 +88,7 @@ engine_instances() {
 
 mark_healthy() {
   local object
-  object=$(query revisions '.[-1] | values | select(was_healthy | not) | reference')
+  object=$(query_names revisions '.[-1] | values | select(was_healthy | not) | reference')
   if [[ -n $object ]]; then
     kube annotate "$object" --overwrite herdc/healthy=true >/dev/null
   fi

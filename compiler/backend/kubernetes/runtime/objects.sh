@@ -139,7 +139,7 @@ find_changes() {
 
 # Writes the objects that the manifest no longer has to $work/stale.
 find_stale() {
-  query owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
+  query_names owned --slurpfile desired "$work/desired" --arg name "$name" --arg secret "${keys:+secret/$instance}" \
     --arg logins "${registries[0]+secret/$instance.registry}" \
     'map(select(declared_name == $name) | reference) - ($desired[0] | map(reference)) - [$secret, $logins] | .[]' \
     >"$work/stale"

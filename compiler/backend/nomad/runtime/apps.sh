@@ -2,7 +2,7 @@
 # The deployments and the health of apps.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import common/messages launcher/current launcher/engine launcher/http launcher/json launcher/options launcher/process
-import launcher/state nomad/job
+import common/untrusted launcher/state nomad/job
 
 deployment_status='' # that of the deployment in $work/deployment; empty if there is none
 
@@ -18,7 +18,9 @@ is_deploying() { [[ -n $deployment_status && $deployment_status != @(successful|
 # --- Health ---
 
 # fetch_checks ALLOCATION: only the clients know the results of checks. Fails if this one is unreachable.
-fetch_checks() { send "/v1/client/allocation/$1/checks" --fail --max-time 10 >"$work/checks" 2>/dev/null; }
+fetch_checks() {
+  limit_download send "/v1/client/allocation/$1/checks" --fail --max-time 10 >"$work/checks" 2>/dev/null
+}
 
 # Examines the tasks. $work/deployment must be that of the live version.
 app_health() {
@@ -38,7 +40,7 @@ app_health() {
   elif is_deploying; then
     set_summary "$summary, $(query running 'map(select(.DeploymentStatus.Healthy)) | length') healthy"
   else
-    for allocation in $(query running '.[].ID'); do
+    for allocation in $(query_names running '.[].ID'); do
       if fetch_checks "$allocation" && holds checks 'length > 0 and all(.[]; .Status == "success")'; then
         ((++healthy))
       fi
@@ -62,7 +64,7 @@ app_health() {
 engine_explain() {
   local allocation found
   found=$(placement_failures "$job")
-  for allocation in $(query allocations '[.[]? | select(.DesiredStatus == "run" and .ClientStatus == "running"
+  for allocation in $(query_names allocations '[.[]? | select(.DesiredStatus == "run" and .ClientStatus == "running"
     and (.DeploymentStatus.Healthy | not)).ID][:5][]'); do
     fetch_checks "$allocation" || continue
     found+=$'\n'$(query checks --arg task "${allocation:0:8}" '.[]? | select(.Status == "failure")

@@ -41,11 +41,11 @@ start_run() {
   if [[ $trigger == scheduled ]]; then
     start_once POST "/v1/job/$job/periodic/force"
     fetch evaluation "/v1/evaluation/$(query response .EvalID)"
-    run=$(query evaluation .JobID)
+    run=$(query_names evaluation .JobID)
   else
     echo '{}' >"$work/request"
     api POST "/v1/job/$job/dispatch?idempotency_token=$(timestamp)" request
-    run=$(query response .DispatchedJobID)
+    run=$(query_names response .DispatchedJobID)
   fi
 }
 

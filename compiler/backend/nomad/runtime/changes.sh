@@ -78,7 +78,7 @@ register() {
   local evaluation
   edit desired --arg line "herdc: $record" '.Job |= with_record_line($line)'
   api POST "/v1/job/$job" desired
-  evaluation=$(query response '.EvalID // ""')
+  evaluation=$(query_names response '.EvalID // ""')
   while [[ -n $evaluation ]] && fetch evaluation "/v1/evaluation/$evaluation" &&
     holds evaluation '.Status == "pending"'; do
     pause "Nomad has not evaluated $id"

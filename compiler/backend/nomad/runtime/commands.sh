@@ -9,7 +9,7 @@ engine_logs() {
   [[ -n $exists ]] || abort "$could_not_run" "$id is not deployed"
   if [[ $kind != app ]]; then
     fetch_runs
-    logged_job=$(query runs --arg job "$job" '.[-1].ID // $job')
+    logged_job=$(query_names runs --arg job "$job" '.[-1].ID // $job')
   fi
   fetch allocations "/v1/job/$logged_job/allocations"
   print_logs
@@ -20,7 +20,7 @@ engine_remove() {
   local one runs
   api DELETE "/v1/job/$job"
   fetch_runs
-  runs=$(query runs '.[].ID')
+  runs=$(query_names runs '.[].ID')
   for one in $runs; do
     api DELETE "/v1/job/$one"
   done
@@ -30,7 +30,7 @@ engine_remove() {
     done
   done
 
-  for one in $(query volumes '.[].ID'); do
+  for one in $(query_names volumes '.[].ID'); do
     api DELETE "/v1/volume/host/$one"
   done
   api DELETE "/v1/var/nomad/jobs/$job"

@@ -72,7 +72,7 @@ engine_instances() {
 # Nomad gives up an unreachable task only together with its client.
 engine_destroy() {
   local node_prefix=${1##*@} node volume
-  for node in $(query allocations --arg node "$node_prefix" \
+  for node in $(query_names allocations --arg node "$node_prefix" \
     'map(select(.ClientStatus == "unknown").NodeID | select(startswith($node))) | unique[]'); do
     api POST "/v1/node/$node/purge"
     while fetch allocations "/v1/job/$job/allocations" &&
@@ -80,7 +80,7 @@ engine_destroy() {
       pause "Nomad has not given up the task of $id"
     done
   done
-  for volume in $(query volumes --arg node "$node_prefix" '.[] | select(.NodeID | startswith($node)).ID'); do
+  for volume in $(query_names volumes --arg node "$node_prefix" '.[] | select(.NodeID | startswith($node)).ID'); do
     api DELETE "/v1/volume/host/$volume?force=true"
   done
 }
@@ -110,7 +110,7 @@ create_volumes() {
 
   fetch_volumes
   for source in $sources; do
-    for node in $(query volumes --arg name "$source" \
+    for node in $(query_names volumes --arg name "$source" \
       '(map(.NodeID) | unique) - map(select(.Name == $name).NodeID) | .[]'); do
       create_volume "$source" "$node"
     done

@@ -26,17 +26,17 @@ print_log() {
 print_logs() {
   local lines=${1-${given[tail]-}} allocation type
   local -a allocations filter=(cat)
-  read -ra allocations <<<"$(query allocations '
+  mapfile -t allocations < <(query_names allocations '
     map(select(any(.TaskStates[]?; .StartedAt != null and (.StartedAt | startswith("0001") | not))))
     | sort_by(.CreateIndex) | (map(select(.ClientStatus == "running")) | select(length > 0)) // .[-1:]
-    | map(.ID) | join(" ")')"
+    | .[].ID')
   if [[ -n $follow ]]; then
     set -m # gives each stream a process group, which the launcher ends when it exits
   fi
 
   for allocation in "${allocations[@]}"; do
     if ((${#allocations[@]} > 1)); then
-      filter=(sed -u "s/^/${allocation:0:8} | /")
+      filter=(sed -u "s,^,${allocation:0:8} | ,") # a name has no comma
     fi
     for type in stdout stderr; do
       (

@@ -12,7 +12,7 @@ engine_exec() {
 # Returns the ID of the client in REPLY, or '' if it has never registered.
 find_node() {
   fetch nodes /v1/nodes
-  REPLY=$(query nodes --arg name "$id" --arg address "$agent_address" \
+  REPLY=$(query_names nodes --arg name "$id" --arg address "$agent_address" \
     'map(select(.Name == $name or .Address == $address)) | max_by(.ModifyIndex).ID // ""')
 }
 

@@ -155,7 +155,7 @@ await_routes() { # PROXY BACKEND…
   container=$(container_of "$1")
   while :; do
     # The columns are the backend and the result of the server's last check. Source: HAProxy's management guide, 9.1.
-    waiting=$(docker exec --interactive "$container" socat -t 5 - \
+    waiting=$(timeout 20 docker exec --interactive "$container" socat -t 5 - \
       UNIX-CONNECT:/run/haproxy/admin.sock <<<'show stat -1 4 -1' |
       awk -F , -v names="${*:2}" '$37 ~ /L[467]OK/ { ready[$1] = 1 }
         END { for (i = split(names, name, " "); i > 0; --i) if (!(name[i] in ready)) printf " %s", name[i] }') ||

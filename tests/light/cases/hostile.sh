@@ -1,0 +1,38 @@
+# A container attacks its host through a volume, and another user of the host looks for private files.
+start_light_hosts ops100
+echo 'app:x:70:70::/:/bin/sh' >"$source/web/passwd"
+printf '%s\n' 'COPY passwd /etc/passwd' 'USER app' >>"$source/web/Dockerfile"
+declare_in_project <<'END'
+secret token { command = ["echo", "hunter2"] }
+volume disk { host_path = "/srv/disk" }
+
+service keeper from small {
+  on      = ops
+  secrets = [token]
+  args    = ["sleep", "3600"]
+  mounts { "/data" = disk }
+  config { content { "/etc/keeper/keeper.conf" = "private-setting" } }
+  health { command = ["cat", "/run/secrets/token", "/etc/keeper/keeper.conf"], interval = 1s, start_period = 1s }
+}
+END
+on ops100 sh -ec 'mkdir -p /srv/disk /var/lib/herd/releases; mount -t tmpfs -o uid=70 first /srv/disk
+  echo intact >/etc/victim'
+deploy
+
+log "only root and the group docker can read the released files"
+as_nobody=(setpriv --reuid=nobody --regid=nogroup)
+assert_equal "the readable files" "" \
+  "$(on ops100 "${as_nobody[@]}" --clear-groups grep -Rls private-setting /var/lib/herd /run/herd)"
+expect 0 ops100 "${as_nobody[@]}" --groups=docker /var/lib/herd/tree/e2e/core/keeper.sh --status
+
+log "a link or a FIFO in a mount point is neither followed nor opened"
+on ops100 docker exec keeper sh -ec 'cd /data; rm .herd-volume; ln -s /etc/victim .herd-volume.new'
+change cluster.herd private-setting other-setting
+deploy
+on ops100 docker exec keeper sh -ec 'cd /data; rm .herd-volume; mkfifo .herd-volume'
+expect 0 workstation herdc status
+assert_equal "the file in /etc" intact "$(on ops100 cat /etc/victim)"
+
+log "another disk is refused"
+on ops100 mount -t tmpfs second /srv/disk
+refused "the disk is not mounted or is a different one" herdc deploy --yes
