@@ -189,6 +189,10 @@ class Answers(Hostile):
         self.answer("probe", {"kind": "container", "resource": "x" * 600_000}, *strays)
         self.assertLess(len(self.run_command("status", code=1).out), 1_000_000)
 
+    def test_a_proxy_that_does_not_respond_fails(self):
+        self.answer("probe", {"kind": "routes", "resource": "site", "health": "unhealthy", "summary": "no response"})
+        self.assertRegex(self.run_command("status", code=1).out, r"ops1 +site \(routes\) +unhealthy .* no response")
+
     def test_a_long_log_keeps_its_end(self):
         self.answer("update", shell="seq 2000000 >&2; exit 1")
         error = self.deploy(code=1).err

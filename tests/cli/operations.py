@@ -118,5 +118,16 @@ class Rollback(History):
         self.assertEqual([(entry["commit"], entry["is_modified"]) for entry in self.history()],
                          [(self.git("rev-parse", "HEAD"), dirty) for dirty in (True, False)])
 
+    def test_a_commit_whose_files_need_a_git_filter_is_refused(self):
+        self.write(".gitattributes", "site.conf filter=crypt\n")
+        self.write("site.conf", "as git stores it\n")
+        self.replace("args =", 'config { mounts { "/etc/site.conf" = "site.conf" } }, args =')
+        self.git("init")
+        self.git("add", ".")
+        self.git("commit", "-m", "first")
+        self.write("site.conf", "decrypted\n")
+        self.assertIn("cannot reproduce", self.rollback("--to", "HEAD", code=2).err)
+        self.assertEqual(self.calls(), [])
+
 
 main()

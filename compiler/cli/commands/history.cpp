@@ -176,6 +176,7 @@ class RollbackCommand {
   }
 
   Status use_commit(const std::string& commit) {
+    git_notes_.clear();
     auto files = platform::open_revision(project_.root, commit, git_notes_, environment_);
     if (!files) return files.failure();
     auto overlay = std::make_unique<OverlayFileSystem>(std::move(*files));
@@ -183,6 +184,11 @@ class RollbackCommand {
       overlay->contents[path] = current_sources_.sources.files.at(path);
     }
     restored_.files = std::move(overlay);
+    compile_project(restored_, options_, environment_);  // the notes are about the files that it reads
+    if (!git_notes_.empty()) {
+      return Failure{fmt::format("cannot reproduce the files of that commit; check it out and deploy it: {}",
+                                 git_notes_.front())};
+    }
     restoration_.entry.commit = commit;
     restoration_.entry.is_modified = false;
     remote_.emit({Type::phase, "", "", fmt::format("Roll back to commit {:.12}", commit)});
