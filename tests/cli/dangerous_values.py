@@ -43,6 +43,16 @@ class DangerousValues(Case):
         for path in "//etc", "/var/", "/./run/docker.sock", "/var/lib/containerd":
             self.assert_refused("HERD6355", APP.format(VOLUME.format(path)))
 
+    def test_a_password_in_the_url_of_a_backup(self):
+        source = """secret key {{ file = "/etc/herd/key" }}
+group offsite from std.backup.destination {{ url = "{}", key = key, credentials = key, known_hosts = "store key" }}
+"""
+        for url in "sftp://ann:hunter2@store/backups", "sftp://ann%3Ahunter2@store/backups", "s3://id:a/b@store/bucket":
+            self.cluster(more=source.format(url))
+            self.assert_one(self.herdc("check"), "HERD4020")
+        self.cluster(more=source.format("sftp://ann@store:2222/backups"))
+        self.assert_code(self.herdc("check"), 0)
+
     def test_attributes(self):
         for value in "007", "1.10", "1e5", "-inf", "[1-5]":
             self.assert_refused("HERD6212", AGENTS.format(f'attributes {{ rack = "{value}" }}'))

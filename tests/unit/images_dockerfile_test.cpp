@@ -201,6 +201,23 @@ TEST_CASE("names and values that look like secrets") {
   }
 }
 
+TEST_CASE("a password is found in any spelling of a URL") {
+  for (const auto* url :
+       {"sftp://u:pw@host/x", "sftp:u:pw@host:/x", "rest:https://u:pw@host/", "s3://key:a/b+c@host/x",
+        "https://u:pa$$word@host", "redis://:pw@[::1]:6379", "https://u%3Apw@host", "https://u@corp:pw@host",
+        "next=https%3A%2F%2Fu%3Apw%40host", "https://ghp_abc@github.com/a/b"}) {
+    INFO(url);
+    CHECK(has_url_password(url));
+  }
+  for (const auto* url :
+       {"sftp://u@host:22/x", "sftp:u@host:/x", "https://host:8080/@scope/x", "http://[::1]:80/a@b",
+        "https://u:$PASSWORD@host", "https://u:${A}b@host", "mailto:ann@example.com",
+        "docker://debian:12@sha256:abc", "http://host:${PORT}/a@b"}) {
+    INFO(url);
+    CHECK_FALSE(has_url_password(url));
+  }
+}
+
 TEST_CASE("settings that only mention a secret word are not secrets") {
   using Setting = std::pair<const char*, const char*>;
   for (const auto& [name, value] : {Setting{"CREDENTIALS_VALIDITY_IN_MS", "2000"},

@@ -175,6 +175,45 @@ std::string_view assigned_value(std::string_view name, std::string_view rest) {
   return {};
 }
 
+/// Returns whether `login`, the part of a URL before an `@`, is `USER:PASSWORD` or a well-known token.
+bool is_literal_login(std::string_view login) {
+  const auto colon = login.find(':');
+  if (colon == std::string_view::npos) return is_known_secret(login);
+  const auto password = login.substr(colon + 1);
+  return is_literal(password) && !password.starts_with('{') && password.find("${") == password.npos &&
+         password.find("$(") == password.npos;
+}
+
+/// Returns whether the text after `SCHEME://` starts with a literal login.
+bool starts_with_login(std::string_view rest) {
+  const auto authority = rest.substr(0, rest.find_first_of("/?#"));
+  if (const auto at = authority.rfind('@'); at != rest.npos) return is_literal_login(authority.substr(0, at));
+  // A password with an unescaped `/`, `?` or `#` looks like a port that is not a number.
+  const auto colon = authority.find(':');
+  if (colon == rest.npos || authority.starts_with('[') || rest.find('@') == rest.npos) return false;
+  const auto port = authority.substr(colon + 1);
+  return !std::ranges::all_of(port, is_digit) && port.find_first_of(",;") == port.npos &&
+         is_literal_login(rest.substr(0, rest.find('@')));
+}
+
+/// Works like `has_url_password`, but does not decode `text`.
+bool has_plain_url_password(std::string_view text) {
+  constexpr std::size_t longest_url = 2048;  // keeps the search linear in the length of `text`
+  for (auto colon = text.find(':', 1); colon != text.npos; colon = text.find(':', colon + 1)) {
+    auto rest = text.substr(colon + 1, longest_url);
+    rest =
+        rest.substr(0, std::min(rest.find_first_of(" \t\n\"'"), rest.find("@sha256:")));  // an image's digest
+    if (rest.starts_with("//")) {
+      if (starts_with_login(rest.substr(2))) return true;
+    } else if (is_letter(
+                   text[colon - 1])) {  // a scheme without slashes, as in "sftp:USER:PASSWORD@HOST:PATH"
+      const auto login = rest.substr(0, rest.find_first_of("@/,;={"));
+      if (rest.substr(login.size()).starts_with('@') && is_literal_login(login)) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 bool looks_like_secret(std::string_view name, std::string_view value) {
@@ -194,16 +233,13 @@ bool looks_like_secret(std::string_view name, std::string_view value) {
 }
 
 bool has_url_password(std::string_view text) {
-  for (auto at = text.find("://"); at != std::string_view::npos; at = text.find("://", at + 1)) {
-    const auto rest = text.substr(at + 3);
-    const auto credentials = rest.substr(0, rest.find_first_of("/?# \"'"));
-    const auto end = credentials.rfind('@'), colon = credentials.find(':');
-    if (end == std::string_view::npos || colon == std::string_view::npos || colon + 1 >= end) continue;
-    if (credentials.substr(colon + 1, end - colon - 1).find_first_of("$<{") == std::string_view::npos) {
-      return true;
-    }
+  if (text.find_first_of("@%") == std::string_view::npos) return false;
+  std::string decoded(text);
+  for (const auto& [escape, plain] :
+       {std::pair{"%3A", ":"}, {"%3a", ":"}, {"%2F", "/"}, {"%2f", "/"}, {"%40", "@"}}) {
+    decoded = replace_all(decoded, escape, plain);
   }
-  return false;
+  return has_plain_url_password(text) || has_plain_url_password(decoded);
 }
 
 std::optional<std::string> find_embedded_secret(std::string_view text) {

@@ -15,7 +15,8 @@ namespace herdc::dockerfile {
 /// Private keys and the tokens of well-known services count under any name.
 bool looks_like_secret(std::string_view name, std::string_view value);
 
-/// Returns whether `text` contains a URL of the form "scheme://user:password@host" with a literal password.
+/// Returns whether `text` contains a URL with a literal password, as in "scheme://user:password@host" or
+/// "scheme:user:password@host", or with a well-known token as its user. The URL may be percent-encoded.
 bool has_url_password(std::string_view text);
 
 /// Searches a shell command, a list of options, a URL or JSON for a setting that `looks_like_secret`.
