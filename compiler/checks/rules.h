@@ -82,13 +82,18 @@ RuleFunction check_secret_arguments;
 
 // security.cpp
 RuleFunction check_host_networking;
+RuleFunction check_capabilities;
 RuleFunction check_wildcard_addresses;
 RuleFunction check_docker_env;
-RuleFunction check_open_routes;
-RuleFunction check_unauthenticated_ports;
 RuleFunction check_agent_addresses;
 RuleFunction check_safeguards;
 RuleFunction check_literal_secrets;
+
+// nested_volumes.cpp
+RuleFunction check_nested_volumes;
+
+// unauthenticated.cpp
+RuleFunction check_unauthenticated_access;
 
 // untraced_images.cpp
 RuleFunction check_docker_commands;

@@ -8,13 +8,13 @@
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/build_options.h"
+#include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/engines/kubernetes.h"
 #include "compiler/model/topology/engines/nomad.h"
-#include "compiler/model/topology/routes.h"
 
 namespace herdc::checks {
 namespace {
@@ -68,54 +68,37 @@ void check_dockerfile_env(ImageView image, const model::InputFile& file, Diagnos
   }
 }
 
-// Routes to the control plane
+// Access to the host
 
-bool is_unrestricted(model::RouteView route) {
-  const auto networks = route.allow_from();
-  return !route.auth() &&
-         (!networks || std::ranges::any_of(networks, [](auto cidr) { return cidr->ends_with("/0"); }));
-}
-
-bool is_published_at(const Model& model, ServiceView service, const std::string& endpoint) {
-  for (const auto host : service.on()) {
-    for (const auto& [name, port] : service.ports()) {
-      if (port.host_port() &&
-          endpoint == fmt::format("{}:{}", model.hosts[*host].address, *port.host_port())) {
-        return true;
-      }
-    }
+/// Returns the value that puts the container of a workload or a job into the host's network, if there is one.
+model::Typed<std::string> host_network(const Declaration& owner, model::Typed<std::string> network) {
+  std::vector modes{network,
+                    AnyView(model::raw_field(owner, {"container", "docker", "network"})).as_string()};
+  for (const auto entry : AnyView(model::raw_field(owner, {"networks"})).as_list()) {
+    modes.push_back(entry.as_map()["mode"].as_string());
   }
-  return false;
-}
-
-struct RouteTarget {
-  std::string name;
-  Span span;
-};
-
-/// Returns the control-plane server behind `route`, if any. That is a workload with `provides`, or an
-/// external server if the route selects a leader. None of them requires authentication by default.
-std::optional<RouteTarget> control_plane_behind(const Model& model, model::RouteView route) {
-  for (const auto port : topology::ports_of(route)) {
-    if (const auto target = model::as<Workload>(model[port->owner]); target.provides()) {
-      return {{target->path, target->span}};
-    }
-  }
-  for (const auto server : topology::servers_of(route)) {
-    for (const auto service : all<ServiceView>(model)) {
-      if (service.provides() && is_published_at(model, service, *server)) {
-        return {{service->path, service->span}};
-      }
-    }
-    if (route.only()) return {{*server, server.span()}};
-  }
-  return std::nullopt;
+  // The keepalived of a proxy needs host networking and opens no port. It gets the mode as a default.
+  const auto is_host = [](auto mode) { return mode.is_set() && to_lower(*mode) == "host"; };
+  const auto found = std::ranges::find_if(modes, is_host);
+  return found == modes.end() ? model::Typed<std::string>() : *found;
 }
 
 // Hard-coded secrets
 
-/// Searches all values of one declaration for secrets. It does not depend on a list of fields, so raw blocks
-/// get the same check as typed fields.
+/// The kinds that configure a program, so that the name of a setting can reveal a secret.
+constexpr schema::BlockType kinds_with_settings[] = {schema::BlockType::service, schema::BlockType::app,
+                                                     schema::BlockType::job, schema::BlockType::slaves,
+                                                     schema::BlockType::volume};
+
+/// Returns whether the generator that reads a field searches it for secrets, because it knows the syntax.
+bool is_searched_by_generator(schema::BlockType kind, std::string_view field) {
+  constexpr std::string_view raw_lines[] = {"bind", "haproxy", "kea"};
+  constexpr std::string_view instructions[] = {"build_args", "command", "entrypoint", "env", "labels", "run"};
+  return kind == schema::BlockType::image ? contains(instructions, field) : contains(raw_lines, field);
+}
+
+/// Searches all values of one declaration for URLs with a password, and its settings for other secrets. It
+/// does not depend on a list of fields, so raw blocks get the same check as typed fields.
 class SecretSearch {
  public:
   SecretSearch(const Model& model, const Declaration& declaration, DiagnosticSink& sink)
@@ -151,6 +134,7 @@ class SecretSearch {
 
   /// Returns whether a secret was reported in `value`.
   bool search(AnyView value, const Context& at) {
+    if (is_searched_by_generator(declaration_.kind, at.field)) return false;
     if (value.varies()) {
       return std::ranges::any_of(value.variants(), [&](AnyView own) { return search(own, at); });
     }
@@ -165,6 +149,7 @@ class SecretSearch {
       }
     }
     for (const auto& [key, member] : value.as_map()) {
+      if (dockerfile::has_url_password(key)) found |= check(key, member.key_span(), {.field = at.field});
       found |=
           search(member, {at.field, key == "value" ? name_of_pair(value.as_map()) : key, at.name, at.parent});
     }
@@ -207,10 +192,12 @@ class SecretSearch {
   bool check(const std::string& value, Span span, const Context& at) {
     if (is_secret_reference(at)) return false;
     const auto text = replace_all(value, model::placeholder_start, "${");  // its colon would start a password
+    const bool has_url = dockerfile::has_url_password(text);
+    if (!has_url && !contains(kinds_with_settings, declaration_.kind)) return false;
     auto name = dockerfile::find_secret(at.name, text, at.field);
     if (!name && at.field == "content") name = find_secret_line(text);
     if (!name) return false;
-    if (dockerfile::has_url_password(text)) {
+    if (has_url) {
       sink_.report(catalog::url_password, span, *name)
           .with_note(declaration_.span, "the URL is used by this declaration")
           .with_hint(hint(at));
@@ -221,6 +208,7 @@ class SecretSearch {
   }
 
   std::string hint(const Context& at) const {
+    if (!contains(kinds_with_settings, declaration_.kind)) return "remove the password from the URL";
     if (lacks_secrets_) {
       return "read it from a mounted file on the agents, or run the job on a host and use a `secret`";
     }
@@ -242,15 +230,40 @@ class SecretSearch {
 
 /// With host networking, every port of the process is exposed and can conflict with other services.
 void check_host_networking(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model)) {
-    // The keepalived of a proxy needs host networking and opens no port. It gets the mode as a default.
-    const auto network = service.network();
-    if (network != "host" || !network.is_set()) continue;
-    sink.report(catalog::host_networking, network.span(), service->path)
-        .with_note(service->span, fmt::format("the {} is declared here", model::keyword_of(model, service)))
-        .with_hint("remove `network`, and list the ports to publish in `ports`")
-        .with_fix(diagnostics::removal_fix(network.span()));
-  }
+  const auto check = [&](auto container) {
+    const auto network = host_network(*container, container.network());
+    if (!network || !container.image()) return;
+    auto& finding = sink.report(catalog::host_networking, network.span(), container->path);
+    finding
+        .with_note(container->span,
+                   fmt::format("the {} is declared here", model::keyword_of(model, container)))
+        .with_hint("remove `network`, and list the ports to publish in `ports`");
+    if (container.network()) finding.with_fix(diagnostics::removal_fix(network.span()));
+  };
+  std::ranges::for_each(all<Workload>(model), check);
+  std::ranges::for_each(all<model::JobView>(model), check);
+}
+
+/// Most capabilities beyond Docker's default set are enough to leave the container.
+void check_capabilities(const Model& model, DiagnosticSink& sink) {
+  const auto check = [&](auto container) {
+    // Marathon's backend reports every added capability as a Docker parameter.
+    if (container->kind == schema::BlockType::app &&
+        !model::engine_with(model, *container, &schema::EngineTraits::uses_mesos, false)) {
+      return;
+    }
+    if (!container.capabilities().is_set()) return;  // herdc's own servers get theirs as a default
+    const auto mark = sink.mark();
+    for (const auto name : container.capabilities().add()) {
+      const bool controls_host_network = name == "NET_ADMIN" && container.network() == "host";
+      if (model::is_harmless_capability(*name) && !controls_host_network) continue;
+      sink.report(catalog::weakened_isolation, name.span(), fmt::format("the capability `{}`", *name))
+          .with_hint("`herdc explain HERD4179` lists the capabilities that need no suppression");
+    }
+    model::attach_owner(*container, mark, sink);
+  };
+  std::ranges::for_each(all<Workload>(model), check);
+  std::ranges::for_each(all<model::JobView>(model), check);
 }
 
 /// On a host with a second interface, 0.0.0.0 may expose the port to the internet.
@@ -293,28 +306,10 @@ void check_docker_env(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-/// Anyone who can launch a task through the control plane has root access to every agent.
-void check_open_routes(const Model& model, DiagnosticSink& sink) {
-  for (const auto proxy : all<ProxyView>(model)) {
-    for (const auto& [name, route] : proxy.route()) {
-      if (const auto target = is_unrestricted(route) ? control_plane_behind(model, route) : std::nullopt) {
-        sink.report(catalog::open_route, route.span(), name, target->name)
-            .with_note(target->span, "this server can launch tasks on the agents")
-            .with_hint(
-                "restrict access with `allow_from = [\"10.0.0.0/8\"]`, or set `auth` to a secret with "
-                "`user:hash` lines")
-            .with_fix(diagnostics::insertion_fix(route.key_span(), "allow_from = [\"10.0.0.0/8\"]"));
-      }
-    }
-  }
-}
-
-/// Secrets in the source end up in the generated directory, which is usually committed. Images are checked
-/// when their Dockerfiles are generated.
+/// Secrets in the source end up in the generated directory, which is usually committed.
 void check_literal_secrets(const Model& model, DiagnosticSink& sink) {
-  for (const auto kind : {schema::BlockType::service, schema::BlockType::app, schema::BlockType::job,
-                          schema::BlockType::slaves, schema::BlockType::volume}) {
-    for (const auto id : model.of_kind(kind)) SecretSearch(model, model[id], sink).run();
+  for (const auto& declaration : model.declarations) {
+    if (declaration.in_use) SecretSearch(model, declaration, sink).run();
   }
 }
 

@@ -25,6 +25,7 @@ struct Footprint {
   std::set<Locator> locators = {};
   std::set<std::string> containers = {};
   std::set<std::string> paths = {};  ///< those that are mounted writable
+  std::set<std::string> read_paths = {};
   std::vector<model::TakenPort> ports = {};
 };
 
@@ -64,7 +65,7 @@ std::map<HostId, Footprint> footprints_of(const Model& model) {
   const auto mounts = model::mounts_by_host(model);
   for (auto& [id, footprint] : footprints) {
     for (const auto& mount : mounts[id.index]) {
-      if (!mount.read_only && !mount.path.empty()) footprint.paths.insert(mount.path);
+      if (!mount.path.empty()) (mount.read_only ? footprint.read_paths : footprint.paths).insert(mount.path);
     }
   }
   return footprints;
@@ -95,6 +96,15 @@ std::set<std::string> conflicts_between(const Footprint& ours, const Footprint& 
     for (const auto& other : theirs.paths) {
       if (is_within(path, other) || is_within(other, path)) {
         conflicts.insert(fmt::format("both write to `{}`", std::max(path, other)));
+      }
+    }
+  }
+  for (const auto& [reader, writer] : {std::pair(&ours, &theirs), std::pair(&theirs, &ours)}) {
+    for (const auto& inner : reader->read_paths) {
+      for (const auto& outer : writer->paths) {
+        if (inner == outer || !is_within(inner, outer)) continue;
+        conflicts.insert(
+            fmt::format("one mounts `{}`, which the other can replace with a symbolic link", inner));
       }
     }
   }

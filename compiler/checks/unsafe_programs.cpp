@@ -1,10 +1,7 @@
 // Rules about programs that are unsafe without a firewall, or without certain settings.
 
-#include <fmt/format.h>
-
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
-#include "compiler/model/instances.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/regex.h"
@@ -15,23 +12,6 @@ namespace {
 
 bool is_cluster(model::Typed<std::string> network) {
   return *network == topology::cluster_clients;
-}
-
-/// Reports the first network of `allow_from` beyond the cluster's hosts. Returns whether there is one.
-bool report_opened(const Declaration& owner, topology::Clients allow_from, DiagnosticSink& sink) {
-  for (const auto network : allow_from) {
-    if (is_cluster(network)) continue;
-    const auto mark = sink.mark();
-    sink.report(catalog::opened_port, network.span(), owner.path,
-                network->ends_with("/0") ? "everyone" : *network)
-        .about(owner.span)
-        .with_hint(
-            "remove `allow_from`, which defaults to \"cluster\", and use a proxy route with `auth` or an "
-            "SSH tunnel");
-    model::attach_owner(owner, mark, sink);
-    return true;
-  }
-  return false;
 }
 
 /// Returns whether agents that are outside "cluster" lose a service that they need. They connect to their
@@ -82,29 +62,6 @@ void check_safeguard(const Model& model, Workload workload, const std::string& n
 }
 
 }  // namespace
-
-/// Whoever controls ZooKeeper, Mesos, a framework or the registry is root on all agents.
-void check_unauthenticated_ports(const Model& model, DiagnosticSink& sink) {
-  for (const auto service : all<ServiceView>(model)) {
-    if (!model::unauthenticated(model, *service).is_true()) continue;
-    for (const auto& [name, port] : service.ports()) {
-      if (report_opened(*service, port.allow_from(), sink)) break;
-    }
-  }
-  for (const auto pool : all<model::SlavesView>(model)) {
-    if (const auto hosts = model.hosts_of(model.id_of(*pool));
-        !hosts.empty() && topology::agent_port(model, *pool, hosts.front())) {
-      report_opened(*pool, pool.allow_from(), sink);
-    }
-  }
-  for (const auto app : all<AppView>(model)) {
-    if (model::unauthenticated(model, *app).is_true() && !app.ports().empty()) {
-      sink.report(catalog::unrestrictable_port, app->span, app->path)
-          .with_hint(
-              "`allow_from` cannot restrict the ports of an app; keep the agents on a private network");
-    }
-  }
-}
 
 /// `allow_from = "cluster"` admits only the declared addresses, so it locks out an agent that has none.
 void check_agent_addresses(const Model& model, DiagnosticSink& sink) {

@@ -160,7 +160,7 @@ void check_local_driver(model::ExternalVolumeView external, DiagnosticSink& sink
   constexpr std::string_view harmless_types[] = {"ceph", "cifs", "nfs", "nfs4", "smb3", "tmpfs"};
   const auto option = [&](const std::string& name) { return external.options()[name].text().value_or(""); };
   const auto device = external.options()["device"];
-  if (external.driver() != "local" || !device) return;
+  if (!device) return;
   const auto flags = split(option("o"), ",");
   const bool is_bind = contains(flags, "bind") || contains(flags, "rbind");
   if (is_bind ? !option("device").starts_with('/') || model::is_system_path(option("device"))
@@ -168,6 +168,18 @@ void check_local_driver(model::ExternalVolumeView external, DiagnosticSink& sink
     sink.report(catalog::dangerous_path, device.span(), option("device"))
         .with_hint("mount the file system on the host, and use a directory in it as the `host_path`");
   }
+}
+
+/// Docker takes a name that is a path for a bind mount, and other drivers may mount a path in any option.
+void check_driver_paths(model::ExternalVolumeView external, DiagnosticSink& sink) {
+  const auto check = [&](model::Typed<std::string> path) {
+    if (!path || !path->starts_with('/') || !model::is_system_path(*path)) return;
+    sink.report(catalog::dangerous_path, path.span(), *path)
+        .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
+  };
+  check(external.name());
+  if (external.driver() == "local") return check_local_driver(external, sink);
+  for (const auto& [name, value] : external.options()) check(value.as_string());
 }
 
 /// Schedulers create a missing path as a directory, and have their own settings for propagation.
@@ -196,13 +208,12 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
   // A system path does not make the volume invalid, because the error can be suppressed.
   const auto mark = sink.mark();
   for (const auto path : volume.host_path().variants()) {
-    if (model::is_system_path(*path) &&
-        (!model::is_time_zone_file(*path) || is_mounted_writable(model, volume))) {
+    if (model::is_system_path(*path) && model::exposes_host(*path, is_mounted_writable(model, volume))) {
       sink.report(catalog::dangerous_path, path.span(), *path)
           .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
     }
   }
-  check_local_driver(volume.external(), sink);
+  check_driver_paths(volume.external(), sink);
   model::attach_owner(*volume, mark, sink);
   return valid;
 }

@@ -30,7 +30,7 @@ app web {
 }
 %(more)s
 """
-MESOS = 'containerizer = "mesos", network = "host"'
+MESOS = 'containerizer = "mesos", network = "host", allow HERD4110 because "a test"'
 TOKEN = 'secret token { from_env = "TOKEN" }'
 RACKS = 'flags { attributes = { rack = "r\\(host.number)" } }'
 GPU_POOL = """slaves gpu { hosts = "gpu1", masters = masters, allow HERD6220 because "Mesos is preinstalled"
@@ -74,7 +74,7 @@ executable = true, cache = true }]
             health { protocol = "TCP" }, health_checks = [{ command = "true" }]
             """ + MOUNT, **parts, more=GPU_POOL + """
             volume data { external { driver = "rexray", size = 2GiB, options { iops = 150 }, shared = true } }""")
-        raw = self.compile("""network = "host", ports { http = {} }, marathon {
+        raw = self.compile("""network = "host", allow HERD4110 because "a test", ports { http = {} }, marathon {
             gpus = 1, accepted_resource_roles = ["*", "m"]
             container = { type = "MESOS", docker = { force_pull_image = true }, volumes = [{
               container_path = "/data", mode = "RW", \

@@ -55,7 +55,8 @@ class PortOrder(Apps):
         self.assertEqual(app["healthChecks"][0]["portIndex"], 0)
 
     def test_host_network(self):
-        app = self.web('network = "host", ports { http = {}, admin = {} }, health { port = "admin" }')
+        app = self.web('network = "host", ports { http = {}, admin = {} }, health { port = "admin" }, '
+                       'allow HERD4110 because "a test"')
         self.assertEqual([port["name"] for port in app["portDefinitions"]], ["http", "admin"])
         self.assertEqual(app["healthChecks"][0]["portIndex"], 1)
 

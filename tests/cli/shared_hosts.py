@@ -44,6 +44,7 @@ class SharedHosts(Case):
     def test_conflicts(self):
         for reason, trial in {"container named `web`": dict(name="web"), "port 80/tcp": dict(port="79, last = 82"),
                               "write to `/srv/web/a`": dict(path="/srv/web/a"),
+                              "mounts `/srv/web/a`": dict(path="/srv/web/a", read_only="true"),
                               "`ops1` and `try1`": dict(host="try1")}.items():
             self.project(**trial)
             for options in [], ["--env=live"], ["--env=trial"]:

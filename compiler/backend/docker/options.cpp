@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/backend/docker/container_builder.h"
+#include "compiler/model/host_paths.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/support/base/regex.h"
@@ -12,14 +13,6 @@
 
 namespace herdc::docker {
 namespace {
-
-/// Returns whether `path` is the host's memory or one of its disks, or a directory that contains them.
-bool is_memory_or_disk(const std::string& path) {
-  static const Regex grammar(
-      "/|/dev(/(k?mem|port|root|(h|s|v|xv)d[a-z]+[0-9]*|(nvme|mmcblk|md|dm-|loop)[0-9].*|"
-      "(block|disk|mapper|md)(/.*)?))?");
-  return grammar.matches(path);
-}
 
 void check_device_path(const ContainerBuilder& builder, model::Typed<std::string> path) {
   if (path && path->find(':') != std::string::npos) {
@@ -35,7 +28,7 @@ void add_devices(ContainerBuilder& builder) {
     check_device_path(builder, device.to());
     for (const auto path : device.host_path().variants()) {
       check_device_path(builder, path);
-      if (is_memory_or_disk(*path)) {
+      if (!model::is_harmless_device(path->substr(0, path->find(':')))) {  // a `:` has been reported
         builder.sink().report(catalog::weakened_isolation, path.span(),
                               fmt::format("the device `{}`", *path));
       }

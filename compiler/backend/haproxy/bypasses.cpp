@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "compiler/backend/haproxy/route_builder.h"
+#include "compiler/model/topology/ports.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -14,17 +13,15 @@ using topology::RoutePattern;
 /// Returns the field that restricts the clients of `route`, or "" if there is none.
 std::string restriction_of(const Route& route) {
   if (route.source.auth()) return "auth";
-  const auto networks = route.source.allow_from();
-  const auto is_everyone = [](auto cidr) { return cidr->ends_with("/0"); };
-  return networks && std::ranges::none_of(networks, is_everyone) ? "allow_from" : "";
+  return topology::is_restricted(route.source.allow_from()) ? "allow_from" : "";
 }
 
-/// Returns a name for each destination of `route`. The control plane is left out, because every unrestricted
-/// route to it is reported as HERD4115.
+/// Returns a name for each destination of `route`. One without authentication is left out, because every
+/// unrestricted route to it is reported as HERD4115.
 std::vector<std::string> destinations_of(const model::Model& model, const Route& route) {
   std::vector<std::string> names;
   for (const auto port : topology::ports_of(route.source)) {
-    if (!model::as<model::Workload>(model[port->owner]).provides()) {
+    if (!topology::lacks_authentication(model, model[port->owner])) {
       names.push_back(fmt::format("{}.{}", model[port->owner].path, port->key));
     }
   }

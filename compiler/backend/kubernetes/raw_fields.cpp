@@ -29,23 +29,55 @@ diagnostics::Diagnostic& report(const Builder& builder, Span span, std::string_v
   return builder.sink.report(catalog::invalid_kubernetes_field, span, key, problem);
 }
 
-/// Reports what the `baseline` Pod Security Standard forbids and no field of herdc allows.
-void check_host_access(const Builder& builder, AnyView value, Position at) {
-  constexpr auto switches =
-      std::to_array<std::string_view>({"hostIPC", "hostNetwork", "hostPID", "hostProcess", "privileged"});
+/// The members of a map that are known to keep a pod isolated. Source: the Pod Security Standards.
+struct IsolatingMembers {
+  std::string_view parent, keys;
+};
+constexpr auto isolating_members = std::to_array<IsolatingMembers>({
+    {"securityContext",
+     "appArmorProfile capabilities fsGroup fsGroupChangePolicy readOnlyRootFilesystem runAsGroup "
+     "runAsNonRoot "
+     "runAsUser seLinuxChangePolicy seLinuxOptions seccompProfile supplementalGroups "
+     "supplementalGroupsPolicy "
+     "sysctls"},
+    {"seLinuxOptions", "level"},
+    {"volumes",
+     "configMap csi downwardAPI emptyDir ephemeral hostPath image name nfs persistentVolumeClaim projected "
+     "secret"},
+});
+
+/// Returns whether a member of a map can weaken the isolation of a pod.
+bool weakens_isolation(AnyView value, Position at) {
   const auto word = value.as_string();
-  const bool is_on = std::ranges::count(switches, at.key) > 0 && value.as<bool>().is_true();
-  if (is_on || (at.key == "procMount" && word == "Unmasked") || (at.key == "type" && word == "Unconfined")) {
-    builder.sink
-        .report(catalog::weakened_isolation, value.span(),
-                fmt::format("`{}`", at.key == "type" ? at.parent : at.key))
-        .with_hint("grant only what the program needs, with `capabilities`, `mounts` and `network`");
+  if (at.parent == "annotations") return at.key.find(".security.") != at.key.npos && word == "unconfined";
+  if (!value || at.is_user_data() || value.as<bool>() == false) return false;
+  const auto row = std::ranges::find(isolating_members, at.parent, &IsolatingMembers::parent);
+  if (row != isolating_members.end()) {
+    return std::ranges::count(split(row->keys, " "), at.key) == 0 && word != "Default";
   }
-  if (at.parent != "hostPath" || at.key != "path" || !word) return;
-  auto parts = split(*word, "/");
-  std::erase_if(parts, [](const auto& part) { return part.empty() || part == "."; });
-  if (model::is_system_path("/" + join(parts, "/"))) {
-    builder.sink.report(catalog::dangerous_path, value.span(), *word)
+  const bool joins_host = at.key.starts_with("host") && at.key != "hostUsers" && value.as<bool>().is_true();
+  return joins_host || at.key == "runtimeClassName" || (at.key == "type" && word == "Unconfined");
+}
+
+void report_weakened(const Builder& builder, Span span, std::string_view name) {
+  builder.sink.report(catalog::weakened_isolation, span, fmt::format("`{}`", printable(name)))
+      .with_hint("grant only what the program needs, with `capabilities`, `mounts` and `network`");
+}
+
+/// Reports a member of a map that can give the pod access to its node.
+void check_host_access(const Builder& builder, AnyView value, Position at) {
+  if (weakens_isolation(value, at)) {
+    report_weakened(builder, value.span(), at.key == "type" ? at.parent : at.key);
+  }
+  if (at.parent == "capabilities" && at.key == "add") {
+    for (const auto name : value.as_list()) {
+      const auto text = name.text().value_or("");
+      if (!model::is_harmless_capability(text)) report_weakened(builder, name.span(), text);
+    }
+  }
+  const auto path = value.as_string();
+  if (at.parent == "hostPath" && at.key == "path" && path && model::is_system_path("/" + *path)) {
+    builder.sink.report(catalog::dangerous_path, value.span(), *path)
         .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
   }
 }
@@ -55,7 +87,10 @@ Document convert(const Builder& builder, AnyView value, Position at) {
   if (!value) return Document::null(span);
   if (const auto map = value.as_map()) {
     auto object = Document::object(span);
-    for (const auto& [key, member] : map) object.put(key, convert(builder, member, {key, at.key}));
+    for (const auto& [key, member] : map) {
+      check_host_access(builder, member, {key, at.key});
+      object.put(key, convert(builder, member, {key, at.key}));
+    }
     return object;
   }
   if (const auto list = value.as_list()) {
@@ -64,7 +99,6 @@ Document convert(const Builder& builder, AnyView value, Position at) {
     return array;
   }
   if (at.is_user_data() && value.text()) return text(*value.text(), span);
-  check_host_access(builder, value, at);
   if (const auto id = value.as<model::DeclId>()) {  // evaluation allows no other reference
     return text(image::deployed_reference(builder.cluster.images, *id), span);
   }

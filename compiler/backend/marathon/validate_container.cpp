@@ -105,9 +105,26 @@ void check_parameters(const AppBuilder& builder) {
           .with_note(first->second, "first set here");
     }
   }
-  const auto* privileged = builder.document.find("container.docker.privileged");
-  if (privileged != nullptr && *privileged->as_bool()) {
-    builder.sink().report(catalog::exposes_agent, privileged->span, "a privileged container");
+}
+
+/// Reports the fields of Marathon's API, other than parameters and volumes, that weaken the isolation.
+void check_isolation(const AppBuilder& builder) {
+  const auto report = [&](const Document& field, std::string_view subject) {
+    builder.sink().report(catalog::exposes_agent, field.span, subject);
+  };
+  const auto& document = builder.document;
+  if (const auto* field = document.find("container.docker.privileged");
+      field != nullptr && *field->as_bool()) {
+    report(*field, "a privileged container");
+  }
+  if (const auto* field = document.find("container.linuxInfo.seccomp")) {
+    report(*field, "another seccomp profile");
+  }
+  if (document.string_at("container.linuxInfo.ipcInfo.mode") == "SHARE_PARENT") {
+    report(*document.find("container.linuxInfo.ipcInfo.mode"), "a shared IPC namespace");
+  }
+  if (const auto& executor = document.string_at("executor"); !executor.empty() && executor != "//cmd") {
+    report(*document.find("executor"), "a custom executor");
   }
 }
 
@@ -151,13 +168,6 @@ void check_mappings(const AppBuilder& builder) {
 
 bool is_one_component(const std::string& path) {
   return path.find('/') == std::string::npos && path != "." && path != "..";
-}
-
-/// Removes empty and `.` components: "//etc/./" becomes "/etc". The typed `host_path` does not allow them.
-std::string without_redundant_slashes(const std::string& path) {
-  auto parts = split(path, "/");
-  std::erase_if(parts, [](const std::string& part) { return part.empty() || part == "."; });
-  return (path.starts_with('/') ? "/" : "") + join(parts, "/");
 }
 
 bool is_on_dedicated_disk(const Document& volume) {
@@ -293,7 +303,7 @@ void check_host_path(const AppBuilder& builder, const Document& volume) {
   const auto* path = volume.find("hostPath");
   if (path == nullptr || path->as_string() == nullptr) return;
   if (*path->as_string() == topology::secret_directory(builder.app()) + "/secrets") return;
-  if (!model::is_system_path(without_redundant_slashes(*path->as_string()))) return;
+  if (!model::exposes_host(*path->as_string(), volume.string_at("mode") != "RO")) return;
   builder.sink()
       .report(catalog::exposes_agent, path->span, fmt::format("`{}`", printable(*path->as_string())))
       .with_hint("keep app data in a dedicated directory, such as one below /srv or on a data disk");
@@ -303,6 +313,7 @@ void check_host_path(const AppBuilder& builder, const Document& volume) {
 
 void check_container(const AppBuilder& builder) {
   check_parameters(builder);
+  check_isolation(builder);
   check_container_type(builder);
   const auto& networks = builder.document.array_at("networks");
   if (networks.size() > 1 && builder.document.string_at("container.type") == "DOCKER") {

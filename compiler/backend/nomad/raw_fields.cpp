@@ -4,7 +4,6 @@
 #include <herdc/embedded_nomad_data.h>
 
 #include <algorithm>
-#include <array>
 
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/formats/artifact/merge.h"
@@ -36,11 +35,17 @@ const std::map<std::string, Fields, std::less<>>& api_structs() {
   return structs;
 }
 
-/// The options of the Docker driver that can weaken the isolation of a container.
-constexpr std::array<std::string_view, 16> exposing_options = {
-    "cap_add",  "cgroupns",     "devices",       "group_add",  "ipc_mode", "mount",
-    "mounts",   "network_mode", "pid_mode",      "privileged", "runtime",  "security_opt",
-    "uts_mode", "userns_mode",  "volume_driver", "volumes"};
+/// Returns whether an option of the Docker driver is known to keep the container isolated.
+bool is_isolating_option(const std::string& name) {
+  static const auto options = split(
+      "advertise_ipv6_address args auth auth_soft_fail cap_drop command container_exists_attempts "
+      "cpu_cfs_period cpu_hard_limit cpuset_cpus dns_options dns_search_domains dns_servers entrypoint "
+      "extra_hosts force_pull healthchecks hostname image image_pull_timeout init interactive ipv4_address "
+      "ipv6_address labels logging mac_address memory_hard_limit network_aliases oom_score_adj pids_limit "
+      "port_map ports readonly_rootfs shm_size storage_opt sysctl tty ulimit work_dir",
+      " ");
+  return std::ranges::count(options, name) > 0;
+}
 
 class RawFieldConverter {
  public:
@@ -105,6 +110,10 @@ class RawFieldConverter {
     if (!members) return report_type(value, name, "a map");
     const auto driver = members["Driver"].text().value_or(builder_.task.string_at("Driver"));
     if (type == "Task") check_task(members, driver);
+    // The client's configuration decides which directory a host volume is.
+    if (type == "VolumeRequest" && members["Type"].as_string() != "csi") {
+      sink_.report(catalog::exposes_agent, value.key_span(), "a host volume").with_hint("use `mounts`");
+    }
     auto result = Document::object(value.span());
     for (const auto& [key, member] : members) {
       auto inner = member_type(type, key, member.key_span());
@@ -145,7 +154,8 @@ class RawFieldConverter {
       if (name == "load" || (name == "image" && is_sidecar && value.as_string())) {
         sink_.report(catalog::image_in_setting, value.span(), name)
             .with_hint("herdc neither pins nor checks this image; declare it, and refer to it by name");
-      } else if (std::ranges::count(exposing_options, name) > 0 && !(value.as<bool>() == false)) {
+      } else if (driver == "docker" && api_structs().at("DockerConfig").contains(name) &&
+                 !is_isolating_option(name) && !(value.as<bool>() == false)) {
         sink_.report(catalog::exposes_agent, value.key_span(), fmt::format("the Docker option `{}`", name))
             .with_hint("use the fields `mounts`, `tmpfs`, `capabilities` and `network` where they suffice");
       }

@@ -4,6 +4,8 @@
 #include <array>
 
 #include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/nomad.h"
+#include "compiler/model/workloads.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
 
@@ -16,11 +18,21 @@ std::int64_t address_number(std::string_view address) {
   return number;
 }
 
-bool is_in_network(std::string_view address, std::string_view cidr) {
-  const auto slash = cidr.find('/');
-  const auto host_bits = 32 - parse_integer(cidr.substr(slash + 1)).value_or(32);
-  return address_number(address) >> host_bits == address_number(cidr.substr(0, slash)) >> host_bits;
+std::int64_t network_size(std::string_view cidr) {
+  return std::int64_t{1} << (32 - parse_integer(cidr.substr(cidr.find('/') + 1)).value_or(32));
 }
+
+std::string first_address(std::string_view cidr) {
+  return std::string(cidr.substr(0, cidr.find('/')));
+}
+
+bool is_in_network(std::string_view address, std::string_view cidr) {
+  return address_number(address) / network_size(cidr) ==
+         address_number(first_address(cidr)) / network_size(cidr);
+}
+
+constexpr std::array internal_networks = {"10.0.0.0/8",  "172.16.0.0/12",  "192.168.0.0/16", "100.64.0.0/10",
+                                          "127.0.0.0/8", "169.254.0.0/16", "198.18.0.0/15"};
 
 }  // namespace
 
@@ -44,6 +56,25 @@ bool is_restricted(Clients allow_from) {
          std::ranges::none_of(allow_from, [](auto network) { return network->ends_with("/0"); });
 }
 
+bool is_open_to_the_public(Clients networks) {
+  std::int64_t addresses = 0;
+  for (const auto network : networks) {
+    const auto contains_it = [&](const char* cidr) {
+      return is_in_network(first_address(*network), cidr) && network_size(*network) <= network_size(cidr);
+    };
+    if (std::ranges::none_of(internal_networks, contains_it)) addresses += network_size(*network);
+  }
+  return addresses >= network_size("0.0.0.0/8");
+}
+
+bool lacks_authentication(const model::Model& model, const model::Declaration& workload) {
+  const auto view = model::as<model::Workload>(workload);
+  if (!view) return false;
+  if (const auto marked = model::unauthenticated(model, workload); marked.exists()) return *marked;
+  if (is_nomad(workload)) return !nomad_servers(model, model.id_of(workload)).token;
+  return view.provides().exists();
+}
+
 std::optional<AgentPort> agent_port(const model::Model& model, const model::Declaration& group,
                                     model::HostId host) {
   const auto pool = model::as<model::SlavesView>(group);
@@ -61,9 +92,8 @@ bool admits(model::PortView port, const model::Host& host) {
 }
 
 bool is_public_address(const std::string& address) {
-  constexpr std::array internal = {"10.0.0.0/8",  "172.16.0.0/12",  "192.168.0.0/16", "100.64.0.0/10",
-                                   "127.0.0.0/8", "169.254.0.0/16", "198.18.0.0/15"};
-  return std::ranges::none_of(internal, [&](const char* cidr) { return is_in_network(address, cidr); });
+  return std::ranges::none_of(internal_networks,
+                              [&](const char* cidr) { return is_in_network(address, cidr); });
 }
 
 }  // namespace herdc::topology
