@@ -18,6 +18,7 @@ readonly work=$state/files
 functions=$(<"$(dirname -- "${BASH_SOURCE[0]}")/first_boot.jq")
 token=$(tr -d - </proc/sys/kernel/random/uuid)
 mkdir -p "$work" "$state/releases"
+chmod 0700 "$state"
 cd "$work"
 
 die() { echo "first boot failed: $*" >&2 && exit 1; }

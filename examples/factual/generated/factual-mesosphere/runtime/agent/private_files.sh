@@ -135,7 +135,7 @@ has_older_task() {
   executor="^MESOS_EXECUTOR_ID=${BASH_REMATCH[1]//./[.]}[.](instance-|marathon-)?[0-9a-f]{8}-"
   installed=$(stat -c %Y "$private/$1") boot=$(sed -n 's/^btime //p' "$system_root/proc/stat")
   while read -r environment; do
-    read -ra fields < <(sed 's/.*) //' "${environment%/*}/stat" 2>/dev/null) || continue
+    read -ra fields < <(sed -z 's/.*) //' "${environment%/*}/stat" 2>/dev/null) || continue
     ((boot + fields[19] / $(getconf CLK_TCK) + 2 >= installed)) || return 0
   done < <(grep -lszE "$executor" "$system_root"/proc/[0-9]*/environ)
   return 1

@@ -2,7 +2,7 @@
 # The runs of a job.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import chronos/jobs common/messages launcher/current launcher/http launcher/json launcher/options launcher/process
-import launcher/state
+import common/untrusted launcher/state
 
 offer_seconds=15 # the time in which a queued run gets an offer, if an agent has room
 masters=''       # the HOST:PORT of the Mesos masters, separated by commas, if they are known
@@ -26,7 +26,8 @@ fetch_run_state() {
 last_task() {
   local master
   for master in ${masters//,/ }; do
-    curl --disable --silent --fail --max-time 10 "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" &&
+    limit_download curl --disable --silent --fail --globoff --max-time 10 \
+      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" &&
       query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
         | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
   done

@@ -3,27 +3,27 @@
 #
 # A PROXY is the name of a container on this host. A SERVER is written as PROXY/BACKEND/HOST, or as
 # PROXY/BACKEND/TARGET:HOST for a replica or in a route with `targets`.
-import common/this_host
+import common/this_host docker/answers
 
-# haproxy_command PROXY COMMAND: prints the response. stdlib/haproxy/start.sh creates the socket.
+# A line of the response to `show stat`: the header, or the names of a backend and a server, and further columns.
+readonly statistics_line='# pxname,.*|[A-Za-z0-9_.:-]+,[A-Za-z0-9_.:-]+,.*'
+
+# haproxy_command PROXY COMMAND PATTERN [admin|master]: prints the lines of the response that match PATTERN.
+# stdlib/haproxy/start.sh creates the sockets.
 haproxy_command() {
-  local proxy=$1 command=$2
-  timeout 10 docker exec --interactive "$proxy" socat -t 5 - UNIX-CONNECT:/run/haproxy/admin.sock <<<"$command"
+  local proxy=$1 command=$2 pattern=$3 socket=/run/haproxy/${4:-admin}.sock
+  container_lines 10 "$pattern" exec --interactive "$proxy" socat -t 5 - "UNIX-CONNECT:$socket" <<<"$command"
 }
 
 # has_one_worker PROXY: tests whether the process that a reload has replaced has exited.
-has_one_worker() {
-  local proxy=$1 socket=UNIX-CONNECT:/run/haproxy/master.sock count
-  count=$(docker exec --interactive "$proxy" socat -t 5 - "$socket" <<<'show proc' | grep -cE '^[0-9]+ +worker') || true
-  [[ $count == 1 ]]
-}
+has_one_worker() { [[ $(haproxy_command "$1" 'show proc' '[0-9]+ +worker.*' master | wc -l) == 1 ]]; }
 
 # --- Changing servers ---
 
 # server_command VERB SERVER [ARGUMENTS]: sends a command such as `del server`, and discards the response.
 server_command() {
   local verb=$1 server=$2 arguments=${3-}
-  haproxy_command "${server%%/*}" "$verb ${server#*/}${arguments:+ $arguments}" >/dev/null
+  haproxy_command "${server%%/*}" "$verb ${server#*/}${arguments:+ $arguments}" '' >/dev/null
 }
 
 # set_server SERVER SETTING
@@ -34,7 +34,7 @@ set_server() { server_command 'set server' "$@"; }
 point_server() {
   local server=$1 ip=${2%:*} port=${2##*:}
   if [[ ! $ip =~ ^[0-9.]+$ ]]; then
-    read -r ip _ < <(docker exec "${server%%/*}" getent ahostsv4 "$ip") || return 0
+    read -r ip _ < <(container_lines 30 '[0-9.]{7,15}( .*)?' exec "${server%%/*}" getent ahostsv4 "$ip") || return 0
   fi
   set_server "$server" "addr $ip port $port"
 }
@@ -47,7 +47,7 @@ point_server() {
 print_backend_table() {
   local proxy backend
   IFS=/ read -r proxy backend _ <<<"$1"
-  haproxy_command "$proxy" "show stat $backend 4 -1" |
+  haproxy_command "$proxy" "show stat $backend 4 -1" "$statistics_line" |
     awk -F , -v proxy="$proxy" -v backend="$backend" \
       '$1 == backend { print proxy "/" $1 "/" $2, $5, ($18 == "no check" ? "UP" : $18) }'
 }

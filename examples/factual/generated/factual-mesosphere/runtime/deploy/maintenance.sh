@@ -3,8 +3,8 @@
 #
 # A drained host has a marker file. Each proxy has a list of the drained hosts, /var/lib/herd/data/PROXY/drained, which
 # it also applies when it starts or reloads, and which keepalived reads.
-import common/files common/lists common/messages common/paths common/project common/report common/this_host
-import common/waiting docker/containers host/ownership host/records
+import common/lists common/messages common/paths common/project common/report common/this_host
+import common/waiting docker/answers docker/containers host/ownership host/records host/volume_files
 import deploy/drain deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
 
 # mark_host drained|serving
@@ -54,8 +54,10 @@ exclude_hosts() {
 # write_excluded_hosts PROXY HOST...
 write_excluded_hosts() {
   local proxy=$1 IFS=$'\n'
-  local temporary=$state_root/data/.$proxy.drained # outside the directory that the proxy's user owns
-  write_durably "$temporary" 0644 "${*:2}" && mv -T -- "$temporary" "$state_root/data/$proxy/drained"
+  if ! print_excluded_hosts "$proxy" >/dev/null; then
+    rm -rf -- "$state_root/data/$proxy/drained" # the proxy may have made it a directory
+  fi
+  write_volume_file "$state_root/data/$proxy" drained "${*:2}"
 }
 
 # print_drainable_servers PROXY
@@ -83,13 +85,13 @@ release_virtual_address() (
     # shellcheck disable=SC2064 # expand the variable now, because it is local
     trap "iptables --wait --delete ${rule[*]@Q}" EXIT
     # A reload ends the existing connections after their last response.
-    docker exec "$proxy" /bin/sh -c 'kill -s USR2 1'
+    container_message 30 exec "$proxy" /bin/sh -c 'kill -s USR2 1' | cat -v
     sleep 0.5
     wait_until 3 has_one_worker "$proxy" || true
   fi
 
   write_excluded_hosts "$proxy" "${@:3}"
-  docker exec "$proxy-address" keepalived-start check || true
+  container_message 30 exec "$proxy-address" keepalived-start check | cat -v || true
   wait_until 15 lacks_virtual_address "$virtual_address" ||
     die "$failed" "this host still holds $virtual_address; deploy $proxy-address first"
 )

@@ -30,6 +30,7 @@ deliver() {
     bash "$work/tree/images/gc.sh" >&2 9>&- || true # first, so that a deployment can repair a host whose disk is full
   fi
   claim
+  protect_releases
   mkdir -p -- "$releases"/{services,former} "${current%/*}"
   if ! is_intact "$release"; then
     install_release "$release"
@@ -45,6 +46,19 @@ deliver() {
     replace_link "$release" "$releases/services/$name"
   done
   remove_unused_releases
+}
+
+# Closes the directories that can hold private configuration files, also if an earlier version has created them. The
+# group `docker` has the rights of root anyway, and may run the scripts with --status. Containers do not pass through
+# these directories to reach their mounts.
+protect_releases() {
+  local -a closed=("$state_root"/{releases,data})
+  if [[ -d $state_root/first-boot ]]; then
+    closed+=("$state_root/first-boot")
+  fi
+  mkdir -p -- "${closed[@]}"
+  chmod 0750 -- "${closed[@]}"
+  chown -- :docker "${closed[@]}" 2>/dev/null || true # a new host gets that group after its first release
 }
 
 # install_release DIRECTORY

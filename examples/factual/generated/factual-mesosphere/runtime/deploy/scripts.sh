@@ -26,6 +26,7 @@ run_script() {
 update_service() {
   local release=$1 name=$2 deployed status=0
   admit "$name"
+  protect_releases
   if [[ -f $release/haproxy/$name.cfg && " ${*:3} " != *' --force '* ]]; then
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
 import common/messages common/paths common/project common/this_host docker/client group/orphans
-import host/firewall host/ownership host/records service/options
+import host/firewall host/ownership host/records host/volume_files service/options
 
 retire_usage() {
   cat <<END
@@ -103,7 +103,7 @@ remove_units() {
 remove_certificates() {
   local path
   while read -r _ path; do
-    if [[ $path =~ ^"$state_root"/data/[^/.]+$ && -f $path/acme/lock ]]; then
+    if [[ $path =~ ^"$state_root"/data/[^/.]+$ ]] && read_volume_file "$path" acme/lock '' >/dev/null; then
       rm -rf -- "$path/acme"
     fi
   done < <(cat -- "$owners/$deployment"/volumes/* 2>/dev/null)

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The HTTP client, for the engines whose scheduler has such an API.
-import common/messages common/paths
+import common/messages common/paths common/untrusted
 import launcher/current launcher/engine launcher/json launcher/options launcher/process launcher/retries launcher/tables
 
 leader_path=''  # a path that can be read only while there is a leader
@@ -102,7 +102,7 @@ send() {
 request() {
   local verb=$1 path=$2 body=${3-}
   : >"$work/response"
-  status=$(send "$path" --max-time 60 --request "$verb" --header 'Accept: application/json' \
+  status=$(limit_download send "$path" --max-time 60 --request "$verb" --header 'Accept: application/json' \
     --header 'Content-Type: application/json' ${body:+--data-binary "@$work/$body"} \
     --output "$work/response" --write-out '%{http_code}' 2>"$work/stderr") || status=000
 

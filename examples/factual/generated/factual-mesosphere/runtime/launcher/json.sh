@@ -3,7 +3,7 @@
 #
 # A FILTER is a jq program, or the path of one in the runtime, such as marathon/health.jq. It can use the functions of
 # common.jq, and of the files that the engine has passed to add_definitions.
-import common/messages launcher/current launcher/process
+import common/messages common/untrusted launcher/current launcher/process
 
 definitions='' # the jq functions of all queries
 
@@ -31,6 +31,10 @@ query() {
   read_filter "${*: -1}"
   TZ=UTC jq -r "${@:2:$#-2}" "$definitions $REPLY" "$work/$1"
 }
+
+# query_names FILE [OPTION]... FILTER: like `query`, for IDs and names that become arguments, paths or parts of URLs.
+# Leaves out any other line.
+query_names() { query "$@" | accept_lines '[A-Za-z0-9][A-Za-z0-9_.:@/-]*'; }
 
 # holds FILE [OPTION]... FILTER: tests a condition on $work/FILE.
 holds() { query "$1" -e "${@:2}" >/dev/null; }

@@ -44,11 +44,15 @@ reset_state() {
 reset_health() { crashes='' failures='' hosts='' updated=0 health=absent; }
 
 # load FILE [OPTION]... FILTER: sets those of the variables above that are members of the object that FILTER constructs.
+# Exits unless those that are used in arithmetic are numbers.
 load() {
-  local assignments
+  local assignments number
   read_filter "${*: -1}"
   assignments=$(query "${@:1:$#-1}" "$REPLY | assignments") || abort "$failed" "cannot process the state of $id"
   eval "$assignments"
+  for number in "$live_count" "$updated"; do
+    [[ $number =~ ^(0|[1-9][0-9]{0,8})?$ ]] || abort "$failed" "the state of $id has an invalid count: ${number::40}"
+  done
 }
 
 # set_declared DIGEST [COUNT]

@@ -6,7 +6,7 @@ import launcher/current launcher/http launcher/json launcher/process launcher/re
 # Sends the further requests to the leading Mesos master, without Marathon's login.
 use_mesos() {
   local leader
-  fetch info /v2/info '.marathon_config.mesos_leader_ui_url'
+  fetch info /v2/info '.marathon_config.mesos_leader_ui_url | test("^https?://[!-~]+$")'
   leader=$(query info .marathon_config.mesos_leader_ui_url)
   set_addresses "$leader"
   use_server Mesos /master/health

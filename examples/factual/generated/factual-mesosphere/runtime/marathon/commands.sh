@@ -179,7 +179,7 @@ engine_was_healthy() { holds record --arg live "$fingerprint" 'any(.healthy[]?; 
 engine_previous() {
   local previous
   load record --arg live "$fingerprint" 'previous($live) | {digest}'
-  previous=$(query record --arg live "$fingerprint" 'previous($live).version // ""')
+  previous=$(query_names record --arg live "$fingerprint" 'previous($live).version // ""')
   if [[ -z $previous ]]; then
     set_obstacle 'no other version is recorded as healthy'
     return 0

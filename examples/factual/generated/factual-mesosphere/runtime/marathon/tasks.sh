@@ -24,7 +24,7 @@ engine_instances() { query live marathon/instances.jq; }
 # kill_tasks QUERY PROGRAM [OPTION]...: kills the tasks whose IDs the jq PROGRAM selects from the app.
 kill_tasks() {
   local task
-  for task in $(query live "${@:3}" ".app | $2"); do
+  for task in $(query_names live "${@:3}" ".app | $2"); do
     api DELETE "/v2/apps$id/tasks/$task$1"
   done
 }

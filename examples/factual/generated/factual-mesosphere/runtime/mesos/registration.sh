@@ -3,7 +3,7 @@
 #
 # The agent's own /health and its metric `slave/registered` report success even if no master has accepted it, so only
 # the leading master's list counts. Source: ClusterD 1.11.0-0.9.0, src/slave/slave.hpp and src/master/http.cpp.
-import agent/address agent/services agent/values mesos/differences mesos/values
+import agent/address agent/services agent/values common/untrusted mesos/differences mesos/values
 
 registration_seconds=120
 
@@ -19,7 +19,7 @@ registration() {
   id=$(readlink "$(checkpoint)") || true
   for url in "${master_endpoints[@]/#/http://}" "${master_endpoints[@]/#/https://}"; do
     answer=$(curl --silent --insecure --noproxy '*' --connect-timeout 2 --max-time 10 --write-out '\n%{http_code}' \
-      "$url/master/slaves" 9>&-) || continue
+      "$url/master/slaves" 9>&- | head -c "$((max_download_kib << 10))") || continue
     case ${answer##*$'\n'} in
       401 | 403 | 404) echo unknown && return ;; # the masters require a login, or are older than Mesos 0.22
       200)

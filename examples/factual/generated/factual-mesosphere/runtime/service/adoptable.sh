@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Checking that adopting an unmanaged container loses nothing and can be rolled back.
-import common/lists common/messages docker/containers docker/volumes host/inventory
+import common/lists common/messages docker/answers docker/containers docker/volumes host/inventory
 import service/containers service/definition service/options service/phase service/settings
 
 may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
@@ -98,7 +98,7 @@ require_no_changed_files() {
   if is_listed "$name" "${discarded_containers[@]}" || is_listed "$service" "${discarded_containers[@]}"; then
     return 0
   fi
-  changed=$({ print_mount_points "$id" | sed 's/^/M /' && docker diff "$id"; } |
+  changed=$({ print_mount_points "$id" | sed 's/^/M /' && container_lines 600 '[ACD] /.*' diff "$id"; } |
     awk -f "$generated_directory/runtime/service/changed_files.awk" | sort) ||
     die "$could_not_run" "cannot list the changed files of container $name"
   [[ -z $changed ]] ||

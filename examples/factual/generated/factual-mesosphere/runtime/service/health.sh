@@ -4,17 +4,21 @@
 # There are three kinds of checks. Docker runs a `command` check and knows its result. This host sends a `request` over
 # HTTP or TCP, which needs no program in the image, and which the label org.herdc.check describes. With `none`, the
 # container only has to keep running.
-import common/messages common/this_host common/waiting docker/containers docker/images
+import common/messages common/this_host common/waiting docker/answers docker/containers docker/images
 import service/containers service/definition service/image service/options service/peers service/secrets
 import service/settings
+
+readonly max_image_start_period=1800 # in seconds; an image must not be able to delay a deployment for good
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
 check_output='' # why the last request has failed
 
 # request_check_of ID: returns in REPLY "PROTOCOL PORT TIMEOUT_MS START_PERIOD RETRIES HOST PATH" for an inspected
-# container. Fails if its check is of another kind.
+# container. Fails if its check is of another kind, or if it has only inherited the label from its image.
 request_check_of() {
+  local description=${container[$1.label.org.herdc.definition]-}
+  [[ -z $description || $description == *--label=org.herdc.check=* ]] || return 1 # a very long one is left out
   REPLY=${container[$1.label.org.herdc.check]-}
   [[ -n $REPLY && ${container[$1.health]} == none ]]
 }
@@ -28,7 +32,6 @@ check_health() {
   is_running "$id" && request_check_of "$id" || return 0
 
   health=unhealthy
-  # The label may be inherited from the image.
   [[ $REPLY =~ ^(HTTP|TCP)\ ([0-9]+\ ){4}[[:graph:]]+\ /[[:graph:]]*$ ]] || return 0
   read -r protocol port timeout start_period retries name path <<<"$REPLY"
   for ((attempt = 1; attempt <= ${2:-10#$retries}; ++attempt)); do
@@ -64,6 +67,9 @@ start_period_of() {
     interval=30000000000 # Docker's default
   fi
   REPLY=$(((period + interval) / 1000000000))
+  if [[ -z ${flag_value['health-start-period']-} ]] && ((REPLY > max_image_start_period)); then
+    REPLY=$max_image_start_period
+  fi
 }
 
 # --- Waiting ---
@@ -154,7 +160,7 @@ pause_between_checks() {
 show_log() {
   local name=$1 output=$check_output
   log_error "last log lines of container $name:"
-  docker logs --tail 30 "$name" 2>&1 | hide_secrets | log_quoted
+  container_message 30 logs --tail 30 "$name" | hide_secrets | log_quoted
   if [[ -z $output ]]; then
     output=$(print_health_log "$name")
   fi

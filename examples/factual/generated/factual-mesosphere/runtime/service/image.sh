@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The image of the service on this host.
 import common/messages common/paths common/report common/this_host
-import docker/client docker/fetch docker/images service/definition service/settings
+import docker/answers docker/client docker/fetch docker/images service/definition service/settings
 
 image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
 image_to_run='' # what Docker receives: `image`, unless that tag points to another image on this host
@@ -97,23 +97,21 @@ container_uid() {
   esac
 }
 
-# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started.
+# uid_in_image NAME: looks up a user in the image's /etc/passwd, through a container that is never started. That may be
+# a link or a device, so it is not unpacked: the lines of a file are also lines of its archive.
 uid_in_image() {
-  local user=$1 reader=$service.herd-passwd file name uid match=''
-  file=$(mktemp) || return
+  local user=$1 reader=$service.herd-passwd entries='' name uid
   docker rm --volumes "$reader" &>/dev/null || true # left by an interrupted run
   if docker_quiet create --pull=never --name="$reader" --network=none --entrypoint=/none "$image_to_run"; then
-    docker_quiet cp --follow-link "$reader:/etc/passwd" "$file" || true
+    entries=$(container_lines 60 '[^:]+:[^:]*:[0-9]{1,10}(:.*)?' cp --follow-link "$reader:/etc/passwd" -) || true
     docker_quiet rm --volumes "$reader" || true
   fi
 
-  while IFS=: read -r name _ uid _ || [[ -n $name ]]; do
-    if [[ $name == "$user" && $uid =~ ^[0-9]+$ ]]; then
-      match=$uid
-      break
+  while IFS=: read -r name _ uid _; do
+    if [[ $name == "$user" ]]; then
+      echo "$uid"
+      return 0
     fi
-  done <"$file"
-  rm -f -- "$file"
-  [[ -n $match ]] || die "$could_not_run" "user $user is not in /etc/passwd of image $image; nothing was changed"
-  echo "$match"
+  done <<<"$entries"
+  die "$could_not_run" "user $user is not in /etc/passwd of image $image; nothing was changed"
 }

@@ -3,7 +3,7 @@
 #
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
-import common/lists common/messages common/paths common/this_host
+import common/lists common/messages common/paths common/this_host host/volume_files
 import service/changes service/containers service/secrets service/settings
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
@@ -36,6 +36,7 @@ add_secret_input() {
   secret_source "$2" "$3"
   if [[ -n $3 ]]; then
     add_input "$1" "$2" "$REPLY"
+    require_no_escape "$3"
   else
     add_input "$1" "$2" "$REPLY" yes
   fi

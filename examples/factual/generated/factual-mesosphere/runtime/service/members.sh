@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # core/SERVICE-members.sh, which changes the membership of an ensemble.
-import common/messages common/project common/report common/this_host host/names
+import common/messages common/project common/report common/this_host docker/answers host/names
 import service/begin service/containers service/definition service/names service/settings
 
 members=() # set by the script: the membership command and its first arguments, which run in the service's container
@@ -90,20 +90,25 @@ add_member_names() {
 # run_members apply|plan: runs the membership command, and returns its status. The command prints "add HOST ..." or
 # "remove HOST ..." for each change, and ends with the reason if it exits with status 3.
 run_members() {
-  local line verb name last_line='' status=0
+  local output line verb name last_line='' seconds=60 status=0
   local -a lines=() joining=() leaving=()
-  shopt -s lastpipe
-  docker exec "$service" "${members[@]}" "$1" 2>&1 </dev/null | while IFS= read -r line; do
+  if [[ $1 == apply ]]; then
+    seconds=3600 # a new member receives all data
+  fi
+  output=$(container_message "$seconds" exec "$service" "${members[@]}" "$1") || status=$?
+  while IFS= read -r line; do
+    [[ -n $line ]] || continue
     log "$line"
     last_line=$line
     read -r verb name _ <<<"$line"
+    [[ $name =~ ^[A-Za-z0-9][A-Za-z0-9_.-]*$ ]] || continue
     case $verb in
       add) joining+=("$name") ;;
       remove) leaving+=("$name") ;;
       *) continue ;;
     esac
     lines+=("$line")
-  done || status=$?
+  done <<<"$output"
   ((status == 0 || status == waiting)) || return "$status"
 
   if ((status == waiting)); then

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Making the running container load new files.
-import common/messages docker/client docker/containers service/containers service/secrets service/settings
+import common/messages common/untrusted docker/answers docker/containers
+import service/containers service/secrets service/settings
 
 manual_steps=() # for the report
 
@@ -15,7 +16,7 @@ reload_service() {
   if ((${#config_verify[@]} == 0)); then
     sleep "$settle_seconds" # without a verification command, the process only has to keep running
     reinspect_container "$id" && is_running "$id" && [[ ${container[$id.started]} == "$started" ]] || return 1
-  elif ! output=$(docker exec "$service" "${config_verify[@]}" 2>&1 </dev/null); then
+  elif ! output=$(container_message "$command_seconds" exec "$service" "${config_verify[@]}"); then
     printf '%s\n' "$output" | hide_secrets | tail -n 10 | log_quoted
     return 1
   fi
@@ -27,7 +28,7 @@ reload_service() {
 send_reload_signal() {
   # shellcheck disable=SC2016 # the shell in the container expands it
   local -a words=("$service" /bin/sh -c 'kill -s "$1" 1' sh "${config_reload#SIG}")
-  docker exec "${words[@]}" &>/dev/null </dev/null || docker_quiet exec --user=0 "${words[@]}"
+  container_message 30 exec "${words[@]}" >/dev/null || container_message 30 exec --user=0 "${words[@]}" | cat -v >&2
 }
 
 # Logs the manual steps that the verification command prints. A server that pulls other files than these from git does.
@@ -35,8 +36,8 @@ show_manual_steps() {
   local line
   ((${#config_verify[@]} > 0)) || return 0
   while IFS= read -r line; do
-    [[ $line == 'manual step: '* ]] || continue
     log "$line"
     manual_steps+=("${line#*: }")
-  done < <(docker exec "$service" "${config_verify[@]}" 2>/dev/null </dev/null)
+  done < <(container_lines "$command_seconds" 'manual step: .*' exec "$service" "${config_verify[@]}" </dev/null |
+    accept_message)
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/report docker/containers host/inventory
+import common/messages common/report common/untrusted docker/containers host/inventory
 import service/adoptable service/containers service/data_guards service/decision service/gate service/health
 import service/recovery service/reports service/secrets service/settings service/volumes
 
@@ -88,16 +88,19 @@ is_unfinished() {
 
 # report_container ID
 report_container() {
-  local id=$1 state=${container[$1.state]}
+  local id=$1 state=${container[$1.state]} leader_status=0
   check_health "$id"
   report_process "$id"
   report_string image "${container[$id.image]}"
-  if is_leader; then
+  is_leader || leader_status=$?
+  if ((leader_status == 0)); then
     report_flag leader
   fi
 
   if [[ $state == running || $state == restarting ]] && is_crashing "$id"; then
     report_string health 'crash loop'
+  elif ((leader_status == over_limit)); then
+    report_string health unhealthy
   elif [[ $state == running && $health != none ]]; then
     report_string health "$health"
   else

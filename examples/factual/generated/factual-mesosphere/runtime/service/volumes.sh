@@ -2,7 +2,7 @@
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
 import common/messages common/project docker/client docker/volumes host/data host/ownership host/records
-import service/adoptable service/image service/markers service/options service/settings
+import host/volume_files service/adoptable service/image service/markers service/options service/settings
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #
@@ -89,6 +89,7 @@ check_declared_volumes() {
 # check_host_path INDEX
 check_host_path() {
   local i=$1 path=${volume_storage[$1]} type=${volume[$1.type]} mount_point=${volume[$1.mount_point]}
+  require_no_escape "$path"
   if [[ -n $mount_point ]] && ! mountpoint -q -- "$mount_point"; then
     die "$could_not_run" "no disk is mounted at $mount_point, which volume $path requires; nothing was changed." \
       "Mount the disk and run this script again"
@@ -127,6 +128,7 @@ require_owner() {
 # require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
 require_no_overlap() {
   local path=$1 file other ours theirs
+  local -a markers
   if recorded_volume_name "$service" "$path"; then
     return 0
   fi
@@ -137,11 +139,10 @@ require_no_overlap() {
       [[ $other == /* ]] || continue
       theirs=$(realpath --canonicalize-missing -- "$other")
       paths_overlap "$ours" "$theirs" || continue
-      marker_of "$other"
-      [[ -e $REPLY ]] || continue
+      find_markers "$other" markers || continue
       file=${file#"$owners"/}
       die "$could_not_run" "$path overlaps with the data of service ${file##*/} of ${file%%/*} in $other;" \
-        "nothing was changed. Use another path, or remove $REPLY if that data is no longer used"
+        "nothing was changed. Use another path, or remove ${markers[*]} if that data is no longer used"
     done <"$file"
   done
 }
@@ -222,7 +223,7 @@ create_volumes() {
     [[ -n ${volume[$i.is_writable]} ]] || continue
     case ${volume[$i.type]} in
       named) remember_volume "${volume_storage[i]}" ;;
-      directory) write_marker "${volume_storage[i]}" "$(first_writer "$i")" ;;
+      directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" ;;
     esac
   done
 }

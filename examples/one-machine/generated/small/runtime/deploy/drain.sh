@@ -24,7 +24,7 @@ drain_servers() {
   peers=$1
 
   resume_servers 0 || true # those of an interrupted deployment
-  mkdir -p -- "$next_routes"
+  install -d -m 0700 -- "$next_routes"
   for entry in "${@:2}"; do
     proxy=${entry%%/*}
     is_running_now "$proxy" || continue

@@ -230,7 +230,7 @@ report_proxies() {
   for file in haproxy/*.cfg; do
     [[ -f $file ]] || continue
     file=${file#*/}
-    report_routes "${file%.cfg}"
+    probe_routes "${file%.cfg}"
   done
   for file in haproxy/*.settings; do
     [[ -f $file ]] || continue

@@ -1,7 +1,9 @@
 # shellcheck shell=bash
 # Checking the routes and the certificates of the proxies on this host, before and after a reload.
-import common/capture common/lists common/messages common/paths common/report common/waiting
-import deploy/haproxy_api deploy/routes docker/containers host/inventory
+import common/capture common/lists common/messages common/paths common/report common/untrusted common/waiting
+import deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
+
+readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
 
 # postpone_for_proxy PROXY REASON: reports that a route is not ready for the update, and exits with status 3.
 postpone_for_proxy() {
@@ -11,8 +13,13 @@ postpone_for_proxy() {
   die "$waiting" "update postponed: $reason"
 }
 
-# print_excluded_hosts PROXY: prints the drained hosts; see maintenance.sh. The proxy's user can write to that file.
-print_excluded_hosts() { grep -sxE '[A-Za-z0-9.-]+' "$state_root/data/$1/drained" || true; }
+# print_excluded_hosts PROXY: prints the drained hosts; see maintenance.sh. Fails if the proxy, which can write to that
+# file, has replaced it with something else.
+print_excluded_hosts() {
+  local storage=$state_root/data/$1
+  has_entry "$storage/drained" || return 0
+  read_volume_file "$storage" drained '[A-Za-z0-9.-]+'
+}
 
 # --- Reloads ---
 
@@ -34,7 +41,7 @@ require_new_servers() {
 print_moved_routes() {
   local proxy=$1 config=$2
   awk -f "$generated_directory/runtime/deploy/moved_routes.awk" \
-    <(haproxy_command "$proxy" 'show servers state') "$config" | sort
+    <(haproxy_command "$proxy" 'show servers state' '[0-9]+ [[:print:]]*') "$config" | sort
 }
 
 # has_listening_server "ADDRESS:PORT...": tests whether any of them accepts a connection. Tries 32 at once.
@@ -50,7 +57,8 @@ hand_over() {
   for proxy in "${@:2}"; do
     is_running_now "$proxy" || continue
     status=0
-    timeout "$((seconds + 60))" docker exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" || status=$?
+    container_message "$((seconds + 60))" exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" | cat -v ||
+      status=$?
     # 126 and 127 mean that the image lacks the command, and therefore keeps no previous servers.
     ((status == 0 || status == 126 || status == 127)) || return 1
   done
@@ -62,17 +70,37 @@ hand_over() {
 # for the BACKENDs to pass a new check. Reports nothing for a proxy that is stopped or does not respond.
 report_routes() {
   local proxy=$1
-  local -a dead=() excluded
   was_proxy_running "$proxy" || return 0
   if (($# > 2)); then
     await_new_checks "$@"
   fi
+  report_dead_routes "$proxy" || true
+}
 
-  wait_until 5 find_dead_routes "$proxy" || return 0
+# probe_routes PROXY: like report_routes, but reports a proxy that does not respond as unhealthy.
+probe_routes() {
+  local proxy=$1
+  if was_proxy_running "$proxy" && ! report_dead_routes "$proxy"; then
+    report_string health unhealthy
+    report_string summary "its runtime API does not respond, or exceeds the limits"
+    print_report routes "$proxy"
+  fi
+}
+
+# report_dead_routes PROXY: fails, and reports nothing, if the proxy does not respond.
+report_dead_routes() {
+  local proxy=$1 list
+  local -a dead=() excluded=()
+  wait_until 5 find_dead_routes "$proxy" || return 1
   if [[ -n $REPLY ]]; then
     mapfile -t dead <<<"$REPLY"
   fi
-  mapfile -t excluded < <(print_excluded_hosts "$proxy")
+  if ! list=$(print_excluded_hosts "$proxy"); then
+    report_string health unhealthy
+    report_string summary "$state_root/data/$proxy/drained is not a list of hosts; delete it"
+  elif [[ -n $list ]]; then
+    mapfile -t excluded <<<"$list"
+  fi
   report_list notes "${dead[@]}"
   report_list drained "${excluded[@]}"
   print_report routes "$proxy"
@@ -115,8 +143,9 @@ are_routes_working() {
 # `settled`, a server that is being checked does not count as healthy. Fails if the proxy does not respond.
 find_dead_routes() {
   local proxy=$1 settled=${2-}
-  REPLY=$(haproxy_command "$proxy" 'show stat -1 4 -1' |
-    awk -v settled="$settled" -f "$generated_directory/runtime/deploy/dead_routes.awk" | sort)
+  REPLY=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
+    awk -v settled="$settled" -f "$generated_directory/runtime/deploy/dead_routes.awk" | sort) &&
+    ((${#REPLY} <= max_route_list_bytes))
 }
 
 # --- Certificates ---
@@ -137,5 +166,6 @@ report_certificates() {
 # print_certificate_problems PROXY SECONDS
 print_certificate_problems() {
   local proxy=$1 seconds=$2
-  timeout "$((seconds + 60))" docker exec "$proxy" /usr/local/bin/haproxy-certificates report "$seconds" 2>/dev/null
+  container_lines "$((seconds + 60))" '.+' exec "$proxy" /usr/local/bin/haproxy-certificates report "$seconds" |
+    accept_message
 }

@@ -5,7 +5,7 @@
 # installer then uses no network. pxe/install/install.sh describes those files. Besides the files that obstacles.sh
 # names, the caller sends the list `kept-files`.
 import common/capture common/messages common/paths common/report common/this_host docker/client
-import deploy/obstacles deploy/reboot deploy/session host/inventory
+import deploy/obstacles deploy/reboot deploy/session host/inventory host/volume_files
 
 # Reports the image of a host that herdc has installed, and the obstacles that have been found.
 report_os() {
@@ -34,8 +34,14 @@ check_reinstall() {
 
 # --- Downloading the image ---
 
-# read_os SERVICE: prints the checksums of the image that a service on this boot server has published.
-read_os() { cat -- "$state_root/data/$1/current/SHA256SUMS" >&"$report_fd"; }
+# read_os SERVICE: prints the checksums of the image that a service on this boot server has published. Its link
+# `current` names a directory next to it; see stdlib/host/image/herd-image.sh.
+read_os() {
+  local storage=$state_root/data/$1 directory
+  { directory=$(readlink -- "$storage/current") &&
+    read_volume_file "$storage" "$directory/SHA256SUMS" '# [[:print:]]*|[0-9a-f]{64}  [a-z.]+' >&"$report_fd"; } ||
+    die "$failed" "$1 has not published an image"
+}
 
 # fetch_os URL: downloads an image. The caller's file SHA256SUMS, which has come over SSH, authenticates it.
 fetch_os() {

@@ -4,7 +4,7 @@
 # A ROUTE is the part of a configuration that concerns one server: the `http-check` lines of its backend, and then its
 # own line. The present route is that of the running proxy. The next one is what the proxy receives later in the
 # deployment, after the service has been updated.
-import common/paths deploy/drain_files
+import common/paths deploy/drain_files docker/answers
 
 # locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
 locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
@@ -67,16 +67,16 @@ passes_route_check() {
   local proxy=$1 route=$2 target=$3 scheme=http path='' host_header statuses code
   read -r path host_header statuses < <(awk -f "$generated_directory/runtime/deploy/http_check.awk" <<<"$route") || true
   if [[ -z $path ]]; then
-    docker exec "$proxy" socat -u /dev/null "TCP:$target,connect-timeout=3" 2>/dev/null
+    container_message 20 exec "$proxy" socat -u /dev/null "TCP:$target,connect-timeout=3" >/dev/null
     return
   fi
 
   if [[ $route == *' check-ssl'* ]]; then
     scheme=https
   fi
-  code=$(docker exec "$proxy" curl --silent --insecure --globoff --noproxy '*' --max-time 10 --output /dev/null \
-    --write-out '%{http_code}' --header "Host: $host_header" "$scheme://$target$path") || return 1
-  is_expected_status "$code" "$statuses"
+  code=$(container_lines 20 '[0-9]{3}' exec "$proxy" curl --silent --insecure --globoff --noproxy '*' --max-time 10 \
+    --output /dev/null --write-out '%{http_code}' --header "Host: $host_header" "$scheme://$target$path") || return 1
+  ((${#code} == 3)) && is_expected_status "$code" "$statuses"
 }
 
 # is_expected_status CODE STATUSES: tests whether an HTTP status is in a list such as `200-299,404`.

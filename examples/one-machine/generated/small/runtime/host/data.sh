@@ -39,23 +39,15 @@ find_data() {
 
 # has_files STORAGE: tests whether the storage is not empty. If only a container could see that, it is assumed.
 has_files() {
-  local path=$1 entry
+  local path=$1
   if [[ $path != /* ]]; then
     inspect_volumes "$path" || return 0
     [[ ${docker_volume[$path.driver]} == local && -z ${docker_volume[$path.options]} ]] || return 0
     path=${docker_volume[$path.mountpoint]}
   fi
   [[ ! -f $path ]] || return 0
-
-  for entry in "$path"/{*,.*}; do
-    case ${entry##*/} in
-      . | .. | .herd-volume | lost+found) continue ;;
-    esac
-    if [[ -e $entry || -L $entry ]]; then
-      return 0
-    fi
-  done
-  return 1
+  [[ -n $(find -H "$path" -mindepth 1 -maxdepth 1 ! -name '.herd-volume*' ! -name lost+found -print -quit \
+    2>/dev/null) ]]
 }
 
 # paths_overlap A B: tests whether two canonical paths are equal, or one is below the other.

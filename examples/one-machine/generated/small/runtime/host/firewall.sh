@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # The firewall that enforces `allow_from`.
 #
-# All rules are in two chains: HERD-FORWARD, which DOCKER-USER calls for traffic to containers, and HERD-INPUT, for
-# host networking and Docker's userland proxy. They only drop packets, so they never open a port that another rule
-# closes. Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds both chains.
+# All rules are in two chains: HERD-FORWARD for traffic to containers, and HERD-INPUT for host networking and Docker's
+# userland proxy. They only drop packets, so they never open a port that another rule closes. They are in the table
+# `mangle`, which packets pass before `filter`, so no rule of Docker or of a firewall there can accept a packet first.
+# Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds both chains.
 import common/files common/messages common/paths common/project host/ownership
 
 readonly firewall_directory=$system_root/etc/herd/firewall

@@ -29,37 +29,48 @@ expand_clients() {
     }'
 }
 
-# load_chains iptables|ip6tables RULES: replaces both chains atomically, and makes sure that packets reach them.
+# load_chains iptables|ip6tables RULES: replaces both chains, and makes them the first that packets reach, atomically.
 load_chains() {
-  local program=$1 rules=$2 chain jump
-  local -a jumps=(INPUT:HERD-INPUT)
-  if [[ -z $rules ]] && ! "$program" --wait -S HERD-INPUT &>/dev/null; then
-    return 0
+  local program=$1 rules=$2 present hook
+  present=$("$program" --wait -t mangle -S 2>/dev/null)
+  if [[ -n $rules || $present == *HERD-INPUT* ]]; then
+    {
+      printf '%s\n' '*mangle' ':HERD-INPUT - [0:0]' ':HERD-FORWARD - [0:0]'
+      sed -nE 's/^-A ((INPUT|FORWARD) -j HERD-(INPUT|FORWARD))$/-D \1/p' <<<"$present"
+      for hook in INPUT FORWARD; do
+        echo "-I $hook -j HERD-$hook"
+        echo "-A HERD-$hook -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN"
+      done
+      printf '%s\n' "$rules" COMMIT
+    } | "$program-restore" --wait --noflush || return
   fi
-  {
-    printf '%s\n' '*filter' ':HERD-INPUT - [0:0]' ':HERD-FORWARD - [0:0]'
-    for chain in HERD-INPUT HERD-FORWARD; do
-      echo "-A $chain -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN"
-    done
-    printf '%s\n' "$rules" COMMIT
-  } | "$program-restore" --wait --noflush || return
-
-  if [[ $program == iptables ]]; then
-    # At boot dockerd has not created its chain yet. It keeps an existing one.
-    iptables --wait -S DOCKER-USER &>/dev/null || iptables --wait -N DOCKER-USER || return
-    jumps+=(DOCKER-USER:HERD-FORWARD FORWARD:DOCKER-USER)
-  fi
-  for jump in "${jumps[@]}"; do
-    if ! "$program" --wait -C "${jump%:*}" -j "${jump#*:}" 2>/dev/null; then
-      "$program" --wait -I "${jump%:*}" -j "${jump#*:}" || return
-    fi
-  done
+  remove_filter_chains "$program"
 }
 
-# Prints the loaded rules and the jumps that lead to them, in an order that a restart of dockerd does not change.
+# remove_filter_chains iptables|ip6tables: removes the chains that earlier versions had in the table `filter`.
+remove_filter_chains() {
+  local program=$1 jump
+  "$program" --wait -S HERD-INPUT &>/dev/null || return 0
+  for jump in INPUT:HERD-INPUT DOCKER-USER:HERD-FORWARD; do
+    "$program" --wait -D "${jump%:*}" -j "${jump#*:}" 2>/dev/null
+    "$program" --wait -F "${jump#*:}" && "$program" --wait -X "${jump#*:}"
+  done
+  return 0
+}
+
+# Prints the loaded rules, the jumps that lead to them, and each earlier rule that may keep a packet from them.
 list_chains() {
-  iptables --wait -S 2>/dev/null | grep -E 'HERD-(INPUT|FORWARD)|-j DOCKER-USER$' | sort --stable -k 2,2 || true
-  ip6tables --wait -S 2>/dev/null | grep HERD-INPUT || true
+  local program
+  for program in iptables ip6tables; do
+    "$program" --wait -t mangle -S 2>/dev/null | awk -v program="$program" '
+      { gsub(/"([^"\\]|\\.)*"/, "") } # comments
+      $1 != "-A" { next }
+      $0 == "-A " $2 " -j HERD-" $2 { is_reached[$2]; print program, $0; next }
+      $2 ~ /^HERD-/ { print program, $0 }
+      $2 !~ /^(INPUT|FORWARD)$/ || $2 in is_reached { next }
+      / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }'
+  done
+  return 0
 }
 
 load_rules() {

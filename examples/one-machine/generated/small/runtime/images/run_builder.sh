@@ -3,7 +3,7 @@
 #
 # A build uses a temporary directory, WORK, with the Dockerfile, a copy of the context in context/, and the file `id`,
 # to which the builder writes the ID of the image.
-import common/lists common/logins common/messages common/project docker/client docker/fetch docker/images
+import common/lists common/logins common/messages common/project docker/answers docker/client docker/fetch docker/images
 import images/builders images/catalog images/checkout images/options
 
 # run_builder IS_TAG_FOREIGN: builds the image, and returns the engine's ID in REPLY. IS_TAG_FOREIGN is `yes` if its tag
@@ -116,7 +116,7 @@ buildah_archive() { env -u DOCKER_CONFIG buildah "$@"; }
 check_host_image() {
   local engine_id=$1 problems problem status=0
   problems=$(
-    docker run --rm --network none --user 0:0 --entrypoint /usr/local/sbin/herd-image "$engine_id" check 2>&1 </dev/null
+    container_message 600 run --rm --network none --user 0:0 --entrypoint /usr/local/sbin/herd-image "$engine_id" check
   ) || status=$?
   if ((status == 0)); then
     return 0

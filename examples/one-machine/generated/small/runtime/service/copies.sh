@@ -4,7 +4,8 @@
 # The originals cannot be mounted: the generated directory is replaced as a whole, and a bind-mounted file keeps its old
 # contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
 # reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
-import common/messages common/paths service/definition service/image service/inputs service/secrets service/settings
+import common/messages common/paths docker/answers
+import service/definition service/image service/inputs service/secrets service/settings
 
 # Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
 used_kinds() {
@@ -126,7 +127,7 @@ reserve_mounts() {
 # Runs the validation command on the staged files, in a temporary container of the service's image.
 validate_inputs() {
   local output mount staged=$state_root/config/$service.next
-  local -a words=(run --rm --pull=never "--network=${joined_networks[0]:-none}" --security-opt=no-new-privileges)
+  local -a words=(--rm --pull=never "--network=${joined_networks[0]:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   words+=("${host_entries[@]/#/--add-host=}") # programs such as nginx resolve names while validating
   words+=(${flag_value[user]:+"--user=${flag_value[user]}"})
@@ -136,7 +137,7 @@ validate_inputs() {
   words+=("--mount=type=bind,source=$state_root/secrets/$service.next,target=/run/secrets,readonly")
   words+=("--entrypoint=${config_validate[0]}" "$image_to_run" "${config_validate[@]:1}")
 
-  if ! output=$(docker "${words[@]}" 2>&1 </dev/null); then
+  if ! output=$(container_message "$command_seconds" run "${words[@]}"); then
     log_error "the new configuration is invalid:"
     printf '%s\n' "$output" | hide_secrets | tail -n 30 | log_quoted
     remove_copies .next

@@ -75,6 +75,8 @@ create_with_exec_check() {
 # any other failure.
 start_container() {
   local name=$1 output port
+  # Other errors quote the command or the user of the image, which must not be able to cause a restart of Docker.
+  local network_error='^Error response from daemon: (failed to set up container networking|driver failed|Bind for)'
   forget_details "${container_named[$name]:-$name}"
   if output=$(docker start "$name" 2>&1 >/dev/null); then
     return 0
@@ -85,7 +87,7 @@ start_container() {
     log_error "container $name publishes a port on an address that this host does not have"
     return "$could_not_run"
   fi
-  [[ $output =~ :([0-9]+)' failed: port is already allocated' ]] || return "$failed"
+  [[ $output =~ $network_error && $output =~ :([0-9]+)' failed: port is already allocated' ]] || return "$failed"
   port=${BASH_REMATCH[1]}
   [[ -z $(docker ps --quiet --filter "publish=$port") ]] || return "$failed"
   release_stale_port "$port" && docker_quiet start "$name" || return "$failed"

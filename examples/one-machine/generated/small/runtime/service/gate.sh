@@ -4,7 +4,7 @@
 # Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
 # is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/messages common/paths common/report common/this_host docker/containers docker/fetch
+import common/messages common/paths common/report common/this_host docker/answers docker/containers docker/fetch
 import service/containers service/definition service/options service/peers service/settings
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
@@ -50,8 +50,9 @@ find_roll_digest() {
 # Tests whether the gate has yet to learn that this host runs the desired definition.
 is_outcome_unreported() { has_gate && read_roll_state && [[ $REPLY != "$roll_digest" ]]; }
 
+# Returns the status of the leader check, or 1 if there is none.
 is_leader() {
-  ((${#leader_check[@]} > 0)) && timeout 15 docker exec "$service" "${leader_check[@]}" &>/dev/null </dev/null
+  ((${#leader_check[@]} > 0)) && container_message 15 exec "$service" "${leader_check[@]}" >/dev/null
 }
 
 # is_gated ID: tests whether stopping an inspected container needs the gate's approval.
@@ -80,7 +81,7 @@ print_members() (
 # service's installed secrets, and prints its output. This works even if the service's own container is broken.
 run_gate() {
   local operation=$1 name=$2 digest=$3 seconds=$4 gate_image_id
-  local -a words=(run --rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
+  local -a words=(--rm --pull=never --memory=64m --pids-limit=64 --security-opt=no-new-privileges --log-driver=none)
   words+=("${@:5}")
   if [[ -d $state_root/secrets/$name ]]; then
     words+=("--mount=type=bind,source=$state_root/secrets/$name,target=/run/secrets,readonly")
@@ -88,8 +89,8 @@ run_gate() {
   # The image may belong to a service that does not run on this host.
   fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
   gate_image_id=$REPLY
-  docker "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" "${gate[@]:1}" \
-    "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" 2>&1 </dev/null | cat -v
+  container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
+    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v
 }
 
 # gate_network_flags ARRAY_NAME: fills an array with the flags that give the gate the service's view of the network.

@@ -1,23 +1,65 @@
 # shellcheck shell=bash
 # Detecting a missing or a foreign disk.
 #
-# If a data disk is not mounted, the service would start with an empty directory as if it were new. So a marker file on
-# that disk names the owner of each directory, as "DEPLOYMENT SERVICE HOST", and /var/lib/herd/volumes/SERVICE on the
-# system disk lists the volumes that this host has seen.
-import common/files common/lists common/messages common/paths common/project common/this_host host/ownership
+# If a data disk is not mounted, the service would start with an empty directory as if it were new. So a marker file
+# names the owner of each directory, as "DEPLOYMENT SERVICE HOST", and /var/lib/herd/volumes/SERVICE on the system disk
+# lists the volumes that this host has seen.
+#
+# The marker is next to the directory, on the same disk. If the directory is a mount point, its container can write to
+# the whole disk, so the marker is /var/lib/herd/volumes/.disks/DISK_ID. The disk only carries a copy, its label, which
+# counts while this host does not know the ID: after a reinstallation or a restore, or if the file system has none.
+import common/lists common/messages common/paths common/project common/this_host host/ownership host/volume_files
 import service/options service/settings
 
 readonly volume_index=$state_root/volumes
 
-# marker_of PATH: returns the marker file of a directory in REPLY. It is next to the directory, because some programs
-# require an empty one, or inside it if the directory is a mount point.
-marker_of() {
-  local path=$1
-  if mountpoint -q -- "$path"; then
-    REPLY=$path/.herd-volume
-  else
-    REPLY=${path%/*}/.${path##*/}.herd-volume
+# disk_id_of MOUNT_POINT: returns in REPLY an ID that does not depend on the numbers of the devices. Fails if the file
+# system has none, as with NFS. The inode tells the bind mounts of one file system apart.
+disk_id_of() {
+  local path=$1 id
+  id=$(findmnt --noheadings --output UUID --target "$path" | tail -n 1) || id=''
+  if [[ -z $id ]]; then
+    id=$(stat --file-system --format %i -- "$path") || return 1
   fi
+  [[ $id == *[!0]* ]] || return 1
+  REPLY=${id//[![:alnum:]]/-}.$(stat --dereference --format %i -- "$path")
+}
+
+# markers_of PATH ARRAY_NAME: fills an array with the marker files that a directory should have. The first one that
+# exists counts.
+markers_of() {
+  local path=$1
+  local -n marker_files=$2
+  if ! mountpoint -q -- "$path"; then
+    marker_files=("${path%/*}/.${path##*/}.herd-volume")
+  elif disk_id_of "$path"; then
+    marker_files=("$volume_index/.disks/$REPLY" "$path/.herd-volume")
+  else
+    marker_files=("$path/.herd-volume")
+  fi
+}
+
+# find_markers PATH ARRAY_NAME: like markers_of, but leaves out those that do not exist. Fails if none is left.
+find_markers() {
+  local -n present_markers=$2
+  local file
+  local -a expected
+  markers_of "$1" expected
+  present_markers=()
+  for file in "${expected[@]}"; do
+    if has_entry "$file"; then
+      present_markers+=("$file")
+    fi
+  done
+  ((${#present_markers[@]} > 0))
+}
+
+# read_marker FILE: returns its line in REPLY. Fails if it has none.
+read_marker() {
+  local word='[[:graph:]]{1,255}'
+  REPLY=$(read_volume_file "${1%/*}" "${1##*/}" "$word $word $word") || REPLY=''
+  REPLY=${REPLY%%$'\n'*}
+  [[ -n $REPLY ]]
 }
 
 # is_known_volume STORAGE: tests whether the service has used a directory or a Docker volume on this host.
@@ -39,47 +81,49 @@ remember_volume() {
 # require_valid_marker PATH WRITERS: exits unless a directory is new, or is marked for one of the services in the
 # comma-separated list WRITERS.
 require_valid_marker() {
-  local path=$1 writers=$2 marker marked_deployment='' marked_service='' marked_host=''
+  local path=$1 writers=$2 marked_deployment marked_service marked_host
   local start_empty="use --init-volume to start $service with an empty volume"
-  marker_of "$path"
-  marker=$REPLY
-  if [[ ! -e $marker ]]; then
+  local -a markers
+  if ! find_markers "$path" markers; then
     is_known_volume "$path" && [[ -z ${options[init_volume]} ]] || return 0
-    die "$could_not_run" "$service had data in $path, but the marker file $marker is missing, so the disk is not" \
-      "mounted or is a different one; nothing was changed. Mount it, or $start_empty"
-  elif [[ ! -s $marker ]]; then
-    die "$could_not_run" "marker file $marker is empty, possibly after a power failure, so the owner of the data in" \
-      "$path is unknown; nothing was changed. If the data belongs to $service on $host," \
-      "write \`$deployment $service $host\` to the file"
+    markers_of "$path" markers
+    die "$could_not_run" "$service had data in $path, but the marker file ${markers[-1]} is missing, so the disk is" \
+      "not mounted or is a different one; nothing was changed. Mount it, or $start_empty"
+  elif ! read_marker "${markers[0]}"; then
+    die "$could_not_run" "marker file ${markers[0]} is empty or damaged, possibly after a power failure, so the owner" \
+      "of the data in $path is unknown; nothing was changed. If the data belongs to $service on $host, delete it," \
+      "and write \`$deployment $service $host\` to the file"
   fi
 
   # Any earlier name of the deployment or the host counts, because a take-over does not touch the markers.
-  read -r marked_deployment marked_service marked_host <"$marker" || true
+  read -r marked_deployment marked_service marked_host <<<"$REPLY"
   if [[ " ${owner_history[*]}" != *" $marked_deployment $marked_host "* || ,$writers, != *",$marked_service,"* ]]; then
     die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
-      "$marked_deployment, according to $marker; nothing was changed. Mount the correct disk," \
-      "or remove the marker file if the data is meant for $service on $host"
+      "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \
+      "or remove ${markers[*]} if the data is meant for $service on $host"
   elif [[ ! -d $path && -z ${options[init_volume]} ]]; then
     die "$could_not_run" "the data directory $path of $service no longer exists; nothing was changed." \
       "Restore it, or $start_empty"
   fi
 }
 
-# write_marker PATH SERVICE: writes a marker, or updates it after a take-over. That of a shared volume keeps naming the
-# first service that used it.
-write_marker() {
-  local path=$1 writer=$2 marker owner_name owner_host
-  marker_of "$path"
-  marker=$REPLY
+# write_markers PATH SERVICE: writes the markers, or updates them after a take-over. Those of a shared volume keep
+# naming the first service that used it.
+write_markers() {
+  local path=$1 writer=$2 file owner_name owner_host
+  local -a markers
   read -r owner_name owner_host _ <<<"${owner_history[-1]}"
-  if [[ -e $marker ]]; then
-    read -r _ writer _ <"$marker" || true
+  if find_markers "$path" markers && read_marker "${markers[0]}"; then
+    read -r _ writer _ <<<"$REPLY"
   fi
 
-  if ! has_contents "$marker" "$owner_name $writer $owner_host"; then
-    printf '%s\n' "$owner_name $writer $owner_host" >"$marker.new"
-    sync -- "$marker.new" # otherwise a power failure can leave an empty file
-    mv -T -- "$marker.new" "$marker"
-  fi
+  mkdir -p -- "$volume_index/.disks"
+  markers_of "$path" markers
+  for file in "${markers[@]}"; do
+    if ! read_marker "$file" || [[ $REPLY != "$owner_name $writer $owner_host" ]]; then
+      # A container must not be able to stop its own update by blocking the label.
+      write_volume_file "${file%/*}" "${file##*/}" "$owner_name $writer $owner_host" || [[ $file != "${markers[0]}" ]]
+    fi
+  done
   remember_volume "$path"
 }

@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# Running the commands of Docker whose output or duration a container controls, such as `exec`, `run` and `logs`. The
+# functions return the status of the command, or `over_limit`.
+import common/untrusted
+
+readonly command_seconds=600 # for a command of the source, which may have much to do
+
+# container_lines SECONDS PATTERN ARG...: runs docker, and prints the lines of its standard output that match PATTERN.
+container_lines() { docker_within "$1" "${@:3}" 2>/dev/null | accept_lines "$2"; }
+
+# container_message SECONDS ARG...: runs docker without input, and prints the end of its output and its errors.
+container_message() { docker_within "$@" 2>&1 </dev/null | accept_message; }
+
+# docker_within SECONDS ARG...: `docker run` passes the first signal on to its container, which can ignore it. So that
+# gets a name, by which it is removed.
+docker_within() {
+  local seconds=$1 command=$2 name='' status=0
+  if [[ $command == run ]]; then
+    name=herd-temporary-$BASHPID-$RANDOM
+  fi
+  timeout --foreground --kill-after=5 "$seconds" docker "$command" ${name:+"--name=$name"} "${@:3}" || status=$?
+  ((status == over_limit || status == 128 + 9)) || return "$status"
+
+  if [[ -n $name ]]; then
+    docker rm --force --volumes "$name" &>/dev/null || true
+  fi
+  echo "the command was killed, or has not finished within $seconds s" >&2
+  return "$over_limit"
+}
