@@ -41,7 +41,7 @@ bool check_port_clients(const Declaration& owner, topology::Clients allow_from, 
 
 void check_service_access(const Model& model, ServiceView service, DiagnosticSink& sink) {
   // A job runs a client from the image.
-  if (!model::unauthenticated(model, *service).is_true() || model::job_of(model, service)) return;
+  if (!model::unauthenticated(model, *service) || model::job_of(model, service)) return;
   if (service.network() == "host" && service.ports().empty()) {
     report_open_port(*service, service.network().span(), "everyone",
                      "list its `ports`, because the firewall restricts only those", sink);
@@ -54,11 +54,11 @@ void check_service_access(const Model& model, ServiceView service, DiagnosticSin
 void check_app_access(const Model& model, AppView app, DiagnosticSink& sink) {
   const bool may_listen =
       !app.ports().empty() || app.network() == "host" || app.marathon() || app.nomad() || app.kubernetes();
-  if (may_listen && model::unauthenticated(model, *app).is_true()) {
+  if (may_listen && model::unauthenticated(model, *app)) {
     sink.report(catalog::unrestrictable_port, app->span, app->path)
         .with_hint("`allow_from` cannot restrict the ports of an app; keep the agents on a private network");
   }
-  if (!topology::lacks_authentication(model, *app)) return;
+  if (!model::unauthenticated(model, *app)) return;
   for (const auto rule : app.ingress()) {
     sink.report(catalog::open_route, rule.span(), *rule.host(), app->path)
         .with_note(app->span, "this server does not authenticate its clients")
@@ -148,7 +148,7 @@ class RouteSearch {
 
   std::optional<OpenServer> behind_port(const HostNames& names, const Declaration& owner, PortView port) {
     const auto proxy = proxy_of(owner);
-    if (!proxy && topology::lacks_authentication(model_, owner)) return {{owner.path, owner.span}};
+    if (!proxy && model::unauthenticated(model_, owner)) return {{owner.path, owner.span}};
     // The `allow_from` of a further proxy does not count, because it sees only the address of the first one.
     for (const auto& [label, route] : proxy.route()) {
       for (const auto& pattern : topology::patterns_of(label, route)) {

@@ -18,7 +18,7 @@ bool is_cluster(model::Typed<std::string> network) {
 /// masters, to ZooKeeper and to the registry, but to no other scheduler.
 bool excludes_agents(const Model& model, ServiceView service, model::SlavesView pool) {
   const bool is_needed = pool.masters() == model.id_of(*service) ||
-                         (!service.provides() && model::unauthenticated(model, *service).is_true());
+                         (!service.provides() && model::unauthenticated(model, *service));
   if (!is_needed || service.ports().empty()) return false;
   for (const auto& [name, port] : service.ports()) {
     if (!topology::is_private(port) &&

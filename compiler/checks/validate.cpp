@@ -208,7 +208,9 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
   // A system path does not make the volume invalid, because the error can be suppressed.
   const auto mark = sink.mark();
   for (const auto path : volume.host_path().variants()) {
-    if (model::is_system_path(*path) && model::exposes_host(*path, is_mounted_writable(model, volume))) {
+    // herdc's own servers get their directories as a default.
+    if (path.is_set() && model::is_system_path(*path) &&
+        model::exposes_host(*path, is_mounted_writable(model, volume))) {
       sink.report(catalog::dangerous_path, path.span(), *path)
           .with_hint("use a dedicated directory, for example below /srv or the mount point of a disk");
     }

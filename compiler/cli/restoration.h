@@ -10,6 +10,7 @@ struct Restoration {
   deploy::HistoryEntry entry;  ///< of the rollback
   /// The sources of all secrets of the current version.
   std::map<std::string, deploy::Deployment::Secret> secrets;
+  deploy::Names private_files;  ///< those of that version, which git may no longer ignore
 };
 
 /// Deploys `project` with the images that its herd.lock records, and writes no file. Returns the exit status.

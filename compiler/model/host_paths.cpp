@@ -13,7 +13,8 @@ namespace {
 /// These directories and everything in them belong to the operating system, a container engine or herdc.
 /// Users name their own directories in /, /opt and /var/lib, so those cannot have a list of allowed names.
 constexpr std::string_view system_trees =
-    "/boot /dev /efi /etc /nix /proc /root /run /snap /sys /usr /opt/cni /opt/containerd "
+    "/boot /dev /efi /etc /nix /proc /root /run /snap /sys /usr /opt/cni /opt/containerd /opt/nomad "
+    "/initrd.img /initrd.img.old /swap.img /swapfile /vmlinuz /vmlinuz.old "
     "/var/cache/apparmor /var/cache/apt /var/cache/debconf /var/cache/ldconfig /var/log/apt /var/log/journal "
     "/var/mail /var/snap /var/spool "
     "/var/lib/apt /var/lib/buildkit /var/lib/cloud /var/lib/cni /var/lib/containerd /var/lib/containers "
@@ -23,8 +24,6 @@ constexpr std::string_view system_trees =
     "/var/lib/sss /var/lib/sudo /var/lib/systemd /var/lib/ucf";
 /// Root keeps files directly in these. Their subdirectories are ordinary.
 constexpr auto system_parents = std::to_array<std::string_view>({"/tmp", "/var/backups", "/var/tmp"});
-/// The only part of herdc's directory that is meant for containers, with one subdirectory for each.
-constexpr std::string_view container_data = "/var/lib/herd/data/";
 
 struct SymbolicLink {
   std::string_view path, target;
@@ -81,7 +80,7 @@ bool is_system_path(std::string_view path) {
   static const auto trees = split(system_trees, " ");
   if (has_parent_component(path)) return true;
   const auto canonical = canonical_host_path(path);
-  if (!canonical.starts_with('/') || canonical.starts_with(container_data)) return false;
+  if (!canonical.starts_with('/')) return false;
   const auto overlaps = [&](const auto& tree) {
     return is_within(canonical, tree) || is_within(tree, canonical);
   };

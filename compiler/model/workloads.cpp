@@ -179,11 +179,16 @@ std::map<std::string, Span> init_variables(const Model& model, const Declaration
   return names;
 }
 
-Typed<bool> unauthenticated(const Model& model, const Declaration& workload) {
-  for (const auto id : image_lineage(model, workload)) {
-    if (const auto field = as<ImageView>(model[id]).unauthenticated(); field.exists()) return field;
+View unauthenticated(const Model& model, const Declaration& declaration) {
+  const auto workload = as<Workload>(declaration);
+  if (!workload) return {};
+  for (const auto id : image_lineage(model, declaration)) {
+    if (const auto field = as<ImageView>(model[id]).unauthenticated(); field.exists()) {
+      return field.is_true() ? View(field) : View();
+    }
   }
-  return {};
+  // Nomad's servers name the secret of their ACLs in this output.
+  return declaration.outputs.contains("token") ? View() : View(workload.provides());
 }
 
 std::optional<dockerfile::ImageName> name_of_base(const Declaration& declaration) {

@@ -87,8 +87,9 @@ std::vector<DeclId> image_lineage(const Model& model, DeclId image);
 /// Returns the `init_env` entries of all images in that lineage, with their spans.
 std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);
 
-/// Returns the `unauthenticated` field of the nearest image in that lineage that sets it.
-Typed<bool> unauthenticated(const Model& model, const Declaration& workload);
+/// Returns the value that shows that anyone who can connect to a service or an app controls it: the
+/// `unauthenticated` of its image, or else its `provides`. The result is absent if there is no such value.
+View unauthenticated(const Model& model, const Declaration& declaration);
 
 /// Returns the reference that a `base` requests, or std::nullopt after an error in its declaration.
 std::optional<dockerfile::ImageName> name_of_base(const Declaration& base);

@@ -48,9 +48,8 @@ class Commands(Remote):
 
     def test_down(self):
         self.fake("docker", 'echo "$*" >>"$STATE/docker.log"')
-        home = {"XDG_STATE_HOME": str(self.state / "up")}
-        self.herdc("up", **self.variables, **home)
-        self.run_command("down", **home)
+        self.herdc("up", **self.variables)
+        self.run_command("down")
         self.assertRegex("\n".join(self.docker("compose")), r" down\b")
 
     # Write and compile

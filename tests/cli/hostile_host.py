@@ -95,7 +95,7 @@ class ForgedSources(Hostile):
     def test_another_machine_shows_every_change_and_needs_trust(self):
         def hide(sources):
             replace_text("infinity", "forged")(sources)
-            sources["placeholders"].append("cluster.herd")
+            sources["placeholders"] = ["cluster.herd"]
             sources["files"].append({"path": "other.herd", "text": "# added\033[2J\n"})
             sources["params"].append({"name": "size", "value": "1"})
         self.forge_sources(hide)
@@ -111,6 +111,11 @@ class ForgedSources(Hostile):
         self.assertIn("--memory=65m", self.script())
         self.forge_sources(replace_text("infinity", "forged"))
         self.rollback_elsewhere(*words, code=2)
+        self.assert_only_read()
+
+    def test_sources_that_nobody_could_review_are_refused(self):
+        self.forge_sources(lambda sources: sources["files"].append({"path": "padding", "text": "\n" * 5_000_000}))
+        self.assertIn("too much", self.rollback_elsewhere("--trust", code=2).err)
         self.assert_only_read()
 
     def test_trusted_sources_do_not_choose_how_a_secret_is_read(self):
@@ -158,6 +163,28 @@ class PrivateFiles(Hostile):
         self.assertEqual(self.hosts_with("second old-word"), {"10.0.1.1"})
         self.assertIn("current contents are deployed", self.rollback_elsewhere("--dry-run").err)
         self.assertEqual(self.hosts_with("second new-word"), {"10.0.1.1"})
+
+    def test_they_stay_private_when_a_rollback_restores_them(self):
+        for name in "conf/by-user.ini", ".git/info/exclude":
+            (self.directory / name).unlink()
+        self.deploy_memory(66)
+        self.rollback()
+        self.assertEqual(self.hosts_with("second old-word"), {"10.0.1.1"})
+
+    def test_the_rules_of_a_nested_repository_apply(self):
+        self.write("conf/inner/key.ini", "inner-word\n")
+        self.git("init", "conf/inner")
+        self.write("conf/inner/.git/info/exclude", "key.ini\n")
+        self.deploy_memory(66)
+        self.assertEqual(self.hosts_with("inner-word"), {"10.0.1.1"})
+
+    def test_a_host_cannot_empty_them(self):
+        self.deploy_password("new-word")
+        self.forge_sources(lambda sources: sources["private_files"].clear())
+        self.rollback_elsewhere("--dry-run")
+        self.assertEqual(self.hosts_with("second new-word"), {"10.0.1.1"})
+        patch = self.run_command("history", "--diff", self.history()[0]["sources"]).out
+        self.assertEqual(patch, "")
 
     def test_a_host_cannot_request_another_file(self):
         self.write(".env", "local-word\n")

@@ -151,7 +151,7 @@ class Traps(Remote):
     def test_deploy_and_rollback(self):
         self.assert_harmless("deploy", "--yes")
         self.assertNotIn("-dirty", self.assert_harmless("history").out)
-        self.assert_harmless("rollback", "--dry-run", "--to=HEAD~")
+        self.assert_harmless("rollback", "--dry-run", "--to=HEAD~", code=2)  # a.conf would need its filter
         self.write("module/unused", "new\n")
         self.assert_harmless("run", "report")
         self.assertIn("-dirty", self.assert_harmless("history").out)

@@ -83,14 +83,16 @@ chown -- 999:0 $docker_volumes/v/_data"
   write_file "$data/.herd-volume" 'old main old1'
   guard 'notes=(shared=main,db)'
   assert_file "$data/.herd-volume" 'shop main ops1'
-  assert_file "$state/volumes/.disks/A.$(stat --format=%i "$data")" 'shop main ops1'
+  assert_file "$state/volumes/.disks/$(disk_id A)" 'shop main ops1'
   refute_called 'chown *'
 }
 
-# mount_disk UUID: makes the volume a mount point. Without a UUID, the file system has no ID.
+disk_id() { echo "$1.$(cksum <<</ | cut -d ' ' -f 1).$(stat --format=%i "$data")"; } # UUID
+
+# mount_disk UUID [SUBVOLUME]: makes the volume a mount point. Without a UUID, the file system has no ID.
 mount_disk() {
   write_file "$FAKE/mounts" "$data"
-  stub findmnt "echo $1"
+  stub findmnt "if [[ \$3 == UUID ]]; then echo $1; else echo ${2:-/}; fi"
   stub stat 'if [[ $1 == --file-system ]]; then echo 0; else real stat "$@"; fi'
 }
 
@@ -101,7 +103,7 @@ check_disk() {
   rm "$marker"
   write_file "$label" 'shop db ops1'
   write_file "$victim" 'shop victim ops1'
-  write_file "$state/volumes/.disks/$1.$(stat --format=%i "$data")" 'shop db ops1'
+  write_file "$state/volumes/.disks/$(disk_id "$1")" 'shop db ops1'
   mount_disk "$2"
   eval "$3"
   guard ''
@@ -121,6 +123,7 @@ check_disk() {
     none |   | :
     none |   | ln -sf "$victim" "$label"     | is empty or damaged
     none |   | rm "$label"; mkfifo "$label"  | is empty or damaged
+    A    | A | rm "$label"; mount_disk A /@b | the disk is not mounted or is a different one
     A    | B | :
     A    | B | rm "$label"                   | the disk is not mounted or is a different one
     A    | B | echo shop db ops2 >"$label"   | contains data of service db on ops2

@@ -212,7 +212,8 @@ TEST_CASE("a password is found in any spelling of a URL") {
   for (const auto* url :
        {"sftp://u@host:22/x", "sftp:u@host:/x", "https://host:8080/@scope/x", "http://[::1]:80/a@b",
         "https://u:$PASSWORD@host", "https://u:${A}b@host", "mailto:ann@example.com",
-        "docker://debian:12@sha256:abc", "http://host:${PORT}/a@b"}) {
+        "jdbc:oracle:thin:@db:1521/orcl", "scm:git:git@example.com:a/b.git", "docker://debian:12@sha256:abc",
+        "http://host:${PORT}/a@b"}) {
     INFO(url);
     CHECK_FALSE(has_url_password(url));
   }

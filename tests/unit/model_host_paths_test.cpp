@@ -12,7 +12,7 @@ TEST_CASE("system directories, their contents and their parents expose the host"
                            "/var/lib/herd/secrets",
                            "/var/lib/herd/tree/x",
                            "/var/lib/herd/data",
-                           "/var/lib/herd/data/",
+                           "/var/lib/herd/data/edge",
                            "/var/lib/herd/data/../secrets",
                            "/var/lib/kubelet",
                            "//var/./run/docker.sock",
@@ -40,7 +40,7 @@ TEST_CASE("system directories, their contents and their parents expose the host"
 TEST_CASE("ordinary directories do not expose the host") {
   for (const auto* path :
        {"/srv", "/srv/x", "/data", "/mnt/x", "/opt/app", "/var/lib/postgresql", "/var/www", "/var/log/nginx",
-        "/var/lib/herd/data/edge", "/var/lib/docker-registry", "/home/ann/photos", "/etcd", "sandbox"}) {
+        "/var/lib/docker-registry", "/home/ann/photos", "/etcd", "sandbox"}) {
     INFO(path);
     CHECK_FALSE(exposes_host(path, true));
   }

@@ -4,6 +4,7 @@
 
 #include "compiler/backend/haproxy/route_builder.h"
 #include "compiler/model/topology/ports.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::haproxy {
 namespace {
@@ -21,7 +22,7 @@ std::string restriction_of(const Route& route) {
 std::vector<std::string> destinations_of(const model::Model& model, const Route& route) {
   std::vector<std::string> names;
   for (const auto port : topology::ports_of(route.source)) {
-    if (!topology::lacks_authentication(model, model[port->owner])) {
+    if (!model::unauthenticated(model, model[port->owner])) {
       names.push_back(fmt::format("{}.{}", model[port->owner].path, port->key));
     }
   }

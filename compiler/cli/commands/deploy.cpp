@@ -133,7 +133,8 @@ class DeployCommand {
 
   int roll_out() {
     const auto& skipped = options_.remote.skipped_checks;
-    const auto snapshot = take_snapshot(*collector_, project_, cluster_->model, options_, environment_);
+    auto snapshot = take_snapshot(*collector_, project_, cluster_->model, options_, environment_);
+    if (restoration_ != nullptr) snapshot.private_files.merge(deploy::Names(restoration_->private_files));
     const auto sources = deploy::sources_for_record(snapshot, cluster_->model);
     const deploy::Target target{
         run_->compilation,   *cluster_, sources, options_.limits, {skipped.begin(), skipped.end()},

@@ -201,9 +201,13 @@ class RollbackCommand {
     if (!snapshot) return snapshot.failure();
     const auto current = deploy::without_private_files(current_sources_, "");
     const auto differences = deploy::describe_differences(current.sources, snapshot->sources);
-    if (!differences.empty()) {
+    if (!differences) {
+      return Failure{fmt::format("cannot use the sources from the hosts: {}; use `--to COMMIT`",
+                                 differences.failure().message)};
+    }
+    if (!differences->empty()) {
       remote_.emit({Type::phase, "", "", "The sources from the hosts differ from the current ones:"});
-      remote_.emit({Type::output, "", "", differences});
+      remote_.emit({Type::output, "", "", *differences});
       if (!options_.remote.trust) {
         // Unlike its ID, the digest does not let a host exchange the sources after the review.
         return Failure{fmt::format(
@@ -213,6 +217,9 @@ class RollbackCommand {
       }
     }
 
+    // The differences do not show the contents of these files, so the host must not be able to empty them.
+    std::ranges::set_intersection(current_sources_.private_files, snapshot->placeholders,
+                                  std::inserter(snapshot->private_files, snapshot->private_files.end()));
     for (const auto& path : snapshot->private_files) {
       if (!current_sources_.private_files.contains(path)) {
         return Failure{fmt::format(
@@ -235,6 +242,7 @@ class RollbackCommand {
     if (!snapshot) return snapshot.failure();
     snapshot_ = std::move(*snapshot);
     restored_digest_ = digest_of(entry);
+    restoration_.private_files = snapshot_.private_files;
     restored_.entry = snapshot_.sources.entry;
     restored_.files = deploy::open_sources(snapshot_.sources);
     options_.choices.params = snapshot_.sources.choices.params;

@@ -23,6 +23,7 @@ using Array = json::Value::Array;
 using Object = json::Value::Object;
 
 constexpr std::size_t max_copied_bytes = 256u << 10;
+constexpr std::size_t max_reviewed_bytes = 4u << 20;
 constexpr const char* vault_placeholder = "$ANSIBLE_VAULT;";
 
 Names names_at(const json::Value& object, const std::string& key) {
@@ -144,7 +145,6 @@ Status check_version(const Record::Version& version, const Target& target, const
 
 std::string write_snapshot(const Snapshot& snapshot) {
   auto object = to_json(snapshot.sources);
-  object["placeholders"] = to_json(snapshot.placeholders);
   object["private_files"] = to_json(snapshot.private_files);
   object["private_digest"] = snapshot.private_digest;
   return json::write_line(object);
@@ -160,8 +160,13 @@ Result<Snapshot> parse_snapshot(std::string_view text) {
       return Failure{fmt::format("the stored sources have the invalid path `{}`", path)};
     }
   }
+  // A list of them could be forged, so that a patch would empty the real files.
+  Names placeholders;
+  for (const auto& [path, bytes] : sources.files) {
+    if (bytes.empty() || bytes == vault_placeholder) placeholders.insert(path);
+  }
   return Snapshot{.sources = std::move(sources),
-                  .placeholders = names_at(*document, "placeholders"),
+                  .placeholders = std::move(placeholders),
                   .private_files = names_at(*document, "private_files"),
                   .private_digest = document->text_at("private_digest")};
 }
@@ -170,7 +175,6 @@ Snapshot without_private_files(Snapshot snapshot, const std::string& secret_key)
   std::string digests;
   for (const auto& path : snapshot.private_files) {
     digests += sha256(std::exchange(snapshot.sources.files[path], ""));
-    snapshot.placeholders.insert(path);
   }
   if (!digests.empty()) snapshot.private_digest = sha256(secret_key + sha256(digests));
   return snapshot;
@@ -199,13 +203,19 @@ Names copied_files(const Snapshot& snapshot, const model::Model& model) {
   return paths;
 }
 
-std::string describe_differences(const Sources& before, const Sources& after) {
-  auto text = unified_diff("(arguments and files)", outline_of(before), outline_of(after));
+Result<std::string> describe_differences(const Sources& before, const Sources& after) {
+  const auto outline = outline_of(after);
+  std::size_t compared_bytes = outline.size();
+  std::string text;
   for (const auto& [path, bytes] : after.files) {
     const auto old = before.files.find(path);
+    if (old != before.files.end() && old->second == bytes) continue;
+    compared_bytes += bytes.size();
+    if (compared_bytes > max_reviewed_bytes) break;
     text += unified_diff(path, old == before.files.end() ? "" : old->second, bytes);
   }
-  return text;
+  if (compared_bytes > max_reviewed_bytes) return Failure{"they differ too much for a review"};
+  return unified_diff("(arguments and files)", outline_of(before), outline) + text;
 }
 
 std::unique_ptr<FileSystem> open_sources(const Sources& sources) {

@@ -29,9 +29,10 @@ struct Snapshot {
 };
 
 std::string write_snapshot(const Snapshot& snapshot);
+/// Parses the result of `write_snapshot`. Every empty file counts as a placeholder.
 Result<Snapshot> parse_snapshot(std::string_view text);
 
-/// Returns the part of `snapshot` that every host may read, in which the private files are placeholders.
+/// Returns the part of `snapshot` that every host may read, in which the private files are empty.
 /// Their digest keeps versions apart that differ only in them. It depends on `secret_key`, so that a host
 /// cannot test guesses of their contents.
 Snapshot without_private_files(Snapshot snapshot, const std::string& secret_key);
@@ -43,8 +44,8 @@ Sources sources_for_record(const Snapshot& snapshot, const model::Model& model);
 Names copied_files(const Snapshot& snapshot, const model::Model& model);
 
 /// Describes every difference that can affect a compilation, mostly as a unified diff. Returns "" if there is
-/// none.
-std::string describe_differences(const Sources& before, const Sources& after);
+/// none. Fails if the changed files of `after` exceed 4 MiB.
+Result<std::string> describe_differences(const Sources& before, const Sources& after);
 
 /// Returns the files of `sources`.
 std::unique_ptr<FileSystem> open_sources(const Sources& sources);

@@ -196,6 +196,13 @@ bool starts_with_login(std::string_view rest) {
          is_literal_login(rest.substr(0, rest.find('@')));
 }
 
+/// Returns whether `text` ends with a scheme that may lack its slashes, as in "sftp:USER:PASSWORD@HOST:PATH".
+/// Other words with colons are no URLs, such as "jdbc:oracle:thin:@HOST".
+bool ends_with_transfer_scheme(std::string_view text) {
+  constexpr std::string_view schemes[] = {"ftp", "ftps", "http", "https", "rsync", "scp", "smb", "ssh"};
+  return std::ranges::any_of(schemes, [&](auto scheme) { return text.ends_with(scheme); });
+}
+
 /// Works like `has_url_password`, but does not decode `text`.
 bool has_plain_url_password(std::string_view text) {
   constexpr std::size_t longest_url = 2048;  // keeps the search linear in the length of `text`
@@ -205,8 +212,7 @@ bool has_plain_url_password(std::string_view text) {
         rest.substr(0, std::min(rest.find_first_of(" \t\n\"'"), rest.find("@sha256:")));  // an image's digest
     if (rest.starts_with("//")) {
       if (starts_with_login(rest.substr(2))) return true;
-    } else if (is_letter(
-                   text[colon - 1])) {  // a scheme without slashes, as in "sftp:USER:PASSWORD@HOST:PATH"
+    } else if (ends_with_transfer_scheme(text.substr(0, colon))) {
       const auto login = rest.substr(0, rest.find_first_of("@/,;={"));
       if (rest.substr(login.size()).starts_with('@') && is_literal_login(login)) return true;
     }

@@ -12,7 +12,7 @@ void restrict_unauthenticated_ports(Evaluator& ev, model::Model& model) {
     const auto service = model::as<model::ServiceView>(declaration);
     if (!service || !service->in_use || service.ports().empty()) continue;
     const auto reason = model::unauthenticated(model, declaration);
-    if (!reason.is_true()) continue;
+    if (!reason) continue;
     const auto span = ev.provenance().derive(reason.span(), {service.image().span()});
     const Value clients = model::make_shared_value(model::List{{std::string("cluster"), span}}, span);
 

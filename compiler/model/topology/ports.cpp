@@ -4,7 +4,6 @@
 #include <array>
 
 #include "compiler/model/schedulers.h"
-#include "compiler/model/topology/engines/nomad.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
@@ -65,14 +64,6 @@ bool is_open_to_the_public(Clients networks) {
     if (std::ranges::none_of(internal_networks, contains_it)) addresses += network_size(*network);
   }
   return addresses >= network_size("0.0.0.0/8");
-}
-
-bool lacks_authentication(const model::Model& model, const model::Declaration& workload) {
-  const auto view = model::as<model::Workload>(workload);
-  if (!view) return false;
-  if (const auto marked = model::unauthenticated(model, workload); marked.exists()) return *marked;
-  if (is_nomad(workload)) return !nomad_servers(model, model.id_of(workload)).token;
-  return view.provides().exists();
 }
 
 std::optional<AgentPort> agent_port(const model::Model& model, const model::Declaration& group,

@@ -30,10 +30,6 @@ bool is_restricted(Clients allow_from);
 /// list of known clients needs.
 bool is_open_to_the_public(Clients networks);
 
-/// Returns whether anyone who can connect to a service or an app controls it: its image is `unauthenticated`,
-/// or does not say and `provides` a part of the control plane other than Nomad with ACLs.
-bool lacks_authentication(const model::Model& model, const model::Declaration& workload);
-
 /// The port on which a Mesos agent takes commands without authentication.
 struct AgentPort {
   std::int64_t number;

@@ -419,12 +419,30 @@ Result<std::unique_ptr<FileSystem>> open_revision(const std::string& directory, 
 
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,
                                        Environment& environment) {
-  if (paths.empty()) return {};
-  const auto repository = GitRepository::open(directory, environment);
-  if (!repository) return {};
-  const auto listed = (*repository)->run({"ls-files", "--others", "--ignored", "--exclude-standard", "-z"});
-  auto ignored = split(listed.output, nul);
-  std::erase_if(ignored, [&](const std::string& path) { return !paths.contains(path); });
+  // The rules of a submodule apply to its files. A file may have been deleted, even with its directory.
+  std::map<std::string, std::map<std::string, std::string>> by_repository;  // from absolute to given paths
+  std::error_code unused;
+  for (const auto& path : paths) {
+    const auto absolute = fs::weakly_canonical(fs::absolute(join_path(directory, path), unused), unused);
+    auto parent = absolute.parent_path();
+    while (parent.has_relative_path() && !fs::is_directory(parent, unused)) parent = parent.parent_path();
+    if (const auto top = find_top(parent.string())) by_repository[*top][absolute.string()] = path;
+  }
+
+  std::vector<std::string> ignored;
+  for (const auto& [top, given] : by_repository) {
+    const auto repository = GitRepository::open(top, environment);
+    if (!repository) continue;
+    constexpr std::size_t max_arguments = 200;
+    for (auto file = given.begin(); file != given.end();) {
+      std::vector<std::string> words = {"--no-literal-pathspecs", "-c", "core.quotePath=false",
+                                        "check-ignore", "--"};
+      for (; file != given.end() && words.size() < max_arguments; ++file) words.push_back(file->first);
+      for (const auto& line : split((*repository)->run(words).output, "\n")) {
+        if (given.contains(line)) ignored.push_back(given.at(line));
+      }
+    }
+  }
   return ignored;
 }
 

@@ -33,10 +33,11 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
   Map entries{{"driver", driver}, {"name", docker_name}}, options;
   for (const auto& option : volume["driver_opts"].items()) options.push_back({option.key(), option.text()});
   if (!options.empty()) entries.push_back({"options", options});
-  if (context_.volumes.contains(docker_name)) return context_.volumes.at(docker_name);
+  const auto identity = "volume " + docker_name;  // unlike any path, even if the name looks like one
+  if (context_.volumes.contains(identity)) return context_.volumes.at(identity);
   auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key);
   block.set("external", entries);
-  context_.volumes.emplace(docker_name, block.name);
+  context_.volumes.emplace(identity, block.name);
   return block.name;
 }
 
