@@ -14,15 +14,17 @@ import service/options service/settings
 readonly volume_index=$state_root/volumes
 
 # disk_id_of MOUNT_POINT: returns in REPLY an ID that does not depend on the numbers of the devices. Fails if the file
-# system has none, as with NFS. The inode tells the bind mounts of one file system apart.
+# system has none, as with NFS. The inode tells the bind mounts of one file system apart, and the mounted path
+# its subvolumes, which all have the same inode in btrfs.
 disk_id_of() {
-  local path=$1 id
+  local path=$1 id subvolume
   id=$(findmnt --noheadings --output UUID --target "$path" | tail -n 1) || id=''
   if [[ -z $id ]]; then
     id=$(stat --file-system --format %i -- "$path") || return 1
   fi
   [[ $id == *[!0]* ]] || return 1
-  REPLY=${id//[![:alnum:]]/-}.$(stat --dereference --format %i -- "$path")
+  read -r subvolume _ < <(findmnt --noheadings --output FSROOT --target "$path" | tail -n 1 | cksum)
+  REPLY=${id//[![:alnum:]]/-}.$subvolume.$(stat --dereference --format %i -- "$path")
 }
 
 # markers_of PATH ARRAY_NAME: fills an array with the marker files that a directory should have. The first one that
