@@ -126,8 +126,9 @@ std::vector<std::string> agent_kinds(const Model& model, const Declaration& decl
   std::vector<std::string> kinds;
   if (model::engine_with(model, declaration, &schema::EngineTraits::uses_mesos)) kinds.emplace_back("");
   for (const auto& engine : schema::engines) {
-    if (!engine.uses_mesos && model::runs_on(model, declaration, engine.name))
+    if (!engine.uses_mesos && model::runs_on(model, declaration, engine.name)) {
       kinds.emplace_back(engine.name);
+    }
   }
   return kinds;
 }

@@ -68,8 +68,9 @@ deploy::Snapshot take_snapshot(const deploy::SourceCollector& collector, const P
   // Only git knows the user's own rules. They say nothing about a project that they ignore as a whole.
   candidates.insert(project.entry);
   const auto ignored = platform::ignored_files(project.root, candidates, environment);
-  if (std::ranges::count(ignored, project.entry) == 0)
+  if (std::ranges::count(ignored, project.entry) == 0) {
     snapshot.private_files.insert(ignored.begin(), ignored.end());
+  }
   return snapshot;
 }
 

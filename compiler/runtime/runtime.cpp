@@ -45,8 +45,9 @@ std::map<std::string, std::set<std::string>> read_imports() {
     auto rest = text;
     for (auto start = rest.find(keyword); start != std::string_view::npos; start = rest.find(keyword)) {
       rest.remove_prefix(start + keyword.size());
-      for (const auto& module : split(rest.substr(0, rest.find('\n')), " "))
+      for (const auto& module : split(rest.substr(0, rest.find('\n')), " ")) {
         folders.insert(folder_of(module));
+      }
     }
   }
   return imports;

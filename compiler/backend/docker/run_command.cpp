@@ -63,8 +63,9 @@ class CommandBuilder {
       return RunCommand::Line{text, flag.origins};
     };
     if (flag.name == "add-host" && has_names_file_) {
-      if (!container_.agent_entries.contains(flag.value.text()))
+      if (!container_.agent_entries.contains(flag.value.text())) {
         result_.host_names.push_back(line(flag.value));
+      }
     } else if (flag.name == "health-cmd") {
       add_health_check(flag);
     } else {

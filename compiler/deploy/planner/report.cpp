@@ -58,8 +58,9 @@ constexpr std::pair<const char*, Report::Strings Report::*> list_members[] = {
 std::string shortened(std::string text) {
   if (text.size() <= max_string_bytes) return text;
   auto end = max_string_bytes;
-  while ((text[end] & 0xC0) == 0x80)
+  while ((text[end] & 0xC0) == 0x80) {
     --end;  // the start of a character; the JSON parser has checked the UTF-8
+  }
   return text.substr(0, end) + "...";
 }
 

@@ -198,8 +198,9 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
     };
   }
   attempt.result = platform::run(std::move(program));
-  if (attempt.result.exit_code == platform::exceeded_limit)
+  if (attempt.result.exit_code == platform::exceeded_limit) {
     return {attempt.result, true};  // it may have started
+  }
   attempt.result.errors += early_errors;
   if (const auto marker = attempt.result.output.find(start_marker); marker != std::string::npos) {
     attempt.has_started = true;

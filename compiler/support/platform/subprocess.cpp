@@ -35,8 +35,9 @@ class PipedChild {
     if (status && pid_ != 0) status = communicate();
     if (pid_ != 0) terminate();
     for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) pass_lines(stream, true);
-    if (!status)
+    if (!status) {
       result_ = {has_exceeded_limit_ ? exceeded_limit : could_not_run, "", status.failure().message};
+    }
     if (is_interrupted()) result_.exit_code = interrupted_status;
     return std::move(result_);
   }
