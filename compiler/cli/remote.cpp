@@ -141,7 +141,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   return status;
 }
 
-std::optional<deploy::HostReports> Remote::identify(const deploy::Names& dispensable) {
+std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable) {
   auto reports = deploy::identify_hosts(hosts(), emit, dispensable);
   for (const auto& host : cluster_.hosts) {
     if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0) {
@@ -183,7 +183,7 @@ Status Remote::accept_host_keys() {
       return Failure{fmt::format("the host key of {} was not accepted", host.name)};
     }
     if (auto trusted = deploy::trust_host_key(host.ssh, ssh_, *key); !trusted) return trusted;
-    emit({deploy::Event::Type::output, host.name, "", fact + ", which is now trusted"});
+    emit(Event::output(fact + ", which is now trusted").on(host.name));
   }
   return success();
 }

@@ -11,6 +11,8 @@
 /// What the commands that contact hosts share.
 namespace herdc::cli {
 
+using deploy::Event;
+
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
 
@@ -39,7 +41,7 @@ class Remote {
   const deploy::Scope& scope() const { return scope_; }
 
   /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
-  std::optional<deploy::HostReports> identify(const deploy::Names& dispensable = {});
+  std::optional<deploy::Identities> identify(const deploy::Names& dispensable = {});
 
   /// Prepares the transport once, after `select`. From now on, an interrupt does not end the process.
   Status open();
@@ -56,7 +58,7 @@ class Remote {
   static int exit_status(bool succeeded);
 
   deploy::Renderer output;
-  const deploy::EventSink emit = [this](const deploy::Event& event) { output.print(event); };
+  const deploy::EventSink emit = [this](const Event& event) { output.print(event); };
 
  private:
   const RemoteOptions& options_;

@@ -19,14 +19,12 @@ void host_report(std::string_view input) {
   shop.cluster.launchers.back().workloads["api"] = {};
   shop.cluster.hosts.back().scheduler = "nomad";
   for (const auto& host : shop.cluster.hosts) {
-    shop.report(host.name, {.kind = Report::Kind::host});
-    if (report && host.name != "h2") {
-      for (const auto& line : report->lines) shop.report(host.name, line);
-    }
+    shop.add<IdentityReport>(host.name);
+    if (report && host.name != "h2") shop.reports.at(host.name).append(*report);
   }
   shop.scope.prune = true;
   auto plan = shop.plan(record ? *record : Record{});
-  for (auto& stage : plan.stages) next_round(shop.cluster, stage, false);
+  for (auto& stage : plan.stages) next_round(stage, false);
   using enum Maintenance::Kind;
   for (const auto kind : {restart, drain, undrain, reboot, reinstall}) {
     plan_maintenance(shop.scope, shop.reports, {kind, {"h1", "h3"}});

@@ -172,11 +172,9 @@ check_resume() { # LIST SETTINGS STATUS CHANGES
   start_proxy
   deploy drain ops2 lb/web/ops1
   assert_changes 'web/ops1 state drain'
-  deploy recheck
-  assert_changes 'web/ops1 state drain; web/ops1 health down'
-  deploy resume 60
+  deploy resume 60 updated
   assert_status 0
-  assert_changes 'web/ops1 state ready'
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
   assert_waited 1
 
   each_row check_resume <<'END'
@@ -219,9 +217,8 @@ END
   refute_file "$FAKE/ran"
 
   restore_host drained
-  deploy recheck failed
-  deploy resume 2
-  assert_changes 'web/ops1 state ready'
+  deploy resume 2 failed
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
   refute_called '* curl *'
 }
 

@@ -14,24 +14,33 @@ struct DeployedShop : Shop {
     cluster.services.push_back(
         {.name = "zk", .hosts = {"h1", "h2", "h3"}, .is_gated = true, .is_ensemble = true});
     for (const auto& host : cluster.hosts) {
-      report(host.name, {.kind = Report::Kind::host, .machine = host.name});
+      add<IdentityReport>(host.name).machine = host.name;
       report(host.name, "zk", Report::Action::keep);
     }
   }
 
-  void mark_drained(const std::string& host) {
-    report(host, {.kind = Report::Kind::files, .is_drained = true});
-  }
+  void mark_drained(const std::string& host) { add<FilesReport>(host).is_drained = true; }
   Plan maintain(const Maintenance& change) const { return plan_maintenance(scope, reports, change); }
   std::string refusals(const Maintenance& change) const { return join(maintain(change).refusals, "\n"); }
 };
 
-/// Formats the steps of one kind: "h1:a,b h2:".
-std::string steps_of(const Plan& plan, Step::Kind kind) {
+std::string describe(const ExcludeHosts& exclusion) {
+  return join({exclusion.hosts.begin(), exclusion.hosts.end()}, ",");
+}
+std::string describe(const MarkHost& mark) {
+  return mark.state == HostState::drained ? "drained" : "serving";
+}
+std::string describe(const auto&) {
+  return "";
+}
+
+/// Formats the steps of one type: "h1:a,b h2:".
+template <class Type>
+std::string steps_of(const Plan& plan) {
   std::vector<std::string> texts;
   for (const auto& stage : plan.stages) {
     for (const auto& step : stage) {
-      if (step.kind == kind) texts.push_back(step.host + ":" + join(step.arguments, ","));
+      if (const auto* work = step.as<Type>()) texts.push_back(step.host + ":" + describe(*work));
     }
   }
   return join(texts, " ");
@@ -63,14 +72,14 @@ TEST_CASE("a host is not taken down if the state of its services or its tasks is
   SECTION("a running service is unpinned") {
     shop.cluster.unpinned["zk"] = {"zookeeper:3"};
     CHECK(shop.refusals({Change::reboot, {"h2"}}) == "");
-    shop.report("h2", {.kind = Report::Kind::container, .service = "zk"});
+    shop.report_container("h2", "zk");
     reason = "cannot check zk on h2";
   }
   SECTION("the scheduler does not respond") {
     shop.cluster.launchers.push_back({.name = "nomad", .engine = "nomad", .hosts = {"h1"}});
     shop.cluster.launchers.back().workloads["api"] = {};
     shop.cluster.hosts[1].scheduler = "nomad";
-    auto& line = shop.report("h1", {.kind = Report::Kind::launcher, .resource = "nomad"});
+    auto& line = shop.add<LauncherReport>("h1", "nomad");
     CHECK(shop.refusals({Change::reboot, {"h2"}}) == "");
     line.error = "no leader";
     reason = "nomad has not reported its tasks: no leader";
@@ -84,8 +93,8 @@ TEST_CASE("a reboot names the expected outages, and skips its own machine") {
   const auto plan = shop.maintain({.kind = Change::reboot, .hosts = {"h1", "h2", "h3"}, .own_machine = "h2"});
   CHECK(plan.refusals.empty());
   CHECK_THAT(join(plan.outages, "\n"), ContainsSubstring("db: it runs only on h1"));
-  CHECK(steps_of(plan, Step::Kind::reboot) == "h1: h3:");
-  CHECK(steps_of(plan, Step::Kind::exclude) == "h1:h1 h1: h1:h3 h1:");
+  CHECK(steps_of<Reboot>(plan) == "h1: h3:");
+  CHECK(steps_of<ExcludeHosts>(plan) == "h1:h1 h1: h1:h3 h1:");
   CHECK_THAT(shop.refusals({.kind = Change::reboot, .hosts = {"h2"}, .own_machine = "h2"}),
              ContainsSubstring("herdc runs on it"));
 }
@@ -96,18 +105,18 @@ TEST_CASE("a reinstallation needs a host that herdc has installed, and that has 
   for (auto& host : shop.cluster.hosts) host.os = {"system", "new", "boot-system", 8069};
   CHECK_THAT(shop.refusals({Change::reinstall, {"h2"}}), ContainsSubstring("herdc did not install it"));
 
-  shop.report("h1", {.kind = Report::Kind::os, .notes = {"volume db has data"}, .image = "old"});
-  shop.report("h2", {.kind = Report::Kind::os, .image = "old"});
-  shop.report("h3", {.kind = Report::Kind::os, .image = "new"});
+  shop.add<OsReport>("h1").notes = {"volume db has data"};
+  shop.add<OsReport>("h2").image = "old";
+  shop.add<OsReport>("h3").image = "new";
   CHECK(shop.refusals({Change::reinstall, {"h1", "h2"}}) == "cannot reinstall h1: volume db has data");
   CHECK_THAT(shop.refusals({.kind = Change::reinstall, .hosts = {"h2"}, .own_machine = "h2"}),
              ContainsSubstring("herdc runs on it"));
 
   const auto plan = shop.maintain({Change::reinstall, {"h2", "h3"}});
   CHECK(plan.refusals.empty());
-  CHECK(steps_of(plan, Step::Kind::mark) == "h2:drained h2:serving h3:drained h3:serving");
-  CHECK(steps_of(shop.maintain({.kind = Change::reinstall, .hosts = {"h2", "h3"}, .skips_current = true}),
-                 Step::Kind::reinstall) == "h2:");
+  CHECK(steps_of<MarkHost>(plan) == "h2:drained h2:serving h3:drained h3:serving");
+  CHECK(steps_of<Reinstall>(shop.maintain(
+            {.kind = Change::reinstall, .hosts = {"h2", "h3"}, .skips_current = true})) == "h2:");
   shop.mark_drained("h3");
   CHECK_THAT(shop.refusals({.kind = Change::reinstall, .hosts = {"h3"}, .skips_current = true}),
              ContainsSubstring("herdc undrain h3"));
@@ -116,20 +125,20 @@ TEST_CASE("a reinstallation needs a host that herdc has installed, and that has 
 TEST_CASE("a drained host stays drained") {
   DeployedShop shop;
   shop.mark_drained("h3");
-  CHECK(steps_of(shop.maintain({Change::reboot, {"h3"}}), Step::Kind::mark) == "h3:drained");
-  CHECK(steps_of(shop.plan(), Step::Kind::exclude) == "h1:h3");
+  CHECK(steps_of<MarkHost>(shop.maintain({Change::reboot, {"h3"}})) == "h3:drained");
+  CHECK(steps_of<ExcludeHosts>(shop.plan()) == "h1:h3");
   CHECK_THAT(shop.refusals({Change::reboot, {"h2", "h3"}}), ContainsSubstring("without h2"));
 
-  shop.report("h1", {.kind = Report::Kind::routes, .resource = "edge", .drained = {"h3"}});
+  shop.add<RoutesReport>("h1", "edge").drained = {"h3"};
   shop.scope.hosts.erase("h3"), shop.reports.erase("h3");
-  CHECK(steps_of(shop.plan(), Step::Kind::exclude) == "");
+  CHECK(steps_of<ExcludeHosts>(shop.plan()) == "");
 }
 
 TEST_CASE("the new container starts first only if no other can take the requests") {
   const auto surges = [](Shop& shop) {
     shop.restart_web();
     for (const auto& stage : shop.plan().stages) {
-      if (stage.front().name == "web") return stage.front().surges;
+      if (stage.front().name() == "web") return std::get<UpdateService>(stage.front().work).surges;
     }
     return false;
   };
@@ -149,23 +158,23 @@ TEST_CASE("a new holder of a virtual IP address starts after the others know it"
   shop.report("h1", "edge-address", Report::Action::add);
   shop.report("h2", "edge-address", Report::Action::reload);
   auto plan = shop.plan();
-  CHECK(next_round(shop.cluster, plan.stages.back(), false).front().front()->host == "h2");
+  CHECK(next_round(plan.stages.back(), false).front().front()->host == "h2");
 }
 
 TEST_CASE("a retired host is emptied last, and not if it has the only data") {
   Shop shop;
   shop.cluster.hosts.back().is_retired = true;
   shop.service("web").hosts.pop_back();
-  shop.report("h3", {.kind = Report::Kind::container, .service = "web"});
+  shop.report_container("h3", "web");
   shop.report("h1", "edge", Report::Action::reload);
   std::vector<std::string> actions;
   for (const auto& stage : shop.plan().stages) actions.push_back(stage.front().action);
   CHECK(join(actions, " ") == "update reload remove retire");
 
-  for (const auto* host : {"h1", "h2"}) shop.report(host, {.kind = Report::Kind::files, .is_drained = true});
+  for (const auto* host : {"h1", "h2"}) shop.add<FilesReport>(host).is_drained = true;
   CHECK_THAT(join(shop.plan().refusals, "\n"), ContainsSubstring("web would run only on drained hosts"));
 
-  shop.report("h3", {.kind = Report::Kind::container, .service = "db", .volumes = {"rows"}});
+  shop.report_container("h3", "db").volumes = {"rows"};
   CHECK_THAT(join(shop.plan().refusals, "\n"), ContainsSubstring("without its data on h3"));
 }
 

@@ -7,7 +7,6 @@ namespace {
 
 using Catch::ContainsSubstring;
 using Action = Report::Action;
-using Kind = Report::Kind;
 
 /// Formats the batches of a plan in which no step is refused: "replace web@h1; add web@h2,h3".
 std::string batches_of(const Shop& shop) {
@@ -16,10 +15,10 @@ std::string batches_of(const Shop& shop) {
   std::vector<std::string> texts;
   for (auto& stage : plan.stages) {
     while (!std::ranges::all_of(stage, &Step::is_done)) {
-      for (const auto& batch : next_round(shop.cluster, stage, false)) {
+      for (const auto& batch : next_round(stage, false)) {
         std::vector<std::string> hosts;
         for (auto* step : batch) hosts.push_back(step->host), step->is_done = true;
-        texts.push_back(batch.front()->action + " " + batch.front()->name + "@" + join(hosts, ","));
+        texts.push_back(batch.front()->action + " " + batch.front()->name() + "@" + join(hosts, ","));
       }
     }
   }
@@ -34,16 +33,15 @@ std::string refusals_of(const Shop& shop, const Record& record = {}) {
 void add_schedulers(Shop& shop) {
   shop.cluster.launchers = {{"old", "marathon", {"h1"}},
                             {.name = "new", .engine = "nomad", .hosts = {"h1"}, .workloads = {{"api", {}}}}};
-  for (const auto* name : {"old", "new"}) shop.report("h1", {Kind::launcher, name});
+  for (const auto* name : {"old", "new"}) shop.add<LauncherReport>("h1", name);
 }
 
-Report& report_app(Shop& shop, const std::string& scheduler, const std::string& name, Action action) {
-  return shop.report("h1", {.kind = Kind::app,
-                            .resource = name,
-                            .action = action,
-                            .health = "healthy",
-                            .scheduler = scheduler,
-                            .id = "/" + name});
+WorkloadReport& report_app(Shop& shop, const std::string& scheduler, const std::string& name, Action action) {
+  auto& line = shop.add<WorkloadReport>("h1", name, action);
+  line.health = "healthy";
+  line.scheduler = scheduler;
+  line.id = "/" + name;
+  return line;
 }
 
 TEST_CASE("hosts that are up to date need no step") {
@@ -57,7 +55,7 @@ TEST_CASE("services follow the start order, and running proxies come last") {
   shop.report("h1", "edge", Action::reload);
   shop.report("h1", "migrate", Action::run);
   shop.report("h1", "db", Action::replace).needs_image = true;
-  shop.report("h2", {.kind = Kind::container, .service = "deleted"});
+  shop.report_container("h2", "deleted");
   CHECK(batches_of(shop) ==
         "deliver @h1; remove deleted@h2; replace db@h1; run migrate@h1; restart web@h1; restart web@h2; "
         "reload edge@h1; remove old images @h1");
@@ -73,8 +71,9 @@ TEST_CASE("new containers start together, and an unhealthy host precedes the hea
 
 TEST_CASE("an interrupted update is finished before another host is touched") {
   Shop shop;
-  shop.report("h1",
-              {.kind = Kind::files, .linked = {"db", "migrate", "edge", "web"}, .drained = {"edge/www/h3"}});
+  auto& files = shop.add<FilesReport>("h1");
+  files.linked = {"db", "migrate", "edge", "web"};
+  files.drained = {"edge/www/h3"};
   shop.report("h2", "web", Action::restart);
   shop.report("h3", "web", Action::keep).unfinished = true;
   CHECK(batches_of(shop) == "restore @h1; finish the last update web@h3; restart web@h2");
@@ -95,9 +94,9 @@ TEST_CASE("agents are provisioned after a canary, and pruned after the apps have
   report_app(shop, "old", "gone", Action::remove);
   for (auto& host : shop.cluster.hosts) {
     host.is_agent = true;
-    shop.report(host.name, {Kind::agent, "ops", Action::provision});
+    shop.add<AgentReport>(host.name, "ops", Action::provision);
   }
-  shop.reports["h2"].lines.back().removals = {"a secret"};
+  shop.add<AgentReport>("h2", "ops", Action::provision).removals = {"a secret"};
   CHECK_THAT(batches_of(shop), Catch::StartsWith("provision ops@h1; provision ops@h2,h3;") &&
                                    Catch::EndsWith("remove old@h1; prune ops@h2"));
 }
@@ -112,7 +111,7 @@ TEST_CASE("a service does not lose its data unless an option names the volume") 
     shop.service("db").hosts = {"h2"};
     shop.report("h2", "db", Action::add);
     SECTION("the former host reports the data") {
-      shop.report("h1", {.kind = Kind::container, .service = "db", .volumes = {"rows"}});
+      shop.report_container("h1", "db").volumes = {"rows"};
     }
     SECTION("only the record knows the former host") {
       record.data["db"]["retired"] = {"rows"};
@@ -135,8 +134,7 @@ TEST_CASE("an ensemble loses a member only with --prune") {
   Shop shop;
   shop.service("web").is_gated = true;
   for (const auto* host : {"h1", "h2"}) {
-    shop.report(host,
-                {.kind = Kind::members, .resource = "web", .action = Action::update, .leaving = {"h9"}});
+    shop.add<MembersReport>(host, "web", Action::update).leaving = {"h9"};
   }
   CHECK_THAT(refusals_of(shop), ContainsSubstring("--prune"));
   shop.scope.prune = true;
@@ -161,7 +159,7 @@ TEST_CASE("an app that moves stops only after its successor has the traffic") {
   report_app(shop, "old", "gone", Action::remove);
   auto& former = report_app(shop, "old", "api", Action::remove);
   CHECK(batches_of(shop) == "launch new@h1; reload edge@h1; remove old@h1");
-  CHECK(join(shop.plan().stages.back().front().arguments, " ") == "--remove=/api");
+  CHECK(join(std::get<StopWorkloads>(shop.plan().stages.back().front().work).ids, " ") == "/api");
   SECTION("not in a limited deployment") {
     shop.scope.hosts = {"h1"};
     CHECK(batches_of(shop) == "reload edge@h1");
@@ -183,7 +181,7 @@ TEST_CASE("an unhealthy app is awaited, but a failed job and drift are not") {
   CHECK(batches_of(shop) == "");
   line.health = "failed";
   CHECK(batches_of(shop) == "launch new@h1");
-  line.kind = Kind::job;
+  line.is_job = true;
   CHECK(batches_of(shop) == "");
 }
 

@@ -2,6 +2,7 @@
 
 #include <csignal>
 
+#include "compiler/deploy/executor/queries.h"
 #include "compiler/deploy/executor/rollout.h"
 #include "compiler/deploy/executor/traffic.h"
 #include "compiler/support/base/text.h"
@@ -40,9 +41,8 @@ struct FakeRollout : Transport {
     const Settings settings{.wait_seconds = 0};
     auto plan = shop.plan();
     ImageArchives archives("");
-    Names abandoned;
-    return execute(
-        plan, Hosts(shop.scope, tree, settings, *this), archives, [](const Event&) {}, {}, abandoned);
+    const Hosts hosts(shop.scope, tree, settings, *this);
+    return execute(plan, hosts, archives, [](const Event&) {}, {}).has_succeeded;
   }
 
   std::string hosts_of(const std::string& operation) const {
@@ -67,8 +67,34 @@ TEST_CASE("the number of calls of a rolling update is linear in hosts") {
   const std::size_t batch_size = GENERATE(1, 50);
   rollout.shop.service("web").batch_size = batch_size;
   CHECK(rollout.succeeds());
-  const std::size_t updates = 200, rechecks = 3 * 200, proxy_calls = 3 * 200 / batch_size;
+  const std::size_t updates = 200, rechecks = 3 * 200, proxy_calls = 2 * 200 / batch_size;
   CHECK(rollout.calls.size() <= updates + rechecks + proxy_calls);
+}
+
+TEST_CASE("the number of calls is linear in hosts if each has a proxy for a private port") {
+  const std::size_t host_count = GENERATE(3, 30);
+  FakeRollout rollout(static_cast<int>(host_count));
+  auto& shop = rollout.shop;
+  shop.service("edge").hosts = shop.service("web").hosts;
+  shop.service("web").routes.front().is_local = true;
+  for (const auto& host : shop.cluster.hosts) {
+    shop.add<FilesReport>(host.name).linked = {"db", "migrate", "edge", "web"};
+    shop.report(host.name, "edge", Report::Action::keep);
+  }
+  rollout.dead_routes = [] { return ""; };
+  CHECK(rollout.succeeds());
+  CHECK(rollout.hosts_of("drain") == rollout.updates());
+  CHECK(rollout.hosts_of("resume") == rollout.updates());
+  const std::size_t route_checks = 2, surge_calls = 2, update_calls = 3, rechecks = 3;
+  CHECK(rollout.calls.size() <= host_count * (route_checks + surge_calls + update_calls + rechecks));
+}
+
+TEST_CASE("an outdated proxy is drained of a port that becomes private") {
+  FakeRollout rollout(2);
+  rollout.shop.service("web").routes.front().is_local = true;
+  rollout.shop.report("h1", "edge", Report::Action::reload);
+  CHECK(rollout.succeeds());
+  CHECK(rollout.hosts_of("drain") == "h1 h1");
 }
 
 TEST_CASE("a host can divert the requests of another host's proxy only to itself") {
@@ -103,8 +129,7 @@ TEST_CASE("a version that fails its route's check is rolled back") {
   FakeRollout rollout(3);
   rollout.status_of = [](const auto& call) { return call == "resume@h1"; };
   CHECK_FALSE(rollout.succeeds());
-  CHECK(join(rollout.calls, " ") ==
-        "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1 revert@h1 restore_routes@h1");
+  CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 resume@h1 revert@h1 restore_routes@h1");
 }
 
 TEST_CASE("a service whose route dies with the last host is rolled back on all hosts") {
@@ -143,8 +168,8 @@ TEST_CASE("a deployment without changes fails if the route to an app has no serv
   shop.report("h1", "web", Report::Action::keep);
   shop.cluster.launchers = {
       {.name = "nomad", .engine = "nomad", .hosts = {"h1"}, .workloads = {{"api", {}}}}};
-  shop.report("h1", {Report::Kind::launcher, "nomad"});
-  shop.report("h1", {.kind = Report::Kind::routes, .resource = "edge", .notes = {"api"}});
+  shop.add<LauncherReport>("h1", "nomad");
+  shop.add<RoutesReport>("h1", "edge").notes = {"api"};
   rollout.dead_routes = [] { return R"("api")"; };
   const bool has_instances = GENERATE(true, false);
   shop.cluster.backends[{"edge", "api"}] = has_instances ? Names{"api"} : Names{};
@@ -208,7 +233,7 @@ TEST_CASE("a failure or an interrupt returns the host to the proxy, and ends the
     rollout.status_of = [](const auto& call) { return call == "update@h1" ? std::raise(SIGTERM) : 0; };
   }
   CHECK_FALSE(rollout.succeeds());
-  CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 recheck@h1 resume@h1");
+  CHECK(join(rollout.calls, " ") == "routes@h1 drain@h1 update@h1 resume@h1");
 }
 
 }  // namespace

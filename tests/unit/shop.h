@@ -20,27 +20,38 @@ struct Shop {
     cluster.backends = {{{"edge", "www"}, {"web"}}};
     scope.hosts = {all.begin(), all.end()};
     for (const auto& host : all) {
-      reports[host].lines = {{Report::Kind::setup},
-                             {.kind = Report::Kind::files, .linked = {"db", "migrate", "edge", "web"}}};
+      add<SetupReport>(host);
+      add<FilesReport>(host).linked = {"db", "migrate", "edge", "web"};
     }
     for (const auto& service : cluster.services) {
       for (const auto& host : service.hosts) report(host, service.name, Report::Action::keep);
     }
   }
 
-  Report& report(const std::string& host, Report line) {
-    return reports[host].lines.emplace_back(std::move(line));
+  /// Adds a line to the report of a host, which overrides the earlier ones about the same resource.
+  template <class Kind>
+  Kind& add(const std::string& host, const std::string& resource = "",
+            Report::Action action = Report::Action::keep) {
+    auto& line = std::get<Kind>(reports[host].lines.emplace_back(Kind()));
+    line.resource = resource;
+    line.action = action;
+    return line;
   }
 
   /// Overrides the report about a service. It is healthy unless it is to be added.
-  Report& report(const std::string& host, const std::string& service, Report::Action action) {
-    if (action == Report::Action::add) return report(host, {Report::Kind::service, service, action});
-    return report(host, {.kind = Report::Kind::service,
-                         .resource = service,
-                         .action = action,
-                         .health = "healthy",
-                         .running = true,
-                         .image = "sha256:1"});
+  ServiceReport& report(const std::string& host, const std::string& service, Report::Action action) {
+    auto& line = add<ServiceReport>(host, service, action);
+    if (action == Report::Action::add) return line;
+    line.health = "healthy";
+    line.running = true;
+    line.image = "sha256:1";
+    return line;
+  }
+
+  ContainerReport& report_container(const std::string& host, const std::string& service) {
+    auto& line = add<ContainerReport>(host, service);
+    line.service = service;
+    return line;
   }
 
   void restart_web() {

@@ -129,8 +129,6 @@ class DeployCommand {
   }
 
  private:
-  using Type = deploy::Event::Type;
-
   int roll_out() {
     const auto& skipped = options_.remote.skipped_checks;
     auto snapshot = take_snapshot(*collector_, project_, cluster_->model, options_, environment_);
@@ -147,8 +145,8 @@ class DeployCommand {
     const auto for_hosts = deploy::without_private_files(snapshot, needs_key ? local.secret_key() : "");
     const auto store_locally = [&](const deploy::HistoryEntry& entry) {
       if (const auto stored = local.add(entry, snapshot); !stored) {
-        remote_.emit({Type::finding, "", "",
-                      "warning: a rollback to this version will need --trust: " + stored.failure().message});
+        remote_.emit(Event::finding("warning: a rollback to this version will need --trust: " +
+                                    stored.failure().message));
       }
     };
     const deploy::Request request{.identities = identities_,
@@ -200,11 +198,11 @@ class DeployCommand {
   }
 
   int stop(int status) {
-    remote_.emit({Type::summary, "", "", "No host was changed."});
+    remote_.emit(Event::summary("No host was changed."));
     return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : status;
   }
 
-  bool fail(const std::string& message) { return remote_.emit({Type::error, "", "", message}), false; }
+  bool fail(const std::string& message) { return remote_.emit(Event::error(message)), false; }
   bool check(const Status& status) { return status || fail(status.failure().message); }
 
   /// Prints the errors of the last compilation, or else selects its cluster.
@@ -330,7 +328,7 @@ class DeployCommand {
     if (outdated_.empty()) return true;
     auto lock = run_->compilation.lowered.lock;
     for (const auto& [id, architecture, key] : outdated_) {
-      remote_.emit({Type::output, "", key, "would build image " + key});
+      remote_.emit(Event::output("would build image " + key).about(key));
       const auto& context = cluster_->images.contexts.at(id);
       lock.builds[cluster_->tree.name][key] = {context.reference, "sha256:" + std::string(64, '0'), "",
                                                context.checkout_digest};
@@ -407,14 +405,14 @@ class DeployCommand {
       build.options.push_back("--network=" + network);
     }
     for (const auto& [name, source] : logins_.password_sources()) build.passwords[name] = secrets_.at(name);
-    remote_.emit({Type::phase, "", "", title});
+    remote_.emit(Event::phase(title));
     const bool is_built = deploy::build_images(cluster_->tree, remote_.hosts(), build, remote_.emit);
     remote_.output.flush();
     return is_built;
   }
 
   bool record_images() {
-    remote_.emit({Type::phase, "", "", "Audit the images, and record them in herd.lock"});
+    remote_.emit(Event::phase("Audit the images, and record them in herd.lock"));
     if (!find_outdated_images()) return false;  // hashes the contexts of the latest compilation
     run_->sink.take_since(0);                   // the warnings have been printed
     auto lock = run_->compilation.lowered.lock;
@@ -437,7 +435,7 @@ class DeployCommand {
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
   std::vector<pin::OutdatedBuild> outdated_;
   deploy::Secrets secrets_;
-  deploy::HostReports identities_;
+  deploy::Identities identities_;
   deploy::HistoryEntry entry_;
   std::optional<deploy::Maintenance> reinstallation_;
   const Restoration* restoration_ = nullptr;
@@ -472,8 +470,7 @@ int run_deploy(const Options& options, Environment& environment) {
     if (before[path] != contents) changed.push_back(path);
   }
   if (!changed.empty()) {
-    remote.emit(
-        {deploy::Event::Type::summary, "", "", "These files changed and should be committed:", changed});
+    remote.emit(Event::summary("These files changed and should be committed:", changed));
   }
   return status;
 }

@@ -49,10 +49,9 @@ class ExecCommand {
                                                        name_, wanted, deploy::list_hosts(candidates))};
     for (const auto& host : candidates) {
       if (!selected->contains(host)) continue;
-      const auto answer = hosts_.call(host, {deploy::concat({{"identify"}, hosts_.claims(host)})});
-      const auto* identity = answer.report.find(deploy::Report::Kind::host);
-      const bool is_usable = answer.ok() && identity != nullptr && !identity->is_new;
-      if (is_usable && !identity->is_drained) return host;
+      const auto answer = deploy::HostClient(hosts_, host).identify();
+      const bool is_usable = answer.ok() && !answer.identity.is_new;
+      if (is_usable && !answer.identity.is_drained) return host;
       if (fallback) continue;
       fallback =
           is_usable

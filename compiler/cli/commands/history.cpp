@@ -47,8 +47,8 @@ Result<deploy::Snapshot> find_sources(const deploy::History& history, const std:
   const auto entry = find_entry(history, prefix);
   if (!entry) return entry.failure();
   if (const auto stored = find_entry(own, prefix)) return local.sources(**stored);
-  remote.emit({deploy::Event::Type::finding, "", "",
-               "warning: these sources come from a host, which can forge them; review the patch"});
+  remote.emit(
+      Event::finding("warning: these sources come from a host, which can forge them; review the patch"));
   return deploy::read_snapshot(remote.hosts(), **entry);
 }
 
@@ -71,7 +71,7 @@ Status print_patch(const Project& project, const deploy::History& history, const
   for (const auto& [path, present] : files) {
     if (const auto patch = unified_diff(name_of(path), present, snapshot->sources.files.at(path));
         platform::output_is_terminal()) {
-      remote.emit({deploy::Event::Type::output, "", "", patch});
+      remote.emit(Event::output(patch));
     } else {
       environment.out << patch;
     }
@@ -97,8 +97,6 @@ class RollbackCommand {
   }
 
  private:
-  using Type = deploy::Event::Type;
-
   /// The current version only supplies the hosts and the secrets, so the last commit is a fallback.
   bool compile_current() {
     if (compile(*project_.files)) return true;
@@ -191,7 +189,7 @@ class RollbackCommand {
     }
     restoration_.entry.commit = commit;
     restoration_.entry.is_modified = false;
-    remote_.emit({Type::phase, "", "", fmt::format("Roll back to commit {:.12}", commit)});
+    remote_.emit(Event::phase(fmt::format("Roll back to commit {:.12}", commit)));
     return success();
   }
 
@@ -206,8 +204,8 @@ class RollbackCommand {
                                  differences.failure().message)};
     }
     if (!differences->empty()) {
-      remote_.emit({Type::phase, "", "", "The sources from the hosts differ from the current ones:"});
-      remote_.emit({Type::output, "", "", *differences});
+      remote_.emit(Event::phase("The sources from the hosts differ from the current ones:"));
+      remote_.emit(Event::output(*differences));
       if (!options_.remote.trust) {
         // Unlike its ID, the digest does not let a host exchange the sources after the review.
         return Failure{fmt::format(
@@ -227,8 +225,8 @@ class RollbackCommand {
             "the machine that deployed it, or use `--to COMMIT`",
             path)};
       }
-      remote_.emit({Type::finding, "", "",
-                    fmt::format("note: git ignores `{}`, so its current contents are deployed", path)});
+      remote_.emit(
+          Event::finding(fmt::format("note: git ignores `{}`, so its current contents are deployed", path)));
       snapshot->sources.files[path] = current_sources_.sources.files.at(path);
     }
     return use_entry(entry, std::move(snapshot));
@@ -249,9 +247,8 @@ class RollbackCommand {
     restoration_.entry.restores = entry.id;
     restoration_.entry.commit = entry.commit;
     restoration_.entry.is_modified = entry.is_modified;
-    remote_.emit({Type::phase, "", "",
-                  printable(fmt::format("Roll back to {}: `{}` by {}@{}", entry.id, entry.command, entry.user,
-                                        entry.machine))});
+    remote_.emit(Event::phase(printable(
+        fmt::format("Roll back to {}: `{}` by {}@{}", entry.id, entry.command, entry.user, entry.machine))));
     return success();
   }
 
@@ -278,10 +275,10 @@ class RollbackCommand {
       }
     }
     steps.emplace_back("herdc build");
-    remote_.emit({Type::summary, "", "",
-                  "The working tree was not changed, so the next deployment would undo this. To keep it, "
-                  "commit the result of:",
-                  steps});
+    remote_.emit(Event::summary(
+        "The working tree was not changed, so the next deployment would undo this. To keep it, "
+        "commit the result of:",
+        steps));
   }
 
   const Project& project_;

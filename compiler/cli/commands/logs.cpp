@@ -129,7 +129,6 @@ class LogFinder {
 };
 
 int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
-  using Type = deploy::Event::Type;
   const auto hosts = remote.hosts();
   std::size_t width = 0;
   const auto label_of = [](const LogSource& source) { return join_path(source.host, source.replica); };
@@ -140,14 +139,14 @@ int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
         const auto& host = sources[i].host;
         const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", label_of(sources[i]), width) : "";
         sources[i].command.on_line = [&](bool, std::string_view line) {
-          remote.emit({Type::output, host, "", fmt::format("{}{}\n", prefix, line)});
+          remote.emit(Event::output(fmt::format("{}{}\n", prefix, line)).on(host));
         };
         sources[i].command.limits = {};
         const auto result = remote.transport().run(hosts[host], sources[i].command);
         if (result && result->exit_code == 0) return;
         succeeded = false;
         if (platform::InterruptCounter::count() == 0) {
-          remote.emit({Type::error, host, "", result ? "cannot read the logs" : result.failure().message});
+          remote.emit(Event::error(result ? "cannot read the logs" : result.failure().message).on(host));
         }
       });
   return Remote::exit_status(succeeded);

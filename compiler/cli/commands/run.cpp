@@ -2,6 +2,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/executor/queries.h"
 #include "compiler/support/base/spelling.h"
 
 /// `herdc run`: runs a deployed job on demand.
@@ -23,7 +24,7 @@ std::vector<std::string> job_names(const deploy::Deployment& cluster) {
 
 std::string_view describe_failure(const deploy::Answer& answer) {
   if (answer.is_lost()) return "has no known result";
-  if (answer.status == deploy::status_waiting) return "has not finished yet";
+  if (answer.is_waiting()) return "has not finished yet";
   return answer.status == 1 ? "failed" : "did not start";
 }
 
@@ -31,7 +32,6 @@ std::string_view describe_failure(const deploy::Answer& answer) {
 
 int run_job(const Options& options, Environment& environment) {
   return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
-    using Type = deploy::Event::Type;
     const auto& job = options.remote.service;
     if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0) {
       return report_fatal(
@@ -44,20 +44,20 @@ int run_job(const Options& options, Environment& environment) {
     const auto host = service == nullptr ? "" : service->hosts.front();
     const auto entry = history_entry(project, options, environment);
     if (!options.dry_run) {
-      remote.emit({Type::phase, "", "",
-                   "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
-                   "its progress."});
+      remote.emit(Event::phase(
+          "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
+          "its progress."));
       deploy::append_entry(hosts, host, entry, remote.emit);
     }
-    const auto answer = hosts.run_job(job, options.remote.arguments, options.dry_run);
+    const auto answer = deploy::run_deployed_job(
+        hosts, {.name = job, .arguments = options.remote.arguments, .is_dry_run = options.dry_run});
     if (!options.dry_run) {
       deploy::append_entry(hosts, host, deploy::end_entry(entry, answer.ok()), remote.emit);
     }
     if (answer.ok()) {
-      remote.emit({Type::output, "", job, answer.log});
+      remote.emit(Event::output(answer.log).about(job));
     } else {
-      remote.emit(
-          {Type::error, "", "", fmt::format("job {} {}", job, describe_failure(answer)), {answer.reason()}});
+      remote.emit(Event::error(fmt::format("job {} {}", job, describe_failure(answer)), {answer.reason()}));
     }
     return Remote::exit_status(answer.ok());
   });

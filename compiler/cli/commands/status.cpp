@@ -4,6 +4,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/executor/queries.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/pin/builds.h"
 

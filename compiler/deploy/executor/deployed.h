@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/host_client.h"
+#include "compiler/deploy/executor/hosts.h"
 
 /// Commands that use the files of an earlier deployment on a host, without the host script.
 namespace herdc::deploy {

@@ -21,12 +21,46 @@ struct Event {
     error,
     summary,
   };
+  using Details = std::vector<std::string>;
 
   Type type;
   std::string host = {};      ///< or the scheduler; empty for work on this machine
   std::string resource = {};  ///< such as a service or an image
   std::string message = {};   ///< for `change` and `done`, the action
-  std::vector<std::string> details = {};
+  Details details = {};
+
+  static Event phase(std::string heading) { return {Type::phase, "", "", std::move(heading)}; }
+  static Event change(std::string action, Details details) {
+    return {Type::change, "", "", std::move(action), std::move(details)};
+  }
+  static Event progress(std::string activity, Details details = {}) {
+    return {Type::progress, "", "", std::move(activity), std::move(details)};
+  }
+  static Event waiting(std::string reason) { return {Type::waiting, "", "", std::move(reason)}; }
+  static Event done(std::string action, Details details = {}) {
+    return {Type::done, "", "", std::move(action), std::move(details)};
+  }
+  static Event log(std::string text) { return {Type::log, "", "", std::move(text)}; }
+  static Event output(std::string text) { return {Type::output, "", "", std::move(text)}; }
+  static Event finding(std::string text) { return {Type::finding, "", "", std::move(text)}; }
+  static Event note(std::string text) { return {Type::note, "", "", std::move(text)}; }
+  static Event error(std::string message, Details details = {}) {
+    return {Type::error, "", "", std::move(message), std::move(details)};
+  }
+  static Event summary(std::string message, Details details = {}) {
+    return {Type::summary, "", "", std::move(message), std::move(details)};
+  }
+
+  /// Returns this event with a host or a scheduler.
+  Event on(std::string name) && {
+    host = std::move(name);
+    return std::move(*this);
+  }
+  /// Returns this event with a resource.
+  Event about(std::string name) && {
+    resource = std::move(name);
+    return std::move(*this);
+  }
 };
 
 /// Receives events, possibly from several threads at once.

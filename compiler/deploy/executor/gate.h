@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/traffic.h"
+#include "compiler/deploy/executor/host_client.h"
 
 namespace herdc::deploy {
 
@@ -9,7 +9,6 @@ namespace herdc::deploy {
 ///
 /// A healthy member may stop only while all other members are healthy, including those outside the scope, and
 /// the leader only after the others. The deployment lock keeps two members from being updated at once.
-std::string find_gate_objection(const Hosts& hosts, const Traffic& traffic, const Stage& stage,
-                                const Step& step);
+std::string find_gate_objection(const Hosts& hosts, const Stage& stage, const Step& step);
 
 }  // namespace herdc::deploy

@@ -3,25 +3,65 @@
 #include <fmt/format.h>
 
 #include "compiler/formats/artifact/shell_words.h"
-#include "compiler/runtime/runtime.h"
-#include "compiler/support/base/hash.h"
-#include "compiler/support/base/json.h"
+#include "compiler/model/topology/servers.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
-#include "compiler/support/platform/process.h"
-#include "compiler/support/platform/random.h"
 
 namespace herdc::deploy {
 namespace {
 
-/// The operations of the host script that wait for nothing but its locks.
-constexpr std::array queries = {"identify", "lock",        "unlock", "probe",   "record",
-                                "read_log", "log_command", "member", "measure", "count_layers"};
+constexpr const char* acme_seconds = "30";   ///< the wait for the first certificates of a proxy
+constexpr const char* route_seconds = "30";  ///< the wait for a route to have a healthy server
 
-Answer parse_answer(const Result<platform::ProgramResult>& result) {
-  if (!result) return {.log = result.failure().message};
+/// The limits of an answer that has sources, which include the project's copied files.
+constexpr platform::ProgramLimits limits_for_sources{.output_bytes = 256u << 20};
+
+ReportAnswer answer_of(int status, HostReport report, std::string log) {
+  Answer answer{status, std::move(log)};
+  for (const auto& line : report.lines) {
+    const auto& common = common_part(line);
+    const auto& problem = answer.is_waiting() ? common.waiting : common.error;
+    if (!problem.empty()) answer.problem = problem;
+    answer.notes.insert(answer.notes.end(), common.notes.begin(), common.notes.end());
+  }
+  if (const auto* holder = report.find<LockReport>(); holder != nullptr && status == status_locked) {
+    answer.lock_holder = *holder;
+  }
+  if (const auto* owner = report.find<IdentityReport>()) answer.is_claimable = owner->claimable;
+  return {std::move(answer), std::move(report)};
+}
+
+/// Redacts the members of a report that have free text.
+void redact(HostReport& report, const Hosts& hosts) {
+  const auto hide = [&](std::string& text) { text = hosts.redact(text); };
+  for (auto& line : report.lines) {
+    auto& common = common_part(line);
+    hide(common.error);
+    hide(common.waiting);
+    std::ranges::for_each(common.changes, hide);
+    std::ranges::for_each(common.notes, hide);
+    if (auto* workload = std::get_if<WorkloadReport>(&line)) {
+      hide(workload->summary);
+      std::ranges::for_each(workload->drift, hide);
+    }
+  }
+}
+
+ReportAnswer parse_answer(const Result<platform::ProgramResult>& result) {
+  if (!result) return {{.log = result.failure().message}};
   auto report = parse_report(result->output);
-  if (!report) return {.log = report.failure().message};
-  return {result->exit_code, std::move(*report), result->errors};
+  if (!report) return {{.log = report.failure().message}};
+  return answer_of(result->exit_code, std::move(*report), result->errors);
+}
+
+ServiceAnswer service_answer(const ReportAnswer& answer) {
+  const auto* line = answer.report.find<ServiceReport>();
+  return {answer, line == nullptr ? std::nullopt : std::optional(*line)};
+}
+
+RoutesAnswer routes_answer(const ReportAnswer& answer) {
+  const auto* line = answer.report.find<RoutesReport>();
+  return {answer, line == nullptr ? std::nullopt : std::optional(line->notes)};
 }
 
 /// Formats an argument of `probe`.
@@ -30,418 +70,527 @@ std::string probe_entry(std::string_view kind, const std::string& resource, Word
   return fmt::format("{}:{}={}", kind, resource, join(command, " "));
 }
 
-/// Replaces each line of a secret that is long enough not to occur by chance, as runtime/common/capture.sh
-/// does on a host. The longest come first, because one may contain another.
-std::string redact(std::string text, const Secrets& secrets) {
-  Words lines;
-  for (const auto& [name, value] : secrets) {
-    std::ranges::copy_if(split(value, "\n"), std::back_inserter(lines),
-                         [](const auto& line) { return line.size() >= 4; });
-  }
-  std::ranges::sort(lines, std::greater{}, &std::string::size);
-  for (const auto& line : lines) text = replace_all(text, line, "********");
-  return text;
+std::string option_for(HostClient::ProbeMode mode) {
+  return mode == HostClient::ProbeMode::plan ? "--plan" : "--status";
 }
 
-/// Redacts the log, and the members of the report that have free text.
-void redact(Answer& answer, const Secrets& secrets) {
-  const auto hide = [&](std::string& text) { text = redact(text, secrets); };
-  hide(answer.log);
-  for (auto& report : answer.report.lines) {
-    for (auto* text : {&report.error, &report.waiting, &report.summary}) hide(*text);
-    for (auto* list : {&report.changes, &report.notes, &report.drift, &report.removals}) {
-      std::ranges::for_each(*list, hide);
-    }
-  }
+std::string script_path(const Deployment::Service& service) {
+  return "core/" + service.name + ".sh";
 }
 
-/// Returns the host script and the modules that it imports, below tree/.
-Files host_script_files(const artifact::Tree& tree) {
-  Files files;
-  auto paths = runtime::paths_for(backend::host_script_module);
-  paths.insert(backend::host_script);
-  for (const auto& path : paths) {
-    if (const auto file = tree.artifacts.find(path); file != tree.artifacts.end()) {
-      files["tree/" + path] = {file->second.bytes, file->second.executable};
-    }
-  }
-  return files;
+std::string members_path(const Deployment::Service& service) {
+  return "core/" + service.name + "-members.sh";
 }
 
-std::string describe_owner() {
-  const auto self = platform::this_process();
-  const auto since = replace_all(platform::utc_now().substr(0, 19), "T", " ") + " UTC";
-  auto line = json::write_line(json::Value::Object{
-      {"user", self.user}, {"machine", self.machine}, {"pid", std::to_string(self.pid)}, {"since", since}});
-  line.pop_back();  // the newline
-  return line;
+std::string setup_path(const Deployment::Host& host) {
+  return "machines/" + host.group + "/prepare.sh";
+}
+
+/// Returns `prefix` before each of `values`.
+Words prefixed(const std::string& prefix, Words values) {
+  for (auto& value : values) value.insert(0, prefix);
+  return values;
+}
+
+Words word_if(bool condition, const char* word) {
+  return condition ? Words{word} : Words{};
+}
+
+Words job_options(const HostClient::JobRun& run) {
+  return concat({word_if(run.is_dry_run, "--dry-run"), {"--"}, run.arguments});
+}
+
+File entry_file(const HistoryEntry& entry) {
+  return {json::write_line(to_json(entry))};
+}
+
+File one_per_line(const Names& names) {
+  File file;
+  for (const auto& name : names) file.bytes += name + "\n";
+  return file;
 }
 
 }  // namespace
 
-Words concat(std::initializer_list<Words> lists) {
-  Words all;
-  for (const auto& list : lists) all.insert(all.end(), list.begin(), list.end());
-  return all;
-}
-
 std::string Answer::reason() const {
-  for (auto line = report.lines.rbegin(); line != report.lines.rend(); ++line) {
-    if (const auto& text = status == status_waiting ? line->waiting : line->error; !text.empty()) return text;
-  }
+  if (!problem.empty()) return problem;
   const auto text = trim(log, "\n");
   return text.empty() ? fmt::format("the script exited with status {}", status) : std::string(text);
 }
 
-Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
-             Secrets secrets)
-    : scope(scope),
-      settings(settings),
-      lock_owner(describe_owner()),
-      tree_(tree),
-      transport_(transport),
-      secrets_(std::move(secrets)),
-      token_(platform::random_hex(32)) {
-  for (const auto& host : scope.cluster.hosts) hosts_[host.name] = host;
-  for (const auto& launcher : scope.cluster.launchers) {
-    if (!launcher.is_local) continue;
-    auto& host = hosts_[launcher.hosts.front()];
-    host.name = launcher.hosts.front();
-    host.ssh.is_local = true;
-  }
-  for (const auto& [path, file] : tree.artifacts) digests_[path] = sha256(file.bytes);
+// --- Sending commands ---
+
+HostClient HostClient::tolerating(int interrupts) const {
+  auto client = *this;
+  client.tolerated_interrupts_ = interrupts;
+  return client;
 }
 
-Hosts::Hosts(const Hosts& other, const Scope& scope)
-    : scope(scope),
-      settings(other.settings),
-      lock_owner(other.lock_owner),
-      tree_(other.tree_),
-      transport_(other.transport_),
-      secrets_(other.secrets_),
-      token_(other.token_),
-      hosts_(other.hosts_),
-      digests_(other.digests_) {}
-
-std::map<std::string, Answer> Hosts::on_each(const Names& names,
-                                             const std::function<Answer(const std::string&)>& body) const {
-  const Words list(names.begin(), names.end());
-  std::map<std::string, Answer> answers;
-  for (const auto& name : list) answers[name] = {};
-  platform::for_each_concurrently(list.size(), settings.parallel,
-                                  [&](std::size_t i) { answers.at(list[i]) = body(list[i]); });
-  return answers;
-}
-
-Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
-  const auto script = std::string("tree/") + backend::host_script;
-  command.limits.time = time_limit(command.words);
-  command.words = concat({{script, scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
-  command.files.merge(host_script_files(tree_));
-  return transport_.run(hosts_.at(host), command);
-}
-
-Result<platform::ProgramResult> Hosts::run_locally(const std::string& host, Command command) const {
-  command.limits.time = time_limit({"launch"});
-  command.user = Command::User::any;
-  return transport_.run(hosts_.at(host), command);
-}
-
-std::chrono::seconds Hosts::time_limit(const Words& operation) const {
+std::chrono::seconds HostClient::time_limit(Duration duration) const {
   using namespace std::chrono_literals;
+  const auto& settings = hosts_.settings;
   if (settings.timeout_seconds) return std::chrono::seconds(*settings.timeout_seconds);
-  const auto& name = operation.front();
 
-  // A job may have no time limit, and a launcher waits for each of its jobs and tasks.
-  const auto* service = name == "update" ? scope.cluster.find_service(operation.at(2)) : nullptr;
-  const bool runs_jobs = name == "launch" || name == "run_job" || (service != nullptr && service->job);
-  const auto for_change = (runs_jobs ? 24h : 1h) + 10 * std::chrono::seconds(settings.wait_seconds);
-  if (std::ranges::count(queries, name) == 0) return for_change;
-
-  auto for_query = 120s + std::chrono::seconds(scope.cluster.services.size());
-  for (const auto& launcher : scope.cluster.launchers) {
+  const auto for_waits = 10 * std::chrono::seconds(settings.wait_seconds);
+  auto for_query = 120s + std::chrono::seconds(hosts_.scope.cluster.services.size());
+  for (const auto& launcher : hosts_.scope.cluster.launchers) {
     for_query += std::chrono::seconds(launcher.workloads.size());
   }
-  // A lock is granted once the running step of its last holder has ended. See runtime/deploy/lock.sh.
-  const bool takes_lock = std::ranges::count(operation, lock_owner) > 0;
-  return takes_lock ? for_query + 15min : for_query;
+  switch (duration) {
+    case Duration::query:
+      return for_query;
+    case Duration::locking:
+      // A lock is granted once the running step of its last holder has ended. See runtime/deploy/lock.sh.
+      return for_query + 15min;
+    case Duration::change:
+      return 1h + for_waits;
+    case Duration::job:
+      // A job may have no time limit, and a launcher waits for each of its jobs and tasks.
+      return 24h + for_waits;
+  }
+  HERDC_UNREACHABLE("each duration has a time limit");
 }
 
-Answer Hosts::call(const std::string& host, Command command) const {
-  return parse_answer(run(host, std::move(command)));
+Command HostClient::limited(Duration duration, Command command) const {
+  command.limits.time = time_limit(duration);
+  command.tolerated_interrupts = tolerated_interrupts_;
+  return command;
 }
 
-Answer Hosts::read(const std::string& host, Command command) const {
-  const auto result = run(host, std::move(command));
-  if (!result) return parse_answer(result);
-  return {result->exit_code, {}, result->exit_code == 0 ? result->output : result->errors};
+ReportAnswer HostClient::call(Duration duration, Command command) const {
+  return parse_answer(hosts_.run(name(), limited(duration, std::move(command))));
 }
 
-Answer Hosts::launch(const Deployment::Launcher& launcher, const Words& arguments, Files secrets,
-                     const LogHandler& on_log) const {
-  const auto host = scope.host_of(launcher);
+TextAnswer HostClient::read(Command command) const {
+  auto result = hosts_.run(name(), limited(Duration::query, std::move(command)));
+  if (!result) return {{.log = result.failure().message}};
+  if (result->exit_code != 0) return {{result->exit_code, result->errors}};
+  return {Answer::success(), std::move(result->output)};
+}
+
+ReportAnswer HostClient::in_release(const std::string& operation, const Words& arguments, Files files) const {
+  return call(Duration::change, {concat({{operation, hosts_.release(name())}, arguments}), std::move(files)});
+}
+
+// --- Ownership and the lock ---
+
+IdentityAnswer HostClient::identify() const {
+  // A host outside the scope is not taken over, so it must already belong to this deployment.
+  const auto claim = hosts_.scope.hosts.contains(name()) ? hosts_.take_over_option(name()) : Words{};
+  const auto answer = call(Duration::query, {concat({{"identify"}, claim, hosts_.claims(name())})});
+  if (const auto* identity = answer.report.find<IdentityReport>()) return {answer, *identity};
+  return {answer.ok() ? Answer::failure("the host did not report its identity") : Answer(answer)};
+}
+
+Answer HostClient::take_over() const {
+  return call(Duration::change, {concat({{"take_over"}, hosts_.claims(name())})});
+}
+
+Answer HostClient::lock(const Locking& locking) const {
+  return call(Duration::locking,
+              {concat({{"lock"}, hosts_.take_over_option(name()), {hosts_.lock_owner, locking.breakable}})});
+}
+
+Answer HostClient::unlock(const Records& records) const {
+  Files files;
+  if (!records.record.empty()) files["record"] = {records.record};
+  if (records.entry) {
+    files["entry"] = entry_file(*records.entry);
+    files["sources"] = {records.sources};
+  }
+  return call(Duration::query, {{"unlock"}, std::move(files)});
+}
+
+// --- The deployment record and the history ---
+
+TextAnswer HostClient::read_record() const {
+  return read({.words = concat({{"record"}, hosts_.claims(name())}), .limits = limits_for_sources});
+}
+
+TextAnswer HostClient::read_history() const {
+  return read({{"read_log"}});
+}
+
+TextAnswer HostClient::read_sources(const std::string& digest) const {
+  return read({.words = {"read_log", digest}, .limits = limits_for_sources});
+}
+
+Answer HostClient::append_to_history(const HistoryEntry& entry) const {
+  return call(Duration::query, {{"log_command"}, {{"entry", entry_file(entry)}}});
+}
+
+// --- Examining ---
+
+Words HostClient::probe_entries(ProbeMode mode) const {
+  if (host_.is_retired) return {};
+  const auto& scope = hosts_.scope;
+  const auto option = option_for(mode);
+  Words entries = {probe_entry("setup", host_.group, {setup_path(host_), "--plan"})};
+  for (const auto* service : scope.services_on(name())) {
+    entries.push_back(probe_entry("service", service->name,
+                                  concat({{script_path(*service), option}, hosts_.service_options()})));
+    if (mode == ProbeMode::plan && std::ranges::count(service->files, members_path(*service)) > 0) {
+      entries.push_back(probe_entry("members", service->name, {members_path(*service), option}));
+    }
+  }
+  if (const auto provision = hosts_.provision_command(name()); !provision.empty()) {
+    entries.push_back(probe_entry("agent", host_.group, concat({provision, {option}})));
+  }
+  for (const auto& launcher : scope.cluster.launchers) {
+    if (scope.host_of(launcher) == name()) {
+      entries.push_back(probe_entry("launcher", launcher.name, hosts_.launch_command(launcher, {option})));
+    }
+  }
+  return entries;
+}
+
+ReportAnswer HostClient::run_probe(const Words& entries) const {
+  return call(Duration::query,
+              {concat({{"probe", "", "", hosts_.release(name())}, entries}), hosts_.release_files(name())});
+}
+
+ReportAnswer HostClient::probe(ProbeMode mode, const std::optional<Locking>& locking) const {
+  const auto& scope = hosts_.scope;
+  auto files = mode == ProbeMode::plan ? hosts_.secret_files(host_secrets(scope, host_)) : Files{};
+  if (!hosts_.is_machine(name())) {
+    for (const auto& launcher : scope.cluster.launchers) {
+      if (scope.host_of(launcher) == name()) {
+        return call_launcher(launcher, {option_for(mode)}, std::move(files), {});
+      }
+    }
+    return {Answer::success()};
+  }
+
+  files.merge(hosts_.release_files(name()));
+  const auto lock = locking ? Words{hosts_.lock_owner, locking->breakable} : Words{"", ""};
+  auto words = concat(
+      {{"probe"}, hosts_.take_over_option(name()), lock, {hosts_.release(name())}, probe_entries(mode)});
+  return call(locking ? Duration::locking : Duration::query, {std::move(words), std::move(files)});
+}
+
+ReportAnswer HostClient::list_containers() const {
+  return run_probe({});
+}
+
+ReportAnswer HostClient::probe_job(const Service& job) const {
+  return run_probe({probe_entry("service", job.name, {script_path(job), "--status"})});
+}
+
+ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {
+  if (launcher.is_local) return call_launcher(launcher, {"--status"}, {}, {});
+  auto answer =
+      run_probe({probe_entry("launcher", launcher.name, hosts_.launch_command(launcher, {"--status"}))});
+  std::erase_if(answer.report.lines, [](const ReportLine& line) {
+    return !std::holds_alternative<LauncherReport>(line) && !std::holds_alternative<WorkloadReport>(line);
+  });
+  return answer;
+}
+
+ReportAnswer HostClient::measure() const {
+  return call(Duration::query, {{"measure"}});
+}
+
+// --- Files and packages ---
+
+Answer HostClient::deliver(const Words& in_sync) const {
+  return in_release("deliver", in_sync, hosts_.release_files(name()));
+}
+
+Answer HostClient::set_up() const {
+  return in_release("run", {setup_path(host_)});
+}
+
+Answer HostClient::install_docker() const {
+  return call(Duration::change,
+              {{"run_script", setup_path(host_), "--docker"}, hosts_.release_files(name())});
+}
+
+Answer HostClient::provision_agent() const {
+  return in_release("run", hosts_.provision_command(name()),
+                    hosts_.secret_files(agent_secrets(hosts_.scope, host_)));
+}
+
+Answer HostClient::prune_agent() const {
+  return in_release("run", concat({hosts_.provision_command(name()), {"--prune"}}),
+                    hosts_.secret_files(agent_secrets(hosts_.scope, host_)));
+}
+
+Answer HostClient::retire() const {
+  return in_release("run", {backend::retirement_script});
+}
+
+// --- Images ---
+
+PullAnswer HostClient::pull(const std::vector<const Service*>& services) const {
+  Words names;
+  Names secrets;
+  for (const auto* service : services) {
+    names.push_back(service->name);
+    secrets.insert(service->secrets.begin(), service->secrets.end());
+  }
+  const auto answer = in_release("pull", names, hosts_.secret_files(secrets));
+  PullAnswer pulled{answer};
+  for (const auto* image : answer.report.all<ImageReport>()) pulled.missing[image->resource] = image->summary;
+  return pulled;
+}
+
+LayersAnswer HostClient::count_layers(const Words& layers) const {
+  const auto answer = read({concat({{"count_layers"}, layers})});
+  return {answer, std::min<std::size_t>(parse_integer(trim(answer.text, "\n")).value_or(0), layers.size())};
+}
+
+Answer HostClient::load_image(ByteStream archive) const {
+  return call(Duration::change, {.words = {"load", hosts_.release(name())}, .input = std::move(archive)});
+}
+
+Answer HostClient::remove_old_images() const {
+  return in_release("run", {"images/gc.sh"});
+}
+
+// --- Services ---
+
+Words HostClient::update_options(const Service& service) const {
+  // The gate's wait is short, because the next round repeats a step that it refuses.
+  return concat({{fmt::format("--wait={}", hosts_.settings.wait_seconds), "--gate-wait=2"},
+                 hosts_.service_options(),
+                 word_if(service.is_ensemble, "--require-peers")});
+}
+
+Files HostClient::secrets_for(const Script& script) const {
+  return script.is_deployed ? Files{} : hosts_.secret_files(script.service.secrets);
+}
+
+ServiceAnswer HostClient::run_script(const Script& script, const Words& options, Files secrets) const {
+  const auto operation = script.is_deployed ? "run_deployed" : "run";
+  const auto target = script.is_deployed ? script.service.name : script_path(script.service);
+  return service_answer(in_release(operation, concat({{target}, options}), std::move(secrets)));
+}
+
+ServiceAnswer HostClient::update(const Script& script, Surge surge) const {
+  const auto& service = script.service;
+  const auto options = concat({update_options(service), word_if(surge.is_kept, "--keep-surge")});
+  if (script.is_deployed) return run_script(script, options);
+  return service_answer(
+      call(service.job ? Duration::job : Duration::change,
+           {concat({{"update", hosts_.release(name()), service.name}, options}), secrets_for(script)}));
+}
+
+Answer HostClient::revert(const Service& service) const {
+  return in_release("revert", concat({{service.name}, update_options(service)}), secrets_for({service}));
+}
+
+ServiceAnswer HostClient::start_surge(const Script& script) const {
+  return run_script(script, concat({update_options(script.service), {"--surge"}}), secrets_for(script));
+}
+
+Answer HostClient::end_surge(const Script& script) const {
+  return run_script(script, {"--end-surge"});
+}
+
+ServiceAnswer HostClient::service_status(const Script& script) const {
+  return run_script(script, {"--status"});
+}
+
+ServiceAnswer HostClient::member_status(const Service& service) const {
+  return service_answer(call(Duration::query, {{"member", hosts_.release(name()), service.name}}));
+}
+
+Answer HostClient::change_members(const Service& service) const {
+  return in_release("run", {members_path(service)});
+}
+
+Answer HostClient::remove_service(const std::string& service) const {
+  return in_release("remove", {host_.group, service});
+}
+
+Answer HostClient::end_adoptions(AdoptionEnd end) const {
+  constexpr std::array arguments = {"commit", "completed", "restore"};  // in the order of `AdoptionEnd`
+  return call(Duration::change, {{"end_adoptions", arguments.at(static_cast<std::size_t>(end))}});
+}
+
+Answer HostClient::prune_adopted() const {
+  return call(Duration::change, {{"prune_adopted"}});
+}
+
+// --- Proxies ---
+
+RoutesAnswer HostClient::routes(const std::string& proxy) const {
+  return routes_answer(call(Duration::change, {{"routes", proxy}}));
+}
+
+RoutesAnswer HostClient::await_routes(const std::string& proxy, const Names& backends) const {
+  return routes_answer(call(
+      Duration::change, {concat({{"routes", proxy, route_seconds}, {backends.begin(), backends.end()}})}));
+}
+
+CertificatesAnswer HostClient::certificates(const Service& proxy) const {
+  const auto answer = call(Duration::change, {{"certificates", proxy.name, acme_seconds}});
+  const auto* line = answer.report.find<CertificatesReport>();
+  return {answer, line == nullptr ? Words{} : line->notes};
+}
+
+Answer HostClient::drain(const Draining& draining) const {
+  Words words = {"drain", fmt::format("--wait={}", hosts_.settings.wait_seconds), join(draining.peers, ",")};
+  for (const auto& [server, endpoints] : draining.servers) {
+    words.push_back(endpoints.empty() ? server : server + "=" + join(endpoints, ","));
+  }
+  Names configurations;
+  for (const auto& proxy : draining.next_proxies) configurations.insert("haproxy/" + proxy + ".cfg");
+  return call(Duration::change, {std::move(words), hosts_.generated(configurations)});
+}
+
+Answer HostClient::resume(const Resumption& resumption) const {
+  const int seconds = resumption.awaits_checks ? hosts_.settings.wait_seconds : 0;
+  return call(Duration::change, {concat({{"resume", std::to_string(seconds)},
+                                         word_if(resumption.servers == Servers::updated, "updated"),
+                                         word_if(resumption.servers == Servers::failed, "failed")})});
+}
+
+Answer HostClient::restore_routes(const Words& servers) const {
+  return call(Duration::change, {concat({{"restore_routes"}, servers})});
+}
+
+Answer HostClient::hand_over(const Words& proxies) const {
+  return call(Duration::change,
+              {concat({{"hand_over", std::to_string(hosts_.settings.wait_seconds)}, proxies})});
+}
+
+Answer HostClient::exclude(const Service& proxy, const Names& drained) const {
+  const auto seconds = std::to_string(hosts_.settings.wait_seconds);
+  return call(
+      Duration::change,
+      {concat({{"exclude", seconds, proxy.name, proxy.virtual_address}, {drained.begin(), drained.end()}})});
+}
+
+// --- Launchers and jobs ---
+
+ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& arguments, Files secrets,
+                                       const LogHandler& on_log) const {
   std::string output, log;
-  Command command{.words = {}, .files = std::move(secrets)};
+  auto command = limited(Duration::job, {.words = {}, .files = std::move(secrets)});
   if (on_log) {
     command.on_line = [&](bool is_stderr, std::string_view line) {
       (is_stderr ? log : output).append(line).append("\n");
       platform::keep_end_of_log(log);
-      if (is_stderr) on_log(redact(std::string(line), secrets_));
+      if (is_stderr) on_log(hosts_.redact(std::string(line)));
     };
   }
   if (launcher.is_local) {
-    command.words = launch_command(launcher, concat({{"--json"}, arguments}));
-    command.files.merge(launcher_files(tree_, launcher.engine));
+    command.words = hosts_.launch_command(launcher, concat({{"--json"}, arguments}));
+    command.files.merge(hosts_.local_files(launcher));
   } else {
-    command.words = concat({{"launch", release(host), launcher.name}, launch_command(launcher, arguments)});
+    command.words = concat(
+        {{"launch", hosts_.release(name()), launcher.name}, hosts_.launch_command(launcher, arguments)});
   }
-  auto result = launcher.is_local ? run_locally(host, std::move(command)) : run(host, std::move(command));
+
+  auto result = launcher.is_local ? hosts_.run_locally(name(), std::move(command))
+                                  : hosts_.run(name(), std::move(command));
   if (result) *result = {result->exit_code, output + result->output, log + result->errors};
   auto answer = parse_answer(result);
-  if (launcher.is_local) redact(answer, secrets_);
-  return answer;
+  if (!launcher.is_local) return answer;  // the host script has redacted it
+  redact(answer.report, hosts_);
+  return answer_of(answer.status, std::move(answer.report), hosts_.redact(answer.log));
 }
 
-Words Hosts::probe_commands(const std::string& host, const std::string& mode) const {
-  if (hosts_.at(host).is_retired) return {};
-  const auto& group = hosts_.at(host).group;
-  Words commands = {probe_entry("setup", group, {"machines/" + group + "/prepare.sh", "--plan"})};
-  for (const auto* service : scope.services_on(host)) {
-    const auto& name = service->name;
-    commands.push_back(
-        probe_entry("service", name, concat({{"core/" + name + ".sh", mode}, service_options()})));
-    if (const auto script = "core/" + name + "-members.sh";
-        mode == "--plan" && std::ranges::count(service->files, script) > 0) {
-      commands.push_back(probe_entry("members", name, {script, mode}));
-    }
+ReportAnswer HostClient::change_workloads(const Launcher& launcher, const Words& options,
+                                          const LogHandler& on_log) const {
+  return call_launcher(launcher, options, hosts_.secret_files(launcher_secrets(hosts_.scope, launcher)),
+                       on_log);
+}
+
+ReportAnswer HostClient::launch(const Launcher& launcher, const Words& restarted_apps,
+                                const LogHandler& on_log) const {
+  return change_workloads(launcher, prefixed("--restart=", restarted_apps), on_log);
+}
+
+Answer HostClient::remove_workloads(const Launcher& launcher, const Words& ids,
+                                    const LogHandler& on_log) const {
+  HERDC_ASSERT(!ids.empty(), "without an ID, the launcher would launch instead");
+  return change_workloads(launcher, prefixed("--remove=", ids), on_log);
+}
+
+Answer HostClient::prune_workloads(const Launcher& launcher, const LogHandler& on_log) const {
+  return change_workloads(launcher, {"--prune"}, on_log);
+}
+
+Answer HostClient::enable_launcher(const Launcher& launcher) const {
+  return in_release("launch", {launcher.name});
+}
+
+Answer HostClient::run_sent_launcher(const Launcher& launcher, const Words& arguments) const {
+  const auto words = concat({hosts_.launcher_words(launcher), arguments});
+  if (!launcher.is_local) {
+    return call(Duration::change, {concat({{"run_script"}, words}), hosts_.release_files(name())});
   }
-  if (const auto provision = provision_command(host); !provision.empty()) {
-    commands.push_back(probe_entry("agent", group, concat({provision, {mode}})));
+  const auto result =
+      hosts_.run_locally(name(), limited(Duration::job, {words, hosts_.local_files(launcher)}));
+  if (!result) return {.log = result.failure().message};
+  return {result->exit_code, result->output + result->errors};
+}
+
+Answer HostClient::restart_app(const Launcher& launcher, const std::string& app) const {
+  return run_sent_launcher(launcher, {"--restart=" + app, app});
+}
+
+Answer HostClient::mark_agent(const Launcher& launcher, const std::string& agent, HostState state) const {
+  return run_sent_launcher(launcher, {(state == HostState::drained ? "--drain=" : "--undrain=") + agent});
+}
+
+Answer HostClient::run_job(const JobRun& run) const {
+  const auto& files = hosts_.scope.service(run.name).files;
+  return call(Duration::job, {concat({{"run_job", run.name}, job_options(run)}),
+                              {{"SHA256SUMS", {hosts_.checksums({files.begin(), files.end()})}}}});
+}
+
+Answer HostClient::run_job(const Launcher& launcher, const JobRun& run) const {
+  return run_sent_launcher(launcher, concat({{"--run", run.name}, job_options(run)}));
+}
+
+// --- Maintenance ---
+
+Answer HostClient::mark(HostState state) const {
+  return call(Duration::change, {{"mark", state == HostState::drained ? "drained" : "serving"}});
+}
+
+Answer HostClient::reboot(const Reboot& reboot) const {
+  return call(Duration::change, {concat({{"reboot"}, word_if(reboot.upgrades, "--upgrade")})});
+}
+
+Answer HostClient::confirm_boot(System system) const {
+  return call(Duration::change,
+              {{"rebooted", hosts_.lock_owner, system == System::reinstalled ? "--reinstalled" : ""}});
+}
+
+Files HostClient::installer_files() const {
+  const auto& cluster = hosts_.scope.cluster;
+  Names stateless;
+  for (const auto& service : cluster.services) {
+    if (!service.keeps_data && !service.is_replicated) stateless.insert(service.name);
   }
-  for (const auto& launcher : scope.cluster.launchers) {
-    if (scope.host_of(launcher) == host) {
-      commands.push_back(probe_entry("launcher", launcher.name, launch_command(launcher, {mode})));
-    }
-  }
-  return commands;
-}
-
-Answer Hosts::probe(const std::string& host, const std::string& mode, const Words& lock) const {
-  auto files = mode == "--plan" ? secret_files(host_secrets(scope, hosts_.at(host))) : Files{};
-  if (!is_machine(host)) {
-    for (const auto& launcher : scope.cluster.launchers) {
-      if (scope.host_of(launcher) == host) return launch(launcher, {mode}, std::move(files));
-    }
-    return {0};
-  }
-  files.merge(release_files(host));
-  return call(host,
-              {concat({{"probe"}, take_over_option(host), lock, {release(host)}, probe_commands(host, mode)}),
-               std::move(files)});
-}
-
-Answer Hosts::list_containers(const std::string& host) const {
-  return call(host, {{"probe", "", "", release(host)}, release_files(host)});
-}
-
-Answer Hosts::probe_job(const Deployment::Service& job) const {
-  const auto& host = job.hosts.front();
-  return call(host, {{"probe", "", "", release(host),
-                      probe_entry("service", job.name, {"core/" + job.name + ".sh", "--status"})},
-                     release_files(host)});
-}
-
-Answer Hosts::probe_launcher(const std::string& host, const Deployment::Launcher& launcher) const {
-  auto answer = call(host, {{"probe", "", "", release(host),
-                             probe_entry("launcher", launcher.name, launch_command(launcher, {"--status"}))},
-                            release_files(host)});
-  std::erase_if(answer.report.lines, [](const Report& line) {
-    return line.kind != Report::Kind::launcher && line.scheduler.empty();
-  });
-  return answer;
-}
-
-Answer Hosts::run_job(const std::string& name, const Words& arguments, bool is_dry_run) const {
-  const auto options = concat({is_dry_run ? Words{"--dry-run"} : Words{}, {"--"}, arguments});
-  if (const auto* job = scope.cluster.find_service(name); job != nullptr && job->job) {
-    return !scope.hosts.contains(job->hosts.front())
-               ? Answer{2, {}, "--limit excludes its host"}
-               : call(job->hosts.front(),
-                      {concat({{"run_job", name}, options}),
-                       {{"SHA256SUMS", {checksums({job->files.begin(), job->files.end()})}}}});
-  }
-  for (const auto& launcher : scope.cluster.launchers) {
-    if (launcher.workloads.contains(name) && !scope.host_of(launcher).empty()) {
-      return run_launcher(launcher, concat({{"--run", name}, options}));
-    }
-  }
-  return {2, {}, "no selected host can run the launcher of its scheduler"};
-}
-
-Answer Hosts::run_launcher(const Deployment::Launcher& launcher, const Words& arguments) const {
-  const auto host = scope.host_of(launcher);
-  const auto words = concat({launcher_words(launcher), arguments});
-  if (!launcher.is_local) return call(host, {concat({{"run_script"}, words}), release_files(host)});
-  const auto result = run_locally(host, {.words = words, .files = launcher_files(tree_, launcher.engine)});
-  return result ? Answer{result->exit_code, {}, result->output + result->errors} : parse_answer(result);
-}
-
-Words Hosts::claims(const std::string& host) const {
-  Words names;
-  for (const auto& service : scope.cluster.services) {
-    if (service.runs_on(host)) names.push_back(service.name);
-  }
-  if (hosts_.at(host).is_agent) names.push_back("agent:" + hosts_.at(host).group);
-  return names;
-}
-
-std::string Hosts::checksums(const Names& paths) const {
-  std::string text;
-  for (const auto& path : paths) text += fmt::format("{}  {}\n", digests_.at(path), path);
-  return text;
-}
-
-std::string Hosts::release(const std::string& host) const {
-  return sha256(checksums(release_paths(scope.cluster, hosts_.at(host), tree_))).substr(0, 16);
-}
-
-Files Hosts::release_files(const std::string& host) const {
-  const auto paths = release_paths(scope.cluster, hosts_.at(host), tree_);
-  auto files = generated(paths, "tree/");
-  files["tree/SHA256SUMS"] = {checksums(paths)};
-  return files;
-}
-
-Files Hosts::generated(const Names& paths, const std::string& prefix) const {
-  Files files;
-  for (const auto& path : paths) {
-    files[prefix + path] = {tree_.artifacts.at(path).bytes, tree_.artifacts.at(path).executable};
+  Files files = {{"stateless", one_per_line(stateless)},
+                 {"task-paths", one_per_line(host_.is_agent ? cluster.task_paths : Names{})},
+                 {"kept-files", one_per_line(cluster.secret_paths)}};
+  for (auto& [path, file] :
+       hosts_.generated({topology::install_script, topology::install_settings(host_.group)})) {
+    files["herd" + path.substr(path.rfind('/'))] = std::move(file);
   }
   return files;
 }
 
-Files Hosts::secret_files(const Names& names) const {
-  Files files = {{"secrets/.keep", {}}};  // the directory tells the scripts that this is a deployment
-  for (const auto& name : names) files["secrets/" + name] = {secrets_.at(name)};
-  return files;
+ReportAnswer HostClient::check_reinstallation() const {
+  return call(Duration::change, {{"check_reinstall"}, installer_files()});
 }
 
-Words Hosts::take_over_option(const std::string& host) const {
-  return scope.take_over.contains(host) ? Words{"--take-over"} : Words{};
+Answer HostClient::reinstall() const {
+  return call(Duration::change, {{"reinstall"}, installer_files()});
 }
 
-Words Hosts::service_options() const {
-  auto options = settings.service_options;
-  if (settings.adopts) options.emplace_back("--adopt=any");
-  for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
-  return options;
+TextAnswer HostClient::read_os_checksums(const Deployment::OperatingSystem& os) const {
+  return read({{"read_os", os.publisher}});
 }
 
-Words Hosts::provision_command(const std::string& name) const {
-  const auto& host = hosts_.at(name);
-  const auto command = concat({{"slaves/" + host.group + "/provision.sh"}, settings.provision_options});
-  if (host.is_agent && scope.includes(host.group)) return command;
-  Words apps;  // only their secrets are installed
-  for (const auto* entry : scope.agent_secrets_on(host)) apps.insert(apps.end(), {"--app", entry->app});
-  return apps.empty() ? apps : concat({command, apps});
-}
-
-Words Hosts::launcher_words(const Deployment::Launcher& launcher) const {
-  const auto options = settings.launch_options.find(launcher.engine);
-  return concat({{launcher.engine + "/launch.sh"},
-                 launcher.arguments,
-                 settings.launch_wait_seconds ? Words{fmt::format("--wait={}", *settings.launch_wait_seconds)}
-                                              : Words{},
-                 options == settings.launch_options.end() ? Words{} : options->second});
-}
-
-Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& arguments) const {
-  Words options;
-  for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
-  return concat({launcher_words(launcher), options, take_over_option(scope.host_of(launcher)), arguments,
-                 scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
-}
-
-Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher) {
-  Names names;
-  for (const auto& name : scope.workloads_of(launcher)) {
-    names.merge(Names(launcher.workloads.at(name).secrets));
-  }
-  return names;
-}
-
-Names agent_secrets(const Scope& scope, const Deployment::Host& host) {
-  Names names;
-  for (const auto* entry : scope.agent_secrets_on(host)) names.merge(Names(entry->secrets));
-  return names;
-}
-
-Names host_secrets(const Scope& scope, const Deployment::Host& host) {
-  auto names = agent_secrets(scope, host);
-  for (const auto* service : scope.services_on(host.name)) names.merge(Names(service->secrets));
-  for (const auto& launcher : scope.cluster.launchers) {
-    if (scope.host_of(launcher) == host.name) names.merge(launcher_secrets(scope, launcher));
-  }
-  return names;
-}
-
-std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope) {
-  Names names;
-  for (const auto& host : scope.cluster.hosts) {
-    if (scope.hosts.contains(host.name)) names.merge(host_secrets(scope, host));
-  }
-  for (const auto& launcher : scope.cluster.launchers) {
-    if (!scope.host_of(launcher).empty()) names.merge(launcher_secrets(scope, launcher));
-  }
-  auto sources = scope.cluster.secrets;
-  std::erase_if(sources, [&](const auto& entry) { return !names.contains(entry.first); });
-  return sources;
-}
-
-Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
-  Files files;
-  for (const auto& [path, file] : tree.artifacts) {
-    if (path.starts_with(std::string(engine) + "/")) files[path] = {file.bytes, file.executable};
-  }
-  for (const auto& path : runtime::paths_for(fmt::format("{}/launch", engine))) {
-    if (const auto file = tree.artifacts.find(path); file != tree.artifacts.end()) {
-      files[path] = {file->second.bytes, file->second.executable};
-    }
-  }
-  return files;
-}
-
-std::vector<StatusRow> query_status(const Hosts& hosts) {
-  auto answers = hosts.on_each(hosts.scope.hosts, [&](const auto& name) {
-    auto answer = hosts.probe(name, "--status");
-    if (answer.ok() &&
-        std::ranges::any_of(hosts.scope.services_on(name), &Deployment::Service::lacks_limit)) {
-      std::ranges::copy(hosts.call(name, {{"measure"}}).report.lines,
-                        std::back_inserter(answer.report.lines));
-    }
-    return answer;
-  });
-  // If the first host of a launcher is down, the next one that is reachable reports its apps.
-  auto reachable = hosts.scope;
-  std::erase_if(reachable.hosts, [&](const auto& name) { return !answers.at(name).ok(); });
-  for (const auto& launcher : reachable.cluster.launchers) {
-    if (const auto host = reachable.host_of(launcher);
-        !host.empty() && host != hosts.scope.host_of(launcher)) {
-      std::ranges::move(hosts.probe_launcher(host, launcher).report.lines,
-                        std::back_inserter(answers.at(host).report.lines));
-    }
-  }
-
-  std::vector<StatusRow> rows;
-  for (const auto& [host, answer] : answers) {
-    if (answer.ok()) {
-      std::ranges::move(status_rows(reachable, host, answer.report), std::back_inserter(rows));
-    } else if (!hosts[host].is_retired) {
-      rows.push_back({host, "(host)", answer.is_lost() ? "unreachable" : "unknown", {answer.reason()}});
-    }
-  }
-  std::ranges::stable_sort(rows, NaturalLess(), &StatusRow::host);
-  return rows;
+Answer HostClient::fetch_os(const Download& download) const {
+  return call(Duration::change, {{"fetch_os", download.url}, {{"SHA256SUMS", {download.checksums}}}});
 }
 
 }  // namespace herdc::deploy

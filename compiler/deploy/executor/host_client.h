@@ -1,151 +1,238 @@
 #pragma once
 
-#include "compiler/deploy/executor/events.h"
-#include "compiler/deploy/planner/planner.h"
-#include "compiler/deploy/planner/status.h"
-#include "compiler/deploy/secrets/secrets.h"
-#include "compiler/deploy/transport/transport.h"
+#include "compiler/deploy/executor/answers.h"
+#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/planner/history.h"
 
 namespace herdc::deploy {
 
-using Words = std::vector<std::string>;
-
-/// Concatenates lists of words.
-Words concat(std::initializer_list<Words> lists);
-
-struct Settings {
-  std::size_t parallel = 32;  ///< the number of hosts that are contacted at once
-  int wait_seconds = 120;     ///< the time that a service may take to become healthy
-  bool break_lock = false;
-  bool adopts = false;  ///< whether services replace the unmanaged containers that they name
-  Words service_options = {}, provision_options = {};
-  std::map<std::string, Words> launch_options = {};  ///< by engine
-  std::optional<int> launch_wait_seconds = {};       ///< overrides the launchers' own time limits
-  std::optional<int> timeout_seconds = {};           ///< overrides the deadline of every answer
-};
-
-/// The outcome of one call of a script.
-struct Answer {
-  int status = -1;  ///< the exit status, or -1 if there is no valid answer
-  HostReport report = {};
-  std::string log = {};  ///< or the reason why there is no answer
-
-  bool ok() const { return status == 0; }
-  bool is_lost() const { return status < 0; }
-  /// Returns the reason why the call failed or has to wait.
-  std::string reason() const;
-};
-
-/// The client of the host script and the launchers, whose interface docs/reference/host-reports.md describes.
-/// It alone decides which files and secrets a host receives. Several threads may use it at once.
-class Hosts {
+/// The operations of one host, which docs/reference/host-reports.md describes. No other code knows their
+/// names and the order of their arguments. Each method sends one command, and waits for its answer.
+class HostClient {
  public:
-  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
-        Secrets secrets = {});
+  using Service = Deployment::Service;
+  using Launcher = Deployment::Launcher;
 
-  /// Continues the deployment of `other`, under its lock, for another scope of the same cluster.
-  Hosts(const Hosts& other, const Scope& scope);
+  HostClient(const Hosts& hosts, const std::string& name) : hosts_(hosts), host_(hosts[name]) {}
 
-  const Scope& scope;
-  const Settings& settings;
-  /// Describes this process in JSON, as the OWNER of the operations that take the lock.
-  const std::string lock_owner;
+  const std::string& name() const { return host_.name; }
+  /// Returns a client whose commands continue until more than `interrupts` have arrived in all.
+  HostClient tolerating(int interrupts) const;
 
-  /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
-  const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
-  bool is_machine(const std::string& name) const { return !hosts_.at(name).group.empty(); }
+  // --- Ownership and the lock ---
 
-  /// Returns whether a host may store the sources and the history. Agents run other people's tasks.
-  bool keeps_records(const std::string& name) const {
-    return hosts_.contains(name) && is_machine(name) && !hosts_.at(name).is_agent &&
-           !hosts_.at(name).is_retired;
-  }
+  IdentityAnswer identify() const;
+  Answer take_over() const;
 
-  /// Calls `body` for each host, on as many at once as the settings allow. Returns the answers by host.
-  std::map<std::string, Answer> on_each(const Names& names,
-                                        const std::function<Answer(const std::string&)>& body) const;
+  struct Locking {
+    std::string breakable = {};  ///< "any", or the token of a lock that may be taken over
+  };
+  /// Takes the lock, or keeps it from expiring.
+  Answer lock(const Locking& locking) const;
 
-  /// Runs an operation of the host script. `command` has its name and arguments, and the files that it needs.
-  Answer call(const std::string& host, Command command) const;
-  /// Works like `call`, but the log of the answer is the standard output, which is not a report.
-  Answer read(const std::string& host, Command command) const;
+  /// What a host stores when it is unlocked.
+  struct Records {
+    std::string record = {};  ///< the deployment record; if empty, the host keeps its own
+    std::optional<HistoryEntry> entry = {};
+    std::string sources = {};  ///< of `entry`
+  };
+  Answer unlock(const Records& records) const;
+
+  // --- The deployment record and the history ---
+
+  TextAnswer read_record() const;
+  TextAnswer read_history() const;
+  TextAnswer read_sources(const std::string& digest) const;
+  Answer append_to_history(const HistoryEntry& entry) const;
+
+  // --- Examining ---
+
+  enum class ProbeMode {
+    plan,
+    status,  ///< sends no secrets
+  };
+  /// Examines everything that the scope has on the host. Takes the lock first if `locking` is set.
+  ReportAnswer probe(ProbeMode mode, const std::optional<Locking>& locking = {}) const;
+  /// Reports the containers and their volumes, but no service.
+  ReportAnswer list_containers() const;
+  /// Examines only one job.
+  ReportAnswer probe_job(const Service& job) const;
+  /// Reports only the apps and jobs of a launcher.
+  ReportAnswer probe_launcher(const Launcher& launcher) const;
+  /// Reports what the containers use.
+  ReportAnswer measure() const;
+
+  // --- Files and packages ---
+
+  /// Installs the release. The services `in_sync` already match it.
+  Answer deliver(const Words& in_sync) const;
+  Answer set_up() const;
+  /// Runs only the part of the setup that installs Docker, without the lock and a release.
+  Answer install_docker() const;
+  Answer provision_agent() const;
+  Answer prune_agent() const;
+  Answer retire() const;
+
+  // --- Images ---
+
+  PullAnswer pull(const std::vector<const Service*>& services) const;
+  /// Counts how many of `layers`, from the bottom up, an image on the host starts with.
+  LayersAnswer count_layers(const Words& layers) const;
+  Answer load_image(ByteStream archive) const;
+  Answer remove_old_images() const;
+
+  // --- Services ---
+
+  /// The script of a service.
+  struct Script {
+    const Service& service;
+    bool is_deployed = false;  ///< the one that last deployed it, instead of the one in the new release
+  };
+  struct Surge {
+    bool is_kept = false;  ///< the surge container continues to run after the update
+  };
+  /// Brings a service up to date with a script, and waits until it is healthy.
+  ServiceAnswer update(const Script& script, Surge surge) const;
+  /// Deploys the version that the last `update` has replaced.
+  Answer revert(const Service& service) const;
+  ServiceAnswer start_surge(const Script& script) const;
+  Answer end_surge(const Script& script) const;
+  ServiceAnswer service_status(const Script& script) const;
+  /// Reports the deployed version of a service, without the lock.
+  ServiceAnswer member_status(const Service& service) const;
+  Answer change_members(const Service& service) const;
+  Answer remove_service(const std::string& service) const;
+
+  enum class AdoptionEnd {
+    commit,
+    commit_if_complete,  ///< only if each adopted container has its successor
+    restore,
+  };
+  Answer end_adoptions(AdoptionEnd end) const;
+  Answer prune_adopted() const;
+
+  // --- Proxies ---
+
+  RoutesAnswer routes(const std::string& proxy) const;
+  /// Works like `routes`, after waiting a limited time until a server of each of `backends` passes a new
+  /// check.
+  RoutesAnswer await_routes(const std::string& proxy, const Names& backends) const;
+  /// Reports the problems with the certificates, after waiting a limited time for the first ones.
+  CertificatesAnswer certificates(const Service& proxy) const;
+
+  struct Server {
+    std::string name;      ///< "PROXY/BACKEND/HOST"
+    Words endpoints = {};  ///< of the surge container that takes its requests
+  };
+  struct Draining {
+    std::vector<Server> servers = {};
+    Words peers = {};         ///< the hosts whose servers must be up
+    Names next_proxies = {};  ///< the proxies whose next configuration is sent
+  };
+  Answer drain(const Draining& draining) const;
+
+  /// What has happened to the drained servers. Unless they are `untouched`, their health checks start again.
+  enum class Servers { untouched, updated, failed };
+  struct Resumption {
+    Servers servers = Servers::untouched;
+    bool awaits_checks = false;
+  };
+  /// Enables the drained servers again. Exits with status 1 if one of them fails its health check.
+  Answer resume(const Resumption& resumption) const;
+  /// Returns `servers` to the port and the check of the running configuration.
+  Answer restore_routes(const Words& servers) const;
+  /// Waits until no route of `proxies` needs the servers that it had before the last reload.
+  Answer hand_over(const Words& proxies) const;
+  /// Makes `drained` the drained hosts of a proxy.
+  Answer exclude(const Service& proxy, const Names& drained) const;
+
+  // --- Launchers and jobs ---
+
   /// Receives each line of a script's log as it is written.
   using LogHandler = std::function<void(std::string_view line)>;
-  /// Runs a launcher on this machine, or else in the release on its host. The latter requires the lock.
-  Answer launch(const Deployment::Launcher& launcher, const Words& arguments, Files secrets,
-                const LogHandler& on_log = {}) const;
+  /// Adds and updates the apps and jobs of the scope, and reports those that have succeeded.
+  ReportAnswer launch(const Launcher& launcher, const Words& restarted_apps, const LogHandler& on_log) const;
+  Answer remove_workloads(const Launcher& launcher, const Words& ids, const LogHandler& on_log) const;
+  Answer prune_workloads(const Launcher& launcher, const LogHandler& on_log) const;
+  /// Prepares the host to report on a scheduler, without running its launcher.
+  Answer enable_launcher(const Launcher& launcher) const;
 
-  /// Returns a Bash command that connects its standard streams to the Docker engine of a host.
-  std::string engine_tunnel(const std::string& host) const {
-    return transport_.shell_command(hosts_.at(host), {"docker", "system", "dial-stdio"});
-  }
+  /// These need neither a release nor secrets. The log of their answer is the output of the script.
+  Answer restart_app(const Launcher& launcher, const std::string& app) const;
+  Answer mark_agent(const Launcher& launcher, const std::string& agent, HostState state) const;
+  struct JobRun {
+    std::string name;
+    Words arguments = {};
+    bool is_dry_run = false;
+  };
+  /// Runs the deployed version of a job of this host.
+  Answer run_job(const JobRun& run) const;
+  /// Runs the deployed version of a job on a scheduler.
+  Answer run_job(const Launcher& launcher, const JobRun& run) const;
 
-  /// Examines a host with one command. `mode` is "--plan", or "--status", which sends no secrets. `lock` is
-  /// the OWNER and BREAK of the operation; an empty OWNER takes no lock.
-  Answer probe(const std::string& host, const std::string& mode, const Words& lock = {"", ""}) const;
-  /// Reports only the containers of a host, and their volumes.
-  Answer list_containers(const std::string& host) const;
-  /// Examines only one job, on its host.
-  Answer probe_job(const Deployment::Service& job) const;
-  /// Reports only the apps and jobs of a launcher, from any of its hosts.
-  Answer probe_launcher(const std::string& host, const Deployment::Launcher& launcher) const;
-  /// Runs the deployed version of a job, with further `arguments`. The log of the answer is its output.
-  Answer run_job(const std::string& name, const Words& arguments, bool is_dry_run) const;
-  /// Runs a launcher without delivering a release, and without secrets. The log of the answer is its output.
-  Answer run_launcher(const Deployment::Launcher& launcher, const Words& arguments) const;
+  // --- Maintenance ---
 
-  /// Returns what the deployment claims on a host, for `identify` and `take_over`.
-  Words claims(const std::string& host) const;
-  /// Returns the name of a host's release.
-  std::string release(const std::string& host) const;
-  /// Returns that release, below `tree/`.
-  Files release_files(const std::string& host) const;
-  /// Returns generated files, with `prefix` before their paths.
-  Files generated(const Names& paths, const std::string& prefix = "") const;
-  /// Returns the values of secrets, below `secrets/`.
-  Files secret_files(const Names& names) const;
-
-  /// Returns "--take-over" if the user has passed it for this host, and otherwise nothing.
-  Words take_over_option(const std::string& host) const;
-  /// Returns the user's options for each core/SERVICE.sh.
-  Words service_options() const;
-  /// Returns the call of provision.sh, or nothing if the scope has no work for it on this host.
-  Words provision_command(const std::string& host) const;
-  /// Returns the relative path of a launcher, with the options that each of its calls needs.
-  Words launcher_words(const Deployment::Launcher& launcher) const;
-  /// Returns the call of a launcher. It names the workloads only if some are left out.
-  Words launch_command(const Deployment::Launcher& launcher, const Words& arguments) const;
+  Answer mark(HostState state) const;
+  Answer reboot(const Reboot& reboot) const;
+  enum class System { same, reinstalled };
+  /// Exits with status 3 until the host has booted that system. Takes the lock again.
+  Answer confirm_boot(System system) const;
+  /// Reports the reasons against a reinstallation.
+  ReportAnswer check_reinstallation() const;
+  Answer reinstall() const;
+  /// Reads the checksums of an image that this boot server has published.
+  TextAnswer read_os_checksums(const Deployment::OperatingSystem& os) const;
+  struct Download {
+    std::string url, checksums;
+  };
+  Answer fetch_os(const Download& download) const;
 
  private:
-  Result<platform::ProgramResult> run(const std::string& host, Command command) const;
-  /// Runs a script on this machine, for a launcher that needs no host.
-  Result<platform::ProgramResult> run_locally(const std::string& host, Command command) const;
-  /// Returns the time in which a host must answer an operation with its arguments.
-  std::chrono::seconds time_limit(const Words& operation) const;
-  std::string checksums(const Names& paths) const;
-  Words probe_commands(const std::string& host, const std::string& mode) const;
+  /// Selects the time in which a host must answer.
+  enum class Duration {
+    query,    ///< the operation waits for nothing
+    locking,  ///< it waits only for the lock
+    change,
+    job,
+  };
+  std::chrono::seconds time_limit(Duration duration) const;
+  Command limited(Duration duration, Command command) const;
 
-  const artifact::Tree& tree_;
-  Transport& transport_;
-  const Secrets secrets_;
-  const std::string token_;  ///< random; identifies this run as the holder of the locks
-  std::map<std::string, Deployment::Host> hosts_;
-  std::map<std::string, std::string> digests_;  ///< of the generated files, by path
+  /// Runs an operation that prints a report.
+  ReportAnswer call(Duration duration, Command command) const;
+  /// Runs an operation that prints a file.
+  TextAnswer read(Command command) const;
+  /// Runs an operation whose first argument is the release.
+  ReportAnswer in_release(const std::string& operation, const Words& arguments, Files files = {}) const;
+  /// Runs `probe` without the lock and without secrets.
+  ReportAnswer run_probe(const Words& entries) const;
+  Words probe_entries(ProbeMode mode) const;
+  Words update_options(const Service& service) const;
+  ServiceAnswer run_script(const Script& script, const Words& options, Files secrets = {}) const;
+  Files secrets_for(const Script& script) const;
+  /// Runs a launcher on this machine, or else in the release on its host. The latter requires the lock.
+  ReportAnswer call_launcher(const Launcher& launcher, const Words& arguments, Files secrets,
+                             const LogHandler& on_log) const;
+  ReportAnswer change_workloads(const Launcher& launcher, const Words& options,
+                                const LogHandler& on_log) const;
+  Answer run_sent_launcher(const Launcher& launcher, const Words& arguments) const;
+  Files installer_files() const;
+
+  const Hosts& hosts_;
+  const Deployment::Host& host_;
+  int tolerated_interrupts_ = 0;
 };
 
-/// Each returns the names of the secrets that a deployment sends to a launcher, to an agent, or to a host in
-/// all.
-Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher);
-Names agent_secrets(const Scope& scope, const Deployment::Host& host);
-Names host_secrets(const Scope& scope, const Deployment::Host& host);
-
-/// Returns the sources of all secrets that a deployment sends.
-std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope);
-
-/// Returns the files of a launcher that runs on this machine.
-Files launcher_files(const artifact::Tree& tree, std::string_view engine);
-
-/// Examines all hosts of the scope, and returns the rows of `herdc status`, sorted by host.
-std::vector<StatusRow> query_status(const Hosts& hosts);
+/// Calls `operation` for each host, on as many at once as the settings allow. Returns the answers by host.
+template <class Operation>
+auto on_each(const Hosts& hosts, const Names& names, const Operation& operation) {
+  const Words list(names.begin(), names.end());
+  std::map<std::string, std::invoke_result_t<Operation, const HostClient&>> answers;
+  for (const auto& name : list) answers[name] = {};  // so that the threads do not insert
+  platform::for_each_concurrently(list.size(), hosts.settings.parallel, [&](std::size_t i) {
+    answers.at(list[i]) = std::invoke(operation, HostClient(hosts, list[i]));
+  });
+  return answers;
+}
 
 }  // namespace herdc::deploy

@@ -2,7 +2,7 @@
 
 #include <mutex>
 
-#include "compiler/deploy/executor/host_client.h"
+#include "compiler/deploy/executor/hosts.h"
 
 namespace herdc::deploy {
 

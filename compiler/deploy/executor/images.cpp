@@ -69,9 +69,8 @@ Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& buil
 
 Status install_docker(const Hosts& hosts, const std::string& host) {
   if (hosts.scope.take_over.contains(host)) return success();  // it has run containers, but is not ours yet
-  const auto script = "machines/" + hosts[host].group + "/prepare.sh";
-  const auto answer = hosts.call(host, {{"run_script", script, "--docker"}, hosts.release_files(host)});
-  if (answer.ok() || answer.status == status_waiting) {
+  const auto answer = HostClient(hosts, host).install_docker();
+  if (answer.ok() || answer.is_waiting()) {
     return success();  // the deployment lists the manual steps
   }
   return Failure{fmt::format("cannot install Docker on {}: {}", host, answer.reason())};
@@ -80,19 +79,18 @@ Status install_docker(const Hosts& hosts, const std::string& host) {
 /// Sends one image to a host.
 class ImageSender {
  public:
-  ImageSender(const Hosts& hosts, const std::string& host, ImageArchives& archives, const EventSink& emit)
-      : hosts_(hosts), host_(host), archives_(archives), emit_(emit) {}
+  ImageSender(const HostClient& host, ImageArchives& archives, const EventSink& emit)
+      : host_(host), archives_(archives), emit_(emit) {}
 
   /// Unless `is_complete`, omits the layers that the host reports to have.
   Answer send(const Deployment::Image& image, bool is_complete) const {
     tell("exporting " + image.name);
     const auto layers = archives_.unpack(image);
-    if (!layers) return {status_not_sent, {}, layers.failure().message};
-    const auto count = is_complete ? "" : hosts_.read(host_, {concat({{"count_layers"}, *layers})}).log;
-    const auto omitted = std::min<std::size_t>(parse_integer(trim(count, "\n")).value_or(0), layers->size());
+    if (!layers) return {status_not_sent, layers.failure().message};
+    const auto omitted = is_complete ? 0 : host_.count_layers(*layers).count;
     const auto path = archives_.archive(image, omitted);
     const auto archive = path ? platform::open_stream(*path) : path.failure();
-    if (!archive) return {status_not_sent, {}, archive.failure().message};
+    if (!archive) return {status_not_sent, archive.failure().message};
 
     const auto size = std::max<std::uint64_t>(1, fs::file_size(*path));
     const auto message = fmt::format("sending {}, {} of {}, {}", image.name, layers->size() - omitted,
@@ -107,16 +105,15 @@ class ImageSender {
       return chunk;
     };
     tell(message);
-    return hosts_.call(host_, {.words = {"load", hosts_.release(host_)}, .input = input});
+    return host_.load_image(input);
   }
 
  private:
   void tell(std::string message, Words details = {}) const {
-    emit_({Event::Type::progress, host_, "images", std::move(message), std::move(details)});
+    emit_(Event::progress(std::move(message), std::move(details)).on(host_.name()).about("images"));
   }
 
-  const Hosts& hosts_;
-  const std::string& host_;
+  const HostClient& host_;
   ImageArchives& archives_;
   const EventSink& emit_;
 };
@@ -133,20 +130,17 @@ Status write_file(const std::string& path, const File& file) {
 bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
                   const EventSink& emit) {
   const platform::TemporaryDirectory copy, environment(platform::memory_directory());
-  Event current{Event::Type::progress};
+  std::string image;  // the one that is being built
   std::deque<std::string> log;
   const auto on_line = [&](bool is_stderr, std::string_view line) {
     if (const auto report = is_stderr ? Failure{} : json::parse(line)) {
-      current = {Event::Type::progress, "", report->text_at("resource"), report->text_at("action")};
-      if (current.message != "done") return emit(current);
-      emit({Event::Type::done,
-            "",
-            current.resource,
-            "ready",
-            {format_size(parse_integer(report->text_at("bytes")).value_or(0))}});
+      image = report->text_at("resource");
+      const auto action = report->text_at("action");
+      const auto size = format_size(parse_integer(report->text_at("bytes")).value_or(0));
+      emit((action == "done" ? Event::done("ready", {size}) : Event::progress(action)).about(image));
       return;
     }
-    emit({Event::Type::log, "", current.resource, std::string(line)});
+    emit(Event::log(std::string(line)).about(image));
     log.emplace_back(line);
     if (log.size() > shown_log_lines) log.pop_front();
   };
@@ -173,41 +167,37 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
   } else {
     status = variables.failure();
   }
-  if (!status) emit({Event::Type::error, "", "", status.failure().message, {log.begin(), log.end()}});
+  if (!status) emit(Event::error(status.failure().message, {log.begin(), log.end()}));
   return status.ok();
 }
 
-Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& services,
-                      ImageArchives& archives, const EventSink& emit) {
-  Names secrets;
+Answer deliver_images(const Hosts& hosts, const std::string& host,
+                      const std::vector<const Deployment::Service*>& services, ImageArchives& archives,
+                      const EventSink& emit) {
   std::map<std::string, Deployment::Image> own;  // the host's report only selects among these
-  for (const auto& name : services) {
-    const auto& service = *hosts.scope.cluster.find_service(name);
-    secrets.merge(Names(service.secrets));
-    for (const auto& image : service.images) {
+  for (const auto* service : services) {
+    for (const auto& image : service->images) {
       if (image.architecture == hosts[host].architecture) own[image.reference] = image;
     }
   }
-  const auto pull = [&] {
-    return hosts.call(host, {concat({{"pull", hosts.release(host)}, services}), hosts.secret_files(secrets)});
-  };
   const auto announce = [&](const std::string& name, const std::string& reason) {
-    emit({Event::Type::finding, host, "", fmt::format("warning: {}: sending {}", host, name + reason)});
+    emit(Event::finding(fmt::format("warning: {}: sending {}", host, name + reason)).on(host));
   };
 
-  const ImageSender sender(hosts, host, archives, emit);
-  auto pulled = pull();
+  const HostClient client(hosts, host);
+  const ImageSender sender(client, archives, emit);
+  auto pulled = client.pull(services);
   // The first pass omits the layers that the host has. The second sends the rejected images in full,
   // because the containerd image store cannot reuse a layer that it has in another compression.
   for (const bool is_complete : {false, true}) {
     bool has_sent = false;
     for (const auto& [reference, image] : own) {
-      const auto* missing = pulled.report.find(Report::Kind::image, reference);
-      if (missing == nullptr) continue;
+      const auto missing = pulled.missing.find(reference);
+      if (missing == pulled.missing.end()) continue;
       if (is_complete) {
         announce(image.name, " again with all layers, because the host could not reuse its own");
       } else if (hosts.scope.cluster.has_registry) {
-        announce(image.name, " over SSH, because the host cannot pull it: " + missing->summary);
+        announce(image.name, " over SSH, because the host cannot pull it: " + missing->second);
       }
       if (auto loaded = sender.send(image, is_complete);
           !loaded.ok() && (is_complete || loaded.status != status_rejected)) {
@@ -215,7 +205,7 @@ Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& 
       }
       has_sent = true;
     }
-    if (has_sent) pulled = pull();
+    if (has_sent) pulled = client.pull(services);
   }
   return pulled;
 }

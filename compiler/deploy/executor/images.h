@@ -1,5 +1,6 @@
 #pragma once
 
+#include "compiler/deploy/executor/host_client.h"
 #include "compiler/deploy/executor/image_archives.h"
 
 /// Building images, and delivering them to hosts.
@@ -24,7 +25,8 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
                   const EventSink& emit);
 
 /// Lets a host pull the images of `services`, and sends the missing layers of those that it cannot pull.
-Answer deliver_images(const Hosts& hosts, const std::string& host, const Words& services,
-                      ImageArchives& archives, const EventSink& emit);
+Answer deliver_images(const Hosts& hosts, const std::string& host,
+                      const std::vector<const Deployment::Service*>& services, ImageArchives& archives,
+                      const EventSink& emit);
 
 }  // namespace herdc::deploy

@@ -26,10 +26,6 @@ HistoryEntry end_entry(HistoryEntry entry, bool succeeded) {
   return entry;
 }
 
-Files entry_files(const HistoryEntry& entry) {
-  return {{"entry", {json::write_line(to_json(entry))}}};
-}
-
 void append_entry(const Hosts& hosts, const std::string& preferred, const HistoryEntry& entry,
                   const EventSink& emit) {
   constexpr std::size_t max_copies = 3;
@@ -40,30 +36,26 @@ void append_entry(const Hosts& hosts, const std::string& preferred, const Histor
       candidates.push_back(host.name);
     }
   }
-  const auto append = [&](const std::string& host) {
-    return hosts.call(host, {.words = {"log_command"},
-                             .files = entry_files(entry),
-                             .tolerated_interrupts = platform::InterruptCounter::count()});
+  const auto append = [&](const HostClient& host) {
+    return host.tolerating(platform::InterruptCounter::count()).append_to_history(entry);
   };
   // The start goes to one host, so that a host that is down does not delay the command.
-  if (entry.result.empty() && !candidates.empty() && append(candidates.front()).ok()) return;
-  const auto answers = hosts.on_each({candidates.begin(), candidates.end()}, append);
+  if (entry.result.empty() && !candidates.empty() && append({hosts, candidates.front()}).ok()) return;
+  const auto answers = on_each(hosts, {candidates.begin(), candidates.end()}, append);
   if (!answers.empty() && std::ranges::none_of(answers, [](const auto& one) { return one.second.ok(); })) {
-    emit({Event::Type::finding, "", "",
-          "warning: cannot write to the history: " + answers.begin()->second.reason()});
+    emit(Event::finding("warning: cannot write to the history: " + answers.begin()->second.reason()));
   }
 }
 
 Result<History> read_history(const Hosts& hosts, const EventSink& emit) {
   const auto keepers = record_keepers(hosts);
   std::vector<std::string> logs;
-  for (const auto& [host, answer] :
-       hosts.on_each(keepers, [&](const auto& name) { return hosts.read(name, {{"read_log"}}); })) {
+  for (const auto& [host, answer] : on_each(hosts, keepers, &HostClient::read_history)) {
     if (answer.ok()) {
-      logs.push_back(answer.log);
+      logs.push_back(answer.text);
     } else {
-      emit({Event::Type::finding, host, "",
-            fmt::format("warning: cannot read the history of {}: {}", host, answer.reason())});
+      emit(Event::finding(fmt::format("warning: cannot read the history of {}: {}", host, answer.reason()))
+               .on(host));
     }
   }
   if (logs.empty() && !keepers.empty()) return Failure{"the history cannot be read from any host"};
@@ -75,10 +67,9 @@ Result<Snapshot> read_snapshot(const Hosts& hosts, const HistoryEntry& entry) {
     return Failure{fmt::format("{} is not a deployment, but `{}`", entry.id, entry.command)};
   }
   for (const auto& host : record_keepers(hosts)) {
-    if (const auto answer =
-            hosts.read(host, {.words = {"read_log", entry.sources}, .limits = limits_for_sources});
-        answer.ok() && sha256(answer.log) == entry.sources) {
-      return parse_snapshot(answer.log);
+    if (const auto answer = HostClient(hosts, host).read_sources(entry.sources);
+        answer.ok() && sha256(answer.text) == entry.sources) {
+      return parse_snapshot(answer.text);
     }
   }
   return Failure{fmt::format("no host has the sources of {} any more", entry.id)};

@@ -6,17 +6,11 @@
 /// Reads and writes the history on the hosts.
 namespace herdc::deploy {
 
-/// The limits of an answer that has sources, which include the project's copied files.
-inline constexpr platform::ProgramLimits limits_for_sources{.output_bytes = 256u << 20};
-
 /// Returns an entry for a command that this process starts now.
 HistoryEntry start_entry(std::string command);
 
 /// Returns `entry` with the result of its command.
 HistoryEntry end_entry(HistoryEntry entry, bool succeeded);
-
-/// Returns the files that make `log_command` and `unlock` append `entry`.
-Files entry_files(const HistoryEntry& entry);
 
 /// Appends `entry` to the logs of `preferred`, if that host keeps one, and of the first hosts, so that it
 /// survives the loss of one. Warns if none of them can be reached.

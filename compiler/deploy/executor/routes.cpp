@@ -1,5 +1,7 @@
 #include "compiler/deploy/executor/routes.h"
 
+#include <fmt/format.h>
+
 #include <ranges>
 
 #include "compiler/support/base/text.h"
@@ -7,23 +9,21 @@
 namespace herdc::deploy {
 namespace {
 
-constexpr const char* route_seconds = "30";  ///< the wait for a route to have a healthy server
-
 std::string backend_of(const Deployment::Route& route) {
-  return split(route.server_prefix, "/")[1];
+  return split(route.server_prefix, "/").at(1);
+}
+
+bool affects_routes(const Step& step) {
+  return step.is<UpdateService, ProvisionAgent, Launch, StopWorkloads, Reboot, Reinstall>();
 }
 
 }  // namespace
 
-std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
-  const auto affects_routes = [](const Step& step) {
-    using enum Step::Kind;
-    return (step.kind == service && !step.is_implied) || step.kind == agent || step.kind == launch ||
-           step.kind == stop || step.kind == reboot || step.kind == reinstall;
-  };
+RouteMonitor::RouteMonitor(const Hosts& hosts, const Plan& plan, Progress& progress)
+    : hosts_(hosts), progress_(progress) {
   if (!plan.checks_routes || std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
       std::ranges::count(hosts.service_options(), "--force") > 0) {
-    return {};
+    return;
   }
 
   const auto& scope = hosts.scope;
@@ -33,69 +33,99 @@ std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan) {
     if (scope.cluster.needs_server(proxy, backend)) by_proxy[proxy].working.insert(backend);
     if (!plan.is_maintenance && scope.deploys_route(proxy, backend)) by_proxy[proxy].expected.insert(backend);
   }
-  std::vector<ProxyRoutes> proxies;
   for (const auto& [proxy, routes] : by_proxy) {
-    for (const auto& host : scope.cluster.find_service(proxy)->hosts) {
-      if (scope.hosts.contains(host)) proxies.push_back({host, proxy, routes.working, routes.expected});
+    for (const auto& host : scope.service(proxy).hosts) {
+      if (scope.hosts.contains(host)) proxies_.push_back({host, proxy, routes.working, routes.expected});
     }
   }
 
-  platform::for_each_concurrently(proxies.size(), hosts.settings.parallel, [&](std::size_t i) {
-    auto& routes = proxies[i];
-    const auto answer = hosts.call(routes.host, {{"routes", routes.proxy}});
-    const auto* line = answer.report.find(Report::Kind::routes);
-    routes.was_down = line == nullptr;
-    if (routes.was_down) return routes.working.clear();
-    for (const auto& backend : line->notes) routes.working.erase(backend);
+  for_each_proxy([&](std::size_t i) {
+    auto& routes = proxies_[i];
+    const auto dead = HostClient(hosts, routes.host).routes(routes.proxy).dead;
+    routes.was_down = !dead;
+    if (!dead) return routes.working.clear();
+    for (const auto& backend : *dead) routes.working.erase(backend);
     routes.expected.insert(routes.working.begin(), routes.working.end());
   });
-  return proxies;
 }
 
-RouteCheck check_routes(const Hosts& hosts, const ProxyRoutes& routes, const Names& backends) {
-  if (backends.empty()) return {{0}};
-  RouteCheck check{hosts.call(
-      routes.host, {concat({{"routes", routes.proxy, route_seconds}, {backends.begin(), backends.end()}})})};
-  if (const auto* line = check.answer.report.find(Report::Kind::routes)) {
-    for (const auto& backend : line->notes) {
-      if (backends.contains(backend)) check.dead.insert(backend);
+void RouteMonitor::for_each_proxy(const std::function<void(std::size_t index)>& body) const {
+  platform::for_each_concurrently(proxies_.size(), hosts_.settings.parallel, body);
+}
+
+RouteMonitor::Check RouteMonitor::check(const ProxyRoutes& routes, const Names& backends) const {
+  if (backends.empty()) return {Answer::success()};
+  const auto answer = HostClient(hosts_, routes.host).await_routes(routes.proxy, backends);
+  Check result{answer};
+  if (answer.dead) {
+    for (const auto& backend : *answer.dead) {
+      if (backends.contains(backend)) result.dead.insert(backend);
     }
-  } else if (check.answer.ok() && (!routes.working.empty() || hosts.scope.includes(routes.proxy))) {
+  } else if (answer.ok() && (!routes.working.empty() || hosts_.scope.includes(routes.proxy))) {
     // Only a proxy that was down before, and that is not being deployed, may stay down.
-    check.answer = {.status = 1, .log = "the proxy is not running, or its runtime API does not respond"};
+    result.answer = Answer::failure("the proxy is not running, or its runtime API does not respond");
   }
-  return check;
+  return result;
 }
 
-Names unreachable_services(const Hosts& hosts, const std::vector<ProxyRoutes>& proxies,
-                           const Names& services) {
-  std::vector<Names> dead(proxies.size());
-  const auto applies = [&](const Deployment::Route& route, std::size_t i) {
-    return route.proxy == proxies[i].proxy && proxies[i].working.contains(backend_of(route));
+Names RouteMonitor::verify(const ProxyRoutes& routes, const Names& backends) const {
+  const auto [answer, dead] = check(routes, backends);
+  if (!answer.ok()) progress_.fail(routes.host, "cannot check the routes of " + routes.proxy, answer);
+  if (!dead.empty()) {
+    progress_.fail(
+        routes.host,
+        fmt::format("no server passes the health check of route {} in proxy {}; compare the route's port and "
+                    "`check` with its target, and see `herdc status`",
+                    fmt::join(dead, ", "), routes.proxy));
+  }
+  return dead;
+}
+
+void RouteMonitor::verify_all() const {
+  for (const auto& routes : proxies_) {
+    if (routes.was_down && !hosts_.scope.includes(routes.proxy)) {
+      progress_.note(routes.host,
+                     "proxy " + routes.proxy + " is not running, so its routes were not checked");
+    }
+  }
+  for_each_proxy([&](std::size_t i) { verify(proxies_[i], proxies_[i].expected); });
+}
+
+bool RouteMonitor::has_broken_route(const Deployment::Service& proxy, const std::string& host) const {
+  return std::ranges::any_of(proxies_, [&](const ProxyRoutes& routes) {
+    return routes.host == host && routes.proxy == proxy.name && !verify(routes, routes.working).empty();
+  });
+}
+
+std::set<const Deployment::Service*> RouteMonitor::unreachable(
+    const std::set<const Deployment::Service*>& services) const {
+  const auto has_worked = [&](const Deployment::Route& route, std::size_t i) {
+    return route.proxy == proxies_[i].proxy && proxies_[i].working.contains(backend_of(route));
   };
-  platform::for_each_concurrently(proxies.size(), hosts.settings.parallel, [&](std::size_t i) {
+  std::vector<Names> dead(proxies_.size());
+  for_each_proxy([&](std::size_t i) {
     Names backends;
-    for (const auto& name : services) {
-      for (const auto& route : hosts.scope.cluster.find_service(name)->routes) {
-        if (applies(route, i)) backends.insert(backend_of(route));
+    for (const auto* service : services) {
+      for (const auto& route : service->routes) {
+        if (has_worked(route, i)) backends.insert(backend_of(route));
       }
     }
-    dead[i] = check_routes(hosts, proxies[i], backends).dead;
+    dead[i] = check(proxies_[i], backends).dead;
   });
 
-  Names unreachable;
-  for (const auto& name : services) {
-    for (const auto& route : hosts.scope.cluster.find_service(name)->routes) {
+  std::set<const Deployment::Service*> found;
+  for (const auto* service : services) {
+    for (const auto& route : service->routes) {
       int worked = 0, failing = 0;
-      for (std::size_t i = 0; i < proxies.size(); ++i) {
-        if (!applies(route, i)) continue;
+      for (std::size_t i = 0; i < proxies_.size(); ++i) {
+        if (!has_worked(route, i)) continue;
         ++worked;
         if (dead[i].contains(backend_of(route))) ++failing;
       }
-      if (worked > 0 && failing == worked) unreachable.insert(name);
+      if (worked > 0 && failing == worked) found.insert(service);
     }
   }
-  return unreachable;
+  return found;
 }
 
 }  // namespace herdc::deploy

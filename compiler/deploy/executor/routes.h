@@ -1,33 +1,51 @@
 #pragma once
 
-#include "compiler/deploy/executor/host_client.h"
+#include "compiler/deploy/executor/progress.h"
 
-/// Asks the running proxies whether their routes have a healthy server.
 namespace herdc::deploy {
 
-/// The backends of one proxy on one host that lead to services and apps.
-struct ProxyRoutes {
-  std::string host, proxy;
-  Names working = {};     ///< before the deployment
-  Names expected = {};    ///< after it: the working ones, and those whose target is deployed
-  bool was_down = false;  ///< the proxy did not respond before the deployment
+/// Compares the routes of the running proxies with their state before the first step.
+class RouteMonitor {
+ public:
+  /// Samples the routes of the proxies in the scope. Checks nothing if `plan` cannot affect them, or with
+  /// `--service-option=--force`.
+  RouteMonitor(const Hosts& hosts, const Plan& plan, Progress& progress);
+
+  /// Fails the deployment unless each route works that worked before, or whose target is deployed.
+  void verify_all() const;
+
+  /// Fails the deployment unless each route of one proxy works that worked before. Returns true only if a
+  /// route is known to be down, and not if the check could not run.
+  bool has_broken_route(const Deployment::Service& proxy, const std::string& host) const;
+
+  /// Returns those of `services` with a route that worked before the deployment, and now works on none of the
+  /// proxies where it did.
+  std::set<const Deployment::Service*> unreachable(
+      const std::set<const Deployment::Service*>& services) const;
+
+ private:
+  /// The backends of one proxy on one host that lead to services and apps.
+  struct ProxyRoutes {
+    std::string host, proxy;
+    Names working = {};     ///< before the deployment
+    Names expected = {};    ///< after it: the working ones, and those whose target is deployed
+    bool was_down = false;  ///< the proxy did not respond before the deployment
+  };
+
+  struct Check {
+    Answer answer;
+    Names dead = {};  ///< the backends without a healthy server
+  };
+
+  /// Waits a limited time until a server of each of `backends` passes a new health check.
+  Check check(const ProxyRoutes& routes, const Names& backends) const;
+  /// Works like `check`, and fails the deployment unless all of them work. Returns the dead ones.
+  Names verify(const ProxyRoutes& routes, const Names& backends) const;
+  void for_each_proxy(const std::function<void(std::size_t index)>& body) const;
+
+  const Hosts& hosts_;
+  Progress& progress_;
+  std::vector<ProxyRoutes> proxies_;
 };
-
-/// Returns the routes of the proxies in the scope. Returns none if `plan` cannot affect them, or with
-/// `--service-option=--force`.
-std::vector<ProxyRoutes> sample_routes(const Hosts& hosts, const Plan& plan);
-
-struct RouteCheck {
-  Answer answer;
-  Names dead = {};  ///< the backends without a healthy server
-};
-
-/// Waits a limited time until a server of each of `backends` passes a new health check.
-RouteCheck check_routes(const Hosts& hosts, const ProxyRoutes& routes, const Names& backends);
-
-/// Returns those of `services` with a route that worked before the deployment, and now works on none of the
-/// proxies where it did.
-Names unreachable_services(const Hosts& hosts, const std::vector<ProxyRoutes>& proxies,
-                           const Names& services);
 
 }  // namespace herdc::deploy

@@ -1,19 +1,12 @@
 #pragma once
 
+#include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/executor/journal.h"
 
 namespace herdc::deploy {
 
-/// Verifies SSH, sudo and the owner of each machine in the scope. Sends no secret, and changes nothing.
-///
-/// Returns their reports, or std::nullopt after an error event for each host that must not be deployed to. A
-/// host that is retired or `dispensable` causes only a warning, and gets no report. Neither does a host whose
-/// retirement is complete.
-std::optional<HostReports> identify_hosts(const Hosts& hosts, const EventSink& emit,
-                                          const Names& dispensable = {});
-
 struct Request {
-  HostReports identities;          ///< the result of `identify_hosts`
+  Identities identities;           ///< the result of `identify_hosts`
   const Target* target = nullptr;  ///< if null, the sources are neither checked nor recorded
   std::string directory = {};      ///< the generated directory, which may have bundles of images
   bool is_dry_run = false;

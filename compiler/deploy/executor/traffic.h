@@ -7,42 +7,52 @@ namespace herdc::deploy {
 /// Keeps requests away from the containers that a batch stops.
 class Traffic {
  public:
-  /// The proxies learn their next routes from the generated files, unless `is_maintenance` is set.
-  Traffic(const Hosts& hosts, Progress& progress, bool is_maintenance)
-      : hosts_(hosts), scope_(hosts.scope), progress_(progress), is_maintenance_(is_maintenance) {}
-
-  /// Runs an operation. It outlasts the first interrupt while servers are drained, so that they can be
-  /// returned.
-  Answer call(const std::string& host, Words words, Files files = {}) const;
+  Traffic(const Hosts& hosts, const Plan& plan, Progress& progress)
+      : hosts_(hosts), scope_(hosts.scope), plan_(plan), progress_(progress) {}
 
   /// The `endpoints` of the surge containers, by host.
   using Surges = std::map<std::string, Words>;
-  /// Takes the hosts of a batch out of all proxies, which use `surges` instead. Returns false if a proxy
-  /// refuses.
-  bool drain(const Batch& batch, const Surges& surges);
+
+  /// The state of the proxies between `drain` and `resume`.
+  struct Drained {
+    Names proxy_hosts = {};  ///< those that may have drained a server
+    bool may_stop = false;   ///< no proxy has refused or failed, so the batch may run
+    bool has_surges = false;
+
+    /// While servers are drained, commands outlast the first interrupt, so that the servers can be returned.
+    int tolerated_interrupts() const { return proxy_hosts.empty() ? 0 : 1; }
+  };
+
+  /// Takes the containers that a batch stops out of their proxies, which use `surges` instead. Postpones the
+  /// batch if a proxy refuses. Does nothing once the deployment must stop.
+  Drained drain(const Batch& batch, const Surges& surges = {});
+
+  struct Resumed {
+    bool is_rejected = false;  ///< an updated server fails the health check of a proxy
+  };
 
   /// Returns the drained servers to the proxies, once they pass a new health check. If the batch has not run,
-  /// they return at once: they may be failing because they still lack this very update. Returns false if a
-  /// proxy rejects an updated server.
-  bool resume(const Batch& batch, bool has_run);
+  /// they return at once: they may be failing because they still lack this very update.
+  Resumed resume(const Batch& batch, const Drained& drained);
 
   /// Points the proxies at the previous version of a service again, whose port or check may differ.
-  void restore_routes(const Step& step) const;
+  void restore_routes(const Deployment::Service& service, const std::string& host) const;
 
   /// Waits until no proxy uses the tasks that `step` stops.
   void hand_over(const Step& step) const;
 
  private:
-  /// Returns the servers of a step's container, by the host of their proxy.
-  std::map<std::string, Words> servers_of(const Step& step) const;
+  /// Returns the servers of a service's container on `host`, by the host of each proxy that may have them.
+  std::map<std::string, Words> servers_of(const Deployment::Service& service, const std::string& host) const;
+  /// Returns the hosts on which the plan has yet to update a proxy.
+  Names outdated_hosts(const Deployment::Service& proxy) const;
+  /// Returns the request for each host with a proxy.
+  std::map<std::string, HostClient::Draining> plan_draining(const Batch& batch, const Surges& surges) const;
 
   const Hosts& hosts_;
   const Scope& scope_;
+  const Plan& plan_;
   Progress& progress_;
-  const bool is_maintenance_;
-  const std::string wait_seconds_ = std::to_string(hosts_.settings.wait_seconds);
-  Names drained_;  ///< the hosts whose proxies the current batch has drained
-  bool has_surges_ = false;
   Names lost_proxies_;  ///< hosts outside the scope that could not be reached
 };
 

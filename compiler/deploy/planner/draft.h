@@ -14,7 +14,11 @@ struct Draft {
   Plan plan = {};
 
   /// Returns a line of a host's report, as `HostReport::find` does. The host need not have reported.
-  const Report* find(const std::string& host, Report::Kind kind, std::string_view resource = {}) const;
+  template <class Kind>
+  const Kind* find(const std::string& host, std::string_view resource = {}) const {
+    const auto report = reports.find(host);
+    return report == reports.end() ? nullptr : report->second.find<Kind>(resource);
+  }
   /// Returns whether a host reports that a service runs and is healthy.
   bool is_healthy(const std::string& host, const std::string& service) const;
   /// Returns the hosts that are drained. The proxies remember those outside the scope.
@@ -32,14 +36,14 @@ void plan_retirement(const Deployment::Host& host, Draft& draft);
 /// Decides for each step that stops a routed service whether it needs a surge container, and can have one.
 void choose_surges(Draft& draft);
 
-/// Returns the steps that run `--drain` or `--undrain` for an agent and then wait for the apps, except those
-/// in `tolerated`. Refuses the change if no selected host can run the launcher.
-std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::string& verb,
-                                 const Names& tolerated, Draft& draft);
+/// Returns the steps that drain or undrain an agent and then wait for the apps, except those in `tolerated`.
+/// Refuses the change if no selected host can run the launcher.
+std::vector<Step> schedule_agent(const Deployment::Host& agent, HostState state, const Names& tolerated,
+                                 Draft& draft);
 
 /// Returns the reports of the apps on the scheduler of an agent, each with its declaration.
-std::vector<std::pair<const Report*, const Deployment::Workload*>> apps_for(const Deployment::Host& agent,
-                                                                            const Draft& draft);
+std::vector<std::pair<const WorkloadReport*, const Deployment::Workload*>> apps_for(
+    const Deployment::Host& agent, const Draft& draft);
 
 /// Adds the steps of all launchers.
 void plan_launchers(Draft& draft);

@@ -15,38 +15,39 @@ class HostPlanner {
       : host_(host), draft_(draft), scope_(draft.scope), report_(draft.reports.at(host.name)) {}
 
   void run() {
-    const auto* setup = require(Report::Kind::setup, "", "its setup");
-    const auto* files = setup == nullptr ? nullptr : require(Report::Kind::files, "", "its files");
+    const auto* setup = require<SetupReport>("", "its setup");
+    const auto* files = setup == nullptr ? nullptr : require<FilesReport>("", "its files");
     if (files == nullptr) return;  // every other script would report the same cause
 
-    if (const auto* owner = report_.find(Report::Kind::host);
-        owner != nullptr && owner->action == take_over) {
-      add(Step::Kind::take_over, "", "take over", owner->changes);
+    if (const auto* owner = report_.find<IdentityReport>(); owner != nullptr && owner->action == take_over) {
+      add(TakeOver{}, "take over", owner->changes);
     }
     if (files->is_drained) note(fmt::format("it is drained; `herdc undrain {}` puts it back", host_.name));
-    add_script(Step::Kind::setup, "", *setup);
+    add_script(SetUpHost{}, *setup);
     for (const auto* service : scope_.services_on(host_.name)) plan_service(*service, setup->needs_docker);
     plan_removals();
     plan_agent();
 
     const auto is_linked = [&](const auto& name) { return std::ranges::count(files->linked, name) > 0; };
     if (files->action != keep || !std::ranges::all_of(in_sync_, is_linked)) {
-      add(Step::Kind::files, "", "update").arguments = in_sync_;
+      add(DeliverFiles{in_sync_}, "update");
     }
     if (!need_images_.empty()) {
-      add(Step::Kind::images, "", "deliver", {"for " + join(need_images_, ", ")}).arguments = need_images_;
+      std::vector<std::string> names;
+      for (const auto* service : need_images_) names.push_back(service->name);
+      add(DeliverImages{need_images_}, "deliver", {"for " + join(names, ", ")});
     }
     if (!files->drained.empty()) {
-      add(Step::Kind::resume, "", "restore", {"still drained: " + join(files->drained, ", ")});
+      add(RestoreServers{}, "restore", {"still drained: " + join(files->drained, ", ")});
     }
-    if (replaces_container_) add(Step::Kind::cleanup, "", "remove old images").is_implied = true;
+    if (replaces_container_) add(RemoveOldImages{}, "remove old images").is_implied = true;
   }
 
   /// A deployment of selected services leaves a retired host as it is.
   void retire() {
     if (!scope_.only.empty()) return;
-    if (require(Report::Kind::files, "", "its files") == nullptr) return;
-    add(Step::Kind::files, "", "update").is_implied = true;
+    if (require<FilesReport>("", "its files") == nullptr) return;
+    add(DeliverFiles{}, "update").is_implied = true;
     plan_removals();
     for (const auto& [app, workload] : apps_for(host_, draft_)) {
       if (app->tasks_on(host_.name, host_.address) > 0) {
@@ -54,8 +55,9 @@ class HostPlanner {
                           fmt::format("{} would continue without its data on {}", app->resource, host_.name));
       }
     }
-    std::ranges::move(schedule_agent(host_, "drain", {}, draft_), std::back_inserter(draft_.steps));
-    add(Step::Kind::retire, "", "retire", {"its secrets, units and rules are deleted, and its data is kept"});
+    std::ranges::move(schedule_agent(host_, HostState::drained, {}, draft_),
+                      std::back_inserter(draft_.steps));
+    add(Retire{}, "retire", {"its secrets, units and rules are deleted, and its data is kept"});
     if (scope_.is_limited()) {
       draft_.plan.refusals.push_back(fmt::format(
           "retiring {0} changes the other hosts too; remove --limit, or exclude it with `--limit '!{0}'`",
@@ -67,16 +69,17 @@ class HostPlanner {
   using Action = Report::Action;
   static constexpr auto keep = Action::keep, take_over = Action::take_over;
 
-  Step& add(Step::Kind kind, const std::string& name, std::string_view action,
-            std::vector<std::string> details = {}) {
-    return draft_.steps.emplace_back(Step{kind, host_.name, name, std::string(action), std::move(details)});
+  Step& add(Work work, std::string_view action, std::vector<std::string> details = {}) {
+    return draft_.steps.emplace_back(
+        Step{std::move(work), host_.name, std::string(action), std::move(details)});
   }
 
   void note(const std::string& text) { draft_.plan.notes.push_back(host_.name + ": " + text); }
 
   /// Returns a line of the report. If it is missing or has an error, refuses the deployment and returns null.
-  const Report* require(Report::Kind kind, const std::string& resource, const std::string& subject) {
-    const auto* line = report_.find(kind, resource);
+  template <class Kind>
+  const Kind* require(const std::string& resource, const std::string& subject) {
+    const auto* line = report_.find<Kind>(resource);
     if (line != nullptr && line->error.empty()) return line;
     draft_.plan.refusals.push_back(host_.name + ": " +
                                    (line != nullptr ? line->error : "the host did not report " + subject));
@@ -84,40 +87,40 @@ class HostPlanner {
   }
 
   /// A script that runs reports its manual steps again, so they are noted only if it does not.
-  void add_script(Step::Kind kind, const std::string& name, const Report& line) {
+  void add_script(Work work, const Report& line) {
     if (line.action == keep) {
       for (const auto& text : line.notes) note(text);
       return;
     }
-    auto& step = add(kind, name, to_text(line.action), line.changes);
+    auto& step = add(std::move(work), to_text(line.action), line.changes);
     for (const auto& text : line.notes) step.details.push_back("manual step: " + text);
   }
 
   void plan_service(const Deployment::Service& service, bool needs_docker) {
     const auto& name = service.name;
     // A host without Docker reports no services, so each one is planned as new.
-    const Report absent{.kind = Report::Kind::service,
-                        .action = service.job == model::JobMode::once ? Action::run : Action::add,
-                        .needs_image = true};
-    const auto* line = needs_docker ? &absent : require(Report::Kind::service, name, name);
+    ServiceReport absent;
+    absent.action = service.job == model::JobMode::once ? Action::run : Action::add;
+    absent.needs_image = true;
+    const auto* line = needs_docker ? &absent : require<ServiceReport>(name, name);
     if (line == nullptr) return;
     draft_.guard_data({line->abandons.begin(), line->abandons.end()},
                       name + " would no longer have the data that it has now");
-    if (line->needs_image) need_images_.push_back(name);
+    if (line->needs_image) need_images_.push_back(&service);
     const auto action = line->action;
     replaces_container_ |= !line->image.empty() &&
                            (action == Action::replace || action == Action::update || action == Action::run);
-    plan_members(name);
+    plan_members(service);
 
     // The result of a job's last run is no reason to deploy it again, and a deployment never stops a run.
     const bool is_healthy = service.job || line->is_healthy(), is_running = !service.job && line->running;
     if (action == keep && is_healthy && !line->unfinished) {
       in_sync_.push_back(name);
-      if (const auto* certificates = report_.find(Report::Kind::certificates, name)) {
+      if (const auto* certificates = report_.find<CertificatesReport>(name)) {
         for (const auto& problem : certificates->notes) note(fmt::format("proxy {}: {}", name, problem));
       }
-      if (const auto* routes = report_.find(Report::Kind::routes, name)) {
-        plan_dead_routes(name, routes->notes);
+      if (const auto* routes = report_.find<RoutesReport>(name)) {
+        plan_dead_routes(service, routes->notes);
       }
       return;
     }
@@ -125,43 +128,45 @@ class HostPlanner {
     const auto label = action != keep     ? to_text(action)
                        : line->unfinished ? "finish the last update"
                                           : "wait until healthy";
-    auto& step = add(Step::Kind::service, name, label, line->changes);
-    step.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
-    step.is_last = line->leader;
-    step.is_urgent = line->unfinished || !is_healthy;
-    step.is_parallel = !line->unfinished && (action == keep || !is_running);
+    UpdateService update{&service};
+    update.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
+    update.is_last = line->leader;
+    update.is_urgent = line->unfinished || !is_healthy;
+    update.is_parallel = !line->unfinished && (action == keep || !is_running);
     // A new host would take the address, unless the present holder already sends its advertisements there.
-    step.is_last |= action == Action::add && holds_address(scope_.cluster, service);
+    update.is_last |= action == Action::add && holds_address(scope_.cluster, service);
+    add(update, label, line->changes);
   }
 
   /// Makes the deployment wait for the `dead` backends of an unchanged proxy. The step changes nothing, but
-  /// any service step makes the executor check the routes at the end; see `sample_routes`.
-  void plan_dead_routes(const std::string& proxy, const Report::Strings& dead) {
+  /// any service step makes the executor check the routes at the end; see `RouteMonitor`.
+  void plan_dead_routes(const Deployment::Service& proxy, const Report::Strings& dead) {
     std::vector<std::string> awaited;
     for (const auto& backend : dead) {
-      if (draft_.scope.deploys_route(proxy, backend)) {
+      if (draft_.scope.deploys_route(proxy.name, backend)) {
         awaited.push_back(fmt::format("route {} has no healthy server", backend));
-      } else if (draft_.scope.cluster.needs_server(proxy, backend)) {
-        note(fmt::format("proxy {}: route {} had no healthy server before this deployment", proxy, backend));
+      } else if (draft_.scope.cluster.needs_server(proxy.name, backend)) {
+        note(fmt::format("proxy {}: route {} had no healthy server before this deployment", proxy.name,
+                         backend));
       }
     }
     if (awaited.empty()) return;
-    add(Step::Kind::service, proxy, "wait for its routes", awaited).is_parallel = true;
+    add(UpdateService{.service = &proxy, .is_parallel = true}, "wait for its routes", awaited);
   }
 
   /// Adds the step that changes the members of an ensemble. It runs once, on the first host that is already a
   /// member. An error in the report only means that this host is not a member.
-  void plan_members(const std::string& name) {
-    const auto* line = report_.find(Report::Kind::members, name);
+  void plan_members(const Deployment::Service& service) {
+    const auto* line = report_.find<MembersReport>(service.name);
     if (line == nullptr || !line->error.empty() || line->action == keep ||
         std::ranges::count(line->joining, host_.name) > 0) {
       return;
     }
     const auto is_planned = [&](const Step& step) {
-      return step.kind == Step::Kind::members && step.name == name;
+      return step.is<ChangeMembers>() && step.name() == service.name;
     };
     if (std::ranges::none_of(draft_.steps, is_planned)) {
-      add(Step::Kind::members, name, "change the members", line->changes);
+      add(ChangeMembers{&service}, "change the members", line->changes);
     }
   }
 
@@ -169,19 +174,18 @@ class HostPlanner {
   void release_addresses() {
     for (const auto& proxy : scope_.cluster.services) {
       if (!proxy.virtual_address.empty() && !proxy.runs_on(host_.name) && scope_.includes(proxy.name) &&
-          report_.find(Report::Kind::container, proxy.name) != nullptr &&
+          report_.find<ContainerReport>(proxy.name) != nullptr &&
           std::ranges::any_of(proxy.hosts,
                               [&](const auto& host) { return draft_.is_healthy(host, proxy.name); })) {
         auto drained = draft_.drained_hosts();
         drained.insert(host_.name);
-        add(Step::Kind::exclude, proxy.name, "release " + proxy.virtual_address).arguments = {drained.begin(),
-                                                                                              drained.end()};
+        add(ExcludeHosts{&proxy, drained}, "release " + proxy.virtual_address);
       }
     }
   }
 
   void warn_about_private_proxy(const std::string& proxy) {
-    const auto* identity = report_.find(Report::Kind::host);
+    const auto* identity = report_.find<IdentityReport>();
     if (!host_.has_private_proxy || identity == nullptr) return;
     if (const auto found = std::ranges::find_if(identity->addresses, topology::is_public_address);
         found != identity->addresses.end()) {
@@ -195,28 +199,27 @@ class HostPlanner {
   void plan_removals() {
     if (scope_.prune || host_.is_retired) release_addresses();
     Names names;  // a service can have several containers
-    for (const auto& line : report_.lines) {
-      if (line.kind != Report::Kind::container) continue;
-      if (!line.error.empty() && !host_.is_agent) {  // an agent may run its tasks without Docker
-        draft_.plan.refusals.push_back(host_.name + ": " + line.error);
+    for (const auto* line : report_.all<ContainerReport>()) {
+      if (!line->error.empty() && !host_.is_agent) {  // an agent may run its tasks without Docker
+        draft_.plan.refusals.push_back(host_.name + ": " + line->error);
       }
-      if (!line.service.empty()) names.insert(line.service);
+      if (!line->service.empty()) names.insert(line->service);
     }
     for (const auto& name : names) {
       const auto* service = scope_.cluster.find_service(name);
       if ((service == nullptr || !service->runs_on(host_.name)) && scope_.includes(name)) {
-        add(Step::Kind::remove, name, "remove", {"the data is kept"}).stops = service != nullptr;
+        add(RemoveService{name, service}, "remove", {"the data is kept"});
       }
     }
   }
 
   void plan_agent() {
     if (!host_.is_agent || (!scope_.includes(host_.group) && scope_.agent_secrets_on(host_).empty())) return;
-    const auto* line = require(Report::Kind::agent, "", "its agent");
+    const auto* line = require<AgentReport>("", "its agent");
     if (line == nullptr) return;
-    add_script(Step::Kind::agent, host_.group, *line);
+    add_script(ProvisionAgent{host_.group}, *line);
     if (scope_.prune && scope_.only.empty() && !line->removals.empty()) {
-      add(Step::Kind::prune, host_.group, "prune", line->removals);
+      add(PruneAgent{host_.group}, "prune", line->removals);
     }
   }
 
@@ -224,9 +227,9 @@ class HostPlanner {
   Draft& draft_;
   const Scope& scope_;
   const HostReport& report_;
-  std::vector<std::string> in_sync_;      ///< the services that are healthy and match the new release
-  std::vector<std::string> need_images_;  ///< the services whose image the host lacks
-  bool replaces_container_ = false;       ///< if so, an old image may become unused
+  std::vector<std::string> in_sync_;                     ///< the healthy services that match the new release
+  std::vector<const Deployment::Service*> need_images_;  ///< those whose image the host lacks
+  bool replaces_container_ = false;                      ///< if so, an old image may become unused
 };
 
 }  // namespace
@@ -253,8 +256,9 @@ void choose_surges(Draft& draft) {
   }
 
   for (auto& step : draft.steps) {
-    if (step.kind != Step::Kind::service || !step.stops) continue;
-    const auto& service = *cluster.find_service(step.name);
+    auto* update = step.as<UpdateService>();
+    if (update == nullptr || !update->stops) continue;
+    const auto& service = *update->service;
     const auto& peers = serving[service.declared_name()];
     // A surge container is needed if a route would have no server while this batch is stopped.
     const bool is_needed = std::ranges::any_of(service.routes, [&](const auto& route) {
@@ -262,9 +266,9 @@ void choose_surges(Draft& draft) {
                             : peers.contains(step.host) && peers.size() <= service.batch_size;
     });
     if (!is_needed) continue;
-    step.surges = service.overlap_obstacle.empty();
-    step.details.push_back(step.surges ? "the new container starts first"
-                                       : "it stops first, because " + service.overlap_obstacle);
+    update->surges = service.overlap_obstacle.empty();
+    step.details.push_back(update->surges ? "the new container starts first"
+                                          : "it stops first, because " + service.overlap_obstacle);
   }
 }
 

@@ -29,9 +29,7 @@ class LauncherPlanner {
 
   /// Returns the launch on a scheduler, and adds it to the plan if it is new.
   Step& launch(const Launcher& launcher) {
-    return launches_
-        .try_emplace(launcher.name,
-                     Step{Step::Kind::launch, scope_.host_of(launcher), launcher.name, "launch"})
+    return launches_.try_emplace(launcher.name, Step{Launch{&launcher}, scope_.host_of(launcher), "launch"})
         .first->second;
   }
 
@@ -45,13 +43,13 @@ class LauncherPlanner {
     }
     const auto host = scope_.host_of(launcher);
     if (host.empty()) return;
-    const auto* result = draft_.find(host, Report::Kind::launcher, launcher.name);
+    const auto* result = draft_.find<LauncherReport>(host, launcher.name);
     if (result == nullptr || !result->error.empty()) {
       return plan_uncompared(launcher,
                              result == nullptr ? "it has not been compared with the source" : result->error);
     }
 
-    std::vector<const Report*> undeclared;
+    std::vector<const WorkloadReport*> undeclared;
     for (const auto* line : draft_.reports.at(host).workloads_on(launcher.name)) {
       if (!line->error.empty()) {
         draft_.plan.refusals.push_back(fmt::format("{} on {}: {}", line->id, launcher.name, line->error));
@@ -75,7 +73,7 @@ class LauncherPlanner {
     }
   }
 
-  void plan_workload(const Launcher& launcher, const Report& line) {
+  void plan_workload(const Launcher& launcher, const WorkloadReport& line) {
     for (const auto& drift : line.drift) {
       note(fmt::format("{} on {} has drifted: {}", line.id, launcher.name, drift));
     }
@@ -83,18 +81,19 @@ class LauncherPlanner {
       auto& details = launch(launcher).details;
       details.push_back(fmt::format("{}: {}", line.id, to_text(line.action)));
       for (const auto& change : line.changes) details.push_back("  " + change);
-    } else if (line.kind == Report::Kind::app && !line.is_healthy()) {
+    } else if (!line.is_job && !line.is_healthy()) {
       launch(launcher);  // it changes nothing, but waits until the app is healthy
     }
   }
 
   /// Removes what has moved to another scheduler, and with --prune also what is no longer declared.
-  void plan_removals(const Launcher& launcher, const std::vector<const Report*>& undeclared) {
+  void plan_removals(const Launcher& launcher, const std::vector<const WorkloadReport*>& undeclared) {
     const bool can_shift_traffic =
         !scope_.is_limited() && std::ranges::all_of(cluster_.services, [&](const auto& service) {
           return !service.is_proxy || scope_.includes(service.name);
         });
-    Step stop{Step::Kind::stop, scope_.host_of(launcher), launcher.name, "remove"};
+    StopWorkloads stop{&launcher};
+    std::vector<std::string> details;
     for (const auto* line : undeclared) {
       const auto homes = new_schedulers_of(line->resource, launcher);
       const auto reason = homes.empty() ? "is no longer declared" : "has moved to " + homes.back()->name;
@@ -104,8 +103,8 @@ class LauncherPlanner {
           std::ranges::none_of(homes, [&](const auto* home) { return scope_.host_of(*home).empty(); });
       const bool stops = !line->has_data && (homes.empty() ? scope_.prune : can_shift_traffic && can_start);
       if (stops) {
-        stop.details.push_back(line->id + " " + reason);
-        stop.arguments.push_back("--remove=" + line->id);
+        details.push_back(line->id + " " + reason);
+        stop.ids.push_back(line->id);
       } else if (line->has_data) {
         note(
             fmt::format("{}, but has persistent volumes; `--prune --launch-option {}=--destroy={}` deletes "
@@ -117,9 +116,9 @@ class LauncherPlanner {
       }
       for (const auto* home : homes) guard_move(line->resource, launcher, *home, stops);
     }
-    if (stop.arguments.empty()) return;
-    if (scope_.prune && stop.arguments.size() == undeclared.size()) stop.arguments = {"--prune"};
-    draft_.steps.push_back(std::move(stop));
+    if (stop.ids.empty()) return;
+    stop.prunes = scope_.prune && stop.ids.size() == undeclared.size();
+    draft_.steps.push_back({std::move(stop), scope_.host_of(launcher), "remove", std::move(details)});
   }
 
   /// Returns the schedulers to which an app or a job has moved from `former`, or none if it was deleted.
@@ -151,7 +150,7 @@ class LauncherPlanner {
   void plan_restarts() {
     Names apps;
     for (const auto& host : cluster_.hosts) {
-      if (const auto* agent = draft_.find(host.name, Report::Kind::agent)) {
+      if (const auto* agent = draft_.find<AgentReport>(host.name)) {
         for (const auto* entry : scope_.agent_secrets_on(host)) {
           if (std::ranges::count(agent->restarts, entry->app) > 0) apps.insert(entry->app);
         }
@@ -165,7 +164,7 @@ class LauncherPlanner {
                            launcher.engine));
           continue;
         }
-        launch(launcher).arguments.push_back("--restart=" + app);
+        std::get<Launch>(launch(launcher).work).restarts.push_back(app);
         launch(launcher).details.push_back(app + ": restart with its new secrets");
       }
     }

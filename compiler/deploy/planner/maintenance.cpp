@@ -5,10 +5,15 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {
+
+std::string verb_for(HostState state) {
+  return state == HostState::drained ? "drain" : "undrain";
+}
 
 class MaintenancePlanner {
  public:
@@ -39,7 +44,6 @@ class MaintenancePlanner {
 
  private:
   using Host = Deployment::Host;
-  using Kind = Step::Kind;
 
   /// Returns whether each host goes down and comes back.
   bool is_cycle() const {
@@ -52,7 +56,7 @@ class MaintenancePlanner {
 
   /// Returns whether a host has been deployed, and refuses the change if not.
   bool require_deployed(const Host& host) {
-    const auto* identity = draft_.find(host.name, Report::Kind::host);
+    const auto* identity = draft_.find<IdentityReport>(host.name);
     if (identity != nullptr && !identity->is_new) return true;
     plan_.refusals.push_back(host.name + " has not been deployed yet; run `herdc deploy`");
     return false;
@@ -64,7 +68,7 @@ class MaintenancePlanner {
     for (const auto& service : cluster_.services) {
       for (const auto& host : service.hosts) {
         if (!scope_.only.contains(service.declared_name()) || !scope_.hosts.contains(host)) continue;
-        const auto* line = draft_.find(host, Report::Kind::service, service.name);
+        const auto* line = draft_.find<ServiceReport>(host, service.name);
         if (line == nullptr || line->image.empty()) {
           plan_.refusals.push_back(
               fmt::format("{}: {}", host,
@@ -73,18 +77,19 @@ class MaintenancePlanner {
                               : service.name + " has not been deployed; run `herdc deploy`"));
           continue;
         }
-        draft_.steps.push_back({.kind = Kind::service,
-                                .host = host,
-                                .name = service.name,
-                                .action = "restart",
-                                .stops = line->running,
-                                .is_urgent = !line->is_healthy(),
-                                .is_last = line->leader});
+        const UpdateService restart{.service = &service,
+                                    .keeps_version = true,
+                                    .stops = line->running,
+                                    .is_urgent = !line->is_healthy(),
+                                    .is_last = line->leader};
+        draft_.steps.push_back({restart, host, "restart"});
       }
     }
     choose_surges(draft_);
     for (auto& step : draft_.steps) {
-      if (plan_.stages.empty() || plan_.stages.back().front().name != step.name) plan_.stages.emplace_back();
+      if (plan_.stages.empty() || plan_.stages.back().front().name() != step.name()) {
+        plan_.stages.emplace_back();
+      }
       plan_.stages.back().push_back(std::move(step));
     }
   }
@@ -103,7 +108,7 @@ class MaintenancePlanner {
                           "deploy --only {0}`",
                           app, launcher.name));
         } else {
-          add_stage({{Kind::schedule, host, launcher.name, "restart " + app, {}, {"--restart=" + app, app}}});
+          add_stage({{RestartApp{&launcher, app}, host, "restart " + app}});
         }
       }
     }
@@ -151,12 +156,11 @@ class MaintenancePlanner {
 
   /// The scripts of an unpinned service do not run, so its health and its quorum are unknown.
   void refuse_unpinned(const Host& host) {
-    for (const auto& line : draft_.reports.at(host.name).lines) {
-      if (line.kind == Report::Kind::container && cluster_.unpinned.contains(line.service) &&
-          !change_.tolerated.contains(line.service)) {
+    for (const auto* line : draft_.reports.at(host.name).all<ContainerReport>()) {
+      if (cluster_.unpinned.contains(line->service) && !change_.tolerated.contains(line->service)) {
         plan_.refusals.push_back(fmt::format(
             "cannot check {} on {}, because it lacks a pin; run `herdc lock`, or use the deployed source",
-            line.service, host.name));
+            line->service, host.name));
       }
     }
   }
@@ -181,13 +185,9 @@ class MaintenancePlanner {
 
   // --- Draining ---
 
-  void mark(const Host& host, const char* action, const char* state) {
-    add_stage({{.kind = Kind::mark,
-                .host = host.name,
-                .name = "",
-                .action = action,
-                .arguments = {state},
-                .is_implied = is_cycle()}});
+  void mark(const Host& host, HostState state) {
+    add_stage(
+        {{.work = MarkHost{state}, .host = host.name, .action = verb_for(state), .is_implied = is_cycle()}});
   }
 
   /// Adds a stage for each proxy, which gives it the list `drained_`.
@@ -196,36 +196,32 @@ class MaintenancePlanner {
       Stage stage;
       for (const auto& host : proxy.hosts) {
         if (proxy.is_proxy && scope_.hosts.contains(host)) {
-          stage.push_back({.kind = Kind::exclude,
-                           .host = host,
-                           .name = proxy.name,
-                           .action = action,
-                           .arguments = {drained_.begin(), drained_.end()},
-                           .is_implied = true});
+          stage.push_back(
+              {.work = ExcludeHosts{&proxy, drained_}, .host = host, .action = action, .is_implied = true});
         }
       }
       add_stage(std::move(stage));
     }
   }
 
-  void update_scheduler(const Host& host, const std::string& verb, const Names& tolerated) {
-    for (auto& step : schedule_agent(host, verb, tolerated, draft_)) add_stage({std::move(step)});
+  void update_scheduler(const Host& host, HostState state, const Names& tolerated) {
+    for (auto& step : schedule_agent(host, state, tolerated, draft_)) add_stage({std::move(step)});
   }
 
   /// The mark comes first and goes last, so that `herdc status` shows a host whose change was interrupted.
   void take_out(const Host& host) {
     if (is_cycle() || !drained_.contains(host.name)) find_outages(host);
     drained_.insert(host.name);
-    mark(host, "drain", "drained");
+    mark(host, HostState::drained);
     update_proxies("take out " + host.name);
-    update_scheduler(host, "drain", interrupted_);
+    update_scheduler(host, HostState::drained, interrupted_);
   }
 
   void put_back(const Host& host) {
     drained_.erase(host.name);
-    update_scheduler(host, "undrain", {});
+    update_scheduler(host, HostState::serving, {});
     update_proxies("put back " + host.name);
-    mark(host, "undrain", "serving");
+    mark(host, HostState::serving);
   }
 
   void plan_undrain(const Host& host) {
@@ -237,15 +233,13 @@ class MaintenancePlanner {
   /// that an earlier failure does not stop the command. Before an undrain, they are the unhealthy ones.
   void await_services(const Host& host) {
     for (const auto* service : scope_.services_on(host.name)) {
-      if (const auto* line = draft_.find(host.name, Report::Kind::service, service->name);
+      if (const auto* line = draft_.find<ServiceReport>(host.name, service->name);
           !service->job && line != nullptr && !line->image.empty() &&
           line->is_healthy() == (change_.kind == Maintenance::Kind::reboot)) {
-        add_stage({{.kind = Kind::service,
+        add_stage({{.work = AwaitService{service},
                     .host = host.name,
-                    .name = service->name,
                     .action = "wait until healthy",
-                    .is_implied = true,
-                    .is_parallel = true}});
+                    .is_implied = true}});
       }
     }
   }
@@ -253,7 +247,7 @@ class MaintenancePlanner {
   // --- Rebooting ---
 
   bool runs_herdc(const Host& host) const {
-    return host.ssh.is_local || draft_.find(host.name, Report::Kind::host)->machine == change_.own_machine;
+    return host.ssh.is_local || draft_.find<IdentityReport>(host.name)->machine == change_.own_machine;
   }
 
   void plan_reboot(const Host& host) {
@@ -265,12 +259,8 @@ class MaintenancePlanner {
     }
     const bool was_drained = drained_.contains(host.name);
     take_out(host);
-    add_stage({{Kind::reboot,
-                host.name,
-                "",
-                change_.upgrades ? "upgrade the packages and reboot" : "reboot",
-                {},
-                change_.upgrades ? Report::Strings{"--upgrade"} : Report::Strings{}}});
+    add_stage({{Reboot{change_.upgrades}, host.name,
+                change_.upgrades ? "upgrade the packages and reboot" : "reboot"}});
     await_services(host);
     if (!was_drained) put_back(host);
   }
@@ -279,7 +269,7 @@ class MaintenancePlanner {
 
   /// Returns whether to reinstall a host. Adds a refusal for each obstacle, unless --outdated skips it.
   bool check_reinstallation(const Host& host) {
-    const auto* installed = draft_.find(host.name, Report::Kind::os);
+    const auto* installed = draft_.find<OsReport>(host.name);
     if (change_.skips_current && (!host.os || installed == nullptr)) return false;
     if (change_.skips_current && installed->image == host.os->id) {
       if (drained_.contains(host.name)) {  // its reinstallation may have failed at the end
@@ -315,20 +305,20 @@ class MaintenancePlanner {
 
   void plan_reinstallation(const Host& host) {
     if (!check_reinstallation(host)) return;
+    HERDC_ASSERT(host.os.has_value(), "a host without an operating system has an obstacle");
+    const auto& os = *host.os;
     const bool was_drained = drained_.contains(host.name);
-    add_stage(
-        {{.kind = Kind::fetch_os, .host = host.name, .name = "", .action = "download", .is_implied = true}});
+    add_stage({{.work = FetchOs{&os}, .host = host.name, .action = "download", .is_implied = true}});
     take_out(host);
-    add_stage({{Kind::reinstall,
+    add_stage({{Reinstall{},
                 host.name,
-                "",
                 "reinstall",
-                {fmt::format("its operating system is ERASED, and replaced with the image {}", host.os->name),
+                {fmt::format("its operating system is ERASED, and replaced with the image {}", os.name),
                  "its data disks and its SSH host key are kept"}}});
-    add_stage({{Kind::redeploy, host.name, "", "deploy"}});
+    add_stage({{Redeploy{}, host.name, "deploy"}});
     if (!was_drained) return put_back(host);
     update_proxies("keep out " + host.name);
-    update_scheduler(host, "drain", interrupted_);  // the agent may have registered as a new one
+    update_scheduler(host, HostState::drained, interrupted_);  // the agent may have registered as a new one
   }
 
   const Maintenance& change_;
@@ -347,9 +337,9 @@ const Deployment::Launcher* scheduler_of(const Deployment& cluster, const Deploy
 
 }  // namespace
 
-std::vector<std::pair<const Report*, const Deployment::Workload*>> apps_for(const Deployment::Host& agent,
-                                                                            const Draft& draft) {
-  std::vector<std::pair<const Report*, const Deployment::Workload*>> apps;
+std::vector<std::pair<const WorkloadReport*, const Deployment::Workload*>> apps_for(
+    const Deployment::Host& agent, const Draft& draft) {
+  std::vector<std::pair<const WorkloadReport*, const Deployment::Workload*>> apps;
   const auto* launcher = scheduler_of(draft.scope.cluster, agent);
   const auto host = launcher == nullptr ? "" : draft.scope.host_of(*launcher);
   if (host.empty()) return apps;
@@ -362,10 +352,11 @@ std::vector<std::pair<const Report*, const Deployment::Workload*>> apps_for(cons
   return apps;
 }
 
-std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::string& verb,
-                                 const Names& tolerated, Draft& draft) {
+std::vector<Step> schedule_agent(const Deployment::Host& agent, HostState state, const Names& tolerated,
+                                 Draft& draft) {
   const auto* launcher = scheduler_of(draft.scope.cluster, agent);
   if (launcher == nullptr || launcher->hosts.empty()) return {};
+  const auto verb = verb_for(state);
   const auto host = draft.scope.host_of(*launcher);
   if (host.empty()) {
     draft.plan.refusals.push_back(
@@ -373,28 +364,20 @@ std::vector<Step> schedule_agent(const Deployment::Host& agent, const std::strin
     return {};
   }
   // Without a report, the tasks and their data on the agent are unknown.
-  if (const auto* line = draft.find(host, Report::Kind::launcher, launcher->name);
-      verb == "drain" && !launcher->workloads.empty() && (line == nullptr || !line->error.empty())) {
+  if (const auto* line = draft.find<LauncherReport>(host, launcher->name);
+      state == HostState::drained && !launcher->workloads.empty() &&
+      (line == nullptr || !line->error.empty())) {
     draft.plan.refusals.push_back(fmt::format("cannot drain {}: {} has not reported its tasks: {}",
                                               agent.name, launcher->name,
                                               line == nullptr ? "deploy its apps first" : line->error));
     return {};
   }
-  Step settle{.kind = Step::Kind::settle,
-              .host = host,
-              .name = launcher->name,
-              .action = "wait until healthy",
-              .is_implied = true};
+  AwaitApps wait{launcher};
   for (const auto& [app, workload] : apps_for(agent, draft)) {
-    if (app->is_healthy() && !tolerated.contains(app->resource)) settle.arguments.push_back(app->resource);
+    if (app->is_healthy() && !tolerated.contains(app->resource)) wait.apps.push_back(app->resource);
   }
-  return {{Step::Kind::schedule,
-           host,
-           launcher->name,
-           verb + " " + agent.name,
-           {},
-           {fmt::format("--{}={}", verb, agent.name)}},
-          std::move(settle)};
+  return {{.work = MarkAgent{launcher, agent.name, state}, .host = host, .action = verb + " " + agent.name},
+          {.work = std::move(wait), .host = host, .action = "wait until healthy", .is_implied = true}};
 }
 
 Plan plan_maintenance(const Scope& scope, const HostReports& reports, const Maintenance& change) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
 
@@ -42,47 +43,52 @@ bool is_former_replica(const Deployment& cluster, const std::string& name) {
   return service != nullptr && !service->routes.empty();
 }
 
-StageKey stage_of(const Deployment& cluster, const Step& step) {
-  const auto* service = cluster.find_service(step.name);
-  const auto of_service = [&](Phase phase) { return StageKey{phase, service - cluster.services.data(), ""}; };
-  const auto launcher = std::ranges::find(cluster.launchers, step.name, &Deployment::Launcher::name) -
-                        cluster.launchers.begin();
-  switch (step.kind) {
-    case Step::Kind::service:
-      return of_service(service->is_proxy && !step.is_urgent ? Phase::proxies : Phase::services);
-    case Step::Kind::members:
-      return of_service(Phase::services);
-    case Step::Kind::remove:
-      // A gated service leaves in the stage of its update, where the gate decides the order.
-      if (cluster.is_retired(step.host) && (service == nullptr || !service->is_gated)) {
-        return {Phase::retired_services, service == nullptr ? 1 : -(service - cluster.services.data()),
-                step.name};
-      }
-      if (service == nullptr) {
-        return {is_former_replica(cluster, step.name) ? Phase::former_hosts : Phase::deleted_services, 0,
-                step.name};
-      }
-      return of_service(service->routes.empty() || service->is_gated ? Phase::services : Phase::former_hosts);
-    case Step::Kind::agent:
-      return {Phase::agents, 0, step.name};
-    case Step::Kind::launch:
-      return {Phase::launches, launcher, ""};
-    case Step::Kind::stop:
-      return {Phase::former_apps, -launcher, ""};  // a scheduler may be an app of an earlier one
-    case Step::Kind::prune:
-      return {Phase::agent_pruning, 0, step.name};
-    case Step::Kind::cleanup:
-      return {Phase::cleanup, 0, ""};
-    case Step::Kind::exclude:
-      return of_service(service->runs_on(step.host) ? Phase::drained_hosts : Phase::former_addresses);
-    case Step::Kind::schedule:
-    case Step::Kind::settle:
-      return {Phase::retired_agents, launcher, step.kind == Step::Kind::settle ? "settle" : ""};
-    case Step::Kind::retire:
-      return {Phase::retirement, 0, ""};
-    default:
-      return {Phase::hosts, 0, ""};
+StageKey service_stage(const Deployment& cluster, Phase phase, const Deployment::Service* service) {
+  return {phase, service - cluster.services.data(), ""};
+}
+
+StageKey removal_stage(const Deployment& cluster, const RemoveService& removal, const std::string& host) {
+  const auto* service = removal.declared;
+  // A gated service leaves in the stage of its update, where the gate decides the order.
+  if (cluster.is_retired(host) && (service == nullptr || !service->is_gated)) {
+    return {Phase::retired_services, service == nullptr ? 1 : -(service - cluster.services.data()),
+            removal.name};
   }
+  if (service == nullptr) {
+    return {is_former_replica(cluster, removal.name) ? Phase::former_hosts : Phase::deleted_services, 0,
+            removal.name};
+  }
+  const bool leaves_with_update = service->routes.empty() || service->is_gated;
+  return service_stage(cluster, leaves_with_update ? Phase::services : Phase::former_hosts, service);
+}
+
+StageKey stage_of(const Deployment& cluster, const Step& step) {
+  const auto position = [&](const Deployment::Launcher* launcher) {
+    return launcher - cluster.launchers.data();
+  };
+  const Overloaded stage{
+      [&](const UpdateService& update) {
+        const bool is_running_proxy = update.service->is_proxy && !update.is_urgent;
+        return service_stage(cluster, is_running_proxy ? Phase::proxies : Phase::services, update.service);
+      },
+      [&](const ChangeMembers& change) { return service_stage(cluster, Phase::services, change.service); },
+      [&](const RemoveService& removal) { return removal_stage(cluster, removal, step.host); },
+      [&](const ExcludeHosts& exclusion) {
+        const bool stays = exclusion.proxy->runs_on(step.host);
+        return service_stage(cluster, stays ? Phase::drained_hosts : Phase::former_addresses,
+                             exclusion.proxy);
+      },
+      [](const ProvisionAgent& agent) { return StageKey{Phase::agents, 0, agent.pool}; },
+      [](const PruneAgent& agent) { return StageKey{Phase::agent_pruning, 0, agent.pool}; },
+      [&](const Launch& launch) { return StageKey{Phase::launches, position(launch.launcher), ""}; },
+      // In reverse order, because a scheduler may be an app of an earlier one.
+      [&](const StopWorkloads& stop) { return StageKey{Phase::former_apps, -position(stop.launcher), ""}; },
+      [&](const MarkAgent& mark) { return StageKey{Phase::retired_agents, position(mark.launcher), ""}; },
+      [&](const AwaitApps& wait) { return StageKey{Phase::retired_agents, position(wait.launcher), "wait"}; },
+      [](const Retire&) { return StageKey{Phase::retirement, 0, ""}; },
+      [](const RemoveOldImages&) { return StageKey{Phase::cleanup, 0, ""}; },
+      [](const auto&) { return StageKey{Phase::hosts, 0, ""}; }};
+  return std::visit(stage, step.work);
 }
 
 bool may_remove_from(const Scope& scope, const std::string& host) {
@@ -90,12 +96,12 @@ bool may_remove_from(const Scope& scope, const std::string& host) {
 }
 
 std::vector<Stage> order_steps(Draft& draft) {
-  std::ranges::stable_sort(draft.steps, {}, &Step::kind);
+  std::ranges::stable_sort(draft.steps, {}, [](const Step& step) { return step.work.index(); });
   std::map<StageKey, Stage> by_key;
   for (const auto& step : draft.steps) {
-    if (step.kind == Step::Kind::remove && !may_remove_from(draft.scope, step.host)) {
+    if (step.is<RemoveService>() && !may_remove_from(draft.scope, step.host)) {
       draft.plan.notes.push_back(
-          fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name));
+          fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name()));
     } else {
       by_key[stage_of(draft.scope.cluster, step)].push_back(step);
     }
@@ -105,11 +111,12 @@ std::vector<Stage> order_steps(Draft& draft) {
   return stages;
 }
 
-/// Returns the hosts of the steps of one kind and name.
-std::vector<std::string> hosts_with(const Draft& draft, Step::Kind kind, const std::string& name) {
+/// Returns the hosts of the steps of one type and name.
+template <class Type>
+std::vector<std::string> hosts_with(const Draft& draft, const std::string& name) {
   std::vector<std::string> hosts;
   for (const auto& step : draft.steps) {
-    if (step.kind == kind && step.name == name) hosts.push_back(step.host);
+    if (step.is<Type>() && step.name() == name) hosts.push_back(step.host);
   }
   return hosts;
 }
@@ -118,15 +125,15 @@ std::vector<std::string> hosts_with(const Draft& draft, Step::Kind kind, const s
 /// because the others would never leave.
 void guard_members(const Deployment::Service& service, Draft& draft) {
   if (!service.is_gated || draft.scope.prune) return;
-  const auto changers = hosts_with(draft, Step::Kind::members, service.name);
-  auto leaving = hosts_with(draft, Step::Kind::remove, service.name);
+  const auto changers = hosts_with<ChangeMembers>(draft, service.name);
+  auto leaving = hosts_with<RemoveService>(draft, service.name);
   if (!changers.empty()) {
-    std::ranges::copy(draft.find(changers.front(), Report::Kind::members, service.name)->leaving,
+    std::ranges::copy(draft.find<MembersReport>(changers.front(), service.name)->leaving,
                       std::back_inserter(leaving));
   }
   const bool shrinks =
       !std::ranges::all_of(leaving, [&](const auto& host) { return may_remove_from(draft.scope, host); });
-  const bool is_changed = !changers.empty() || !hosts_with(draft, Step::Kind::service, service.name).empty();
+  const bool is_changed = !changers.empty() || !hosts_with<UpdateService>(draft, service.name).empty();
   if (shrinks && is_changed) {
     draft.plan.refusals.push_back(
         fmt::format("this deployment removes a member of {}; pass --prune to allow that", service.name));
@@ -136,10 +143,8 @@ void guard_members(const Deployment::Service& service, Draft& draft) {
 /// Returns the volumes with data that the containers of a service write to on a host.
 Names reported_volumes(const Draft& draft, const std::string& host, const std::string& service) {
   Names volumes;
-  for (const auto& line : draft.reports.at(host).lines) {
-    if (line.kind == Report::Kind::container && line.service == service) {
-      volumes.insert(line.volumes.begin(), line.volumes.end());
-    }
+  for (const auto* container : draft.reports.at(host).all<ContainerReport>()) {
+    if (container->service == service) volumes.insert(container->volumes.begin(), container->volumes.end());
   }
   return volumes;
 }
@@ -161,10 +166,9 @@ Record::VolumesByHost locate_data(const Deployment::Service& service, const Draf
     for (const auto& [host, volumes] : by_host) add(name, host, volumes);
   }
   for (const auto& [host, report] : draft.reports) {
-    for (const auto& line : report.lines) {
-      if (line.kind == Report::Kind::container && !service.runs_on(host)) {
-        add(line.service, host, line.volumes);
-      }
+    if (service.runs_on(host)) continue;
+    for (const auto* container : report.all<ContainerReport>()) {
+      add(container->service, host, container->volumes);
     }
   }
   return data;
@@ -172,9 +176,9 @@ Record::VolumesByHost locate_data(const Deployment::Service& service, const Draf
 
 /// Refuses to start a service on a host that does not have the data which the service has written so far.
 void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
-  auto new_hosts = hosts_with(draft, Step::Kind::service, service.name);
+  auto new_hosts = hosts_with<UpdateService>(draft, service.name);
   std::erase_if(new_hosts, [&](const auto& host) {
-    const auto* line = draft.find(host, Report::Kind::service, service.name);
+    const auto* line = draft.find<ServiceReport>(host, service.name);
     return line != nullptr && !line->image.empty();
   });
   const bool has_other_copies =
@@ -182,7 +186,7 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   if (new_hosts.empty() || has_other_copies) return;
 
   for (const auto& [host, volumes] : locate_data(service, draft)) {
-    const auto* identity = draft.find(host, Report::Kind::host);
+    const auto* identity = draft.find<IdentityReport>(host);
     if (!service.runs_on(host)) {
       draft.guard_data(volumes, fmt::format("{} would start on {} without its data on {}", service.name,
                                             backend::describe_hosts(new_hosts), host));
@@ -198,7 +202,7 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
 /// Refuses to remove an instance whose data the remaining instances do not have.
 void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
   if (!service.keeps_data || service.is_gated) return;
-  for (const auto& host : hosts_with(draft, Step::Kind::remove, service.name)) {
+  for (const auto& host : hosts_with<RemoveService>(draft, service.name)) {
     if (may_remove_from(draft.scope, host)) {
       draft.guard_data(reported_volumes(draft, host, service.name),
                        fmt::format("{} would continue without its data on {}", service.name, host));
@@ -208,7 +212,7 @@ void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
 
 /// Refuses to take a routed service from a host if only drained ones would remain.
 void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
-  if (service.routes.empty() || hosts_with(draft, Step::Kind::remove, service.name).empty()) return;
+  if (service.routes.empty() || hosts_with<RemoveService>(draft, service.name).empty()) return;
   const auto drained = draft.drained_hosts();
   if (std::ranges::all_of(service.hosts, [&](const auto& host) { return drained.contains(host); })) {
     draft.plan.refusals.push_back(
@@ -219,11 +223,9 @@ void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
 
 /// Refuses to update a service that waits for a job which has not succeeded, and which --limit excludes.
 void guard_excluded_jobs(Draft& draft) {
-  const auto changes = [&](const auto& name) {
-    return !hosts_with(draft, Step::Kind::service, name).empty();
-  };
+  const auto changes = [&](const auto& name) { return !hosts_with<UpdateService>(draft, name).empty(); };
   for (const auto* job : excluded_jobs(draft.scope)) {
-    const auto* line = draft.find(job->hosts.front(), Report::Kind::service, job->name);
+    const auto* line = draft.find<ServiceReport>(job->hosts.front(), job->name);
     const bool has_succeeded = line != nullptr && line->error.empty() && line->action != Report::Action::run;
     if (!has_succeeded && std::ranges::any_of(waiting_for(draft.scope.cluster, job->name), changes)) {
       draft.plan.refusals.push_back(
@@ -238,12 +240,12 @@ void guard_excluded_jobs(Draft& draft) {
 void guard_firewalls(Draft& draft) {
   std::vector<std::string> blocked, blocking;
   for (const auto& other : draft.scope.cluster.hosts) {
-    const auto* firewall = draft.find(other.name, Report::Kind::host);
+    const auto* firewall = draft.find<IdentityReport>(other.name);
     if (draft.scope.hosts.contains(other.name) || firewall == nullptr || firewall->admits.empty()) continue;
     auto unknown = draft.scope.hosts;
     for (const auto& name : firewall->admits) unknown.erase(name);
     std::erase_if(unknown, [&](const auto& host) {
-      const auto* identity = draft.find(host, Report::Kind::host);
+      const auto* identity = draft.find<IdentityReport>(host);
       return identity == nullptr || !identity->is_new;
     });
     if (unknown.empty()) continue;
@@ -285,11 +287,11 @@ void guard_names(Draft& draft) {
     if (cluster.unpinned.contains(name)) {
       draft.plan.refusals.push_back(fmt::format(
           "cannot deploy {}: herd.lock does not pin {}; run `herdc lock`", name, cluster.unpinned.at(name)));
-    } else if (!declared.contains(name) && hosts_with(draft, Step::Kind::remove, name).empty()) {
+    } else if (!declared.contains(name) && hosts_with<RemoveService>(draft, name).empty()) {
       draft.plan.refusals.push_back(name +
                                     " is not a service, job, proxy, agent pool or app of this cluster");
     } else if (declared.contains(name) && !is_selected(draft.scope, declared.at(name)) &&
-               hosts_with(draft, Step::Kind::remove, name).empty()) {
+               hosts_with<RemoveService>(draft, name).empty()) {
       draft.plan.refusals.push_back(
           fmt::format("none of the selected hosts can deploy {}; check --limit", name));
     }
@@ -315,14 +317,12 @@ void plan_exclusions(Draft& draft) {
   for (const auto& proxy : draft.scope.cluster.services) {
     if (!proxy.is_proxy || !draft.scope.includes(proxy.name)) continue;
     for (const auto& host : proxy.hosts) {
-      if (const auto* routes = draft.find(host, Report::Kind::routes, proxy.name);
+      if (const auto* routes = draft.find<RoutesReport>(host, proxy.name);
           draft.scope.hosts.contains(host) && (routes == nullptr ? !list.empty() : routes->drained != list)) {
-        draft.steps.push_back({Step::Kind::exclude,
-                               host,
-                               proxy.name,
-                               "update the drained hosts",
-                               {list.empty() ? "none" : join(list, ", ")},
-                               list});
+        draft.steps.push_back({.work = ExcludeHosts{&proxy, drained},
+                               .host = host,
+                               .action = "update the drained hosts",
+                               .details = {list.empty() ? "none" : join(list, ", ")}});
       }
     }
   }
@@ -333,29 +333,31 @@ void plan_exclusions(Draft& draft) {
 enum class Turn { parallel, urgent, normal, last };
 
 Turn turn_of(const Step& step) {
-  if (step.is_parallel) return step.is_last ? Turn::last : Turn::parallel;
-  if (step.is_urgent) return Turn::urgent;
-  return step.is_last ? Turn::last : Turn::normal;
+  const auto* update = step.as<UpdateService>();
+  if (update == nullptr) return Turn::normal;
+  if (update->is_parallel) return update->is_last ? Turn::last : Turn::parallel;
+  if (update->is_urgent) return Turn::urgent;
+  return update->is_last ? Turn::last : Turn::normal;
 }
 
 /// Returns the hosts with a step that is not done, by the name of its service, agent pool, app or job.
-std::map<std::string, Names> unfinished_hosts(const Deployment& cluster, const Plan& plan) {
+std::map<std::string, Names> unfinished_hosts(const Plan& plan) {
   std::map<std::string, Names> unfinished;
   for (const auto& stage : plan.stages) {
     for (const auto& step : stage) {
       if (step.is_done) continue;
-      if (step.kind != Step::Kind::launch) {
-        unfinished[step.name].insert(step.host);
-        continue;
+      if (const auto* launch = step.as<Launch>()) {
+        for (const auto& [name, workload] : launch->launcher->workloads) unfinished[name].insert(step.host);
+      } else {
+        unfinished[step.name()].insert(step.host);
       }
-      const auto launcher = std::ranges::find(cluster.launchers, step.name, &Deployment::Launcher::name);
-      for (const auto& [name, workload] : launcher->workloads) unfinished[name].insert(step.host);
     }
   }
   return unfinished;
 }
 
 void add_batches(const Batch& steps, std::size_t size, std::vector<Batch>& batches) {
+  HERDC_ASSERT(size > 0, "a batch must have room for a step");
   for (std::size_t i = 0; i < steps.size(); i += size) {
     batches.emplace_back(steps.begin() + i, steps.begin() + std::min(i + size, steps.size()));
   }
@@ -363,25 +365,20 @@ void add_batches(const Batch& steps, std::size_t size, std::vector<Batch>& batch
 
 }  // namespace
 
-const Report* Draft::find(const std::string& host, Report::Kind kind, std::string_view resource) const {
-  const auto report = reports.find(host);
-  return report == reports.end() ? nullptr : report->second.find(kind, resource);
-}
-
 bool Draft::is_healthy(const std::string& host, const std::string& service) const {
-  const auto* line = find(host, Report::Kind::service, service);
+  const auto* line = find<ServiceReport>(host, service);
   return line != nullptr && line->running && line->is_healthy();
 }
 
 Names Draft::drained_hosts() const {
   Names drained, remembered;
   for (const auto& [host, report] : reports) {
-    for (const auto& line : report.lines) {
-      if (line.kind == Report::Kind::routes) remembered.insert(line.drained.begin(), line.drained.end());
+    for (const auto* routes : report.all<RoutesReport>()) {
+      remembered.insert(routes->drained.begin(), routes->drained.end());
     }
   }
   for (const auto& host : scope.cluster.hosts) {
-    if (const auto* files = find(host.name, Report::Kind::files);
+    if (const auto* files = find<FilesReport>(host.name);
         !host.is_retired && (files == nullptr ? remembered.contains(host.name) : files->is_drained)) {
       drained.insert(host.name);
     }
@@ -435,23 +432,22 @@ std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
   return jobs;
 }
 
-std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled) {
-  using enum Step::Kind;
-  std::map<std::pair<Step::Kind, Turn>, Batch> groups;
+std::vector<Batch> next_round(Stage& stage, bool is_stalled) {
+  std::map<std::pair<std::size_t, Turn>, Batch> groups;  // by the type of their work
   bool is_updating = false;
   for (auto& step : stage) {
     if (step.is_done) continue;
-    groups[{step.kind, turn_of(step)}].push_back(&step);
-    is_updating |= step.kind == service;
+    groups[{step.work.index(), turn_of(step)}].push_back(&step);
+    is_updating |= step.is<UpdateService>();
   }
   std::vector<Batch> batches;
   for (const auto& [key, steps] : groups) {
-    const auto [kind, turn] = key;
-    if (kind == service && turn != Turn::parallel) {
-      add_batches(steps, cluster.find_service(steps.front()->name)->batch_size, batches);
-    } else if (kind == members || kind == remove || kind == schedule) {
+    const Step& first = *steps.front();
+    if (const auto* update = first.as<UpdateService>(); update != nullptr && key.second != Turn::parallel) {
+      add_batches(steps, update->service->batch_size, batches);
+    } else if (first.is<ChangeMembers, RemoveService, RestartApp, MarkAgent>()) {
       if (is_stalled || !is_updating) add_batches(steps, 1, batches);
-    } else if (kind == agent || kind == prune) {
+    } else if (first.is<ProvisionAgent, PruneAgent>()) {
       batches.push_back({steps.front()});  // a canary, followed by batches of 10 %
       add_batches({steps.begin() + 1, steps.end()}, std::max<std::size_t>(1, steps.size() / 10), batches);
     } else {
@@ -462,7 +458,7 @@ std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_s
 }
 
 Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources) {
-  auto unfinished = unfinished_hosts(scope.cluster, plan);
+  auto unfinished = unfinished_hosts(plan);
   const auto declared = hosts_by_name(scope);
   Names started, completed;  // the names that have `sources` on some of their hosts, and on all of them
   for (const auto& [name, hosts] : declared) {

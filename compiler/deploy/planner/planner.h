@@ -3,54 +3,10 @@
 #include "compiler/deploy/planner/record.h"
 #include "compiler/deploy/planner/report.h"
 #include "compiler/deploy/planner/scope.h"
+#include "compiler/deploy/planner/steps.h"
 
 /// Decides what a deployment does. Nothing in this folder performs I/O.
 namespace herdc::deploy {
-
-/// One call of a script on one host.
-struct Step {
-  /// The steps of one stage run in this order.
-  enum class Kind {
-    take_over,
-    files,
-    setup,
-    images,
-    resume,  ///< enables the servers that an interrupted deployment has left drained
-    service,
-    members,  ///< changes the members of an ensemble
-    remove,   ///< removes a service from a host
-    agent,
-    launch,    ///< adds and updates apps and jobs
-    stop,      ///< removes apps and jobs
-    prune,     ///< removes their secrets from an agent
-    cleanup,   ///< removes old images
-    mark,      ///< records on a host whether it is drained
-    exclude,   ///< gives a proxy the list of the drained hosts
-    schedule,  ///< runs a launcher to drain an agent, to undrain it, or to restart an app
-    settle,    ///< waits until apps are healthy
-    reboot,
-    fetch_os,  ///< downloads the host's image from a boot server
-    reinstall,
-    redeploy,  ///< deploys everything to a host that has been reinstalled
-    retire,
-  };
-
-  Kind kind;
-  std::string host;
-  std::string name;    ///< of the service, the agent pool or the scheduler, if there is one
-  std::string action;  ///< for display: "replace"
-  std::vector<std::string> details = {};  ///< for display: "memory: 64m -> 128m"
-  /// For `files`, the services that already match them. For `images`, the services that need one. For
-  /// `exclude`, the hosts. For `settle`, the apps. Otherwise, the options of the script.
-  std::vector<std::string> arguments = {};
-  bool stops = false;        ///< it stops a container, so the host is drained from the proxies first
-  bool surges = false;       ///< a temporary container of the new version takes the requests meanwhile
-  bool is_implied = false;   ///< it belongs to another step, so the plan does not list it
-  bool is_urgent = false;    ///< the service is already down or unhealthy on this host
-  bool is_parallel = false;  ///< it disturbs no running container, so all hosts can run it at once
-  bool is_last = false;      ///< it follows the other hosts, as the replacement of a leader does
-  bool is_done = false;      ///< set by the executor
-};
 
 /// The steps that must all finish before the next stage starts.
 using Stage = std::vector<Step>;
@@ -91,7 +47,7 @@ Plan plan_maintenance(const Scope& scope, const HostReports& reports, const Main
 /// Returns the jobs that other services wait for, but whose host is outside the scope.
 std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope);
 
-/// Steps that run at the same time. They have the same kind and name, and different hosts.
+/// Steps that run at the same time. They have the same type and name, and different hosts.
 using Batch = std::vector<Step*>;
 
 /// Groups the unfinished steps of a stage. `is_stalled` means that the previous round finished none. Changes
@@ -99,7 +55,7 @@ using Batch = std::vector<Step*>;
 ///
 /// The leader of an ensemble can change at any time, so no order that is planned in advance is safe. The
 /// gates enforce one instead: each round offers all steps, and the next one repeats those that were refused.
-std::vector<Batch> next_round(const Deployment& cluster, Stage& stage, bool is_stalled);
+std::vector<Batch> next_round(Stage& stage, bool is_stalled);
 
 /// Returns `record` with the effect of the steps of `plan` that are done, which deployed `sources`.
 Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources);

@@ -14,46 +14,9 @@ namespace {
 constexpr std::size_t max_lines_and_items = 100'000;
 constexpr std::size_t max_string_bytes = 8192;
 
-// Both are in the order of their enumeration.
-constexpr std::array kind_names = {"host",    "lock",         "files",  "setup", "service", "container",
-                                   "members", "certificates", "routes", "image", "agent",   "launcher",
-                                   "app",     "job",          "os",     "usage"};
+/// In the order of `Report::Action`.
 constexpr std::array action_names = {"keep",    "add", "update", "update in place", "reload",   "restart",
                                      "replace", "run", "remove", "provision",       "take over"};
-
-constexpr std::pair<const char*, bool Report::*> flag_members[] = {
-    {"running", &Report::running},         {"unfinished", &Report::unfinished},
-    {"needs_image", &Report::needs_image}, {"needs_docker", &Report::needs_docker},
-    {"claimable", &Report::claimable},     {"is_new", &Report::is_new},
-    {"has_data", &Report::has_data},       {"leader", &Report::leader},
-    {"is_drained", &Report::is_drained}};
-constexpr std::pair<const char*, std::string Report::*> string_members[] = {
-    {"resource", &Report::resource},
-    {"health", &Report::health},
-    {"waiting", &Report::waiting},
-    {"error", &Report::error},
-    {"service", &Report::service},
-    {"image", &Report::image},
-    {"record", &Report::record},
-    {"architecture", &Report::architecture},
-    {"last_run", &Report::last_run},
-    {"next_run", &Report::next_run},
-    {"last_success", &Report::last_success},
-    {"restart_count", &Report::restart_count},
-    {"scheduler", &Report::scheduler},
-    {"id", &Report::id},
-    {"summary", &Report::summary},
-    {"token", &Report::token},
-    {"user", &Report::user},
-    {"machine", &Report::machine},
-    {"pid", &Report::pid},
-    {"since", &Report::since}};
-constexpr std::pair<const char*, Report::Strings Report::*> list_members[] = {
-    {"changes", &Report::changes},     {"notes", &Report::notes},         {"linked", &Report::linked},
-    {"admits", &Report::admits},       {"drained", &Report::drained},     {"abandons", &Report::abandons},
-    {"volumes", &Report::volumes},     {"joining", &Report::joining},     {"leaving", &Report::leaving},
-    {"removals", &Report::removals},   {"restarts", &Report::restarts},   {"drift", &Report::drift},
-    {"endpoints", &Report::endpoints}, {"addresses", &Report::addresses}, {"hosts", &Report::hosts}};
 
 std::string shortened(std::string text) {
   if (text.size() <= max_string_bytes) return text;
@@ -64,30 +27,169 @@ std::string shortened(std::string text) {
   return text.substr(0, end) + "...";
 }
 
-std::size_t count_items(const Report& report) {
-  std::size_t count = 0;
-  for (const auto& [key, member] : list_members) count += (report.*member).size();
-  return count;
+/// Reads the members of one line, and counts the items of its lists.
+struct MemberReader {
+  const json::Value& object;
+  std::size_t items = 0;
+
+  void operator()(const char* key, bool& flag) const { flag = object.is_true_at(key); }
+  void operator()(const char* key, std::string& text) const { text = shortened(object.text_at(key)); }
+  void operator()(const char* key, Report::Strings& list) {
+    list = object.texts_at(key);
+    for (auto& item : list) item = shortened(std::move(item));
+    items += list.size();
+  }
+};
+
+void read_common_members(MemberReader& read, Report& line) {
+  read("resource", line.resource);
+  read("changes", line.changes);
+  read("notes", line.notes);
+  read("health", line.health);
+  read("waiting", line.waiting);
+  read("error", line.error);
 }
 
-std::optional<Report> parse_line(std::string_view line) {
-  const auto object = json::parse(line);
+void read_members(MemberReader& read, IdentityReport& line) {
+  read("record", line.record);
+  read("architecture", line.architecture);
+  read("machine", line.machine);
+  read("addresses", line.addresses);
+  read("admits", line.admits);
+  read("is_drained", line.is_drained);
+  read("is_new", line.is_new);
+  read("claimable", line.claimable);
+}
+
+void read_members(MemberReader& read, LockReport& line) {
+  read("token", line.token);
+  read("user", line.user);
+  read("machine", line.machine);
+  read("pid", line.pid);
+  read("since", line.since);
+}
+
+void read_members(MemberReader& read, FilesReport& line) {
+  read("linked", line.linked);
+  read("drained", line.drained);
+  read("is_drained", line.is_drained);
+}
+
+void read_members(MemberReader& read, OsReport& line) {
+  read("summary", line.summary);
+  read("image", line.image);
+  read("drift", line.drift);
+}
+
+void read_members(MemberReader& read, SetupReport& line) {
+  read("needs_docker", line.needs_docker);
+}
+
+void read_members(MemberReader& read, ServiceReport& line) {
+  read("running", line.running);
+  read("needs_image", line.needs_image);
+  read("unfinished", line.unfinished);
+  read("leader", line.leader);
+  read("image", line.image);
+  read("restart_count", line.restart_count);
+  read("last_run", line.last_run);
+  read("last_success", line.last_success);
+  read("next_run", line.next_run);
+  read("abandons", line.abandons);
+  read("endpoints", line.endpoints);
+}
+
+void read_members(MemberReader& read, ContainerReport& line) {
+  read("service", line.service);
+  read("image", line.image);
+  read("volumes", line.volumes);
+}
+
+void read_members(MemberReader& read, UsageReport& line) {
+  read("summary", line.summary);
+}
+
+void read_members(MemberReader& read, MembersReport& line) {
+  read("joining", line.joining);
+  read("leaving", line.leaving);
+}
+
+void read_members(MemberReader& read, RoutesReport& line) {
+  read("summary", line.summary);
+  read("drained", line.drained);
+}
+
+void read_members(MemberReader&, CertificatesReport&) {}
+
+void read_members(MemberReader& read, ImageReport& line) {
+  read("summary", line.summary);
+}
+
+void read_members(MemberReader& read, AgentReport& line) {
+  read("removals", line.removals);
+  read("restarts", line.restarts);
+}
+
+void read_members(MemberReader&, LauncherReport&) {}
+
+void read_members(MemberReader& read, WorkloadReport& line) {
+  line.is_job = read.object.text_at("kind") == "job";
+  read("has_data", line.has_data);
+  read("scheduler", line.scheduler);
+  read("id", line.id);
+  read("summary", line.summary);
+  read("last_run", line.last_run);
+  read("next_run", line.next_run);
+  read("hosts", line.hosts);
+  read("drift", line.drift);
+}
+
+template <class Kind>
+ReportLine read_line(MemberReader& read) {
+  Kind line;
+  read_common_members(read, line);
+  read_members(read, line);
+  return line;
+}
+
+struct LineKind {
+  std::string_view name;
+  ReportLine (*read)(MemberReader&);
+};
+constexpr LineKind line_kinds[] = {
+    {"host", read_line<IdentityReport>},
+    {"lock", read_line<LockReport>},
+    {"files", read_line<FilesReport>},
+    {"os", read_line<OsReport>},
+    {"setup", read_line<SetupReport>},
+    {"service", read_line<ServiceReport>},
+    {"container", read_line<ContainerReport>},
+    {"usage", read_line<UsageReport>},
+    {"members", read_line<MembersReport>},
+    {"routes", read_line<RoutesReport>},
+    {"certificates", read_line<CertificatesReport>},
+    {"image", read_line<ImageReport>},
+    {"agent", read_line<AgentReport>},
+    {"launcher", read_line<LauncherReport>},
+    {"app", read_line<WorkloadReport>},
+    {"job", read_line<WorkloadReport>},
+};
+
+/// Adds the number of the line's list items to `items`. Returns std::nullopt if it is invalid.
+std::optional<ReportLine> parse_line(std::string_view text, std::size_t& items) {
+  const auto object = json::parse(text);
   if (!object) return std::nullopt;
   const auto action_name = object->text_at("action");
-  const auto kind = std::ranges::find(kind_names, object->text_at("kind"));
+  const auto* kind = std::ranges::find(line_kinds, object->text_at("kind"), &LineKind::name);
   const auto action =
       action_name.empty() ? action_names.begin() : std::ranges::find(action_names, action_name);
-  if (kind == kind_names.end() || action == action_names.end()) return std::nullopt;
+  if (kind == std::end(line_kinds) || action == action_names.end()) return std::nullopt;
 
-  Report report{static_cast<Report::Kind>(kind - kind_names.begin())};
-  report.action = static_cast<Report::Action>(action - action_names.begin());
-  for (const auto& [key, member] : flag_members) report.*member = object->is_true_at(key);
-  for (const auto& [key, member] : string_members) report.*member = shortened(object->text_at(key));
-  for (const auto& [key, member] : list_members) {
-    report.*member = object->texts_at(key);
-    for (auto& item : report.*member) item = shortened(std::move(item));
-  }
-  return report;
+  MemberReader reader{*object};
+  auto line = kind->read(reader);
+  common_part(line).action = static_cast<Report::Action>(action - action_names.begin());
+  items += reader.items;
+  return line;
 }
 
 }  // namespace
@@ -97,27 +199,28 @@ bool Report::is_healthy() const {
   return std::ranges::find(good, health) != good.end();
 }
 
-std::size_t Report::tasks_on(const std::string& name, const std::string& address) const {
+std::size_t WorkloadReport::tasks_on(const std::string& name, const std::string& address) const {
   return std::ranges::count_if(hosts, [&](const auto& host) {
     return host == name || host == address || host.starts_with(name + ".") || name.starts_with(host + ".");
   });
 }
 
-const Report* HostReport::find(Report::Kind kind, std::string_view resource) const {
-  const auto found = std::find_if(lines.rbegin(), lines.rend(), [&](const Report& line) {
-    return line.kind == kind && (resource.empty() || line.resource == resource);
-  });
-  return found == lines.rend() ? nullptr : &*found;
+const Report& common_part(const ReportLine& line) {
+  return std::visit([](const Report& common) -> const Report& { return common; }, line);
 }
 
-std::vector<const Report*> HostReport::workloads_on(std::string_view scheduler) const {
-  std::vector<const Report*> found;
-  for (const auto& line : lines) {
-    if ((line.kind == Report::Kind::app || line.kind == Report::Kind::job) && line.scheduler == scheduler) {
-      found.push_back(&line);
-    }
-  }
+Report& common_part(ReportLine& line) {
+  return std::visit([](Report& common) -> Report& { return common; }, line);
+}
+
+std::vector<const WorkloadReport*> HostReport::workloads_on(std::string_view scheduler) const {
+  auto found = all<WorkloadReport>();
+  std::erase_if(found, [&](const auto* line) { return line->scheduler != scheduler; });
   return found;
+}
+
+void HostReport::append(const HostReport& other) {
+  lines.insert(lines.end(), other.lines.begin(), other.lines.end());
 }
 
 std::string_view to_text(Report::Action action) {
@@ -126,15 +229,14 @@ std::string_view to_text(Report::Action action) {
 
 Result<HostReport> parse_report(std::string_view text) {
   HostReport report;
-  std::size_t lines_and_items = 0;
+  std::size_t items = 0;
   for (const auto part : std::views::split(text, '\n')) {
     const std::string_view line(part.begin(), part.end());
     if (line.empty()) continue;
-    auto parsed = parse_line(line);
+    auto parsed = parse_line(line, items);
     if (!parsed) return Failure{"invalid report: " + std::string(line.substr(0, 200))};
-    lines_and_items += 1 + count_items(*parsed);
-    if (lines_and_items > max_lines_and_items) return Failure{"the report has too many entries"};
     report.lines.push_back(std::move(*parsed));
+    if (report.lines.size() + items > max_lines_and_items) return Failure{"the report has too many entries"};
   }
   return report;
 }

@@ -3,36 +3,20 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "compiler/support/base/result.h"
 
+/// The lines of a script's report, with one type for each kind. docs/reference/host-reports.md describes
+/// their members. Hosts are not trusted, so each string may contain anything.
 namespace herdc::deploy {
 
 /// The exit statuses of the host script that are not plain failures.
 inline constexpr int status_waiting = 3, status_locked = 4;
 
-/// One line of a script's report. docs/reference/host-reports.md describes the members and the kinds that
-/// have them. Hosts are not trusted, so each string may contain anything.
+/// The members that lines of all kinds have.
 struct Report {
-  enum class Kind {
-    host,
-    lock,
-    files,
-    setup,
-    service,
-    container,
-    members,
-    certificates,
-    routes,
-    image,
-    agent,
-    launcher,
-    app,
-    job,
-    os,
-    usage
-  };
   enum class Action {
     keep,
     add,
@@ -48,36 +32,124 @@ struct Report {
   };
   using Strings = std::vector<std::string>;
 
-  Kind kind;
-  std::string resource = {};
+  std::string resource;
   Action action = Action::keep;
-  Strings changes = {}, notes = {};
-  std::string health = {}, waiting = {}, error = {};
-
-  bool running = false, unfinished = false, needs_image = false, needs_docker = false;
-  bool claimable = false, has_data = false, is_new = false, leader = false, is_drained = false;
-  std::string service = {}, image = {}, record = {}, last_run = {}, next_run = {};
-  std::string restart_count = {}, last_success = {}, architecture = {};
-  std::string scheduler = {}, id = {}, summary = {};
-  std::string token = {}, user = {}, machine = {}, pid = {}, since = {};
-  Strings linked = {}, drained = {}, abandons = {}, volumes = {}, joining = {}, leaving = {};
-  Strings removals = {}, restarts = {}, drift = {}, admits = {};
-  Strings endpoints = {}, addresses = {}, hosts = {};
+  Strings changes, notes;
+  std::string health, waiting, error;
 
   /// Returns whether the resource works. A job does unless its last run has failed.
   bool is_healthy() const;
+};
+
+/// The kind `host`.
+struct IdentityReport : Report {
+  std::string record, architecture, machine;
+  Strings addresses, admits;
+  bool is_drained = false, is_new = false, claimable = false;
+};
+
+struct LockReport : Report {
+  std::string token, user, machine, pid, since;
+};
+
+struct FilesReport : Report {
+  Strings linked, drained;
+  bool is_drained = false;
+};
+
+struct OsReport : Report {
+  std::string summary, image;
+  Strings drift;
+};
+
+struct SetupReport : Report {
+  bool needs_docker = false;
+};
+
+struct ServiceReport : Report {
+  bool running = false, needs_image = false, unfinished = false, leader = false;
+  std::string image, restart_count;
+  std::string last_run, last_success, next_run;
+  Strings abandons, endpoints;
+};
+
+struct ContainerReport : Report {
+  std::string service, image;
+  Strings volumes;
+};
+
+struct UsageReport : Report {
+  std::string summary;
+};
+
+struct MembersReport : Report {
+  Strings joining, leaving;
+};
+
+struct RoutesReport : Report {
+  std::string summary;
+  Strings drained;
+};
+
+struct CertificatesReport : Report {};
+
+struct ImageReport : Report {
+  std::string summary;
+};
+
+struct AgentReport : Report {
+  Strings removals, restarts;
+};
+
+struct LauncherReport : Report {};
+
+/// The kinds `app` and `job`.
+struct WorkloadReport : Report {
+  bool is_job = false, has_data = false;
+  std::string scheduler, id, summary;
+  std::string last_run, next_run;
+  Strings hosts, drift;
+
   /// Returns the number of an app's tasks on an agent. A scheduler may know it by another name.
   std::size_t tasks_on(const std::string& name, const std::string& address) const;
 };
 
+using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
+                                ContainerReport, UsageReport, MembersReport, RoutesReport, CertificatesReport,
+                                ImageReport, AgentReport, LauncherReport, WorkloadReport>;
+
+/// Returns the members of a line that do not depend on its kind.
+const Report& common_part(const ReportLine& line);
+Report& common_part(ReportLine& line);
+
 /// Everything that one host has reported.
 struct HostReport {
-  std::vector<Report> lines;
+  std::vector<ReportLine> lines;
 
-  /// Returns the last line of `kind`, about `resource` unless that is empty. Returns null if there is none.
-  const Report* find(Report::Kind kind, std::string_view resource = {}) const;
+  /// Returns the last line of a kind, about `resource` unless that is empty. Returns null if there is none.
+  template <class Kind>
+  const Kind* find(std::string_view resource = {}) const {
+    for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
+      const auto* found = std::get_if<Kind>(&*line);
+      if (found != nullptr && (resource.empty() || found->resource == resource)) return found;
+    }
+    return nullptr;
+  }
+
+  /// Returns all lines of a kind.
+  template <class Kind>
+  std::vector<const Kind*> all() const {
+    std::vector<const Kind*> found;
+    for (const auto& line : lines) {
+      if (const auto* match = std::get_if<Kind>(&line)) found.push_back(match);
+    }
+    return found;
+  }
+
   /// Returns the lines about the apps and jobs on a scheduler.
-  std::vector<const Report*> workloads_on(std::string_view scheduler) const;
+  std::vector<const WorkloadReport*> workloads_on(std::string_view scheduler) const;
+
+  void append(const HostReport& other);
 };
 
 /// The reports by the name of their host.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -86,6 +87,12 @@ Result<std::vector<std::string>> match_term(const std::vector<Selectable>& all, 
 }
 
 }  // namespace
+
+const Deployment::Service& Scope::service(const std::string& name) const {
+  const auto* found = cluster.find_service(name);
+  HERDC_ASSERT(found != nullptr, "the cluster must have the service " + name);
+  return *found;
+}
 
 bool Scope::is_limited() const {
   const auto is_left_out = [&](const auto& host) { return !host.is_retired && !hosts.contains(host.name); };

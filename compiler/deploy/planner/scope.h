@@ -17,6 +17,8 @@ struct Scope {
   Names changeable_volumes = {};  ///< --allow-data-change
   Names take_over = {};           ///< the hosts of --take-over
 
+  /// Returns a service that the cluster is known to have, such as the proxy of a route.
+  const Deployment::Service& service(const std::string& name) const;
   /// Returns whether some hosts are left out.
   bool is_limited() const;
   /// Returns whether a service, job, agent pool or app is deployed. `only` implies replicas, and the jobs

@@ -14,10 +14,39 @@ std::vector<std::string> drift_of(const Report& line) {
   if (line.action != keep && drift.empty()) {
     drift.emplace_back(line.action == run ? "has not run yet" : "out of date");
   }
-  if (line.unfinished) drift.emplace_back("the last update is unfinished");
-  drift.insert(drift.end(), line.drift.begin(), line.drift.end());
   return drift;
 }
+
+/// Returns the first digits of an image's ID, or "" for anything else.
+std::string version_of(const std::string& image) {
+  constexpr std::string_view prefix = "sha256:";
+  return image.starts_with(prefix) ? image.substr(prefix.size(), 12) : "";
+}
+
+/// Each adds the members that only its kind of line has to a row.
+void add_details(const ServiceReport& line, StatusRow& row) {
+  if (line.unfinished) row.drift.emplace_back("the last update is unfinished");
+  row.version = version_of(line.image);
+  row.last_run = line.last_run;
+  row.next_run = line.next_run;
+  row.last_success = line.last_success;
+  row.restarts = line.restart_count;
+}
+
+void add_details(const WorkloadReport& line, StatusRow& row) {
+  if (!line.summary.empty()) row.health = line.summary;
+  row.drift.insert(row.drift.end(), line.drift.begin(), line.drift.end());
+  row.last_run = line.last_run;
+  row.next_run = line.next_run;
+}
+
+void add_details(const OsReport& line, StatusRow& row) {
+  if (!line.summary.empty()) row.health = line.summary;
+  row.drift.insert(row.drift.end(), line.drift.begin(), line.drift.end());
+  row.version = version_of(line.image);
+}
+
+void add_details(const AgentReport&, StatusRow&) {}
 
 class StatusTable {
  public:
@@ -27,7 +56,8 @@ class StatusTable {
   std::vector<StatusRow> build() && {
     if (const auto host = std::ranges::find(cluster_.hosts, host_, &Deployment::Host::name);
         host != cluster_.hosts.end() && host->is_retired) {
-      if (std::ranges::any_of(report_.lines, [](const auto& line) { return !line.service.empty(); })) {
+      if (std::ranges::any_of(report_.all<ContainerReport>(),
+                              [](const auto* line) { return !line->service.empty(); })) {
         add_problem("(host)", "retired", "it still has containers; `herdc deploy` removes them");
       }
     } else if (host != cluster_.hosts.end()) {
@@ -46,28 +76,19 @@ class StatusTable {
   }
 
  private:
-  using Kind = Report::Kind;
-
   StatusRow& add_problem(const std::string& name, const std::string& health, const std::string& problem) {
     return rows_.emplace_back(StatusRow{host_, name, health, {problem}});
   }
 
-  StatusRow& add(const std::string& name, const Report* line) {
+  template <class Kind>
+  StatusRow& add(const std::string& name, const Kind* line) {
     if (line == nullptr || !line->error.empty()) {
       return add_problem(name, "unknown", line == nullptr ? "not reported" : line->error);
     }
-    constexpr std::string_view prefix = "sha256:";
-    return rows_.emplace_back(
-        StatusRow{.host = host_,
-                  .service = name,
-                  .health = line->summary.empty() ? line->health : line->summary,
-                  .drift = drift_of(*line),
-                  .version = line->image.starts_with(prefix) ? line->image.substr(prefix.size(), 12) : "",
-                  .last_run = line->last_run,
-                  .next_run = line->next_run,
-                  .last_success = line->last_success,
-                  .restarts = line->restart_count,
-                  .is_healthy = line->is_healthy()});
+    auto& row = rows_.emplace_back(StatusRow{host_, name, line->health, drift_of(*line)});
+    row.is_healthy = line->is_healthy();
+    add_details(*line, row);
+    return row;
   }
 
   void add_unpinned(const std::string& name) {
@@ -76,18 +97,18 @@ class StatusTable {
 
   void add_service(const Deployment::Service& service) {
     if (cluster_.unpinned.contains(service.name)) return add_unpinned(service.name);
-    if (const auto* setup = report_.find(Kind::setup); setup != nullptr && setup->needs_docker) {
+    if (const auto* setup = report_.find<SetupReport>(); setup != nullptr && setup->needs_docker) {
       add_problem(service.name, "absent", "not deployed");
     } else {
-      add(service.name, report_.find(Kind::service, service.name)).is_job = service.job.has_value();
+      add(service.name, report_.find<ServiceReport>(service.name)).is_job = service.job.has_value();
     }
-    if (const auto* usage = report_.find(Kind::usage, service.name)) rows_.back().usage = usage->summary;
-    if (const auto* certificates = report_.find(Kind::certificates, service.name)) {
+    if (const auto* usage = report_.find<UsageReport>(service.name)) rows_.back().usage = usage->summary;
+    if (const auto* certificates = report_.find<CertificatesReport>(service.name)) {
       for (const auto& problem : certificates->notes) {
         add_problem(service.name + " (certificate)", "unhealthy", problem);
       }
     }
-    if (const auto* routes = report_.find(Kind::routes, service.name)) {
+    if (const auto* routes = report_.find<RoutesReport>(service.name)) {
       if (!routes->health.empty()) add_problem(service.name + " (routes)", routes->health, routes->summary);
       for (const auto& route : routes->notes) {
         if (cluster_.needs_server(service.name, route)) {
@@ -99,15 +120,15 @@ class StatusTable {
 
   /// Adds the containers that the source does not declare on this host.
   void add_strays(bool may_lack_docker) {
-    for (const auto& line : report_.lines) {
-      if (line.kind != Kind::container || (may_lack_docker && !line.error.empty())) continue;
-      const auto* service = cluster_.find_service(line.service);
-      if (!line.error.empty()) {
-        add(line.resource, &line);
-      } else if (line.service.empty()) {
-        add_problem(line.resource, line.health, "not from herd.lock").version = line.image;
+    for (const auto* line : report_.all<ContainerReport>()) {
+      if (may_lack_docker && !line->error.empty()) continue;
+      const auto* service = cluster_.find_service(line->service);
+      if (!line->error.empty()) {
+        add_problem(line->resource, "unknown", line->error);
+      } else if (line->service.empty()) {
+        add_problem(line->resource, line->health, "not from herd.lock").version = line->image;
       } else if (service == nullptr || !service->runs_on(host_)) {
-        add_problem(line.resource, line.health, "no longer declared");
+        add_problem(line->resource, line->health, "no longer declared");
       }
     }
   }
@@ -115,7 +136,7 @@ class StatusTable {
   /// An agent differs from the source until its manual steps, such as a reboot, are done.
   void add_agent(const std::string& pool) {
     if (cluster_.unpinned.contains(pool)) return add_unpinned(pool);
-    const auto* line = report_.find(Kind::agent);
+    const auto* line = report_.find<AgentReport>();
     auto& drift = add(pool, line).drift;
     if (line == nullptr) return;
     drift.insert(drift.end(), line->notes.begin(), line->notes.end());
@@ -123,9 +144,10 @@ class StatusTable {
   }
 
   void add_host() {
-    const auto *setup = report_.find(Kind::setup), *files = report_.find(Kind::files);
+    const auto* setup = report_.find<SetupReport>();
+    const auto* files = report_.find<FilesReport>();
     if (setup == nullptr || files == nullptr) {
-      add("(host)", nullptr);
+      add_problem("(host)", "unknown", "not reported");
       return;
     }
     auto drift = drift_of(*setup);
@@ -138,7 +160,7 @@ class StatusTable {
 
   /// A host that was installed in another way has no image to compare.
   void add_os(const Deployment::OperatingSystem& os) {
-    const auto* line = report_.find(Kind::os);
+    const auto* line = report_.find<OsReport>();
     if (line == nullptr) {
       rows_.push_back(
           {.host = host_, .service = "(os)", .health = "not installed by herdc", .is_healthy = true});
@@ -150,9 +172,9 @@ class StatusTable {
   }
 
   void add_workloads(const Deployment::Launcher& launcher) {
-    std::map<std::string, const Report*> lines;
+    std::map<std::string, const WorkloadReport*> lines;
     for (const auto* line : report_.workloads_on(launcher.name)) lines.emplace(line->resource, line);
-    const auto* result = report_.find(Kind::launcher, launcher.name);
+    const auto* result = report_.find<LauncherReport>(launcher.name);
     for (const auto& name : scope_.workloads_of(launcher)) {
       const auto* line = lines[name];
       auto& row = line != nullptr

@@ -1,9 +1,8 @@
 # shellcheck shell=bash
 # Draining the servers of a service while it is updated. The caller runs these operations on each host with a proxy:
 #
-#   1. drain_servers     before the update
-#   2. recheck_servers   after it, to discard the results of earlier health checks
-#   3. resume_servers    to wait for new results, and to send requests again
+#   1. drain_servers   before the update
+#   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
 import common/files common/messages common/waiting docker/containers
 import deploy/diversion deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
 
@@ -90,6 +89,18 @@ await_idle_servers() {
 }
 
 # --- After the update ---
+
+# end_draining SECONDS [updated|failed]: works like resume_servers. With the result of an update, it first discards the
+# results of earlier health checks.
+end_draining() {
+  local seconds=$1 result=${2-}
+  # The servers must be enabled again even if this fails.
+  case $result in
+    updated) recheck_servers '' || true ;;
+    failed) recheck_servers failed || true ;;
+  esac
+  resume_servers "$seconds"
+}
 
 # recheck_servers [failed]: marks the drained servers as down, because their last successful check may have reached the
 # previous container. After a failed update, they keep their present routes.

@@ -41,8 +41,7 @@ declare -gA operations=(
   ['certificates']='admitted report_certificates'
   ['hand_over']='admitted hand_over'
   ['drain']='admitted drain_servers'
-  ['recheck']='admitted recheck_servers'
-  ['resume']='admitted resume_servers'
+  ['resume']='admitted end_draining'
   ['restore_routes']='admitted restore_routes'
 
   ['mark']='exclusive mark_host'

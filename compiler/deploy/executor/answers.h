@@ -1,0 +1,67 @@
+#pragma once
+
+#include <optional>
+
+#include "compiler/deploy/planner/report.h"
+
+/// The results of the operations of `HostClient`. Their strings come from a host, and may contain anything.
+namespace herdc::deploy {
+
+/// The part of a result that all operations have.
+struct Answer {
+  int status = -1;                             ///< the exit status, or -1 if there is no valid answer
+  std::string log = {};                        ///< or the reason why there is no answer
+  std::string problem = {};                    ///< the last `error` of the report, or its `waiting`
+  Report::Strings notes = {};                  ///< of all lines of the report
+  std::optional<LockReport> lock_holder = {};  ///< set if another deployment has refused the operation
+  bool is_claimable = false;                   ///< the host has another owner, but --take-over would claim it
+
+  /// Each returns an outcome that this machine has decided.
+  static Answer success() { return {.status = 0}; }
+  static Answer failure(std::string reason) { return {.status = 1, .log = std::move(reason)}; }
+  static Answer waiting(std::string reason) { return {.status = status_waiting, .log = std::move(reason)}; }
+
+  bool ok() const { return status == 0; }
+  bool is_waiting() const { return status == status_waiting; }
+  /// Returns whether the outcome is unknown. The operation may then still be running.
+  bool is_lost() const { return status < 0; }
+  /// Returns the reason why the operation has failed or has to wait.
+  std::string reason() const;
+};
+
+struct IdentityAnswer : Answer {
+  IdentityReport identity = {};  ///< valid if the answer is `ok`
+};
+
+/// The answer of an operation that reports any number of resources.
+struct ReportAnswer : Answer {
+  HostReport report = {};
+};
+
+/// The answer of an operation that prints a file.
+struct TextAnswer : Answer {
+  std::string text = {};  ///< empty unless the answer is `ok`
+};
+
+struct ServiceAnswer : Answer {
+  std::optional<ServiceReport> service = {};
+};
+
+struct RoutesAnswer : Answer {
+  /// The backends without a healthy server. Unset if the proxy is stopped or does not respond.
+  std::optional<Report::Strings> dead = {};
+};
+
+struct CertificatesAnswer : Answer {
+  Report::Strings problems = {};
+};
+
+struct PullAnswer : Answer {
+  std::map<std::string, std::string> missing = {};  ///< why each image was not pulled, by its reference
+};
+
+struct LayersAnswer : Answer {
+  std::size_t count = 0;  ///< never more than were asked for
+};
+
+}  // namespace herdc::deploy

@@ -1,0 +1,111 @@
+#pragma once
+
+#include "compiler/deploy/executor/events.h"
+#include "compiler/deploy/planner/planner.h"
+#include "compiler/deploy/secrets/secrets.h"
+#include "compiler/deploy/transport/transport.h"
+
+namespace herdc::deploy {
+
+using Words = std::vector<std::string>;
+
+/// Concatenates lists of words.
+Words concat(std::initializer_list<Words> lists);
+
+struct Settings {
+  std::size_t parallel = 32;  ///< the number of hosts that are contacted at once
+  int wait_seconds = 120;     ///< the time that a service may take to become healthy
+  bool break_lock = false;
+  bool adopts = false;  ///< whether services replace the unmanaged containers that they name
+  Words service_options = {}, provision_options = {};
+  std::map<std::string, Words> launch_options = {};  ///< by engine
+  std::optional<int> launch_wait_seconds = {};       ///< overrides the launchers' own time limits
+  std::optional<int> timeout_seconds = {};           ///< overrides the deadline of every answer
+};
+
+/// The hosts of one command, and the files and secrets that each may receive. `HostClient` calls their
+/// operations. Several threads may use it at once.
+class Hosts {
+ public:
+  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
+        Secrets secrets = {});
+
+  /// Continues the deployment of `other`, under its lock, for another scope of the same cluster.
+  Hosts(const Hosts& other, const Scope& scope);
+
+  const Scope& scope;
+  const Settings& settings;
+  /// Describes this process in JSON, as the OWNER of the operations that take the lock.
+  const std::string lock_owner;
+
+  /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
+  const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
+  bool is_machine(const std::string& name) const { return !hosts_.at(name).group.empty(); }
+
+  /// Returns whether a host may store the sources and the history. Agents run other people's tasks.
+  bool keeps_records(const std::string& name) const {
+    return hosts_.contains(name) && is_machine(name) && !hosts_.at(name).is_agent &&
+           !hosts_.at(name).is_retired;
+  }
+
+  /// Runs the host script. The words of `command` are an operation and its arguments.
+  Result<platform::ProgramResult> run(const std::string& host, Command command) const;
+  /// Runs a script on this machine, for a launcher that needs no host.
+  Result<platform::ProgramResult> run_locally(const std::string& host, Command command) const;
+
+  /// Returns a Bash command that connects its standard streams to the Docker engine of a host.
+  std::string engine_tunnel(const std::string& host) const {
+    return transport_.shell_command(hosts_.at(host), {"docker", "system", "dial-stdio"});
+  }
+
+  /// Returns what the deployment claims on a host, for `identify` and `take_over`.
+  Words claims(const std::string& host) const;
+  /// Returns the name of a host's release.
+  std::string release(const std::string& host) const;
+  /// Returns that release, below `tree/`.
+  Files release_files(const std::string& host) const;
+  /// Returns generated files, with `prefix` before their paths.
+  Files generated(const Names& paths, const std::string& prefix = "") const;
+  /// Returns the values of secrets, below `secrets/`.
+  Files secret_files(const Names& names) const;
+  /// Returns the SHA256SUMS of generated files.
+  std::string checksums(const Names& paths) const;
+  /// Returns the files of a launcher that runs on this machine.
+  Files local_files(const Deployment::Launcher& launcher) const;
+  /// Replaces each line of a secret that is long enough not to occur by chance, as runtime/common/capture.sh
+  /// does on a host.
+  std::string redact(std::string text) const;
+
+  /// Returns "--take-over" if the user has passed it for this host, and otherwise nothing.
+  Words take_over_option(const std::string& host) const;
+  /// Returns the user's options for each core/SERVICE.sh.
+  Words service_options() const;
+  /// Returns the call of provision.sh, or nothing if the scope has no work for it on this host.
+  Words provision_command(const std::string& host) const;
+  /// Returns the relative path of a launcher, with the options that each of its calls needs.
+  Words launcher_words(const Deployment::Launcher& launcher) const;
+  /// Returns the call of a launcher. It names the workloads only if some are left out.
+  Words launch_command(const Deployment::Launcher& launcher, const Words& arguments) const;
+
+ private:
+  const artifact::Tree& tree_;
+  Transport& transport_;
+  const Secrets secrets_;
+  const std::string token_;  ///< random; identifies this run as the holder of the locks
+  std::map<std::string, Deployment::Host> hosts_;
+  std::map<std::string, std::string> digests_;  ///< of the generated files, by path
+};
+
+/// Each returns the names of the secrets that a deployment sends to a launcher, to an agent, or to a host in
+/// all.
+Names launcher_secrets(const Scope& scope, const Deployment::Launcher& launcher);
+Names agent_secrets(const Scope& scope, const Deployment::Host& host);
+Names host_secrets(const Scope& scope, const Deployment::Host& host);
+
+/// Returns the sources of all secrets that a deployment sends.
+std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope);
+
+/// Returns the files of a launcher that runs on this machine.
+Files launcher_files(const artifact::Tree& tree, std::string_view engine);
+
+}  // namespace herdc::deploy

@@ -1,0 +1,96 @@
+#include "compiler/deploy/executor/identities.h"
+
+#include <fmt/format.h>
+
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+std::string explain_failure(const std::string& host, const Answer& answer) {
+  if (const auto& lock = answer.lock_holder) {
+    return fmt::format(
+        "another deployment is in progress: {}@{} (process {}) since {}; if it is no longer running, pass "
+        "--break-lock",
+        lock->user, lock->machine, lock->pid, lock->since);
+  }
+  if (answer.is_claimable) {
+    return fmt::format("{}\nIf it is the right machine, `--take-over {}` claims it, and restarts nothing.",
+                       answer.reason(), host);
+  }
+  return answer.reason();
+}
+
+bool require_architecture(const Deployment::Host& host, const IdentityReport& identity,
+                          const EventSink& emit) {
+  if (host.is_retired || identity.architecture.empty() || identity.architecture == host.architecture) {
+    return true;
+  }
+  const auto message = fmt::format("this host is {}, but the `architecture` of {} is {}",
+                                   identity.architecture, host.group, host.architecture);
+  emit(Event::error(message).on(host.name));
+  return false;
+}
+
+}  // namespace
+
+bool require(const std::string& host, const Answer& answer, const EventSink& emit) {
+  if (!answer.ok() && !was_interrupted()) emit(Event::error(explain_failure(host, answer)).on(host));
+  return answer.ok();
+}
+
+std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit,
+                                         const Names& dispensable) {
+  auto machines = hosts.scope.hosts;
+  std::erase_if(machines, [&](const auto& host) { return !hosts.is_machine(host); });
+  if (!machines.empty()) emit(Event::phase("Connect to " + count_noun(machines.size(), "host")));
+
+  Identities identities;
+  bool is_valid = true;
+  for (const auto& [host, answer] : on_each(hosts, machines, &HostClient::identify)) {
+    const bool is_retired = hosts[host].is_retired;
+    if (is_retired && answer.ok() && answer.identity.is_new) {
+      const auto note =
+          fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host);
+      emit(Event::finding(note).on(host));
+    } else if (!answer.ok() && !was_interrupted() && (is_retired || dispensable.contains(host))) {
+      const auto warning = fmt::format("warning: continuing without {}{}: {}", host,
+                                       is_retired ? ", so nothing is removed from it" : "", answer.reason());
+      emit(Event::finding(warning).on(host));
+    } else if (require(host, answer, emit) && require_architecture(hosts[host], answer.identity, emit)) {
+      identities[host] = answer.identity;
+    } else {
+      is_valid = false;
+    }
+  }
+  return is_valid ? std::optional(std::move(identities)) : std::nullopt;
+}
+
+const IdentityReport* KnownHosts::find(const std::string& host) const {
+  const auto found = identities_.find(host);
+  return found == identities_.end() ? nullptr : &found->second;
+}
+
+Names KnownHosts::other_machines() const {
+  Names others;
+  for (const auto& host : hosts_.scope.cluster.hosts) {
+    if (hosts_.keeps_records(host.name) && !hosts_.scope.hosts.contains(host.name)) others.insert(host.name);
+  }
+  return others;
+}
+
+void KnownHosts::identify(Names others) {
+  std::erase_if(others, [&](const auto& host) { return tried_.contains(host); });
+  tried_.insert(others.begin(), others.end());
+  for (const auto& [host, answer] : on_each(hosts_, others, &HostClient::identify)) {
+    if (answer.ok()) {
+      identities_[host] = answer.identity;
+      continue;
+    }
+    const auto warning = fmt::format(
+        "warning: continuing without the lock and the deployment record of {}: {}", host, answer.reason());
+    emit_(Event::finding(warning).on(host));
+  }
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,15 @@
+#pragma once
+
+#include "compiler/deploy/executor/host_client.h"
+#include "compiler/deploy/planner/status.h"
+
+/// The commands that need no plan and no lock.
+namespace herdc::deploy {
+
+/// Examines all hosts of the scope, and returns the rows of `herdc status`, sorted by host.
+std::vector<StatusRow> query_status(const Hosts& hosts);
+
+/// Runs the deployed version of a job, on its host or its scheduler. The log of the answer is its output.
+Answer run_deployed_job(const Hosts& hosts, const HostClient::JobRun& run);
+
+}  // namespace herdc::deploy

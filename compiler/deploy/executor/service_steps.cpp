@@ -1,0 +1,122 @@
+// The steps for the services, proxies and jobs that run on hosts.
+
+#include <fmt/format.h>
+
+#include "compiler/deploy/executor/steps.h"
+
+namespace herdc::deploy {
+namespace {
+
+/// Starts the new version beside the present one, for the steps that need it.
+Traffic::Surges start_surges(const Batch& batch, Rollout& rollout) {
+  std::mutex mutex;
+  Traffic::Surges surges;
+  for_each_step(batch, rollout, [&](const Step& step) {
+    const auto& update = update_of(step);
+    if (!update.surges) return;
+    rollout.progress.tell(step,
+                          Event::progress("starting the new container, and waiting until it is healthy"));
+    const auto answer = HostClient(rollout.hosts, step.host).start_surge(script_of(update));
+    if (!answer.ok()) {
+      return rollout.progress.fail(step.host, fmt::format("{}: {} failed", step.name(), step.action), answer);
+    }
+    const std::lock_guard lock(mutex);
+    if (answer.service && !answer.service->endpoints.empty()) surges[step.host] = answer.service->endpoints;
+  });
+  return surges;
+}
+
+void end_surges(const Batch& batch, Rollout& rollout) {
+  for_each_step(batch, rollout, [&](const Step& step) {
+    const auto& update = update_of(step);
+    if (!update.surges) return;
+    if (!HostClient(rollout.hosts, step.host).tolerating(1).end_surge(script_of(update)).ok()) {
+      rollout.progress.note(step.host,
+                            fmt::format("{}.surge may be left; the next deployment removes it", step.name()));
+    }
+  });
+}
+
+/// Rolls back each container that a batch has replaced.
+void roll_back_replaced(const Batch& batch, const Rollout& rollout) {
+  for (auto* step : batch) {
+    if (step->is_done && update_of(*step).stops) rollout.updates.roll_back(*step);
+  }
+}
+
+/// Rolls back each update of a healthy proxy that has broken a route.
+void verify_proxies(const Batch& batch, const Rollout& rollout) {
+  for (auto* step : batch) {
+    const auto& update = update_of(*step);
+    if (!step->is_done || update.is_urgent || update.is_parallel || rollout.progress.must_stop()) continue;
+    if (rollout.routes.has_broken_route(*update.service, step->host)) rollout.updates.roll_back(*step);
+  }
+}
+
+/// Notes the problems with the certificates of a proxy. Each proxy with `tls` has a settings file.
+void check_certificates(const Deployment::Service& service, const Attempt& attempt) {
+  if (std::ranges::count(service.files, "haproxy/" + service.name + ".settings") == 0) return;
+  auto& progress = attempt.rollout.progress;
+  progress.tell(attempt.step, Event::progress("waiting for its certificates"));
+  for (const auto& problem : attempt.host.certificates(service).problems) {
+    progress.note(attempt.step.host, fmt::format("proxy {}: {}", service.name, problem));
+  }
+}
+
+}  // namespace
+
+// --- Updating ---
+
+void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
+  const auto surges = start_surges(batch, rollout);
+  const auto drained = rollout.traffic.drain(batch, surges);
+  if (drained.may_stop) run_steps(batch, rollout, drained.tolerated_interrupts());
+  const auto resumed = rollout.traffic.resume(batch, drained);
+  end_surges(batch, rollout);
+
+  if (resumed.is_rejected) roll_back_replaced(batch, rollout);
+  verify_proxies(batch, rollout);
+}
+
+/// The script itself restores the previous container if the new one does not become healthy.
+Outcome run(const UpdateService& update, const Attempt& attempt) {
+  const auto answer = attempt.host.update(script_of(update), {.is_kept = update.surges});
+  if (!answer.ok()) return Outcome::repeating_if_waiting(answer);
+  if (!update.keeps_version) check_certificates(*update.service, attempt);
+  if (answer.service && answer.service->running) attempt.rollout.updates.add(attempt.step, *answer.service);
+  return Outcome::of(answer);
+}
+
+Outcome run(const AwaitService& wait, const Attempt& attempt) {
+  return Outcome::repeating_if_waiting(
+      attempt.host.update({.service = *wait.service, .is_deployed = true}, {}));
+}
+
+Outcome run(const ChangeMembers& change, const Attempt& attempt) {
+  return Outcome::repeating_if_waiting(attempt.host.change_members(*change.service));
+}
+
+// --- Removing ---
+
+void run_batch(const RemoveService&, const Batch& batch, Rollout& rollout) {
+  const auto drained = rollout.traffic.drain(batch);
+  if (drained.may_stop) run_steps(batch, rollout, drained.tolerated_interrupts());
+  rollout.traffic.resume(batch, drained);
+}
+
+Outcome run(const RemoveService& removal, const Attempt& attempt) {
+  return Outcome::repeating_if_waiting(attempt.host.remove_service(removal.name));
+}
+
+// --- The servers of proxies ---
+
+/// The operation fails if a server is still down, but such a server has a step of its service.
+Outcome run(const RestoreServers&, const Attempt& attempt) {
+  return Outcome::accepting_failure(attempt.host.resume({}));
+}
+
+Outcome run(const ExcludeHosts& exclusion, const Attempt& attempt) {
+  return Outcome::of(attempt.host.exclude(*exclusion.proxy, exclusion.hosts));
+}
+
+}  // namespace herdc::deploy

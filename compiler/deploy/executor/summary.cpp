@@ -1,0 +1,105 @@
+#include "compiler/deploy/executor/summary.h"
+
+#include <fmt/format.h>
+
+#include <ranges>
+
+#include "compiler/deploy/executor/progress.h"
+#include "compiler/deploy/executor/renderer.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+
+void Summary::show() const {
+  for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end())) {
+    emit_(Event::note(note));
+  }
+  if (!ending_.has_succeeded && !ending_.has_applied) return say("No host was changed.");
+  if (plan_.is_maintenance) return show_maintenance();
+  if (!ending_.has_succeeded) return show_stopped_deployment();
+  show_deployment();
+}
+
+void Summary::say(std::string message, Words details) const {
+  emit_(Event::summary(std::move(message), std::move(details)));
+}
+
+void Summary::show_maintenance() const {
+  if (ending_.is_dry_run) return say("This was a dry run, so no host was changed.");
+  if (plan_.stages.empty()) return say("No changes.");
+  if (ending_.has_succeeded) return say(fmt::format("Finished in {:.0f} s.", ending_.seconds));
+
+  auto state = describe_state();
+  for (const auto& host : drained_hosts()) {
+    state.push_back(fmt::format("{0} stays drained until `herdc undrain {0}`.", host));
+  }
+  say(was_interrupted() ? "The command was interrupted." : "The command stopped.", state);
+}
+
+void Summary::show_stopped_deployment() const {
+  say(fmt::format("The deployment {} again; it continues where it left off.",
+                  was_interrupted() ? "was interrupted. Run it" : "stopped. Fix the error and run it"),
+      describe_state());
+}
+
+void Summary::show_deployment() const {
+  const auto& cluster = scope_.cluster;
+  Words skipped;
+  for (const auto& [name, pins] : cluster.unpinned) skipped.push_back(name + ": needs " + pins);
+  if (!skipped.empty() && scope_.only.empty()) {
+    say("Skipped because of missing pins; run `herdc lock` with internet access, and deploy again:", skipped);
+  }
+
+  Names changed;
+  for (const auto& step : plan_.stages | std::views::join) changed.insert(step.host);
+  if (changed.empty()) {
+    say(fmt::format("No changes. The {} match the source.",
+                    is_partial() ? "selected hosts and services" : "hosts"));
+  } else if (ending_.is_dry_run) {
+    say("This was a dry run, so no host was changed.");
+  } else {
+    say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"), ending_.seconds));
+  }
+  if (!cluster.urls.empty() && !ending_.is_dry_run) say("Routes:", cluster.urls);
+}
+
+Words Summary::describe_state() const {
+  Words lines;
+  for (const auto& stage : plan_.stages) {
+    if (stage.front().is_implied || (stage.front().name().empty() && !plan_.is_maintenance)) continue;
+    Words done, pending, parts;
+    for (const auto& step : stage) (step.is_done ? done : pending).push_back(place_of(step));
+    if (!done.empty()) parts.push_back("done on " + list_hosts(done));
+    if (!pending.empty()) parts.push_back("not done on " + list_hosts(pending));
+    lines.push_back(fmt::format("{}: {}", subject_of(stage.front()), fmt::join(parts, "; ")));
+  }
+  if (const auto& hosts = ending_.abandoned; !hosts.empty()) {
+    lines.push_back(
+        fmt::format("The last step may still be running on {}.", list_hosts({hosts.begin(), hosts.end()})));
+  }
+  return lines;
+}
+
+Names Summary::drained_hosts() const {
+  Names drained;
+  for (const auto& step : plan_.stages | std::views::join) {
+    const auto* mark = step.as<MarkHost>();
+    if (mark == nullptr || !step.is_done) continue;
+    if (mark->state == HostState::drained) {
+      drained.insert(step.host);
+    } else {
+      drained.erase(step.host);
+    }
+  }
+  return drained;
+}
+
+bool Summary::is_partial() const {
+  const auto lacks_host = [](const Deployment::Launcher& launcher) {
+    return launcher.hosts.empty() && !launcher.workloads.empty();
+  };
+  return scope_.is_limited() || !scope_.only.empty() || !scope_.cluster.unpinned.empty() ||
+         std::ranges::any_of(scope_.cluster.launchers, lacks_host);
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,62 @@
+#include "compiler/deploy/executor/survey.h"
+
+#include <fmt/format.h>
+
+namespace herdc::deploy {
+
+Survey::Survey(const Hosts& hosts, KnownHosts& known, const EventSink& emit)
+    : hosts_(hosts), known_(known), emit_(emit) {
+  for (const auto& [host, identity] : known.all()) reports_[host].lines.emplace_back(identity);
+}
+
+bool Survey::add(const std::map<std::string, ReportAnswer>& answers) {
+  for (const auto& [host, answer] : answers) {
+    if (answer.ok()) reports_[host].append(answer.report);
+  }
+  return require_all(answers, emit_);
+}
+
+bool Survey::probe(ClusterLock& lock, HostClient::ProbeMode mode) {
+  const auto answers = lock.lock_and_probe(hosts_, mode);
+  for (const auto* job : excluded_jobs(hosts_.scope)) {
+    const auto& host = job->hosts.front();
+    reports_[host].append(HostClient(hosts_, host).probe_job(*job).report);
+  }
+  return add(answers);
+}
+
+void Survey::find_unrecorded_data(const Record& record) {
+  const auto& scope = hosts_.scope;
+  const bool is_known = std::ranges::none_of(scope.cluster.services, [&](const auto& service) {
+    return service.keeps_data && scope.includes(service.name) &&
+           (record.versions.empty() || !record.data.contains(service.name));
+  });
+  if (is_known) return;
+  for (const auto& [host, answer] : on_each(hosts_, known_.other_machines(), &HostClient::list_containers)) {
+    if (answer.ok()) {
+      reports_[host].append(answer.report);
+    } else {
+      const auto warning = fmt::format("warning: cannot look for data on {}: {}", host, answer.reason());
+      emit_(Event::finding(warning).on(host));
+    }
+  }
+}
+
+void Survey::find_firewalls() {
+  const bool has_new_host = std::ranges::any_of(known_.all(), [&](const auto& entry) {
+    return entry.second.is_new && hosts_.scope.hosts.contains(entry.first);
+  });
+  if (!has_new_host) return;
+  const auto others = known_.other_machines();
+  known_.identify(others);
+  for (const auto& host : others) {
+    if (const auto* identity = known_.find(host)) reports_[host].lines.emplace_back(*identity);
+  }
+}
+
+bool Survey::check_reinstallation(Names targets) {
+  std::erase_if(targets, [&](const auto& host) { return !hosts_[host].os; });
+  return add(on_each(hosts_, targets, &HostClient::check_reinstallation));
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,32 @@
+#include "compiler/deploy/planner/steps.h"
+
+namespace herdc::deploy {
+
+std::string Step::name() const {
+  if (const auto* scheduler = launcher()) return scheduler->name;
+  return std::visit(Overloaded{[](const UpdateService& update) { return update.service->name; },
+                               [](const AwaitService& wait) { return wait.service->name; },
+                               [](const ChangeMembers& change) { return change.service->name; },
+                               [](const RemoveService& removal) { return removal.name; },
+                               [](const ExcludeHosts& exclusion) { return exclusion.proxy->name; },
+                               [](const ProvisionAgent& agent) { return agent.pool; },
+                               [](const PruneAgent& agent) { return agent.pool; },
+                               [](const auto&) { return std::string(); }},
+                    work);
+}
+
+const Deployment::Launcher* Step::launcher() const {
+  const auto launcher_of = [](const auto& some) -> const Deployment::Launcher* {
+    if constexpr (requires { some.launcher; }) return some.launcher;
+    return nullptr;
+  };
+  return std::visit(launcher_of, work);
+}
+
+const Deployment::Service* Step::stopped_service() const {
+  if (const auto* update = as<UpdateService>()) return update->stops ? update->service : nullptr;
+  if (const auto* removal = as<RemoveService>()) return removal->declared;
+  return nullptr;
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,182 @@
+#pragma once
+
+#include <variant>
+
+#include "compiler/deploy/planner/scope.h"
+
+/// The steps of a plan, with one type for each kind of work. executor/steps.h runs them. Their pointers refer
+/// to the cluster of the plan's scope, and are not null unless a comment says so.
+namespace herdc::deploy {
+
+/// Whether a host receives requests and tasks.
+enum class HostState { serving, drained };
+
+// --- Hosts ---
+
+struct TakeOver {};
+
+struct DeliverFiles {
+  std::vector<std::string> in_sync = {};  ///< the services that already match the files
+};
+
+struct SetUpHost {};
+
+struct DeliverImages {
+  std::vector<const Deployment::Service*> services;  ///< those whose image the host lacks
+};
+
+struct RemoveOldImages {};
+
+/// Removes the deployment from a retired host.
+struct Retire {};
+
+// --- Services ---
+
+/// Runs the script of a service, a proxy or a job, and waits until it is healthy.
+struct UpdateService {
+  const Deployment::Service* service;
+  bool keeps_version = false;  ///< it runs the deployed script instead of the new one, as a restart does
+  bool stops = false;          ///< it stops a container, so the host is drained from the proxies first
+  bool surges = false;         ///< a temporary container of the new version takes the requests meanwhile
+  bool is_urgent = false;      ///< the service is already down or unhealthy on this host
+  bool is_parallel = false;    ///< it disturbs no running container, so all hosts can run it at once
+  bool is_last = false;        ///< it follows the other hosts, as the replacement of a leader does
+};
+
+/// Waits until the deployed version of a service is healthy.
+struct AwaitService {
+  const Deployment::Service* service;
+};
+
+/// Changes the members of an ensemble.
+struct ChangeMembers {
+  const Deployment::Service* service;
+};
+
+struct RemoveService {
+  std::string name;
+  const Deployment::Service* declared;  ///< null unless the source still has it on other hosts
+};
+
+// --- Proxies ---
+
+/// Enables the servers that an interrupted deployment has left drained.
+struct RestoreServers {};
+
+/// Gives a proxy the list of the drained hosts.
+struct ExcludeHosts {
+  const Deployment::Service* proxy;
+  Names hosts;
+};
+
+// --- Agents and schedulers ---
+
+struct ProvisionAgent {
+  std::string pool;
+};
+
+/// Removes the secrets of former apps and jobs from an agent.
+struct PruneAgent {
+  std::string pool;
+};
+
+/// Adds and updates apps and jobs.
+struct Launch {
+  const Deployment::Launcher* launcher;
+  std::vector<std::string> restarts = {};  ///< the apps that must restart even if they are up to date
+};
+
+/// Removes apps and jobs.
+struct StopWorkloads {
+  const Deployment::Launcher* launcher;
+  std::vector<std::string> ids = {};
+  bool prunes = false;  ///< `ids` are all those that are no longer declared
+};
+
+struct RestartApp {
+  const Deployment::Launcher* launcher;
+  std::string app;
+};
+
+/// Moves the tasks away from an agent, or lets it receive tasks again.
+struct MarkAgent {
+  const Deployment::Launcher* launcher;
+  std::string agent;
+  HostState state;
+};
+
+/// Waits until apps are healthy.
+struct AwaitApps {
+  const Deployment::Launcher* launcher;
+  std::vector<std::string> apps = {};
+};
+
+// --- Maintenance ---
+
+/// Records on a host whether it is drained.
+struct MarkHost {
+  HostState state;
+};
+
+struct Reboot {
+  bool upgrades = false;  ///< the packages, first
+};
+
+/// Downloads the host's image from a boot server.
+struct FetchOs {
+  const Deployment::OperatingSystem* os;
+};
+
+struct Reinstall {};
+
+/// Deploys everything to a host that has been reinstalled.
+struct Redeploy {};
+
+/// The steps of one stage run in the order of this list.
+using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, RestoreServers, UpdateService,
+                          AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
+                          PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
+                          AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire>;
+
+/// Some work on one host.
+struct Step {
+  Work work;
+  std::string host;
+  std::string action;                     ///< for display: "replace"
+  std::vector<std::string> details = {};  ///< for display: "memory: 64m -> 128m"
+  bool is_implied = false;                ///< it belongs to another step, so the plan does not list it
+  bool is_done = false;                   ///< set by the executor
+
+  /// Returns whether the work has one of these types.
+  template <class... Types>
+  bool is() const {
+    return (std::holds_alternative<Types>(work) || ...);
+  }
+
+  /// Returns the work, or null if it has another type.
+  template <class Type>
+  const Type* as() const {
+    return std::get_if<Type>(&work);
+  }
+  template <class Type>
+  Type* as() {
+    return std::get_if<Type>(&work);
+  }
+
+  /// Returns the name of the service, the agent pool or the scheduler, or "" for work on the host itself.
+  std::string name() const;
+  /// Returns the launcher that does the work, or null if it is not about a scheduler.
+  const Deployment::Launcher* launcher() const;
+  /// Returns the service whose running container the step stops, or null.
+  const Deployment::Service* stopped_service() const;
+};
+
+/// Combines lambdas into a visitor of `Work`.
+template <class... Lambdas>
+struct Overloaded : Lambdas... {
+  using Lambdas::operator()...;
+};
+template <class... Lambdas>
+Overloaded(Lambdas...) -> Overloaded<Lambdas...>;
+
+}  // namespace herdc::deploy
