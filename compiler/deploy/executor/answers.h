@@ -52,6 +52,13 @@ struct RoutesAnswer : Answer {
   std::optional<Report::Strings> dead = {};
 };
 
+struct ResumeAnswer : Answer {
+  /// Returns whether a server has failed its health check. It has been enabled nevertheless.
+  bool is_rejected() const { return status == 1; }
+  /// Returns whether the servers are known to be enabled, and their surge servers to be gone.
+  bool has_resumed() const { return ok() || is_rejected(); }
+};
+
 struct CertificatesAnswer : Answer {
   Report::Strings problems = {};
 };

@@ -439,11 +439,13 @@ Answer HostClient::drain(const Draining& draining) const {
   return call(Duration::change, {std::move(words), hosts_.generated(configurations)});
 }
 
-Answer HostClient::resume(const Resumption& resumption) const {
+ResumeAnswer HostClient::resume(const Resumption& resumption) const {
   const int seconds = resumption.awaits_checks ? hosts_.settings.wait_seconds : 0;
-  return call(Duration::change, {concat({{"resume", std::to_string(seconds)},
-                                         word_if(resumption.servers == Servers::updated, "updated"),
-                                         word_if(resumption.servers == Servers::failed, "failed")})});
+  Words words = {"resume", std::to_string(seconds)};
+  if (resumption.servers != Servers::untouched) {
+    words.emplace_back(resumption.servers == Servers::updated ? "updated" : "failed");
+  }
+  return {call(Duration::change, {std::move(words)})};
 }
 
 Answer HostClient::restore_routes(const Words& servers) const {

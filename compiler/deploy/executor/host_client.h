@@ -137,8 +137,8 @@ class HostClient {
     Servers servers = Servers::untouched;
     bool awaits_checks = false;
   };
-  /// Enables the drained servers again. Exits with status 1 if one of them fails its health check.
-  Answer resume(const Resumption& resumption) const;
+  /// Enables the drained servers again.
+  ResumeAnswer resume(const Resumption& resumption) const;
   /// Returns `servers` to the port and the check of the running configuration.
   Answer restore_routes(const Words& servers) const;
   /// Waits until no route of `proxies` needs the servers that it had before the last reload.

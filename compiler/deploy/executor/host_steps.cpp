@@ -24,8 +24,9 @@ Outcome run(const DeliverImages& images, const Attempt& attempt) {
 
 Outcome run(const RemoveOldImages&, const Attempt& attempt) {
   auto answer = attempt.host.remove_old_images();
+  if (answer.is_lost()) return Outcome::of(std::move(answer));
   if (!answer.ok()) answer.notes.push_back("cannot remove old images: " + answer.reason());
-  return Outcome::accepting_failure(std::move(answer));
+  return {Outcome::State::done, std::move(answer)};
 }
 
 Outcome run(const Retire&, const Attempt& attempt) {

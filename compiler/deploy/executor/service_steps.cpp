@@ -26,11 +26,13 @@ Traffic::Surges start_surges(const Batch& batch, Rollout& rollout) {
   return surges;
 }
 
-void end_surges(const Batch& batch, Rollout& rollout) {
+/// Removes the surge containers, unless a proxy may still have no other server.
+void end_surges(const Batch& batch, const Traffic::Resumed& resumed, Rollout& rollout) {
   for_each_step(batch, rollout, [&](const Step& step) {
     const auto& update = update_of(step);
     if (!update.surges) return;
-    if (!HostClient(rollout.hosts, step.host).tolerating(1).end_surge(script_of(update)).ok()) {
+    const auto host = HostClient(rollout.hosts, step.host).tolerating(1);
+    if (!resumed.is_complete || !host.end_surge(script_of(update)).ok()) {
       rollout.progress.note(step.host,
                             fmt::format("{}.surge may be left; the next deployment removes it", step.name()));
     }
@@ -72,7 +74,7 @@ void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
   const auto drained = rollout.traffic.drain(batch, surges);
   if (drained.may_stop) run_steps(batch, rollout, drained.tolerated_interrupts());
   const auto resumed = rollout.traffic.resume(batch, drained);
-  end_surges(batch, rollout);
+  end_surges(batch, resumed, rollout);
 
   if (resumed.is_rejected) roll_back_replaced(batch, rollout);
   verify_proxies(batch, rollout);
@@ -110,9 +112,10 @@ Outcome run(const RemoveService& removal, const Attempt& attempt) {
 
 // --- The servers of proxies ---
 
-/// The operation fails if a server is still down, but such a server has a step of its service.
 Outcome run(const RestoreServers&, const Attempt& attempt) {
-  return Outcome::accepting_failure(attempt.host.resume({}));
+  const auto answer = attempt.host.resume({});
+  // A server that is still down has a step of its service.
+  return {answer.has_resumed() ? Outcome::State::done : Outcome::State::failed, answer};
 }
 
 Outcome run(const ExcludeHosts& exclusion, const Attempt& attempt) {

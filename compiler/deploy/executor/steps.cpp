@@ -43,10 +43,6 @@ Outcome Outcome::accepting_manual_steps(Answer answer) {
   return of(std::move(answer));
 }
 
-Outcome Outcome::accepting_failure(Answer answer) {
-  return {answer.is_lost() ? State::failed : State::done, std::move(answer)};
-}
-
 void for_each_step(const Batch& batch, const Rollout& rollout, const std::function<void(Step&)>& body) {
   platform::for_each_concurrently(batch.size(), rollout.hosts.settings.parallel,
                                   [&](std::size_t i) { body(*batch[i]); });

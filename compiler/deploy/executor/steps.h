@@ -47,8 +47,6 @@ struct Outcome {
   static Outcome repeating_if_waiting(Answer answer);
   /// Works like `of`, but accepts a script that waits only for its manual steps.
   static Outcome accepting_manual_steps(Answer answer);
-  /// Returns `done` unless the answer is lost.
-  static Outcome accepting_failure(Answer answer);
 };
 
 /// Calls `body` for each step of a batch, on as many hosts at once as the settings allow.

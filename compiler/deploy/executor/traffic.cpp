@@ -114,12 +114,13 @@ Traffic::Resumed Traffic::resume(const Batch& batch, const Drained& drained) {
 
   Resumed resumed;
   for (const auto& [host, answer] : answers) {
-    if (answer.is_lost()) {
+    if (!answer.has_resumed()) {
+      resumed.is_complete = false;
       progress_.note(host, "a server may still be drained; the next deployment restores it");
     }
     if (!requires_health || answer.ok()) continue;
     progress_.fail(host, batch.front()->name() + " receives no requests from this proxy", answer);
-    if (!answer.is_lost()) resumed.is_rejected = true;  // an unreachable proxy is no reason to roll back
+    resumed.is_rejected |= answer.is_rejected();  // an unreachable proxy is no reason to roll back
   }
   return resumed;
 }

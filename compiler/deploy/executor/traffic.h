@@ -29,6 +29,7 @@ class Traffic {
 
   struct Resumed {
     bool is_rejected = false;  ///< an updated server fails the health check of a proxy
+    bool is_complete = true;   ///< no proxy still depends on a surge container
   };
 
   /// Returns the drained servers to the proxies, once they pass a new health check. If the batch has not run,
