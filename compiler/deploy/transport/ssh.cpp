@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "compiler/formats/artifact/shell_words.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
@@ -28,6 +29,11 @@ constexpr int ssh_failed = 255;
 constexpr int safe_logins = 8;
 /// The line that precedes the output of a command. The login shell may print anything before it.
 constexpr std::string_view start_marker = "herd:started";
+
+const std::string& sudo_password(const SshSettings& settings) {
+  HERDC_ASSERT(settings.sudo_password.has_value(), "a password is sent only if the user has given one");
+  return *settings.sudo_password;
+}
 
 /// Returns the parent for the temporary directory of the control sockets. A socket's path is limited to 90
 /// bytes, and ssh expands `%` and `$` in it.
@@ -152,7 +158,7 @@ std::string SshTransport::shell_command(const backend::Deployment::Host& host, c
   const auto line = exec_line(on_host(host, Command::User::root, sends_password, words));
   if (!sends_password) return line;
   return fmt::format("{} < <(printf '%s\\n' {}; exec cat)", line,
-                     artifact::posix_word(*settings_.sudo_password));
+                     artifact::posix_word(sudo_password(settings_)));
 }
 
 Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Words& words,
@@ -176,7 +182,7 @@ Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Wo
 
 SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
                                             bool sends_password) {
-  const auto password = sends_password ? *settings_.sudo_password + "\n" : "";
+  const auto password = sends_password ? sudo_password(settings_) + "\n" : "";
   const auto archive = command.files.empty() ? "" : pack(command.files);
   Words words = {"sh", "-c", command_script(command, archive.size()), "herd"};
   words.insert(words.end(), command.words.begin(), command.words.end());
