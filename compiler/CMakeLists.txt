@@ -51,7 +51,9 @@ herdc_layer(tools/pin INCLUDES project secrets)
 herdc_layer(tools/import INCLUDES pin transport)
 herdc_layer(tools/lsp INCLUDES project FENCE nlohmann_json::nlohmann_json)
 
-herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import executor local FENCE CLI11::CLI11)
+herdc_layer(deploy/checkout INCLUDES executor pin)
+
+herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import checkout local FENCE CLI11::CLI11)
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")
 

@@ -13,7 +13,7 @@ target_include_directories(catch_main PRIVATE ${CMAKE_SOURCE_DIR})
 target_compile_options(catch_main PUBLIC -O0)
 
 foreach(layer base diagnostics syntax format schema dockerfile oci model validation lower checks graph diagram artifact
-              images pipeline docker mesos marathon haproxy diff executor output tools lsp cli)
+              images pipeline docker mesos marathon haproxy diff executor checkout output tools lsp cli)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${layer}_*test.cpp)
   if(sources)
     set(library herdc_${layer})

@@ -4,7 +4,7 @@
 
 #include "compiler/cli/project.h"
 
-/// The steps of `herdc lock` that `herdc deploy` also runs.
+/// The steps of `herdc lock` that `herdc up` also runs.
 namespace herdc::cli {
 
 /// Stores the new contents of herd.lock. Returns an exit status.

@@ -82,21 +82,6 @@ std::string output_directory(const Project& project, const Options& options) {
   return options.output.empty() ? path_in(project, "generated") : options.output;
 }
 
-output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster) {
-  output::ManifestFacts facts;
-  facts.herdc_version = pipeline::version();
-  facts.entry = project.entry;
-  for (const auto& declaration : cluster.model.declarations) {
-    if (declaration.name == declaration.path) continue;
-    const auto kind = std::string(model::keyword_of(cluster.model, declaration)) + " ";
-    facts.emitted_owners.emplace(kind + declaration.path, kind + declaration.name);
-  }
-  for (const auto& [service, numbers] : cluster.model.ordinals) {
-    for (const auto& [host, number] : numbers) facts.ordinals[service][host] = number;
-  }
-  return facts;
-}
-
 tools::CompileSettings settings_of(const Options& options, Environment& environment) {
   return {options.choices,
           options.limits,

@@ -3,11 +3,11 @@
 #include <memory>
 
 #include "compiler/cli/options.h"
-#include "compiler/output/manifest.h"
 #include "compiler/support/diagnostics/render_text.h"
 #include "compiler/tools/audit/image_sources.h"
 #include "compiler/tools/pin/registry_logins.h"
 #include "compiler/tools/project/check.h"
+#include "compiler/tools/project/generate.h"
 #include "compiler/tools/report/report.h"
 
 namespace herdc::cli {
@@ -39,8 +39,6 @@ ProjectCheck check_project(const Project& project, const Options& options, Envir
 pipeline::Inputs inputs_for(const Project& project, const FileSystem& files, const Options& options);
 /// Returns the directory that holds the generated trees: `--output`, or `generated` in the project.
 std::string output_directory(const Project& project, const Options& options);
-/// Collects what the manifest of `cluster` records in addition to the files.
-output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster);
 
 /// Writes `lock` to herd.lock unless it equals `previous`. Returns the exit status.
 int save_lock(const Project& project, const sema::Lock& lock, const sema::Lock& previous,

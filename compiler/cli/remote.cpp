@@ -59,21 +59,6 @@ deploy::HistoryEntry history_entry(const Project& project, const Options& option
   return entry;
 }
 
-deploy::Snapshot take_snapshot(const deploy::SourceCollector& collector, const Project& project,
-                               const model::Model& model, const Options& options, Environment& environment) {
-  auto snapshot = collector.snapshot(model, project.entry, options.choices);
-  auto candidates = deploy::copied_files(snapshot, model);
-  if (candidates.empty()) return snapshot;
-
-  // Only git knows the user's own rules. They say nothing about a project that they ignore as a whole.
-  candidates.insert(project.entry);
-  const auto ignored = platform::ignored_files(project.root, candidates, environment);
-  if (std::ranges::count(ignored, project.entry) == 0) {
-    snapshot.private_files.insert(ignored.begin(), ignored.end());
-  }
-  return snapshot;
-}
-
 Status require_confirmable(const Options& options) {
   if (options.remote.yes || options.dry_run || platform::input_is_terminal()) return success();
   return Failure{"cannot ask for confirmation without a terminal; use `--yes` or `--dry-run`"};

@@ -20,11 +20,6 @@ Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, co
 /// `--`, which may be confidential.
 deploy::HistoryEntry history_entry(const Project& project, const Options& options, Environment& environment);
 
-/// Returns the sources from which `collector`, a view of `project`, has compiled `model`. A file is private
-/// if git ignores it in any way.
-deploy::Snapshot take_snapshot(const deploy::SourceCollector& collector, const Project& project,
-                               const model::Model& model, const Options& options, Environment& environment);
-
 /// Fails unless the user can be asked for confirmation, or does not need to be.
 Status require_confirmable(const Options& options);
 

@@ -62,7 +62,7 @@ class Blame {
     };
     for (const auto& cluster : all) {
       for (const auto& [path, file] : cluster.tree.artifacts) add(cluster, file);
-      for (auto& file : tools::writer_files(cluster, facts_of(project_, cluster))) {
+      for (auto& file : tools::writer_files(cluster, tools::facts_of(project_, cluster))) {
         add(cluster, writer_files_.emplace_back(std::move(file)));
       }
     }
@@ -130,7 +130,7 @@ class Blame {
     const auto manifest = output::read_manifest(directory, cluster.tree.name, run_.sink);
     if (!manifest || !*manifest) return;
     output::Content now;
-    output::fill(now, cluster.tree, facts_of(project_, cluster));
+    output::fill(now, cluster.tree, tools::facts_of(project_, cluster));
     if (now.manifest.files == (*manifest)->files) return;
     environment_.err << fmt::format(
         "note: {}/{} is out of date; line numbers refer to the output of the next build\n", directory,

@@ -2,74 +2,24 @@
 
 #include <algorithm>
 #include <ostream>
-#include <sstream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/lock_steps.h"
 #include "compiler/cli/remote.h"
 #include "compiler/cli/restoration.h"
-#include "compiler/deploy/executor/images.h"
-#include "compiler/deploy/executor/local_history.h"
-#include "compiler/deploy/executor/session.h"
-#include "compiler/model/topology/architectures.h"
-#include "compiler/model/views.h"
-#include "compiler/output/paths.h"
-#include "compiler/output/write.h"
-#include "compiler/support/base/overlay_file_system.h"
+#include "compiler/deploy/checkout/builds.h"
+#include "compiler/deploy/checkout/release.h"
 #include "compiler/support/base/spelling.h"
-#include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
-#include "compiler/tools/pin/builds.h"
-#include "compiler/tools/pin/update_lock.h"
 
 namespace herdc::cli {
 namespace {
 
 using schema::BlockType;
 
-/// Returns the contents of herd.lock and of each generated directory's manifest, by the path to commit.
-std::map<std::string, std::string> read_tracked_files(const Project& project, const Options& options,
-                                                      Environment& environment) {
-  std::map<std::string, std::string> contents;
-  if (auto lock = project.files->read(std::string(pipeline::lock_file), output::max_file_bytes)) {
-    contents[path_in(project, pipeline::lock_file)] = std::move(*lock);
-  }
-  const auto directory = output_directory(project, options);
-  const auto files = environment.open(directory);
-  const auto trees = files ? (*files)->list("") : Result<std::vector<std::string>>(files.failure());
-  for (const auto& tree : trees ? *trees : std::vector<std::string>{}) {
-    if (auto manifest = (*files)->read(join_path(tree, output::manifest_name), output::max_file_bytes)) {
-      contents[fmt::format("{}/{}/", directory, tree)] = std::move(*manifest);
-    }
-  }
-  return contents;
-}
-
-/// Returns whether the generated directory of `cluster` has the files that `herdc build` would write.
-bool is_generated(const Project& project, const pipeline::Cluster& cluster, const Options& options) {
-  DiagnosticSink conflicts;
-  auto report = output::plan_tree(cluster.tree, facts_of(project, cluster),
-                                  output_directory(project, options), conflicts);
-  if (!report || report->interrupted || conflicts.has_errors()) return false;
-  report->changes.modes.clear();  // git does not track them, and they depend on the umask
-  return report->changes.nothing();
-}
-
 /// Returns a copy of `environment` that prints everything to `stream`.
 Environment redirected(const Environment& environment, std::ostream& stream) {
   return {stream,           stream,          environment.terminal, environment.variable,
           environment.open, environment.run, environment.seconds};
-}
-
-/// Returns whether a pin is missing, even if the error is suppressed.
-bool lacks_pins(const CompiledProject& run) {
-  return std::ranges::any_of(run.compilation.clusters,
-                             [](const auto& cluster) { return !cluster.images.missing_pins.empty(); }) ||
-         std::ranges::any_of(run.sink.sorted(), [](const auto& diagnostic) {
-           return diagnostic.code.number == catalog::missing_pin.code.number ||
-                  diagnostic.code.number == catalog::unresolved_host.code.number ||
-                  diagnostic.code.number == catalog::unlocked_package.code.number;
-         });
 }
 
 /// Fails unless each of `names` is that of a declaration of one of the `kinds`, which `noun` describes.
@@ -89,170 +39,91 @@ Status check_names(const model::Model& model, const std::vector<std::string>& na
   return success();
 }
 
-/// Brings herd.lock, the generated files and the images up to date, and deploys them. Each step prints its
-/// errors and returns false on failure.
+deploy::Checkout::Settings checkout_settings(const Project& project, const Options& options,
+                                             Environment& environment) {
+  auto images = read_settings(options);
+  images.quiet = true;
+  return {.compile = settings_of(options, environment),
+          .pins = pin_settings(options),
+          .secrets = secret_settings(project, options),
+          .images = images,
+          .output_directory = output_directory(project, options),
+          .is_dry_run = options.dry_run,
+          .is_locked = options.locked};
+}
+
+/// Passes the options to the parts of a deployment, and chooses the exit status. A method that returns false
+/// has printed an error.
 class DeployCommand {
  public:
   DeployCommand(Project& project, Remote& remote, const Options& options, Environment& environment)
-      : project_(project),
-        remote_(remote),
+      : remote_(remote),
         options_(options),
         environment_(environment),
-        logins_(secret_settings(project, options), environment) {
-    if (!options.dry_run) return;
-    auto overlay = std::make_unique<OverlayFileSystem>(std::move(project.files));
-    overlay_ = overlay.get();
-    project.files = std::move(overlay);
-  }
+        checkout_(project, checkout_settings(project, options, environment), observer(), environment),
+        logins_(checkout_.settings().secrets, environment) {}
 
   int run() {
-    entry_ = history_entry(project_, options_, environment_);  // before herd.lock changes
-    if (!compile_with_pins() || !check_options() || !force_rebuilds() || !ensure_project_id() ||
-        !find_outdated_images()) {
+    const auto entry =
+        history_entry(checkout_.project(), options_, environment_);  // before herd.lock changes
+    if (!checkout_.compile_with_pins() || !check_options() ||
+        !checkout_.force_rebuilds(options_.remote.rebuild) || !checkout_.ensure_project_id() ||
+        !checkout_.find_outdated_images()) {
       return exit_fatal;
     }
-    show_diagnostics(*run_, options_, environment_);  // the only step that prints warnings
-    if ((options_.locked && !check_locked()) || !check(remote_.open())) return exit_fatal;
-    if (!reach_hosts()) return stop(exit_findings);  // before the build, which may take minutes
-    if (!(options_.dry_run ? preview_images() : generate() && provide_images()) || !find_outdated_images()) {
-      return stop(exit_fatal);
-    }
-    const int status = roll_out();
+    show_diagnostics(checkout_.compiled(), options_, environment_);  // the only step that prints warnings
+    if ((options_.locked && !checkout_.require_up_to_date()) || !check(remote_.open())) return exit_fatal;
+
+    logins_.add(checkout_.cluster().model);
+    auto sources = deploy::needed_secrets(remote_.scope());
+    if (!checkout_.outdated_images().empty()) sources.merge(logins_.password_sources());
+    if (!reach_hosts(sources)) return stop(exit_findings);  // before the build, which may take minutes
+    if (!provide_files_and_images()) return stop(exit_fatal);
+
+    const int status = roll_out(entry);
     return status == exit_success && reinstallation_ ? reinstall() : status;
   }
 
   int restore(const Restoration& restoration) {
-    restoration_ = &restoration;
-    entry_ = restoration.entry;
-    if (!compile() || !check_options() || !check_restoration()) return stop(exit_fatal);
-    return reach_hosts() ? roll_out() : stop(exit_findings);
+    using Contexts = deploy::Checkout::Contexts;
+    const auto contexts = restoration.entry.restores.empty() ? Contexts::complete : Contexts::placeholders;
+    if (!checkout_.compile() || !check_options() || !checkout_.require_recorded_builds(contexts)) {
+      return stop(exit_fatal);
+    }
+    auto sources = deploy::needed_secrets(remote_.scope());
+    for (auto& [name, source] : sources) {
+      if (!restoration.secrets.contains(name)) {
+        fail(fmt::format("that version needs the secret `{}`; declare it again in the current source", name));
+        return stop(exit_fatal);
+      }
+      source = restoration.secrets.at(name);
+    }
+    return reach_hosts(sources) ? roll_out(restoration.entry, restoration.private_files)
+                                : stop(exit_findings);
   }
 
  private:
-  int roll_out() {
-    const auto& skipped = options_.remote.skipped_checks;
-    auto snapshot = take_snapshot(*collector_, project_, cluster_->model, options_, environment_);
-    if (restoration_ != nullptr) snapshot.private_files.merge(deploy::Names(restoration_->private_files));
-    const auto sources = deploy::sources_for_record(snapshot, cluster_->model);
-    const deploy::Target target{
-        run_->compilation,   *cluster_, sources, options_.limits, {skipped.begin(), skipped.end()},
-        {.root = run_->root}};
-    const auto confirm = [&] {
-      return options_.remote.yes || remote_.confirm("Apply these changes to " + cluster_->tree.name + "?");
+  deploy::Checkout::Observer observer() {
+    const auto select = [this](pipeline::Compilation& compilation) -> Result<pipeline::Cluster*> {
+      const auto cluster = select_cluster(compilation, options_);
+      const auto status = cluster ? remote_.select(compilation, **cluster) : success();
+      return status ? cluster : status.failure();
     };
-    const deploy::LocalHistory local(remote_.scope().cluster, environment_);
-    const bool needs_key = !snapshot.private_files.empty() && !options_.dry_run;
-    const auto for_hosts = deploy::without_private_files(snapshot, needs_key ? local.secret_key() : "");
-    const auto store_locally = [&](const deploy::HistoryEntry& entry) {
-      if (const auto stored = local.add(entry, snapshot); !stored) {
-        remote_.emit(Event::finding("warning: a rollback to this version will need --trust: " +
-                                    stored.failure().message));
-      }
-    };
-    const deploy::Request request{.identities = identities_,
-                                  .target = &target,
-                                  .directory = tree(),
-                                  .is_dry_run = options_.dry_run,
-                                  .confirm = confirm,
-                                  .entry = entry_,
-                                  .snapshot = deploy::write_snapshot(for_hosts),
-                                  .on_recorded = store_locally};
-    return Remote::exit_status(deploy::deploy(remote_.hosts(secrets_), request, remote_.emit));
+    return {.emit = remote_.emit,
+            .show_diagnostics = [this](const auto& run) { show_diagnostics(run, options_, environment_); },
+            .select = select};
   }
 
-  /// The deployment has given the boot servers the image, and has shown that the source can be deployed.
-  int reinstall() {
-    const auto confirm = [&] {
-      return options_.remote.yes || remote_.confirm("Reinstall these hosts, one at a time?");
-    };
-    auto identities = remote_.identify();  // again, because the deployment may have added hosts
-    if (!identities) return Remote::exit_status(false);
-    const deploy::Request request{.identities = std::move(*identities),
-                                  .directory = tree(),
-                                  .is_dry_run = options_.dry_run,
-                                  .confirm = confirm,
-                                  .entry = history_entry(project_, options_, environment_),
-                                  .maintenance = reinstallation_};
-    return Remote::exit_status(deploy::deploy(remote_.hosts(secrets_), request, remote_.emit));
+  bool fail(const std::string& message) {
+    remote_.emit(Event::error(message));
+    return false;
   }
-
-  bool check_restoration() {
-    if (!entry_.restores.empty()) {
-      deploy::trust_recorded_builds(*cluster_);
-    } else if (!find_outdated_images()) {
-      return false;
-    }
-    if (const auto builds = pin::unrecorded_builds(*cluster_); !builds.empty()) {
-      return fail(
-          fmt::format("herd.lock of that version has no up-to-date build of {}; choose an entry of `herdc "
-                      "history`, or check the version out and deploy it",
-                      enumerate(keys_of(builds))));
-    }
-    for (const auto& [name, source] : deploy::needed_secrets(remote_.scope())) {
-      if (!restoration_->secrets.contains(name)) {
-        return fail(
-            fmt::format("that version needs the secret `{}`; declare it again in the current source", name));
-      }
-    }
-    return true;
-  }
+  bool check(const Status& status) { return status || fail(status.failure().message); }
+  bool confirm(const std::string& question) { return options_.remote.yes || remote_.confirm(question); }
 
   int stop(int status) {
     remote_.emit(Event::summary("No host was changed."));
-    return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : status;
-  }
-
-  bool fail(const std::string& message) { return remote_.emit(Event::error(message)), false; }
-  bool check(const Status& status) { return status || fail(status.failure().message); }
-
-  /// Prints the errors of the last compilation, or else selects its cluster.
-  bool accept_compilation() {
-    if (run_->sink.has_errors()) return show_diagnostics(*run_, options_, environment_), false;
-    const auto cluster = select_cluster(run_->compilation, options_);
-    if (!cluster) return fail(cluster.failure().message);
-    cluster_ = *cluster;
-    return check(remote_.select(run_->compilation, *cluster_));
-  }
-
-  /// Compiles through a new collector, so that the deployment record has the inputs of the last compilation.
-  void run_compiler() {
-    auto collector = std::make_unique<deploy::SourceCollector>(*project_.files);
-    collector_ = collector.get();
-    collected_ = {project_.root, project_.entry, std::move(collector)};
-    run_ = compile_project(collected_, options_, environment_);
-  }
-
-  bool compile() {
-    run_compiler();
-    return accept_compilation();
-  }
-
-  /// Replaces herd.lock. A dry run does so only in memory.
-  int write_lock(const sema::Lock& lock, const sema::Lock& previous) {
-    if (overlay_ == nullptr) return save_lock(project_, lock, previous, quiet_options(), environment_);
-    overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock);
-    return exit_success;
-  }
-
-  bool lock(const std::vector<std::string>& refresh) {
-    auto options = options_;
-    options.refresh = refresh;
-    return update_lock(project_, options, environment_, [&](const auto& updated, const auto& previous) {
-             return write_lock(updated, previous);
-           }) == exit_success;
-  }
-
-  bool compile_with_pins() {
-    run_compiler();
-    if (!lacks_pins(*run_)) return accept_compilation();
-    if (options_.locked) {
-      return accept_compilation() && fail("`--locked`: herd.lock is missing pins; run `herdc lock`");
-    }
-    const bool is_suppressed = !run_->sink.has_errors();
-    if (lock({})) return compile();
-    if (!is_suppressed) return accept_compilation();  // prints the errors, which may have other causes
-    environment_.err << "herdc: continuing without the missing pins, because HERD7001 is suppressed\n";
-    return compile();
+    return deploy::was_interrupted() ? platform::interrupted_status : status;
   }
 
   bool check_options() {
@@ -261,7 +132,7 @@ class DeployCommand {
       if (!change) return fail(change.failure().message);
       reinstallation_ = std::move(*change);
     }
-    const auto& model = cluster_->model;
+    const auto& model = checkout_.cluster().model;
     // --prune may name a service that is no longer declared. A proxy runs as a service of the same name.
     const auto only = options_.remote.prune ? std::vector<std::string>{} : options_.remote.only;
     return check(check_names(model, only,
@@ -270,30 +141,9 @@ class DeployCommand {
            check(check_names(model, options_.remote.rebuild, {BlockType::image}, "--rebuild", "image"));
   }
 
-  bool force_rebuilds() {
-    return options_.remote.rebuild.empty() || (lock(options_.remote.rebuild) && compile());
-  }
-
-  bool ensure_project_id() {
-    const auto& lock = run_->compilation.lock;
-    if (!lock.project_id.empty()) return true;
-    if (options_.locked) {
-      return fail(
-          "`--locked`: herd.lock has no project ID; run `herdc lock` and `herdc build`, and commit the "
-          "changes");
-    }
-    return write_lock(pin::with_project_id(lock), lock) == exit_success && compile();
-  }
-
-  bool reach_hosts() {
-    auto sources = deploy::needed_secrets(remote_.scope());
-    if (restoration_ == nullptr) {
-      logins_.add(cluster_->model);
-    } else {
-      for (auto& [name, source] : sources) source = restoration_->secrets.at(name);
-    }
-    if (!outdated_.empty()) sources.merge(logins_.password_sources());
-    auto secrets = deploy::resolve_secrets(sources, secret_settings(project_, options_), environment_);
+  /// Reads the secrets from their `sources`, and identifies the hosts.
+  bool reach_hosts(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+    auto secrets = deploy::resolve_secrets(sources, checkout_.settings().secrets, environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
     if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
@@ -302,143 +152,62 @@ class DeployCommand {
     return identities.has_value();
   }
 
-  bool find_outdated_images() {
-    const auto images = pin::outdated_builds(project_, *cluster_);
-    if (!images) return fail(images.failure().message);
-    outdated_ = *images;
-    return true;
+  bool provide_files_and_images() {
+    if (options_.dry_run) return checkout_.preview_builds();
+    if (!checkout_.generate()) return false;
+    return checkout_.outdated_images().empty() || (build_images() && checkout_.record_builds(logins_));
   }
 
-  bool is_lock_current() const { return run_->compilation.lock == run_->compilation.lowered.lock; }
-  std::string tree() const { return output_directory(project_, options_) + "/" + cluster_->tree.name; }
-
-  bool check_locked() {
-    const auto refuse = [&](const std::string& reason) {
-      return fail(fmt::format("`--locked`: {}; deploy without `--locked`, and commit the changes", reason));
-    };
-    if (!outdated_.empty()) {
-      return refuse(fmt::format("herd.lock has no up-to-date build of {}", enumerate(keys_of(outdated_))));
+  bool build_images() {
+    deploy::BuildRequest request{.network = options_.remote.build_network,
+                                 .confirm = [this](const auto& question) { return confirm(question); }};
+    if (const auto& patterns = options_.remote.build_hosts; !patterns.empty()) {
+      const auto hosts = remote_.find_hosts(patterns, "--build-host");
+      if (!hosts) return fail(hosts.failure().message);
+      request.build_hosts = *hosts;
     }
-    if (!is_lock_current()) return refuse("herd.lock is out of date");
-    return is_generated(project_, *cluster_, options_) || refuse(tree() + " is out of date");
-  }
-
-  /// Lists the images to build, and gives them a placeholder ID, so that their users count as changed.
-  bool preview_images() {
-    if (outdated_.empty()) return true;
-    auto lock = run_->compilation.lowered.lock;
-    for (const auto& [id, architecture, key] : outdated_) {
-      remote_.emit(Event::output("would build image " + key).about(key));
-      const auto& context = cluster_->images.contexts.at(id);
-      lock.builds[cluster_->tree.name][key] = {context.reference, "sha256:" + std::string(64, '0'), "",
-                                               context.checkout_digest};
-    }
-    return write_lock(lock, run_->compilation.lock) == exit_success && compile();
-  }
-
-  Options quiet_options() const {
-    auto options = options_;
-    options.quiet = true;
-    return options;
-  }
-
-  /// Runs `herdc build` if anything is out of date, and prints its messages only if it fails.
-  bool generate() {
-    if (is_lock_current() && is_generated(project_, *cluster_, options_)) return true;
-    std::ostringstream messages;
-    auto captured = redirected(environment_, messages);
-    if (run_build(quiet_options(), captured) == exit_success) return compile();
-    environment_.err << messages.str();
-    return false;
-  }
-
-  bool provide_images() {
-    const auto build = [&](const char* architecture) { return build_images(architecture); };
-    return outdated_.empty() || (std::ranges::all_of(topology::all_architectures, build) && record_images() &&
-                                 compile() && generate());
-  }
-
-  /// Returns the host that builds for an architecture, or "" for the local Docker engine.
-  Result<std::string> choose_builder(const std::string& architecture) {
-    const auto& named = options_.remote.build_hosts;
-    const auto chosen = named.empty() ? deploy::Names{} : remote_.find_hosts(named, "--build-host");
-    if (!chosen) return chosen.failure();
-    const auto& scope = remote_.scope();
-    std::vector<std::string> candidates;
-    for (const auto& host : scope.cluster.hosts) {
-      if (!host.is_retired && host.architecture == architecture && scope.hosts.contains(host.name)) {
-        candidates.push_back(host.name);
-      }
-    }
-    for (const auto& host : candidates) {
-      if (chosen->contains(host)) return host;
-    }
-    const auto engine = environment_.run({"docker", "version", "--format", "{{.Server.Arch}}"});
-    const auto local = trim(engine.output, "\n");
-    if (engine.exit_code != 0 || local == architecture) {
-      return std::string();  // the script explains a failure
-    }
-    if (!candidates.empty()) return candidates.front();
-    return Failure{
-        fmt::format("the images for {0} cannot be built: the Docker engine is {1}, and no selected host is "
-                    "{0}; set DOCKER_HOST "
-                    "to an engine for {0}, or select such a host",
-                    architecture, local)};
-  }
-
-  bool build_images(const std::string& architecture) {
-    auto builds = outdated_;
-    std::erase_if(builds, [&](const auto& build) { return build.architecture != architecture; });
-    if (builds.empty()) return true;
-    const auto host = choose_builder(architecture);
-    if (!host) return fail(host.failure().message);
-    const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
-                                   host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
-    if (!host->empty() && !options_.remote.yes &&
-        !remote_.confirm(title + ", and install Docker there if it is missing?")) {
-      return false;
-    }
-
-    deploy::ImageBuild build{tree(), {"--outdated", "--project=" + project_.root}, {}, *host};
-    if (remote_.scope().cluster.has_registry) build.options.emplace_back("--push");
-    if (const auto& network = options_.remote.build_network; !network.empty()) {
-      build.options.push_back("--network=" + network);
-    }
-    for (const auto& [name, source] : logins_.password_sources()) build.passwords[name] = secrets_.at(name);
-    remote_.emit(Event::phase(title));
-    const bool is_built = deploy::build_images(cluster_->tree, remote_.hosts(), build, remote_.emit);
+    for (const auto& [name, source] : logins_.password_sources()) request.passwords[name] = secrets_.at(name);
+    const bool is_built =
+        deploy::build_outdated_images(checkout_, remote_.hosts(), request, remote_.emit, environment_);
     remote_.output.flush();
     return is_built;
   }
 
-  bool record_images() {
-    remote_.emit(Event::phase("Audit the images, and record them in herd.lock"));
-    if (!find_outdated_images()) return false;  // hashes the contexts of the latest compilation
-    run_->sink.take_since(0);                   // the warnings have been printed
-    auto lock = run_->compilation.lowered.lock;
-    if (!check(pin::record_builds(*cluster_, output_directory(project_, options_), *run_, lock, logins_,
-                                  read_settings(quiet_options()), environment_))) {
-      return false;
-    }
-    return accept_compilation() && write_lock(lock, run_->compilation.lock) == exit_success;
+  int roll_out(const deploy::HistoryEntry& entry, const deploy::Names& private_files = {}) {
+    const auto& skipped = options_.remote.skipped_checks;
+    const deploy::ReleaseRequest request{
+        .identities = identities_,
+        .entry = entry,
+        .confirm =
+            [this] { return confirm("Apply these changes to " + checkout_.cluster().tree.name + "?"); },
+        .skipped_checks = {skipped.begin(), skipped.end()},
+        .private_files = private_files};
+    return Remote::exit_status(
+        deploy::deploy_checkout(checkout_, remote_.hosts(secrets_), request, remote_.emit, environment_));
   }
 
-  Project& project_;
+  /// The deployment has given the boot servers the image, and has shown that the source can be deployed.
+  int reinstall() {
+    auto identities = remote_.identify();  // again, because the deployment may have added hosts
+    if (!identities) return Remote::exit_status(false);
+    const deploy::Request request{
+        .identities = std::move(*identities),
+        .directory = checkout_.directory(),
+        .is_dry_run = options_.dry_run,
+        .confirm = [this] { return confirm("Reinstall these hosts, one at a time?"); },
+        .entry = history_entry(checkout_.project(), options_, environment_),
+        .maintenance = reinstallation_};
+    return Remote::exit_status(deploy::deploy(remote_.hosts(secrets_), request, remote_.emit));
+  }
+
   Remote& remote_;
   const Options& options_;
   Environment& environment_;
+  deploy::Checkout checkout_;
   RegistryLogins logins_;
-  OverlayFileSystem* overlay_ = nullptr;  ///< set for a dry run
-  Project collected_;
-  deploy::SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
-  std::unique_ptr<CompiledProject> run_;
-  pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
-  std::vector<pin::OutdatedBuild> outdated_;
   deploy::Secrets secrets_;
   deploy::Identities identities_;
-  deploy::HistoryEntry entry_;
   std::optional<deploy::Maintenance> reinstallation_;
-  const Restoration* restoration_ = nullptr;
 };
 
 }  // namespace
@@ -463,10 +232,11 @@ int run_deploy(const Options& options, Environment& environment) {
   DeployCommand command(*project, remote, as_text, options.format == "json" ? to_stderr : environment);
   if (options.dry_run || options.locked) return command.run();
 
-  auto before = read_tracked_files(*project, options, environment);
+  const auto directory = output_directory(*project, options);
+  auto before = deploy::read_tracked_files(*project, directory, environment);
   const int status = command.run();
   std::vector<std::string> changed;
-  for (const auto& [path, contents] : read_tracked_files(*project, options, environment)) {
+  for (const auto& [path, contents] : deploy::read_tracked_files(*project, directory, environment)) {
     if (before[path] != contents) changed.push_back(path);
   }
   if (!changed.empty()) {

@@ -5,6 +5,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/restoration.h"
+#include "compiler/deploy/checkout/checkout.h"
 #include "compiler/deploy/executor/local_history.h"
 #include "compiler/model/views.h"
 #include "compiler/output/paths.h"
@@ -128,7 +129,8 @@ class RollbackCommand {
     auto status = remote_.select(current_->compilation, **cluster);
     options_.remote.hosts = limit;
     if (!status) return status;
-    current_sources_ = take_snapshot(*collector_, project_, (*cluster)->model, options_, environment_);
+    current_sources_ =
+        deploy::take_snapshot(*collector_, project_, (*cluster)->model, options_.choices, environment_);
     restoration_.entry = history_entry(project_, options_, environment_);
     for (const auto& declaration : (*cluster)->model.declarations) {  // also the unused ones
       if (const auto secret = model::as<model::SecretView>(declaration)) {

@@ -1,0 +1,41 @@
+#include "compiler/deploy/checkout/release.h"
+
+#include "compiler/deploy/executor/local_history.h"
+
+namespace herdc::deploy {
+
+bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const ReleaseRequest& release,
+                     const EventSink& emit, Environment& environment) {
+  const auto& settings = checkout.settings();
+  auto snapshot = checkout.snapshot();
+  snapshot.private_files.insert(release.private_files.begin(), release.private_files.end());
+  const auto sources = sources_for_record(snapshot, checkout.cluster().model);
+  const Target target{.compilation = checkout.compiled().compilation,
+                      .cluster = checkout.cluster(),
+                      .sources = sources,
+                      .limits = settings.compile.limits,
+                      .skipped_checks = release.skipped_checks,
+                      .style = {.root = checkout.compiled().root}};
+
+  const LocalHistory local(hosts.scope.cluster, environment);
+  const bool needs_key = !snapshot.private_files.empty() && !settings.is_dry_run;
+  const auto for_hosts = without_private_files(snapshot, needs_key ? local.secret_key() : "");
+  const auto store_locally = [&](const HistoryEntry& entry) {
+    if (const auto stored = local.add(entry, snapshot); !stored) {
+      emit(Event::finding("warning: a rollback to this version will need --trust: " +
+                          stored.failure().message));
+    }
+  };
+
+  const Request request{.identities = release.identities,
+                        .target = &target,
+                        .directory = checkout.directory(),
+                        .is_dry_run = settings.is_dry_run,
+                        .confirm = release.confirm,
+                        .entry = release.entry,
+                        .snapshot = write_snapshot(for_hosts),
+                        .on_recorded = store_locally};
+  return deploy(hosts, request, emit);
+}
+
+}  // namespace herdc::deploy

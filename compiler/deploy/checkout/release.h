@@ -1,0 +1,21 @@
+#pragma once
+
+#include "compiler/deploy/checkout/checkout.h"
+#include "compiler/deploy/executor/session.h"
+
+namespace herdc::deploy {
+
+struct ReleaseRequest {
+  Identities identities;
+  HistoryEntry entry;
+  std::function<bool()> confirm;  ///< see `Request`
+  Names skipped_checks = {};      ///< see `Target`
+  Names private_files = {};       ///< further files that count as private, although git does not ignore them
+};
+
+/// Deploys the last compilation of a checkout, and keeps its sources on this machine for a rollback. Returns
+/// the result of `deploy`.
+bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const ReleaseRequest& release,
+                     const EventSink& emit, Environment& environment);
+
+}  // namespace herdc::deploy

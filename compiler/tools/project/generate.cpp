@@ -1,0 +1,100 @@
+#include "compiler/tools/project/generate.h"
+
+#include <algorithm>
+
+#include "compiler/model/jobs.h"
+
+namespace herdc::tools {
+namespace {
+
+/// Reports an error if the manifest gave `host` a different ordinal, or gave its ordinal to another host.
+void compare_ordinal(const model::Ordinals& before, const std::string& service, const std::string& host,
+                     std::int64_t number, Span place, DiagnosticSink& sink) {
+  const auto hint =
+      "ordinals are stored on the hosts (as ZooKeeper's `myid`, for example); restore herd.lock from git or "
+      "correct its entries";
+  // A shared ordinal results from a merge, so one of the hosts has to change.
+  const auto is_shared = [&](std::int64_t old) {
+    return std::count_if(before.begin(), before.end(), [&](const auto& row) { return row.second == old; }) >
+           1;
+  };
+  if (const auto known = before.find(host);
+      known != before.end() && known->second != number && !is_shared(known->second)) {
+    sink.report(catalog::ordinal_moved, place, host, service, number, known->second).with_hint(hint);
+  }
+  for (const auto& [other, old] : before) {
+    if (old == number && other != host && !before.contains(host)) {
+      sink.report(catalog::ordinal_taken, place, host, service, number, other).with_hint(hint);
+    }
+  }
+}
+
+/// Performs a dry run for every cluster, so that a conflict in one prevents writing any.
+Status plan_all(const Project& project, const pipeline::Compilation& c, const std::string& directory,
+                DiagnosticSink& sink) {
+  for (const auto& cluster : c.clusters) {
+    if (const auto plan = output::plan_tree(cluster.tree, facts_of(project, cluster), directory, sink);
+        !plan) {
+      return plan.failure();
+    }
+  }
+  return success();
+}
+
+}  // namespace
+
+output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster) {
+  output::ManifestFacts facts;
+  facts.herdc_version = pipeline::version();
+  facts.entry = project.entry;
+  for (const auto& declaration : cluster.model.declarations) {
+    if (declaration.name == declaration.path) continue;
+    const auto kind = std::string(model::keyword_of(cluster.model, declaration)) + " ";
+    facts.emitted_owners.emplace(kind + declaration.path, kind + declaration.name);
+  }
+  for (const auto& [service, numbers] : cluster.model.ordinals) {
+    for (const auto& [host, number] : numbers) facts.ordinals[service][host] = number;
+  }
+  return facts;
+}
+
+void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& cluster,
+                      const std::string& directory, DiagnosticSink& sink) {
+  if (cluster.model.ordinals.empty()) return;
+  const auto manifest = output::read_manifest(directory, cluster.tree.name, sink);
+  if (!manifest || !*manifest) return;
+  for (const auto& [service, before] : (*manifest)->facts.ordinals) {
+    const auto now = cluster.model.ordinals.find(service);
+    if (now == cluster.model.ordinals.end()) continue;
+    const auto lock = c.sources.find(pipeline::lock_file);
+    const Span place = lock ? Span{*lock, 0, 0} : Span{};
+    for (const auto& [host, number] : now->second) {
+      compare_ordinal(before, service, host, number, place, sink);
+    }
+  }
+}
+
+Result<TreeReports> write_generated(const Project& project, CompiledProject& run,
+                                    const std::string& directory) {
+  const auto& c = run.compilation;
+  for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
+  const bool lock_changed = !(c.lock == c.lowered.lock);
+  if (!run.sink.has_errors() && (lock_changed || c.clusters.size() > 1)) {
+    if (const auto plan = plan_all(project, c, directory, run.sink); !plan) return plan.failure();
+  }
+  // herd.lock comes first, so that a crash before the generated files cannot lose ordinals.
+  if (!run.sink.has_errors() && lock_changed) {
+    if (const auto replaced = write_lock_file(project, c.lowered.lock); !replaced) return replaced.failure();
+  }
+
+  TreeReports reports;
+  for (const auto& cluster : c.clusters) {
+    if (run.sink.has_errors()) break;
+    auto report = output::write_tree(cluster.tree, facts_of(project, cluster), directory, run.sink);
+    if (!report) return report.failure();
+    reports.emplace_back(cluster.tree.name, std::move(*report));
+  }
+  return reports;
+}
+
+}  // namespace herdc::tools

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "compiler/output/write.h"
+#include "compiler/tools/project/project.h"
+
+/// Writing the results of a compilation, for `herdc build` and `herdc deploy`.
+namespace herdc::tools {
+
+/// Collects what the manifest of `cluster` records in addition to the files.
+output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster);
+
+/// Reports an error if a lost or edited herd.lock would renumber the hosts in the manifest below `directory`.
+void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& cluster,
+                      const std::string& directory, DiagnosticSink& sink);
+
+/// The reports by the name of their generated directory.
+using TreeReports = std::vector<std::pair<std::string, output::Report>>;
+
+/// Writes herd.lock, and the generated files of each cluster below `directory`. Reports conflicts to the sink
+/// of `run`, and writes nothing once that has an error. Fails for an I/O error.
+Result<TreeReports> write_generated(const Project& project, CompiledProject& run,
+                                    const std::string& directory);
+
+}  // namespace herdc::tools
