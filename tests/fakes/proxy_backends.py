@@ -1,7 +1,6 @@
 """Fake proxy backends: HTTP servers that act as Mesos masters, Marathon and tasks."""
 import json
 import threading
-import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 VERSION = "2024-06-01T00:00:00.000Z"
@@ -129,11 +128,15 @@ class Marathon:
                 "version": VERSION}
 
 
+# A response to `/held` sets `is_holding` in the middle of its body, and continues once `may_finish` is set.
+is_holding, may_finish = threading.Event(), threading.Event()
+
+
 def named(text):
-    """Returns a handler that responds with `text`. `/slow=SECONDS` pauses in the middle of the body."""
+    """Returns a handler that responds with `text`, or twice with it for the path `/held`."""
 
     def answer(handler):
-        if not handler.path.startswith("/slow"):
+        if handler.path != "/held":
             handler.reply(200, text, Server=text)
             return
         handler.send_response(200)
@@ -141,7 +144,8 @@ def named(text):
         handler.end_headers()
         handler.wfile.write(text.encode())
         handler.wfile.flush()
-        time.sleep(float(handler.path.partition("=")[2]))
+        is_holding.set()
+        may_finish.wait()
         handler.wfile.write(text.encode())
 
     return answer

@@ -18,7 +18,8 @@ def check(condition, what):
 
 
 def until(seconds, what, probe):
-    """Waits until `probe()` is true, and returns the elapsed time."""
+    """Waits until `probe()` is true, and returns the elapsed time. `seconds` is enough on an idle machine."""
+    seconds *= 3  # other tests and builds may run at the same time
     start = time.monotonic()
     while True:
         try:
@@ -53,28 +54,6 @@ def get(host, path="/", port=18001, source=PROXY, headers=None, tls=None, timeou
     answer.certificate = certificate if tls is not None else None
     connection.close()
     return answer
-
-
-class Held:
-    """A request whose response takes `seconds`. `finish` returns its body."""
-
-    def __init__(self, host, seconds, port=18001):
-        self.result = None
-        self.error = None
-
-        def run():
-            try:
-                self.result = get(host, f"/slow={seconds}", port, timeout=seconds + 20)
-            except Exception as error:  # any error means that the connection was lost
-                self.error = error
-
-        self.thread = threading.Thread(target=run, daemon=True)
-        self.thread.start()
-
-    def finish(self):
-        self.thread.join()
-        check(self.error is None, f"a held connection was closed: {self.error}")
-        return self.result.body
 
 
 class Load:

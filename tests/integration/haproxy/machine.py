@@ -51,9 +51,8 @@ def main():
     context["origin"] = Server("127.0.6.1", 18300, frontend.origin_answer)
     try_start(context, "guarded")
     try_start(context, "edge")
-    context["started"] = time.monotonic()
     try_start(context, "plain")
-    failed = 0
+    failures = []
     for test in leader.ALL[:1] + routes.ALL + leader.ALL[1:] + frontend.ALL + versions.ALL + slots.ALL:
         if sys.argv[2:] and test.__name__ not in sys.argv[2:]:
             continue
@@ -62,15 +61,16 @@ def main():
             test(**context)
             print(f"ok   {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}", flush=True)
         except Exception as error:  # any error fails the test
-            failed += 1
-            print(f"FAIL {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}: "
-                  f"{type(error).__name__} {error}", flush=True)
+            failures.append(f"FAIL {time.monotonic() - start:5.1f} s  {test.__module__}: {test.__name__}: "
+                            f"{type(error).__name__} {error}")
+            print(failures[-1], flush=True)
     for name in ("edge", "plain", "guarded"):
         if context[name].process.poll() is None:
             context[name].process.terminate()
-        if failed:
+        if failures:
             show_log(context[name])
-    sys.exit(1 if failed else 0)
+    if failures:
+        sys.exit("\n".join(failures))  # last, because the summary of a test run shows only the end of the output
 
 
 main()

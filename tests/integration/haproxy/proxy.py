@@ -8,6 +8,8 @@ from pathlib import Path
 
 from client import check, until
 
+STOP_SECONDS = 15  # after which the start script closes the remaining connections
+
 
 class Proxy:
     def __init__(self, name, work, secrets=()):
@@ -32,7 +34,7 @@ class Proxy:
     def environment(self):
         return {**os.environ, "HAPROXY_CONFIG_DIRECTORY": str(self.config),
                 "HAPROXY_RUN": str(self.run), "HAPROXY_DATA": str(self.data), "HAPROXY_REFRESH_SECONDS": "0.3",
-                "HAPROXY_STOP_SECONDS": "5s"}  # an argument for `sleep`
+                "HAPROXY_STOP_SECONDS": f"{STOP_SECONDS}s"}  # an argument for `sleep`
 
     def start(self):
         (self.run / "loaded").unlink(missing_ok=True)

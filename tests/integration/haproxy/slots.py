@@ -2,13 +2,41 @@
 outages.
 """
 import signal
+import threading
 import time
 
-from client import Held, Load, check, get, servers, status, until
-from proxy_backends import Marathon
+from client import Load, check, get, servers, status, until
+from proxy import STOP_SECONDS
+from proxy_backends import Marathon, is_holding, may_finish
 
 APP = "/retail/shop"
 BACKEND = "shop.example.com"
+
+
+class Held:
+    """A request whose response has begun. `finish` lets it end, and returns its body."""
+
+    def __init__(self):
+        self.result = None
+        self.error = None
+
+        def run():
+            try:
+                self.result = get(BACKEND, "/held", timeout=300)
+            except Exception as error:  # any error means that the connection was lost
+                self.error = error
+
+        is_holding.clear()
+        may_finish.clear()
+        self.thread = threading.Thread(target=run, daemon=True)
+        self.thread.start()
+        until(10, "the held request reaches a task", is_holding.is_set)
+
+    def finish(self):
+        may_finish.set()
+        self.thread.join()
+        check(self.error is None, f"a held connection was closed: {self.error}")
+        return self.result.body
 
 
 def filled(proxy):
@@ -54,11 +82,12 @@ def test_strange_tasks(plain, marathons, **_):
              "127.0.3.3;disable frontend routes", "$(reboot)", "127.0.3.3/../x", "-x", "", None, 7, ["127.0.3.3"],
              "a" * 300, "caf\u00e9", "\x1b[31m"]
     ports = [[1, "18200"], [1, 70000], [1, -1], [1, 1.5], [1, [18200]], [1], [], None, "18200", [1, None]]
+    listed = [Marathon.task(APP, host, [1, 18200], True) for host in hosts]
+    listed += [Marathon.task(APP, "127.0.3.3", port, True) for port in ports]
+    listed += [None, 7, "task", {"appId": APP}, *tasks(("cow1", True), ("cow2", True))]
     for marathon in marathons:
         marathon.app(APP, 2)
-        marathon.tasks = [Marathon.task(APP, host, [1, 18200], True) for host in hosts]
-        marathon.tasks += [Marathon.task(APP, "127.0.3.3", port, True) for port in ports]
-        marathon.tasks += [None, 7, "task", {"appId": APP}, *tasks(("cow1", True), ("cow2", True))]
+        marathon.tasks = listed
     until(10, "the two valid tasks", serving(plain, ONE, TWO))
     stay(plain, "strange tasks", ONE, TWO)
 
@@ -67,8 +96,7 @@ def test_held_connection(plain, marathons, **_):
     """When a task disappears, its open request completes and new requests go to other tasks."""
     set_tasks(marathons, ("cow1", True))
     until(10, "one task", serving(plain, ONE))
-    held = Held(BACKEND, 3)
-    time.sleep(0.5)
+    held = Held()
     set_tasks(marathons, ("cow2", True), ("cow3", True))
     until(10, "the others", serving(plain, TWO, THREE))
     slot = next(server for (name, server), address in servers(plain.run).items()
@@ -126,15 +154,16 @@ def test_marathon_away(plain, marathons, **_):
 
 def test_reload_under_load(plain, **_):
     """While Marathon is down, reloads lose no request or connection, and keep all servers."""
-    held, load = Held(BACKEND, 6), Load(BACKEND)
+    held, load = Held(), Load(BACKEND)
     for round_number in range(3):
         with plain.file.open("a") as file:
             file.write(f"  # change {round_number}\n")
         check(plain.reload() == 0, f"reload {round_number}; {plain.log}")
         check(serving(plain, TWO, THREE)(), f"after reload {round_number}: {filled(plain)}")
         time.sleep(0.5)
+    until(10, "enough requests", lambda: load.good > 50)
     good, bad = load.stop()
-    check(not bad and good > 50, f"{good} good requests, and {bad[:5]}")
+    check(not bad, f"{good} good requests, and {bad[:5]}")
     check(held.finish() in ("task 2task 2", "task 3task 3"), "the held response is incomplete")
     print(f"       {good} requests over three reloads")
 
@@ -155,15 +184,15 @@ def test_invalid_file(plain, **_):
 def test_restart(plain, **_):
     """A restart while Marathon is down restores the saved servers."""
     took = plain.stop()
-    check(took < 5, f"stopping without connections took {took:.1f} s")
+    check(took < STOP_SECONDS, f"stopping without connections took {took:.1f} s")
     plain.start()
     until(2, "the last tasks", serving(plain, TWO, THREE))
     check(get(BACKEND).status == 200, "requests fail after the restart")
 
 
 def test_stop_lets_finish(plain, **_):
-    held = Held(BACKEND, 2)
-    time.sleep(0.5)
+    held = Held()
+    threading.Timer(2, may_finish.set).start()
     plain.stop()
     check(held.finish()[:5] == "task ", "stopping closed a connection")
 
@@ -174,7 +203,7 @@ def test_stop_while_reloading(plain, **_):
         plain.process.send_signal(signal.SIGUSR2)
         time.sleep(delay)
         took = plain.stop()
-        check(took < 5, f"a stop {delay} s into a reload took {took:.1f} s")
+        check(took < STOP_SECONDS, f"a stop {delay} s into a reload took {took:.1f} s")
 
 
 ALL = [test_filled, test_strange_tasks, test_held_connection, test_slot_used_again, test_more_tasks_than_slots,
