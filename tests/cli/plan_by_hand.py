@@ -405,6 +405,7 @@ class Ports(Plan):
         found, = self.found((81, 82), (82, 83))
         self.assertIn("`aa` cannot start while `bb` still uses port 82/tcp", found)
         self.assertIn("on each of ops1, ops2 and ops3: `core/bb.sh`, then `core/aa.sh`", found)
+        self.assertIn("`herdc deploy` hands the port over", found)
 
     def test_one_that_gives_its_port_up_before(self):
         self.assertEqual(self.found((81, 82), (83, 81)), [])
@@ -412,6 +413,7 @@ class Ports(Plan):
     def test_two_that_trade_ports(self):
         found, = self.found((81, 82), (82, 81))
         self.assertIn(": `docker stop bb`, then `core/aa.sh`, then `core/bb.sh`", found)
+        self.assertIn("`herdc deploy` refuses ports that pass in a cycle", found)
 
     def test_two_that_meet_on_one_machine(self):
         found, = self.found((81, 82), (82, 81), hosts=('["ops1", "ops2"]', '["ops2", "ops3"]'))

@@ -40,6 +40,7 @@ class Names(Plan):
         result = self.plan()
         self.assertIn("warning[HERD7034]: `store` will not start: `/srv/data` contains the data of shop", result.err)
         self.assertEqual(result.err.count("[HERD7034]"), 1, "once for all hosts")
+        self.assertNotIn("HERD7034", self.plan("--allow-data-change", "data").err)
 
     def test_what_shares_or_only_reads_the_data(self):
         for edits in ([("mounts {", "mounts { ")],

@@ -171,7 +171,7 @@ END
   write_service web "$present missing:1"
   web --dry-run --json
   assert_status 0
-  assert_report '"health":"absent","needs_image":true,"action":"add"'
+  assert_report '"health":"absent","needs_image":true,"missing_images":["missing:1"],"action":"add"'
 }
 
 @test "an update in place is undone if the container is unhealthy, except for a raised limit" {

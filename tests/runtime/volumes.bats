@@ -165,6 +165,9 @@ END
     rm -r "$data"                       | |               | of db no longer exists
     : >"$marker"                        | | --init-volume | is empty or damaged, possibly after a power failure
     echo shop db ops2 >"$marker"        | | --init-volume | contains data of service db on ops2 in cluster shop
+    echo shop db ops2 >"$marker"        | | --allow-data-change=pg | contains data of service db on ops2
+    echo shop web ops1 >"$marker"       | |               | To hand it over to db, use --allow-data-change=pg
+    echo shop web ops1 >"$marker"       | | --allow-data-change=pg
     rm "$data/table"                    | |
     rm "$data/table"; mkdir "$data/lost+found"; docker stop db | | | which is now empty
 END

@@ -19,6 +19,7 @@
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::backend {
 namespace {
@@ -95,6 +96,7 @@ class DeploymentBuilder {
     }
     for (const auto host : model_.retired_hosts) add_host(host);
     for (const auto id : input_.graph.start_order) add_service(id);
+    for (const auto& edge : model_.edges) add_dependency(edge);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
@@ -150,6 +152,7 @@ class DeploymentBuilder {
     for (const auto& owner : owners) {
       std::ranges::copy(paths_by_owner_[owner], std::back_inserter(service.files));
     }
+    if (service.is_proxy) service.route_table = route_table_of(service.name);
     service.origins = origins_of(view, service);
     service.secrets = secrets_of(view, service.origins);
     add_passwords(id, service.secrets, service.origins);
@@ -201,6 +204,22 @@ class DeploymentBuilder {
         }
       }
     }
+  }
+
+  std::vector<std::string> route_table_of(const std::string& proxy) const {
+    const auto map = tree_.artifacts.find("haproxy/" + proxy + ".map");
+    if (map == tree_.artifacts.end()) return {};  // `herdc logs` generates no files
+    std::vector<std::string> table;
+    for (const auto& line : split(map->second.bytes, "\n")) {
+      if (line.starts_with(route_table_prefix)) table.push_back(line.substr(route_table_prefix.size()));
+    }
+    return table;
+  }
+
+  void add_dependency(const model::Edge& edge) {
+    if (edge.kind != model::EdgeKind::starts) return;
+    const auto service = std::ranges::find(result_.services, edge.from, &Deployment::Service::id);
+    if (service != result_.services.end()) service->after.insert(model_[edge.to].name);
   }
 
   /// Returns the origins of a service's position, hosts, files and flags.

@@ -22,6 +22,8 @@ inline constexpr const char* project_settings = "project.conf";
 inline constexpr const char* hosts_settings = "hosts.conf";
 /// The generated script that removes a deployment from a retired host. No service has such a name.
 inline constexpr const char* retirement_script = "core/herd.retire.sh";
+/// The start of the lines of haproxy/PROXY.map that continue with "PATTERN BACKEND TARGET...".
+inline constexpr std::string_view route_table_prefix = "# route ";
 
 /// Returns "CLUSTER:ENVIRONMENT:PROJECT_ID", under which hosts record the owner of a deployment.
 inline std::string identity_of(const model::Model& model) {
@@ -92,6 +94,8 @@ struct Deployment {
     std::string overlap_obstacle = {};  ///< see `topology::overlap_obstacle`
     std::string replica_of = {};        ///< the declared service, if this is one of its further replicas
     std::string virtual_address = {};   ///< of a proxy, whose service NAME-address holds it
+    Names after = {};                   ///< the services and jobs that start before it
+    std::vector<std::string> route_table = {};  ///< of a proxy; see `route_table_prefix`
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }

@@ -177,6 +177,7 @@ struct Container {
   std::vector<Word> adopts;  ///< "ADOPTS SERVICE" of this service, and then of the same Compose project.
   std::vector<RemoteName> remote_names;
   std::vector<Restriction> restrictions;
+  std::vector<Word> host_network_ports;  ///< Each as "FIRST[-LAST]/PROTOCOL".
 };
 
 /// Returns the name of the cluster's Docker network. runtime/service/definition.sh derives the same name.

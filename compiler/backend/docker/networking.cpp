@@ -272,6 +272,9 @@ void add_port(ContainerBuilder& builder, PortView port, std::size_t number) {
   if (network == "bridge") return publish(builder, port, number);
   const bool remapped = published_number(port) != *port.listen();
   if (!remapped && !port.address()) {
+    const auto numbers = fmt::format("{}/{}", port_numbers(port, *port.listen()), *port.protocol());
+    builder.container.host_network_ports.push_back(
+        {ShellWord::literal(numbers), {port.span(), builder.container.network_span}});
     return add_restriction(builder, port, ShellWord::literal(model::everywhere));
   }
   builder.sink()

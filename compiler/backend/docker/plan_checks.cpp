@@ -49,7 +49,10 @@ struct MountOnHost {
 };
 
 /// Reports a directory that none of its previous owners mounts any longer. Returns whether it did.
-bool check_owner(const MountOnHost& mount, const std::vector<HostMount>& all, DiagnosticSink& sink) {
+bool check_owner(const MountOnHost& mount, const std::vector<HostMount>& all,
+                 const backend::PlanContext& context) {
+  const auto& volume = mount.after.model[mount.now.volume].name;
+  if (context.scope.changeable_volumes.contains(volume)) return false;
   if (!mount.now.path.starts_with('/')) return false;  // a named volume has no marker file
   std::set<std::string> owners;
   bool had_job = false;  // all jobs accept each other's marker file
@@ -63,11 +66,11 @@ bool check_owner(const MountOnHost& mount, const std::vector<HostMount>& all, Di
                                             (had_job && mount.after.model.jobs.contains(other.service)));
   });
   if (owners.empty() || shared) return false;
-  sink.report(catalog::data_owner_changed, mount.after.model[mount.now.service].span, mount.service(),
+  context.sink
+      .report(catalog::data_owner_changed, mount.after.model[mount.now.service].span, mount.service(),
               mount.now.path, enumerate({owners.begin(), owners.end()}))
       .with_hint(
-          "keep the old name; to hand the data over, remove the marker file that the script names on each "
-          "host");
+          fmt::format("keep the old name, or hand the data over with `--allow-data-change {}`", volume));
   return true;
 }
 
@@ -361,7 +364,9 @@ void check_data_changes(const backend::PlanContext& context) {
     if (known == old.end()) continue;
     for (const auto& now : mounts) {
       const MountOnHost mount{before, after, known->second, now};
-      if (!misplaced.contains(now.service) && check_owner(mount, mounts, sink)) misplaced.insert(now.service);
+      if (!misplaced.contains(now.service) && check_owner(mount, mounts, context)) {
+        misplaced.insert(now.service);
+      }
       const std::pair key(now.service, now.container);
       if (!moved.contains(key) && check_path(mount, context)) moved.insert(key);
     }

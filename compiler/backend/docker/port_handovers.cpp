@@ -109,6 +109,21 @@ class HandoverGroup {
     return found == handovers_.end() ? nullptr : &*found;
   }
 
+  /// Returns what `herdc deploy` does instead of `commands`.
+  std::string deploy_hint() const {
+    const auto manual_steps = commands();
+    const auto breaks_cycle = [&](const Handover& one) {
+      return contains(manual_steps, fmt::format("`docker stop {}`", one.owner));
+    };
+    if (std::ranges::any_of(handovers_, breaks_cycle)) {
+      return "`herdc deploy` refuses ports that pass in a cycle; move one service to a free port first";
+    }
+    const bool prunes =
+        std::ranges::any_of(handovers_, [&](const Handover& one) { return !on_host_.contains(one.owner); });
+    return fmt::format("`herdc deploy{}` hands the port over; only the scripts and the playbook fail",
+                       prunes ? " --prune" : "");
+  }
+
   /// Returns commands that free each port before it is needed. A cycle is broken by stopping a container.
   NameList commands() const {
     NameList commands;
@@ -180,7 +195,8 @@ class HandoverGroup {
 /// A failing handover and the hosts on which it occurs.
 struct HandoverConflict {
   std::string port;
-  std::map<NameList, NameList> hosts;  ///< keyed by the commands that resolve it there
+  std::string deploy_hint;
+  std::map<NameList, NameList> hosts = {};  ///< keyed by the commands that resolve it there
 };
 using HandoverConflicts =
     std::map<std::pair<std::string, std::string>, HandoverConflict>;  ///< by receiver and owner
@@ -196,9 +212,10 @@ HandoverConflicts find_handover_conflicts(const backend::Revision& before, const
       const HandoverGroup group(take_connected(all), services, host);
       const auto* first = group.conflict();
       if (first == nullptr) continue;
-      auto& conflict =
-          conflicts.try_emplace({first->receiver, first->owner}, HandoverConflict{first->port, {}})
-              .first->second;
+      auto& conflict = conflicts
+                           .try_emplace({first->receiver, first->owner},
+                                        HandoverConflict{first->port, group.deploy_hint()})
+                           .first->second;
       conflict.hosts[group.commands()].push_back(host);
     }
   }
@@ -216,6 +233,7 @@ void check_port_handovers(const backend::PlanContext& context) {
     const bool is_renamed = !old.start_positions.contains(receiver) && !now.start_positions.contains(owner);
     auto& found =
         context.sink.report(catalog::port_still_in_use, service.span, receiver, owner, conflict.port);
+    found.with_hint(conflict.deploy_hint);
     for (const auto& [commands, hosts] : conflict.hosts) {
       found.with_hint(fmt::format("{}on {}{}: {}", is_renamed ? "keep the old name; or, " : "",
                                   hosts.size() > 1 ? "each of " : "", backend::describe_hosts(hosts),

@@ -68,6 +68,17 @@ void add_limit_rules(Lines& lines, const Proxy& proxy) {
             proxy.memory_spans);
 }
 
+/// Adds the rule that refuses the requests which a deployment holds; see runtime/deploy/moving_routes.sh.
+/// `sample` yields the value that deploy/planner/route_table.cpp writes its patterns for.
+void add_hold_rule(Lines& lines, std::string_view sample, bool is_http) {
+  const auto* action = is_http ? "http-request return status 503 content-type text/plain string \"This route "
+                                 "is being moved.\" hdr Retry-After 5"
+                               : "tcp-request content reject";
+  lines.add(".if defined(HERD_HELD)");
+  lines.add(fmt::format("  {} if {{ {} -m reg -f \"${{HERD_HELD}}\" }}", action, sample));
+  lines.add(".endif");
+}
+
 /// Adds the settings of all HTTP frontends. The options are not in `defaults`, because HAProxy warns about
 /// them in TCP sections.
 void add_http_rules(Lines& lines, const Proxy& proxy) {
@@ -87,8 +98,9 @@ void add_listener(Lines& all, const Proxy& proxy, const Route& route, const topo
   lines.add("").add(fmt::format("frontend listener:{}", pattern.port));
   if (!route.http) lines.add("  mode tcp").add("  option tcplog");
   add_bind(lines, proxy, pattern.port, pattern.span);
+  if (route.http) add_http_rules(lines, proxy);
+  add_hold_rule(lines, fmt::format("str(:{})", pattern.port), route.http);
   if (route.http) {
-    add_http_rules(lines, proxy);
     add_limit_rules(lines, proxy);
   } else {
     lines.add(fmt::format("  tcp-request content reject if {{ fe_conn gt {} }}", proxy.connections),
@@ -108,6 +120,7 @@ void add_frontends(Lines& lines, const Proxy& proxy) {
   add_http_rules(lines, proxy);
   add_raw_lines(lines, proxy.raw.frontend);
   add_route_lookup(lines, proxy);
+  add_hold_rule(lines, "base,lower", true);
   add_limit_rules(lines, proxy);
   lines.add("  use_backend %[var(txn.route),field(1,/)]");
   lines.add("  default_backend unknown:host");

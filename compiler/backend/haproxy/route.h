@@ -63,6 +63,7 @@ struct Slots {
 /// each of its schedulers.
 struct Target {
   model::PortView port;     ///< absent for `servers`
+  SpannedString owner;      ///< the name of that service or app
   Span span;                ///< the entry of `targets`, or the route
   model::DeclId scheduler;  ///< invalid unless the port belongs to an app
   bool forwards = false;    ///< whether the servers are nodes that pass each connection on to some task

@@ -131,6 +131,13 @@ Target build_fixed_target(const RouteBuilder& builder, const RouteTarget& source
   return target;
 }
 
+SpannedString name_of_owner(const RouteBuilder& builder, PortView port) {
+  const auto& owner = builder.model[port->owner];
+  const auto name =
+      is_app(builder, port) ? model::AppView(owner).name().span() : model::ServiceView(owner).name().span();
+  return {owner.name, name.known() ? name : owner.span};
+}
+
 constexpr std::int64_t max_target_weight = 1'000'000;
 
 /// Adds the targets of `source`, which share its weight equally.
@@ -141,6 +148,7 @@ void add_targets(RouteBuilder& builder, const RouteTarget& source) {
   const auto tls = builder.source.backend_tls();
   for (auto& target : targets) {
     target.span = source.span;
+    if (source.port) target.owner = name_of_owner(builder, source.port);
     target.share = weight * 1'000'000 / std::ssize(targets);
     target.tls = tls || (builder.route.http && source.port.speaks() == "https");
     if (tls) target.spans.push_back(tls.span());

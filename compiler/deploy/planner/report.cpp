@@ -97,6 +97,8 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("next_run", line.next_run);
   read("abandons", line.abandons);
   read("endpoints", line.endpoints);
+  read("blockers", line.blockers);
+  read("missing_images", line.missing_images);
 }
 
 void read_members(MemberReader& read, ContainerReport& line) {
@@ -117,6 +119,11 @@ void read_members(MemberReader& read, MembersReport& line) {
 void read_members(MemberReader& read, RoutesReport& line) {
   read("summary", line.summary);
   read("drained", line.drained);
+}
+
+void read_members(MemberReader& read, RouteTableReport& line) {
+  read("routes", line.routes);
+  read("held", line.held);
 }
 
 void read_members(MemberReader&, CertificatesReport&) {}
@@ -167,6 +174,7 @@ constexpr LineKind line_kinds[] = {
     {"usage", read_line<UsageReport>},
     {"members", read_line<MembersReport>},
     {"routes", read_line<RoutesReport>},
+    {"route_table", read_line<RouteTableReport>},
     {"certificates", read_line<CertificatesReport>},
     {"image", read_line<ImageReport>},
     {"agent", read_line<AgentReport>},

@@ -70,7 +70,7 @@ struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false;
   std::string image, restart_count;
   std::string last_run, last_success, next_run;
-  Strings abandons, endpoints;
+  Strings abandons, endpoints, blockers, missing_images;
 };
 
 struct ContainerReport : Report {
@@ -89,6 +89,10 @@ struct MembersReport : Report {
 struct RoutesReport : Report {
   std::string summary;
   Strings drained;
+};
+
+struct RouteTableReport : Report {
+  Strings routes, held;
 };
 
 struct CertificatesReport : Report {};
@@ -115,8 +119,8 @@ struct WorkloadReport : Report {
 };
 
 using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
-                                ContainerReport, UsageReport, MembersReport, RoutesReport, CertificatesReport,
-                                ImageReport, AgentReport, LauncherReport, WorkloadReport>;
+                                ContainerReport, UsageReport, MembersReport, RoutesReport, RouteTableReport,
+                                CertificatesReport, ImageReport, AgentReport, LauncherReport, WorkloadReport>;
 
 /// Returns the members of a line that do not depend on its kind.
 const Report& common_part(const ReportLine& line);

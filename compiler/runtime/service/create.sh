@@ -39,6 +39,9 @@ bookkeeping_labels() {
     "--label=org.herdc.definition=$description"
     ${options[restart]:+"--label=org.herdc.restart=${options[restart]}"}
   )
+  if ((${#host_network_ports[@]} > 0)); then # Docker does not know them; see blockers.sh
+    label_flags+=("--label=org.herdc.ports=${host_network_ports[*]}")
+  fi
   if has_gate; then # --prune needs the gate after the service's script has been deleted
     printf -v gate_lines '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}"
     label_flags+=("--label=org.herdc.gate=${gate_lines%$'\n'}")

@@ -90,6 +90,6 @@ release_claim() {
   for kind in "${all_kinds[@]}"; do
     rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
   done
-  rm -rf -- "$state_root/data/$name/drained" # the container may have made it a directory
+  rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
   rm -f -- "$state_root/state/$name"{,.updated} "$names_root/$name" "$owners/$deployment/services/$name"
 }
