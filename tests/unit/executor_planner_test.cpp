@@ -48,7 +48,7 @@ TEST_CASE("hosts that are up to date need no step") {
   CHECK(batches_of(Shop()) == "");
 }
 
-TEST_CASE("services follow the start order, and running proxies come last") {
+TEST_CASE("services follow the start order, and running proxies come last unless a route moves") {
   Shop shop(2);
   shop.scope.prune = true;
   shop.restart_web();

@@ -18,13 +18,20 @@ bool FailedLaunches::has_broken(const Names& names) const {
 
 bool FailedLaunches::skip(const Step& step) {
   if (!any()) return false;
+  const auto* launch = step.as<Launch>();
+  if (launch != nullptr && launchers_.contains(step.name())) return true;  // a launch is never repeated
+  if (!is_held_up(step)) return false;
+  if (launch != nullptr) add(*launch->launcher, {});
+  has_skipped_party_ |= launch == nullptr && step.handover != HandoverRole::none;
+  return true;
+}
+
+bool FailedLaunches::is_held_up(const Step& step) const {
+  if (step.handover == HandoverRole::provisional) return true;
+  if (has_skipped_party_ && (step.is<Launch>() || step.handover == HandoverRole::party)) return true;
   if (const auto* launch = step.as<Launch>()) {
-    const auto& launcher = *launch->launcher;
-    if (launchers_.contains(launcher.name)) return true;  // a launch is never repeated
     const auto needs_broken = [&](const auto& workload) { return has_broken(workload.second.after); };
-    if (std::ranges::none_of(launcher.workloads, needs_broken)) return false;
-    add(launcher, {});
-    return true;
+    return std::ranges::any_of(launch->launcher->workloads, needs_broken);
   }
 
   const auto* update = step.as<UpdateService>();

@@ -21,10 +21,13 @@ class FailedLaunches {
 
  private:
   bool has_broken(const Names& names) const;
+  /// Returns whether the stage of `step` needs an app that is broken, or is not worth running without it.
+  bool is_held_up(const Step& step) const;
 
   const Scope& scope_;
   Names launchers_;
-  Names broken_;  ///< the apps and jobs that have failed or were skipped
+  Names broken_;                    ///< the apps and jobs that have failed or were skipped
+  bool has_skipped_party_ = false;  ///< of a handover, on whose order the later ones rely
 };
 
 }  // namespace herdc::deploy

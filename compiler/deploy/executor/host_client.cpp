@@ -272,8 +272,12 @@ ReportAnswer HostClient::list_containers() const {
   return run_probe({});
 }
 
-ReportAnswer HostClient::probe_job(const Service& job) const {
-  return run_probe({probe_entry("service", job.name, {script_path(job), "--status"})});
+ReportAnswer HostClient::probe_services(const Names& names) const {
+  Words entries;
+  for (const auto& name : names) {
+    entries.push_back(probe_entry("service", name, {script_path(hosts_.scope.service(name)), "--status"}));
+  }
+  return run_probe(entries);
 }
 
 ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {
@@ -399,6 +403,19 @@ Answer HostClient::change_members(const Service& service) const {
   return in_release("run", {members_path(service)});
 }
 
+Answer HostClient::stop_service(const std::string& service) const {
+  return in_release("stop", {host_.group, service});
+}
+
+Answer HostClient::start_stopped(const std::string& service) const {
+  const auto wait = fmt::format("--wait={}", hosts_.settings.wait_seconds);
+  return in_release("run_deployed", concat({{service, wait}, hosts_.service_options()}));
+}
+
+Answer HostClient::withdraw(const Service& service) const {
+  return call(Duration::change, {{"withdraw", service.name}});
+}
+
 Answer HostClient::remove_service(const std::string& service) const {
   return in_release("remove", {host_.group, service});
 }
@@ -455,6 +472,18 @@ Answer HostClient::restore_routes(const Words& servers) const {
 Answer HostClient::hand_over(const Words& proxies) const {
   return call(Duration::change,
               {concat({{"hand_over", std::to_string(hosts_.settings.wait_seconds)}, proxies})});
+}
+
+Answer HostClient::hold(const std::string& proxy, const Names& patterns) const {
+  return call(Duration::change, {concat({{"hold", proxy}, {patterns.begin(), patterns.end()}})});
+}
+
+Answer HostClient::release(const std::string& proxy) const {
+  return call(Duration::change, {{"release", proxy}});
+}
+
+Answer HostClient::await_reload(const std::string& proxy) const {
+  return call(Duration::change, {{"await_reload", proxy}});
 }
 
 Answer HostClient::exclude(const Service& proxy, const Names& drained) const {

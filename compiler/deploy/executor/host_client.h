@@ -55,8 +55,8 @@ class HostClient {
   ReportAnswer probe(ProbeMode mode, const std::optional<Locking>& locking = {}) const;
   /// Reports the containers and their volumes, but no service.
   ReportAnswer list_containers() const;
-  /// Examines only one job.
-  ReportAnswer probe_job(const Service& job) const;
+  /// Examines only these services or jobs.
+  ReportAnswer probe_services(const Names& names) const;
   /// Reports only the apps and jobs of a launcher.
   ReportAnswer probe_launcher(const Launcher& launcher) const;
   /// Reports what the containers use.
@@ -101,6 +101,11 @@ class HostClient {
   /// Reports the deployed version of a service, without the lock.
   ServiceAnswer member_status(const Service& service) const;
   Answer change_members(const Service& service) const;
+  /// Stops a service that is no longer declared here, so that `start_stopped` can start it again.
+  Answer stop_service(const std::string& service) const;
+  Answer start_stopped(const std::string& service) const;
+  /// Stops a service that this deployment has started, and keeps it from starting at boot.
+  Answer withdraw(const Service& service) const;
   Answer remove_service(const std::string& service) const;
 
   enum class AdoptionEnd {
@@ -143,6 +148,11 @@ class HostClient {
   Answer restore_routes(const Words& servers) const;
   /// Waits until no route of `proxies` needs the servers that it had before the last reload.
   Answer hand_over(const Words& proxies) const;
+  /// Makes a proxy answer the requests that match `patterns` with status 503, until `release` ends all holds.
+  Answer hold(const std::string& proxy, const Names& patterns) const;
+  Answer release(const std::string& proxy) const;
+  /// Waits a limited time for the connections from before the last reload.
+  Answer await_reload(const std::string& proxy) const;
   /// Makes `drained` the drained hosts of a proxy.
   Answer exclude(const Service& proxy, const Names& drained) const;
 

@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <filesystem>
+#include <ranges>
 
 #include "compiler/deploy/executor/renderer.h"
 #include "compiler/support/base/json.h"
@@ -74,6 +75,19 @@ Status install_docker(const Hosts& hosts, const std::string& host) {
     return success();  // the deployment lists the manual steps
   }
   return Failure{fmt::format("cannot install Docker on {}: {}", host, answer.reason())};
+}
+
+/// Returns the images that herdc builds for services on a host, by reference. Its report only selects among
+/// these.
+std::map<std::string, Deployment::Image> own_images(const std::vector<const Deployment::Service*>& services,
+                                                    const Deployment::Host& host) {
+  std::map<std::string, Deployment::Image> own;
+  for (const auto* service : services) {
+    for (const auto& image : service->images) {
+      if (image.architecture == host.architecture) own[image.reference] = image;
+    }
+  }
+  return own;
 }
 
 /// Sends one image to a host.
@@ -171,15 +185,27 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
   return status.ok();
 }
 
+bool require_sendable_images(const Plan& plan, const Hosts& hosts, ImageArchives& archives,
+                             const EventSink& emit) {
+  if (hosts.scope.cluster.has_registry) return true;
+  for (const auto& step : plan.stages | std::views::join) {
+    const auto* delivery = step.as<DeliverImages>();
+    if (delivery == nullptr) continue;
+    for (const auto& [reference, image] : own_images(delivery->services, hosts[step.host])) {
+      if (!delivery->references.contains(reference)) continue;
+      if (const auto layers = archives.unpack(image); !layers) {
+        emit(Event::error(layers.failure().message).on(step.host));
+        return false;
+      }
+    }
+  }
+  return true;
+}
+
 Answer deliver_images(const Hosts& hosts, const std::string& host,
                       const std::vector<const Deployment::Service*>& services, ImageArchives& archives,
                       const EventSink& emit) {
-  std::map<std::string, Deployment::Image> own;  // the host's report only selects among these
-  for (const auto* service : services) {
-    for (const auto& image : service->images) {
-      if (image.architecture == hosts[host].architecture) own[image.reference] = image;
-    }
-  }
+  const auto own = own_images(services, hosts[host]);
   const auto announce = [&](const std::string& name, const std::string& reason) {
     emit(Event::finding(fmt::format("warning: {}: sending {}", host, name + reason)).on(host));
   };

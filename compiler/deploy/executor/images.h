@@ -24,6 +24,11 @@ struct ImageBuild {
 bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
                   const EventSink& emit);
 
+/// Exports each image that `plan` must send because there is no registry, so that a missing one stops the
+/// deployment before any change. Returns false after an error event.
+bool require_sendable_images(const Plan& plan, const Hosts& hosts, ImageArchives& archives,
+                             const EventSink& emit);
+
 /// Lets a host pull the images of `services`, and sends the missing layers of those that it cannot pull.
 Answer deliver_images(const Hosts& hosts, const std::string& host,
                       const std::vector<const Deployment::Service*>& services, ImageArchives& archives,

@@ -39,6 +39,9 @@ constexpr Wording wordings[] = {
     {"os", "Reinstall", "waiting until the new system has booted"},
     {"host", "Deploy to the new system", "comparing it with the source"},
     {"host", "Retire", "deleting its secrets, units and rules"},
+    {nullptr, "Stop {}", "stopping"},
+    {nullptr, "Hold the moving routes of {}", "changing the proxy"},
+    {nullptr, "Confirm the routes of {}", "waiting for the health checks and the previous connections"},
 };
 static_assert(std::size(wordings) == std::variant_size_v<Work>);
 

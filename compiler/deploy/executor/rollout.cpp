@@ -56,6 +56,14 @@ bool verify_result(const Rollout& rollout) {
   return !rollout.progress.must_stop();
 }
 
+void roll_back(Rollout& rollout) {
+  undo_handovers(rollout);  // first, because that ends an outage
+  if (const auto parties = rollout.updates.roll_back_unreachable(); !parties.empty()) {
+    undo_handovers(rollout, parties);
+  }
+  note_held_routes(rollout);
+}
+
 }  // namespace
 
 RolloutResult execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, const EventSink& emit,
@@ -65,7 +73,7 @@ RolloutResult execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, c
   for (auto& stage : plan.stages) run_stage(stage, rollout);
 
   const bool has_succeeded = verify_result(rollout);
-  if (!has_succeeded) rollout.updates.roll_back_unreachable();
+  if (!has_succeeded) roll_back(rollout);
   const auto is_finished = [](const Stage& stage) { return std::ranges::all_of(stage, &Step::is_done); };
   HERDC_ASSERT(!has_succeeded || std::ranges::all_of(plan.stages, is_finished),
                "a rollout succeeds only if all steps are done");

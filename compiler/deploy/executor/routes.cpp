@@ -13,8 +13,15 @@ std::string backend_of(const Deployment::Route& route) {
   return split(route.server_prefix, "/").at(1);
 }
 
+std::string describe_dead(const Names& backends, const std::string& proxy) {
+  return fmt::format(
+      "no server passes the health check of route {} in proxy {}; compare the route's port and "
+      "`check` with its target, and see `herdc status`",
+      fmt::join(backends, ", "), proxy);
+}
+
 bool affects_routes(const Step& step) {
-  return step.is<UpdateService, ProvisionAgent, Launch, StopWorkloads, Reboot, Reinstall>();
+  return step.is<UpdateService, ProvisionAgent, Launch, StopWorkloads, ConfirmRoutes, Reboot, Reinstall>();
 }
 
 }  // namespace
@@ -71,14 +78,19 @@ RouteMonitor::Check RouteMonitor::check(const ProxyRoutes& routes, const Names& 
 Names RouteMonitor::verify(const ProxyRoutes& routes, const Names& backends) const {
   const auto [answer, dead] = check(routes, backends);
   if (!answer.ok()) progress_.fail(routes.host, "cannot check the routes of " + routes.proxy, answer);
-  if (!dead.empty()) {
-    progress_.fail(
-        routes.host,
-        fmt::format("no server passes the health check of route {} in proxy {}; compare the route's port and "
-                    "`check` with its target, and see `herdc status`",
-                    fmt::join(dead, ", "), routes.proxy));
-  }
+  if (!dead.empty()) progress_.fail(routes.host, describe_dead(dead, routes.proxy));
   return dead;
+}
+
+Answer RouteMonitor::confirm(const std::string& proxy, const std::string& host, Names backends) const {
+  for (const auto& routes : proxies_) {
+    if (routes.host != host || routes.proxy != proxy) continue;
+    std::erase_if(backends, [&](const auto& backend) { return !routes.expected.contains(backend); });
+    const auto [answer, dead] = check(routes, backends);
+    if (!dead.empty()) return Answer::failure(describe_dead(dead, proxy));
+    if (!answer.ok()) return answer;
+  }
+  return Answer::success();
 }
 
 void RouteMonitor::verify_all() const {

@@ -18,6 +18,10 @@ class RouteMonitor {
   /// route is known to be down, and not if the check could not run.
   bool has_broken_route(const Deployment::Service& proxy, const std::string& host) const;
 
+  /// Waits for those of `backends` that should work in the end. Fails if one does not, or if the check cannot
+  /// run.
+  Answer confirm(const std::string& proxy, const std::string& host, Names backends) const;
+
   /// Returns those of `services` with a route that worked before the deployment, and now works on none of the
   /// proxies where it did.
   std::set<const Deployment::Service*> unreachable(

@@ -51,6 +51,7 @@ void verify_proxies(const Batch& batch, const Rollout& rollout) {
   for (auto* step : batch) {
     const auto& update = update_of(*step);
     if (!step->is_done || update.is_urgent || update.is_parallel || rollout.progress.must_stop()) continue;
+    if (update.precedes_targets) continue;  // `ConfirmRoutes` checks it
     if (rollout.routes.has_broken_route(*update.service, step->host)) rollout.updates.roll_back(*step);
   }
 }

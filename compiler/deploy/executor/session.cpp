@@ -2,6 +2,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/images.h"
 #include "compiler/deploy/executor/record_store.h"
 #include "compiler/deploy/executor/summary.h"
 #include "compiler/deploy/executor/survey.h"
@@ -51,13 +52,12 @@ void restore_adopted(Plan& plan, const Hosts& hosts, const EventSink& emit) {
 
 /// Works like `execute`. Restores all adopted containers after a failure, and otherwise removes them if that
 /// is requested.
-RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, const std::string& directory,
+RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& archives,
                                 const EventSink& emit, const Hooks& hooks) {
   // Commits the adoptions of an earlier run that was killed at its end, so that a failure of this run does
   // not undo them.
   if (!end_adoptions(hosts, HostClient::AdoptionEnd::commit_if_complete, emit)) return {};
 
-  ImageArchives archives(directory);
   auto result = execute(plan, hosts, archives, emit, hooks);
   if (!result.has_succeeded) {
     if (hosts.settings.adopts) restore_adopted(plan, hosts, emit);
@@ -95,6 +95,7 @@ class Session {
     if (!survey_.probe(lock_, ProbeMode::plan) || !records_.read(lock_.first_host())) return false;
     survey_.find_unrecorded_data(records_.record());
     survey_.find_firewalls();
+    survey_.find_excluded_parties();
     plan_ = plan_deployment(hosts_.scope, survey_.reports(), records_.record(), request_.target);
     return true;
   }
@@ -111,13 +112,14 @@ class Session {
   bool apply() {
     if (request_.is_dry_run) return true;
     if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
+    if (!require_sendable_images(plan_, hosts_, archives_, emit_)) return false;
     ending_.has_applied = true;
     start_ = Clock::now();
     if (is_in_history() && !lock_.first_host().empty()) {
       append_entry(hosts_, lock_.first_host(), history_entry(), emit_);
     }
 
-    auto result = execute_and_adopt(plan_, hosts_, request_.directory, emit_, hooks_);
+    auto result = execute_and_adopt(plan_, hosts_, archives_, emit_, hooks_);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;
   }
@@ -136,7 +138,7 @@ class Session {
     auto plan = plan_deployment(scope, survey.reports());
     plan.checks_routes = false;
     if (!present(plan, emit_) || was_interrupted()) return false;
-    const auto result = execute_and_adopt(plan, hosts, request_.directory, emit_, hooks_);
+    const auto result = execute_and_adopt(plan, hosts, archives_, emit_, hooks_);
     std::ranges::move(plan.notes, std::back_inserter(plan_.notes));
     return result.has_succeeded;
   }
@@ -181,6 +183,7 @@ class Session {
   RecordStore records_{hosts_, known_, emit_};
   const Hooks hooks_{.between_batches = [this] { lock_.refresh(); },
                      .redeploy = [this](const std::string& host) { return redeploy(host); }};
+  ImageArchives archives_{request_.directory};
   Plan plan_;
   Clock::time_point start_ = Clock::now();
   Summary::Ending ending_{.is_dry_run = request_.is_dry_run};

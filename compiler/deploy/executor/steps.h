@@ -81,6 +81,17 @@ void run_batch(const RemoveService&, const Batch& batch, Rollout& rollout);
 Outcome run(const RestoreServers&, const Attempt& attempt);
 Outcome run(const ExcludeHosts& exclusion, const Attempt& attempt);
 
+// --- handover_steps.cpp ---
+
+Outcome run(const StopService& stop, const Attempt& attempt);
+Outcome run(const HoldRoutes& hold, const Attempt& attempt);
+Outcome run(const ConfirmRoutes& confirmation, const Attempt& attempt);
+
+/// Undoes the `steps_to_undo` after a failure, unless the deployment was interrupted or has lost a host.
+void undo_handovers(Rollout& rollout, const Names& broken = {});
+/// Adds a note for each proxy that still holds routes.
+void note_held_routes(Rollout& rollout);
+
 // --- scheduler_steps.cpp ---
 
 Outcome run(const ProvisionAgent&, const Attempt& attempt);

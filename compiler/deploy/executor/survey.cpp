@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "compiler/deploy/planner/moves.h"
+
 namespace herdc::deploy {
 
 Survey::Survey(const Hosts& hosts, KnownHosts& known, const EventSink& emit)
@@ -20,7 +22,7 @@ bool Survey::probe(ClusterLock& lock, HostClient::ProbeMode mode) {
   const auto answers = lock.lock_and_probe(hosts_, mode);
   for (const auto* job : excluded_jobs(hosts_.scope)) {
     const auto& host = job->hosts.front();
-    reports_[host].append(HostClient(hosts_, host).probe_job(*job).report);
+    reports_[host].append(HostClient(hosts_, host).probe_services({job->name}).report);
   }
   return add(answers);
 }
@@ -40,6 +42,30 @@ void Survey::find_unrecorded_data(const Record& record) {
       emit_(Event::finding(warning).on(host));
     }
   }
+}
+
+template <class Kind>
+void Survey::add_optional(const std::map<std::string, ReportAnswer>& answers, std::string_view subject) {
+  for (const auto& [host, answer] : answers) {
+    if (!answer.ok()) {
+      const auto warning =
+          fmt::format("warning: cannot examine {} on {}: {}", subject, host, answer.reason());
+      emit_(Event::finding(warning).on(host));
+      continue;
+    }
+    for (const auto* line : answer.report.template all<Kind>()) reports_[host].lines.emplace_back(*line);
+  }
+}
+
+void Survey::find_excluded_parties() {
+  const auto proxy_hosts = excluded_proxy_hosts(hosts_.scope, reports_);
+  add_optional<RouteTableReport>(on_each(hosts_, proxy_hosts, &HostClient::list_containers), "the routes");
+
+  const auto targets = excluded_targets(hosts_.scope, reports_);
+  Names target_hosts;
+  for (const auto& [host, names] : targets) target_hosts.insert(host);
+  const auto probe = [&](const HostClient& host) { return host.probe_services(targets.at(host.name())); };
+  add_optional<ServiceReport>(on_each(hosts_, target_hosts, probe), "the new targets of routes");
 }
 
 void Survey::find_firewalls() {

@@ -19,6 +19,10 @@ class Survey {
   /// without versions may be incomplete, because the playbook has deployed since.
   void find_unrecorded_data(const Record& record);
 
+  /// Reads the routes of the proxies outside the scope, and examines the services outside it that gain a
+  /// route.
+  void find_excluded_parties();
+
   /// Identifies the machines outside the scope if a host is new, because their firewalls must admit it.
   void find_firewalls();
 
@@ -26,6 +30,9 @@ class Survey {
   bool check_reinstallation(Names targets);
 
  private:
+  /// Adds the lines of one kind from hosts that need not answer. `subject` is for the warning.
+  template <class Kind>
+  void add_optional(const std::map<std::string, ReportAnswer>& answers, std::string_view subject);
   bool add(const std::map<std::string, ReportAnswer>& answers);
 
   const Hosts& hosts_;

@@ -72,18 +72,23 @@ void Updates::roll_back(Step& step) const {
   progress_.tell(step, Event::done("rolled back"));
 }
 
-void Updates::roll_back_unreachable() const {
-  if (was_interrupted()) return;
+Names Updates::roll_back_unreachable() const {
+  if (was_interrupted()) return {};
   const auto is_replaced = [](const Update& update) { return update.step->is_done && update.work->stops; };
   std::set<const Deployment::Service*> replaced;
   for (const auto& update : updates_ | std::views::filter(is_replaced)) replaced.insert(update.work->service);
 
   const auto unreachable = routes_.unreachable(replaced);
+  Names parties;
   for (const auto& update : updates_ | std::views::reverse) {
-    if (is_replaced(update) && unreachable.contains(update.work->service) && !was_interrupted()) {
+    if (!is_replaced(update) || !unreachable.contains(update.work->service) || was_interrupted()) continue;
+    if (update.step->handover == HandoverRole::none) {
       roll_back(*update.step);
+    } else {
+      parties.insert(update.step->name());
     }
   }
+  return parties;
 }
 
 }  // namespace herdc::deploy

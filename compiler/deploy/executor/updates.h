@@ -24,8 +24,9 @@ class Updates {
   /// Deploys the version that the host had before `step`.
   void roll_back(Step& step) const;
   /// Rolls back the replaced services that the proxies no longer reach. A route may keep working until its
-  /// last host has the new version, so the check after each batch can miss them.
-  void roll_back_unreachable() const;
+  /// last host has the new version, so the check after each batch can miss them. Returns the names of those
+  /// that it leaves to `undo_handovers`.
+  Names roll_back_unreachable() const;
 
  private:
   struct Update {

@@ -35,7 +35,7 @@ class HostPlanner {
     if (!need_images_.empty()) {
       std::vector<std::string> names;
       for (const auto* service : need_images_) names.push_back(service->name);
-      add(DeliverImages{need_images_}, "deliver", {"for " + join(names, ", ")});
+      add(DeliverImages{need_images_, missing_images_}, "deliver", {"for " + join(names, ", ")});
     }
     if (!files->drained.empty()) {
       add(RestoreServers{}, "restore", {"still drained: " + join(files->drained, ", ")});
@@ -102,11 +102,13 @@ class HostPlanner {
     ServiceReport absent;
     absent.action = service.job == model::JobMode::once ? Action::run : Action::add;
     absent.needs_image = true;
+    for (const auto& image : service.images) absent.missing_images.push_back(image.reference);
     const auto* line = needs_docker ? &absent : require<ServiceReport>(name, name);
     if (line == nullptr) return;
     draft_.guard_data({line->abandons.begin(), line->abandons.end()},
                       name + " would no longer have the data that it has now");
     if (line->needs_image) need_images_.push_back(&service);
+    missing_images_.insert(line->missing_images.begin(), line->missing_images.end());
     const auto action = line->action;
     replaces_container_ |= !line->image.empty() &&
                            (action == Action::replace || action == Action::update || action == Action::run);
@@ -229,6 +231,7 @@ class HostPlanner {
   const HostReport& report_;
   std::vector<std::string> in_sync_;                     ///< the healthy services that match the new release
   std::vector<const Deployment::Service*> need_images_;  ///< those whose image the host lacks
+  Names missing_images_;                                 ///< the references of those images
   bool replaces_container_ = false;                      ///< if so, an old image may become unused
 };
 

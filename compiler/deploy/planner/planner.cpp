@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
-#include "compiler/deploy/planner/draft.h"
+#include "compiler/deploy/planner/handovers.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
@@ -12,11 +13,12 @@
 namespace herdc::deploy {
 namespace {
 
-/// The parts of a deployment, in order. Each has one stage per service or scheduler.
+/// The parts of a deployment, in order. Each has one stage per service or scheduler. Handovers may reorder
+/// the stages from `deleted_services` to `proxies`.
 enum class Phase {
   hosts,
   former_addresses,  ///< before the other holders of a virtual IP address stop talking to one that leaves
-  deleted_services,  ///< first, because a successor may need their ports or volumes
+  deleted_services,  ///< first, because a successor may need their memory
   services,
   agents,
   launches,
@@ -47,18 +49,20 @@ StageKey service_stage(const Deployment& cluster, Phase phase, const Deployment:
   return {phase, service - cluster.services.data(), ""};
 }
 
-StageKey removal_stage(const Deployment& cluster, const RemoveService& removal, const std::string& host) {
+StageKey removal_stage(const Deployment& cluster, const RemoveService& removal, const Step& step) {
   const auto* service = removal.declared;
   // A gated service leaves in the stage of its update, where the gate decides the order.
-  if (cluster.is_retired(host) && (service == nullptr || !service->is_gated)) {
+  if (cluster.is_retired(step.host) && (service == nullptr || !service->is_gated)) {
     return {Phase::retired_services, service == nullptr ? 1 : -(service - cluster.services.data()),
             removal.name};
   }
+  const bool is_postponed = step.handover != HandoverRole::none;
   if (service == nullptr) {
-    return {is_former_replica(cluster, removal.name) ? Phase::former_hosts : Phase::deleted_services, 0,
-            removal.name};
+    return {is_postponed || is_former_replica(cluster, removal.name) ? Phase::former_hosts
+                                                                     : Phase::deleted_services,
+            0, removal.name};
   }
-  const bool leaves_with_update = service->routes.empty() || service->is_gated;
+  const bool leaves_with_update = service->is_gated || (service->routes.empty() && !is_postponed);
   return service_stage(cluster, leaves_with_update ? Phase::services : Phase::former_hosts, service);
 }
 
@@ -72,7 +76,11 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
         return service_stage(cluster, is_running_proxy ? Phase::proxies : Phase::services, update.service);
       },
       [&](const ChangeMembers& change) { return service_stage(cluster, Phase::services, change.service); },
-      [&](const RemoveService& removal) { return removal_stage(cluster, removal, step.host); },
+      [&](const RemoveService& removal) { return removal_stage(cluster, removal, step); },
+      [](const StopService& stop) { return StageKey{Phase::deleted_services, 1, stop.name}; },
+      [&](const ConfirmRoutes& confirmation) {
+        return StageKey{Phase::proxies, confirmation.proxy - cluster.services.data(), "confirm"};
+      },
       [&](const ExcludeHosts& exclusion) {
         const bool stays = exclusion.proxy->runs_on(step.host);
         return service_stage(cluster, stays ? Phase::drained_hosts : Phase::former_addresses,
@@ -95,19 +103,33 @@ bool may_remove_from(const Scope& scope, const std::string& host) {
   return scope.prune || scope.cluster.is_retired(host);
 }
 
+/// Replaces the removals that need --prune with notes.
+void drop_unconfirmed_removals(Draft& draft) {
+  const auto is_unconfirmed = [&](const Step& step) {
+    return step.is<RemoveService>() && !may_remove_from(draft.scope, step.host);
+  };
+  for (const auto& step : draft.steps | std::views::filter(is_unconfirmed)) {
+    draft.plan.notes.push_back(
+        fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name()));
+  }
+  std::erase_if(draft.steps, is_unconfirmed);
+}
+
 std::vector<Stage> order_steps(Draft& draft) {
+  drop_unconfirmed_removals(draft);
+  const auto handovers = plan_handovers(draft);
   std::ranges::stable_sort(draft.steps, {}, [](const Step& step) { return step.work.index(); });
   std::map<StageKey, Stage> by_key;
-  for (const auto& step : draft.steps) {
-    if (step.is<RemoveService>() && !may_remove_from(draft.scope, step.host)) {
-      draft.plan.notes.push_back(
-          fmt::format("{}: {} is no longer declared here; --prune removes it", step.host, step.name()));
-    } else {
-      by_key[stage_of(draft.scope.cluster, step)].push_back(step);
-    }
+  for (const auto& step : draft.steps) by_key[stage_of(draft.scope.cluster, step)].push_back(step);
+
+  std::vector<Stage> stages, movable, last;
+  for (auto& [key, stage] : by_key) {
+    const auto phase = std::get<Phase>(key);
+    auto& part = phase < Phase::deleted_services ? stages : phase <= Phase::proxies ? movable : last;
+    part.push_back(std::move(stage));
   }
-  std::vector<Stage> stages;
-  for (auto& [key, stage] : by_key) stages.push_back(std::move(stage));
+  std::ranges::move(order_handovers(std::move(movable), handovers, draft), std::back_inserter(stages));
+  std::ranges::move(last, std::back_inserter(stages));
   return stages;
 }
 

@@ -23,9 +23,9 @@ struct Plan {
 
 /// Plans the deployment of `scope`.
 ///
-/// `reports` has an entry for each host of the scope, and for the hosts of `excluded_jobs` that could be
-/// reached. `record` describes the earlier deployments. The checks of `herdc plan` compare it with `target`,
-/// unless that is null.
+/// `reports` has an entry for each host of the scope, and for those of `excluded_jobs`,
+/// `excluded_proxy_hosts` and `excluded_targets` that could be reached. `record` describes the earlier
+/// deployments. The checks of `herdc plan` compare it with `target`, unless that is null.
 Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record = {},
                      const Target* target = nullptr);
 
@@ -56,6 +56,12 @@ using Batch = std::vector<Step*>;
 /// The leader of an ensemble can change at any time, so no order that is planned in advance is safe. The
 /// gates enforce one instead: each round offers all steps, and the next one repeats those that were refused.
 std::vector<Batch> next_round(Stage& stage, bool is_stalled);
+
+/// Returns the steps of handovers to undo after a failure, as batches in that order. They lead back to an
+/// earlier prefix of the plan, in which no route is held and no service is stopped. `broken` are services
+/// that are to be rolled back although their steps are done. Returns none if a step that cannot be undone is
+/// in the way.
+std::vector<Batch> steps_to_undo(Plan& plan, const Names& broken);
 
 /// Returns `record` with the effect of the steps of `plan` that are done, which deployed `sources`.
 Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources);

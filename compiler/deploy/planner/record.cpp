@@ -99,6 +99,8 @@ Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
 void add_findings(const DiagnosticSink& sink, const SourceMap& sources, const Target& target,
                   std::vector<Finding>& findings) {
   for (auto& found : sink.sorted()) {
+    // The planner hands a port over, or refuses the deployment.
+    if (found.code.number == catalog::port_still_in_use.code.number) continue;
     const auto code = code_text(found.code);
     const bool is_about_data = found.code.number == catalog::data_left_behind.code.number ||
                                found.code.number == catalog::data_stays_on_scheduler.code.number;

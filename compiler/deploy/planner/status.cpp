@@ -108,6 +108,10 @@ class StatusTable {
         add_problem(service.name + " (certificate)", "unhealthy", problem);
       }
     }
+    if (const auto* table = report_.find<RouteTableReport>(service.name); table && !table->held.empty()) {
+      add_problem(service.name + " (routes)", "unhealthy",
+                  "some answer 503 until a deployment has moved them");
+    }
     if (const auto* routes = report_.find<RoutesReport>(service.name)) {
       if (!routes->health.empty()) add_problem(service.name + " (routes)", routes->health, routes->summary);
       for (const auto& route : routes->notes) {

@@ -23,6 +23,7 @@ struct SetUpHost {};
 
 struct DeliverImages {
   std::vector<const Deployment::Service*> services;  ///< those whose image the host lacks
+  Names references = {};                             ///< of the images that it lacks
 };
 
 struct RemoveOldImages {};
@@ -41,6 +42,9 @@ struct UpdateService {
   bool is_urgent = false;      ///< the service is already down or unhealthy on this host
   bool is_parallel = false;    ///< it disturbs no running container, so all hosts can run it at once
   bool is_last = false;        ///< it follows the other hosts, as the replacement of a leader does
+  bool was_running =
+      false;  ///< in a handover: undoing it restores the previous version instead of stopping it
+  bool precedes_targets = false;  ///< of a proxy: some routes cannot work until a later step
 };
 
 /// Waits until the deployed version of a service is healthy.
@@ -67,6 +71,34 @@ struct RestoreServers {};
 struct ExcludeHosts {
   const Deployment::Service* proxy;
   Names hosts;
+};
+
+// --- Handovers ---
+
+/// Stops a service that is removed later, because another one takes its port or its volume.
+struct StopService {
+  std::string name;
+};
+
+/// Makes a proxy answer some requests with status 503.
+struct HoldRoutes {
+  std::string proxy;
+  Names patterns = {};
+  bool is_first = false;  ///< the proxy held nothing before
+};
+
+/// Checks the routes that have moved, ends all holds, and waits for the connections from before the reload.
+struct ConfirmRoutes {
+  const Deployment::Service* proxy;
+  Names backends = {};
+  Names held = {};  ///< the patterns that it releases
+};
+
+/// The part that a step has in the handovers of a plan; see handovers.h.
+enum class HandoverRole {
+  none,
+  party,        ///< it may be undone only after the later parties
+  provisional,  ///< a party that is undone if a step fails before the last provisional one is done
 };
 
 // --- Agents and schedulers ---
@@ -133,10 +165,11 @@ struct Reinstall {};
 struct Redeploy {};
 
 /// The steps of one stage run in the order of this list.
-using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, RestoreServers, UpdateService,
-                          AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
-                          PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
-                          AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire>;
+using Work =
+    std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, RestoreServers, UpdateService,
+                 AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
+                 PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent, AwaitApps,
+                 Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes, ConfirmRoutes>;
 
 /// Some work on one host.
 struct Step {
@@ -146,6 +179,7 @@ struct Step {
   std::vector<std::string> details = {};  ///< for display: "memory: 64m -> 128m"
   bool is_implied = false;                ///< it belongs to another step, so the plan does not list it
   bool is_done = false;                   ///< set by the executor
+  HandoverRole handover = HandoverRole::none;
 
   /// Returns whether the work has one of these types.
   template <class... Types>
