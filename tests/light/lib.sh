@@ -130,3 +130,36 @@ assert_rows() {
     assert_equal "the rows on $host" "$host $host $host" "$(on "$host" docker exec web cat "${tables[@]}" | xargs)"
   done
 }
+
+# --- A proxy ---
+
+# Declares `proxy-image`, which has the scripts of std.haproxy.image, and this machine's programs instead of packages.
+declare_proxy_image() {
+  local directory=$source/proxy/root name program
+  local -a programs=(awk bash cat chmod chown cp curl cut env find getent grep haproxy mkdir mktemp mv rm sed sh
+    sha256sum sleep socat sort tee timeout)
+  require "${programs[@]}"
+  mkdir -p "$directory"/{bin,etc,tmp,usr/local/{bin,lib}}
+  for name in "${programs[@]}"; do
+    program=$(type -P "$name")
+    cp "$program" "$directory/bin/$name"
+    ldd "$program"
+  done | grep -oE '/[^ ]+' | sort -u | xargs cp --parents --target-directory="$directory"
+  install "$root/stdlib/haproxy/start.sh" "$directory/usr/local/bin/haproxy-start"
+  cp "$root/stdlib/haproxy/state.awk" "$directory/usr/local/lib/haproxy-state.awk"
+  printf '%s\n' root:x:0:0::/: haproxy:x:499:499::/: >"$directory/etc/passwd"
+  printf '%s\n' root:x:0: haproxy:x:499: >"$directory/etc/group"
+  touch "$directory/tmp/.keep"
+  printf '%s\n' 'FROM scratch' 'COPY root /' 'ENTRYPOINT ["/usr/local/bin/haproxy-start"]' \
+    'HEALTHCHECK --interval=2s CMD ["/usr/local/bin/haproxy-start", "health"]' >"$source/proxy/Dockerfile"
+  declare_in_project <<'END'
+image proxy-image {
+  name        = "proxy"
+  dockerfile  = "proxy/Dockerfile"
+  replication = "stateless"
+  hermetic    = true
+
+  allow HERD6028 because "the tests copy the host's HAProxy"
+}
+END
+}
