@@ -56,6 +56,11 @@ class FakeCluster : public Transport {
   Words calls;   ///< "OPERATION ARGUMENT... on HOST"
   Words damage;  ///< what the users of the cluster would have noticed
 
+  /// Returns whether a deployment would find the same in both clusters.
+  bool has_state_of(const FakeCluster& other) const {
+    return hosts_ == other.hosts_ && leader_ == other.leader_ && schedulers_ == other.schedulers_;
+  }
+
   /// Lists what does not match the source.
   Words outdated() const {
     Words found;
@@ -121,6 +126,8 @@ class FakeCluster : public Transport {
 
   struct Container {
     bool is_updated = false, has_surge = false;
+
+    bool operator==(const Container&) const = default;
   };
 
   struct Host {
@@ -129,6 +136,8 @@ class FakeCluster : public Transport {
     std::map<std::string, Container> containers;
     Names drained, diverted;     ///< the servers of its proxy, and those of them with a surge server
     bool uses_old_tasks = true;  ///< its proxy sends requests to the scheduler `old`
+
+    bool operator==(const Host&) const = default;
   };
 
   void expect(bool condition, const std::string& otherwise) {

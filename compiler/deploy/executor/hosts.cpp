@@ -14,12 +14,11 @@ namespace {
 
 /// Returns the host script and the modules that it imports, below tree/.
 Files host_script_files(const artifact::Tree& tree) {
+  static const auto modules = runtime::paths_for(backend::host_script_module);
   Files files;
-  auto paths = runtime::paths_for(backend::host_script_module);
-  paths.insert(backend::host_script);
-  for (const auto& path : paths) {
-    if (const auto file = tree.artifacts.find(path); file != tree.artifacts.end()) {
-      files["tree/" + path] = {file->second.bytes, file->second.executable};
+  for (const auto& [path, file] : tree.artifacts) {
+    if (path == backend::host_script || modules.contains(path)) {
+      files["tree/" + path] = {file.bytes, file.executable};
     }
   }
   return files;
