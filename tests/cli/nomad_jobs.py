@@ -4,9 +4,10 @@ import json
 from herdc import ROOT, main
 from plan import Plan
 
-POOL = """
+POOL = r"""
 slaves workers {
   hosts   = "cow[1..3]"
+  address = "10.0.1.\(host.number)"
   masters = nomad
   package { repository = "https://apt.releases.hashicorp.com", suite = "bookworm", name = "nomad" }
   allow HERD7001 because "`herdc lock` pins Nomad"

@@ -25,7 +25,8 @@ class Portability(Case):
             with self.subTest(command=command):
                 self.assert_code(self.herdc(command, shell=trace, HERDC_POSIX="1"), 0)
                 calls = re.findall(r"^\d+ +(\w+\(.*)", (self.directory / "calls").read_text(), re.MULTILINE)
-                self.assertEqual([call for call in calls[1:] if '["git"' not in call], [])
+                # `env` sets the environment of git. The program that it starts is in the trace too.
+                self.assertEqual([call for call in calls[1:] if not re.search(r'\["(git|env)"', call)], [])
         self.assertIn("--memory=65m", (self.directory / "generated/demo/core/web.sh").read_text())
         self.assert_code(self.herdc("verify"), 0)
 

@@ -3,46 +3,86 @@ herd_hosts:
   children:
     cattle:
       hosts:
-        cow001: {}
-        cow002: {}
-        cow003: {}
-        cow004: {}
-        cow005: {}
-        cow006: {}
-        cow007: {}
-        cow008: {}
-        cow009: {}
-        cow010: {}
-        cow011: {}
-        cow012: {}
-        cow013: {}
-        cow014: {}
-        cow015: {}
-        cow016: {}
-        cow017: {}
-        cow018: {}
-        cow019: {}
-        cow020: {}
-        cow021: {}
-        cow022: {}
-        cow023: {}
-        cow024: {}
-        cow025: {}
-        cow026: {}
-        cow027: {}
-        cow028: {}
-        cow029: {}
-        cow030: {}
-        cow031: {}
-        cow032: {}
-        cow033: {}
-        cow034: {}
-        cow035: {}
-        cow036: {}
-        cow037: {}
-        cow038: {}
-        cow039: {}
-        cow040: {}
+        cow001:
+          ansible_host: "10.0.1.1"
+        cow002:
+          ansible_host: "10.0.1.2"
+        cow003:
+          ansible_host: "10.0.1.3"
+        cow004:
+          ansible_host: "10.0.1.4"
+        cow005:
+          ansible_host: "10.0.1.5"
+        cow006:
+          ansible_host: "10.0.1.6"
+        cow007:
+          ansible_host: "10.0.1.7"
+        cow008:
+          ansible_host: "10.0.1.8"
+        cow009:
+          ansible_host: "10.0.1.9"
+        cow010:
+          ansible_host: "10.0.1.10"
+        cow011:
+          ansible_host: "10.0.1.11"
+        cow012:
+          ansible_host: "10.0.1.12"
+        cow013:
+          ansible_host: "10.0.1.13"
+        cow014:
+          ansible_host: "10.0.1.14"
+        cow015:
+          ansible_host: "10.0.1.15"
+        cow016:
+          ansible_host: "10.0.1.16"
+        cow017:
+          ansible_host: "10.0.1.17"
+        cow018:
+          ansible_host: "10.0.1.18"
+        cow019:
+          ansible_host: "10.0.1.19"
+        cow020:
+          ansible_host: "10.0.1.20"
+        cow021:
+          ansible_host: "10.0.1.21"
+        cow022:
+          ansible_host: "10.0.1.22"
+        cow023:
+          ansible_host: "10.0.1.23"
+        cow024:
+          ansible_host: "10.0.1.24"
+        cow025:
+          ansible_host: "10.0.1.25"
+        cow026:
+          ansible_host: "10.0.1.26"
+        cow027:
+          ansible_host: "10.0.1.27"
+        cow028:
+          ansible_host: "10.0.1.28"
+        cow029:
+          ansible_host: "10.0.1.29"
+        cow030:
+          ansible_host: "10.0.1.30"
+        cow031:
+          ansible_host: "10.0.1.31"
+        cow032:
+          ansible_host: "10.0.1.32"
+        cow033:
+          ansible_host: "10.0.1.33"
+        cow034:
+          ansible_host: "10.0.1.34"
+        cow035:
+          ansible_host: "10.0.1.35"
+        cow036:
+          ansible_host: "10.0.1.36"
+        cow037:
+          ansible_host: "10.0.1.37"
+        cow038:
+          ansible_host: "10.0.1.38"
+        cow039:
+          ansible_host: "10.0.1.39"
+        cow040:
+          ansible_host: "10.0.1.40"
       vars:
         ansible_control_path_dir: "~/.ansible/cp/a49ab2b42b62"
         herd_group: cattle

@@ -62,4 +62,10 @@ directories() {
   return 0
 }
 
+# Restricted ports: the address, the protocol, both numbers, and who may connect.
+restrictions() {
+  restrict "$address" tcp 18080 8080 cluster
+  restrict "$address" tcp 15101 15101 cluster
+}
+
 service_main "$@"
