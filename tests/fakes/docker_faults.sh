@@ -40,11 +40,11 @@ case $1 in
     calls=$(($(cat /tmp/calls) + 1))
     echo "$calls" >/tmp/calls
     if ((calls == $(cat /tmp/kill-at))); then
+      script=$(cut -d ' ' -f 6 /proc/$$/stat) # the leader of the session, and of the process group that Ctrl-C reaches
       case $(cat /tmp/signal) in
-        KILL) kill -KILL 0 ;; # the whole process group
-        INT) kill -INT 0 ;;   # like Ctrl-C; bash ignores a SIGINT that its child did not receive too
-        # Field 5 is the process group, whose leader is the script itself.
-        *) kill -"$(cat /tmp/signal)" "$(cut -d ' ' -f 5 /proc/$$/stat)" ;;
+        KILL) kill -KILL -- "-$script" 0 ;;
+        INT) kill -INT -- "-$script" ;; # bash ignores a SIGINT that its child did not receive too
+        *) kill -"$(cat /tmp/signal)" "$script" ;;
       esac
     fi
     ;;

@@ -40,6 +40,16 @@ END
   assert_called 'docker rm --force --volumes herd-temporary-*'
 }
 
+@test "Ctrl-C reaches the command of a container, unless the script ignores it" {
+  stub timeout '"$(PATH=$REAL_PATH type -P timeout)" "$@"'
+  on_docker 'exec *' 'read -r _ _ _ _ group _ </proc/$$/stat; echo "$group"'
+  run_bash docker/answers '
+    read -r _ _ _ _ own_group _ </proc/$$/stat
+    trap : INT; [[ $(container_lines 60 ".*" exec web x) == "$own_group" ]] && echo reached
+    trap "" INT; [[ $(container_lines 60 ".*" exec web x) == "$own_group" ]] || echo shielded'
+  assert_equal "${stdout//$'\n'/ }" 'reached shielded'
+}
+
 @test "the table follows the changes" {
   docker fake image web:1
   docker run --detach --name=a web:1
