@@ -11,17 +11,14 @@
 /// What the commands that contact hosts share.
 namespace herdc::cli {
 
+using deploy::Event;
+
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
 
 /// Returns the entry of the history for the command that is starting. It omits all but the first word after
 /// `--`, which may be confidential.
 deploy::HistoryEntry history_entry(const Project& project, const Options& options, Environment& environment);
-
-/// Returns the sources from which `collector`, a view of `project`, has compiled `model`. A file is private
-/// if git ignores it in any way.
-deploy::Snapshot take_snapshot(const deploy::SourceCollector& collector, const Project& project,
-                               const model::Model& model, const Options& options, Environment& environment);
 
 /// Fails unless the user can be asked for confirmation, or does not need to be.
 Status require_confirmable(const Options& options);
@@ -39,7 +36,7 @@ class Remote {
   const deploy::Scope& scope() const { return scope_; }
 
   /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
-  std::optional<deploy::HostReports> identify(const deploy::Names& dispensable = {});
+  std::optional<deploy::Identities> identify(const deploy::Names& dispensable = {});
 
   /// Prepares the transport once, after `select`. From now on, an interrupt does not end the process.
   Status open();
@@ -56,7 +53,7 @@ class Remote {
   static int exit_status(bool succeeded);
 
   deploy::Renderer output;
-  const deploy::EventSink emit = [this](const deploy::Event& event) { output.print(event); };
+  const deploy::EventSink emit = [this](const Event& event) { output.print(event); };
 
  private:
   const RemoteOptions& options_;
