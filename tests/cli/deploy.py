@@ -207,6 +207,16 @@ class Arguments(Remote):
         self.assertEqual(len(self.calls()), 3)
         self.assertEqual(list((self.state / "tmp").iterdir()), [])
 
+    def test_host_script_is_sent_once(self):
+        def recipients():
+            return sorted(call["host"] for call in self.calls() if call["has_shared"])
+
+        self.deploy()
+        self.assertEqual(recipients(), ["edge1.example.org", "ops1", "ops2"])
+        self.answer("identify", shell='rm "$STATE/shared-10.0.0.1"')  # as a reboot does
+        self.deploy()
+        self.assertEqual(recipients(), ["edge1.example.org", "ops1", "ops1", "ops2"])
+
     def test_several_clusters(self):
         self.write("cluster.herd", "".join(
             f'cluster {name} {{ machines ops {{ hosts = "{name}1", address = "10.0.0.{number}" }}\n'

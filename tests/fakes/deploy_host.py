@@ -16,12 +16,28 @@ import time
 import zlib
 from pathlib import Path
 
+
+def unpack(data):
+    archive = tarfile.open(fileobj=io.BytesIO(zlib.decompressobj(31).decompress(data)))
+    return {entry.name: archive.extractfile(entry).read() for entry in archive}
+
+
 words = shlex.split(sys.argv[-1])
 host, _, operation, *arguments = words[words.index("tree/machines/deploy.sh") + 3:]
-archive = tarfile.open(fileobj=io.BytesIO(zlib.decompressobj(31).decompress(sys.stdin.buffer.read())))
-files = {entry.name: archive.extractfile(entry).read() for entry in archive}
+files = unpack(sys.stdin.buffer.read())
 state = Path(os.environ["STATE"])
 disk = state / "hosts" / sys.argv[-2]
+
+# See compiler/deploy/transport/scripts/start.sh.
+kept = state / f"shared-{sys.argv[-2]}"
+has_shared = "shared.tar.gz" in files
+if has_shared:
+    received = state / f"received-{os.getpid()}"
+    received.write_bytes(files.pop("shared.tar.gz"))
+    received.rename(kept)
+elif not kept.exists() or f"digest={hashlib.sha256(kept.read_bytes()).hexdigest()};" not in sys.argv[-1]:
+    sys.exit(75)
+files |= unpack(kept.read_bytes())
 
 
 def read(name):
@@ -58,7 +74,7 @@ with open(state / "calls", "a") as calls:
     secrets = {name.removeprefix("secrets/"): value.hex()
                for name, value in files.items() if name.startswith("secrets/") and value}
     calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
-                            "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
+                            "secrets": secrets, "has_shared": has_shared, "ssh": sys.argv[1:-1]}) + "\n")
 extra = json.loads(read(f"{operation}.json") or "{}")
 print("a login banner\nherd:started", flush=True)
 time.sleep(extra.get("seconds", 0))

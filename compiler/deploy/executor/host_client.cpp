@@ -99,6 +99,7 @@ Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& set
       settings(settings),
       lock_owner(describe_owner()),
       tree_(tree),
+      host_script_(std::make_shared<SharedFiles>(host_script_files(tree))),
       transport_(transport),
       secrets_(std::move(secrets)),
       token_(platform::random_hex(32)) {
@@ -117,6 +118,7 @@ Hosts::Hosts(const Hosts& other, const Scope& scope)
       settings(other.settings),
       lock_owner(other.lock_owner),
       tree_(other.tree_),
+      host_script_(other.host_script_),
       transport_(other.transport_),
       secrets_(other.secrets_),
       token_(other.token_),
@@ -137,7 +139,7 @@ Result<platform::ProgramResult> Hosts::run(const std::string& host, Command comm
   const auto script = std::string("tree/") + backend::host_script;
   command.limits.time = time_limit(command.words);
   command.words = concat({{script, scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
-  command.files.merge(host_script_files(tree_));
+  command.shared = host_script_;
   return transport_.run(hosts_.at(host), command);
 }
 

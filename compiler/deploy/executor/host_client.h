@@ -126,6 +126,7 @@ class Hosts {
   Words probe_commands(const std::string& host, const std::string& mode) const;
 
   const artifact::Tree& tree_;
+  const std::shared_ptr<const SharedFiles> host_script_;
   Transport& transport_;
   const Secrets secrets_;
   const std::string token_;  ///< random; identifies this run as the holder of the locks

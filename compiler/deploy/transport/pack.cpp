@@ -3,6 +3,7 @@
 
 #include "compiler/deploy/transport/transport.h"
 #include "compiler/support/base/assert.h"
+#include "compiler/support/base/hash.h"
 
 namespace herdc::deploy {
 
@@ -32,5 +33,8 @@ std::string pack(const Files& files) {
   HERDC_ASSERT(is_written, "writing an archive to memory cannot fail");
   return bytes;
 }
+
+SharedFiles::SharedFiles(Files contents)
+    : files(std::move(contents)), archive(pack(files)), digest(sha256(archive)) {}
 
 }  // namespace herdc::deploy

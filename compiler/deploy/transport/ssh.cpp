@@ -28,6 +28,8 @@ constexpr int ssh_failed = 255;
 constexpr int safe_logins = 8;
 /// The line that precedes the output of a command. The login shell may print anything before it.
 constexpr std::string_view start_marker = "herd:started";
+/// The exit status of scripts/start.sh if the host lacks the shared files, as it does after a reboot.
+constexpr int lacks_shared_files = 75;
 
 /// Returns the parent for the temporary directory of the control sockets. A socket's path is limited to 90
 /// bytes, and ssh expands `%` and `$` in it.
@@ -75,13 +77,25 @@ std::string privilege_script(Command::User user, bool sends_password) {
                      on_one_line(embedded::become_script.front().bytes));
 }
 
+/// Returns the archive of the files that `command` needs besides its shared ones.
+std::string archive_of(const Command& command, bool sends_shared) {
+  if (!command.has_files()) return "";
+  auto files = command.files;
+  if (command.shared) {
+    std::erase_if(files, [&](const auto& entry) { return command.shared->files.contains(entry.first); });
+  }
+  if (sends_shared) files["shared.tar.gz"] = {command.shared->archive};
+  return pack(files);
+}
+
 /// Returns the script that runs the words of `command`. Its input starts with `archive_size` bytes of files.
-std::string command_script(const Command& command, std::size_t archive_size) {
+std::string command_script(const Command& command, std::size_t archive_size, bool sends_shared) {
   const auto* mode_without_files = command.on_line ? "stream" : "plain";
-  return fmt::format("marker={} mode={} parent={} size={}; {}", start_marker,
-                     command.files.empty() ? mode_without_files : "files",
+  return fmt::format("marker={} mode={} parent={} size={} digest={}; {}", start_marker,
+                     command.has_files() ? "files" : mode_without_files,
                      command.user == Command::User::root ? "/run" : "/dev/shm",
                      command.input ? std::to_string(archive_size) : "",
+                     command.shared && !sends_shared ? command.shared->digest : "",
                      on_one_line(embedded::start_script.front().bytes));
 }
 
@@ -174,15 +188,15 @@ Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Wo
   return platform::run_attached(command);
 }
 
-SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
-                                            bool sends_password) {
+SshTransport::Attempt SshTransport::start(const backend::Deployment::Host& host, const Command& command,
+                                          bool sends_password, bool sends_shared) {
   const auto password = sends_password ? *settings_.sudo_password + "\n" : "";
-  const auto archive = command.files.empty() ? "" : pack(command.files);
-  Words words = {"sh", "-c", command_script(command, archive.size()), "herd"};
+  const auto archive = archive_of(command, sends_shared);
+  Words words = {"sh", "-c", command_script(command, archive.size(), sends_shared), "herd"};
   words.insert(words.end(), command.words.begin(), command.words.end());
   platform::Subprocess program{.words = on_host(host, command.user, sends_password, words),
                                .input = {stream_of(password), stream_of(archive)},
-                               .keeps_input_open = command.on_line && command.files.empty(),
+                               .keeps_input_open = command.on_line && !command.has_files(),
                                .blocks_sigint = command.user != Command::User::any,
                                .tolerated_interrupts = command.tolerated_interrupts,
                                .limits = command.limits};
@@ -207,6 +221,23 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
     attempt.result.output.erase(0, marker + start_marker.size() + 1);
   }
   return attempt;
+}
+
+SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
+                                            bool sends_password) {
+  if (!command.shared) return start(host, command, sends_password, false);
+  std::unique_lock lock(mutex_);
+  const bool has_received = have_shared_.contains(host.name);
+  lock.unlock();
+
+  if (has_received && !command.input) {  // an input could not be sent again
+    auto first = start(host, command, sends_password, false);
+    if (first.has_started || first.result.exit_code != lacks_shared_files) return first;
+  }
+  auto last = start(host, command, sends_password, true);
+  lock.lock();
+  if (last.has_started) have_shared_.insert(host.name);
+  return last;
 }
 
 SshTransport::Attempt SshTransport::attempt_with_retries(const backend::Deployment::Host& host,

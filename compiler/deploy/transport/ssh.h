@@ -42,6 +42,10 @@ class SshTransport : public Transport {
   /// input must be the sudo password.
   std::vector<std::string> on_host(const backend::Deployment::Host& host, Command::User user,
                                    bool sends_password, std::vector<std::string> words) const;
+  /// Runs a command once. Its shared files are sent only if `sends_shared` is set.
+  Attempt start(const backend::Deployment::Host& host, const Command& command, bool sends_password,
+                bool sends_shared);
+  /// Works like `start`, and sends the shared files unless the host has them.
   Attempt attempt(const backend::Deployment::Host& host, const Command& command, bool sends_password);
   /// Works like `attempt`, but repeats a login that a server may have dropped because of concurrent ones.
   Attempt attempt_with_retries(const backend::Deployment::Host& host, const Command& command,
@@ -51,8 +55,9 @@ class SshTransport : public Transport {
   platform::TemporaryDirectory sockets_;
   std::atomic<int> running_ = 0;         ///< the number of first attempts in progress
   std::counting_semaphore<> retries_;    ///< limits the number of concurrent retries
-  std::mutex mutex_;                     ///< guards `need_password_`
+  std::mutex mutex_;                     ///< guards the members below
   std::set<std::string> need_password_;  ///< hosts; the others never receive it
+  std::set<std::string> have_shared_;    ///< the hosts that have received shared files
 };
 
 /// The key that a host presents.

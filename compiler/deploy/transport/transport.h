@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,15 @@ struct File {
 };
 /// Files by their relative path.
 using Files = std::map<std::string, File>;
+
+/// Files that many commands need, so that a host receives them once and keeps them in memory.
+struct SharedFiles {
+  explicit SharedFiles(Files contents);
+
+  const Files files;
+  const std::string archive;  ///< see `pack`
+  const std::string digest;   ///< of the archive
+};
 
 /// A program to run on a host.
 struct Command {
@@ -37,6 +47,10 @@ struct Command {
   /// A host must not make herdc wait forever or fill its memory. Only output that is streamed to the user
   /// needs no limits.
   platform::ProgramLimits limits = {.time = std::chrono::minutes(2), .output_bytes = 8u << 20};
+  /// These count as `files` too. They must have no secrets, and `user` must be root.
+  std::shared_ptr<const SharedFiles> shared = {};
+
+  bool has_files() const { return !files.empty() || shared != nullptr; }
 };
 
 /// Runs commands on hosts. Tests substitute a fake.

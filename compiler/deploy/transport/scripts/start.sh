@@ -5,8 +5,18 @@
 #   mode    `plain`, `stream` for a command that runs until the caller disconnects, or `files`
 #   parent  For `files`, a directory in memory
 #   size    For `files`, the size of the archive if more input follows it
+#   digest  For `files`, the SHA-256 digest of the shared files if an earlier command has sent them
 #
-# With `files`, the input starts with an archive, and the first argument is a script in it.
+# With `files`, the input starts with an archive, and the first argument is a script in it or in the shared files. Those
+# arrive as its member shared.tar.gz, and only for root, who alone can write to `parent`.
+kept=$parent/herd-shared.tar.gz
+# The file stays open, because another run may replace it. The status asks for the files again.
+if [ -n "$digest" ]; then
+  [ -f "$kept" ] || exit 75
+  exec 4<"$kept"
+  [ "$(sha256sum </dev/fd/4)" = "$digest  -" ] || exit 75
+fi
+
 echo "$marker"
 if [ "$mode" = plain ]; then
   exec "$@"
@@ -33,6 +43,14 @@ if [ -n "$size" ]; then
   dd bs="$size" count=1 iflag=fullblock status=none | tar -xmzf - -C "$directory" || exit
 else
   tar -xmzf - -C "$directory" || exit
+fi
+
+if [ -n "$digest" ]; then
+  tar -xmzf - -C "$directory" <&4 || exit
+  exec 4<&-
+elif [ -f "$directory/shared.tar.gz" ]; then
+  tar -xmzf "$directory/shared.tar.gz" -C "$directory" || exit
+  chmod 0600 "$directory/shared.tar.gz" && mv -fT "$directory/shared.tar.gz" "$kept"
 fi
 
 unset HERD_SECRETS
