@@ -2,7 +2,8 @@
 # Prints the directory of a program that Debian does not package. A program that is not in PATH is installed from
 # conda-forge into the tests' cache, or into the user's own cache if that one is not writable.
 #
-#   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24 | zig
+#   tests/conda.sh nomad | kubectl | kube-apiserver | kubelet | etcd | actionlint | rclone | java8 | node24 | zig |
+#                  docker-compose
 #
 # Exit status: 0 on success, 77 if neither the program nor micromamba is installed, and 2 for other errors.
 set -euo pipefail
@@ -16,7 +17,7 @@ case $program in
   node24) name=node24 packages=(nodejs=24) ;;
   zig) name=zig packages=(zig=0.15.2) ;;
   java8) name=java8 packages=(openjdk=8) ;;
-  etcd | actionlint | rclone) name=$program packages=("$program") ;;
+  etcd | actionlint | rclone | docker-compose) name=$program packages=("$program") ;;
   *) printf 'tests/conda.sh: unknown program %s\n' "$program" >&2 && exit 2 ;;
 esac
 

@@ -78,7 +78,8 @@ isolate() {
   trap 'exit 143' TERM HUP
   mkdir -m 0755 "$work"
   "${as_root[@]}" WORK="$work" HERDC="${HERDC-}" CI="${CI-}" HERDC_DEBIAN="${HERDC_DEBIAN-}" \
-    HERDC_CACHE="$cache" HERDC_SEED="${HERDC_SEED-}" HERDC_MINUTES="${HERDC_MINUTES-}" "${unshare[@]}" "$0" "$@" &
+    HERDC_CACHE="$cache" HERDC_SEED="${HERDC_SEED-}" HERDC_MINUTES="${HERDC_MINUTES-}" \
+    HERDC_BENCH_RUNS="${HERDC_BENCH_RUNS-}" HERDC_BENCH_JOBS="${HERDC_BENCH_JOBS-}" "${unshare[@]}" "$0" "$@" &
   inner=$!
   wait "$inner" || status=$?
   inner=''
