@@ -12,7 +12,9 @@
 #   SERVER.next       the health after the next check, which takes place when time has passed since `health down`
 #   SERVER.busy       for how many seconds after the start of the test it has a session
 #   SERVER.address    ADDRESS:PORT
-#   exec.PROGRAM      "STATUS OUTPUT" of `docker exec lb PROGRAM`
+#   SERVER.old_busy   the same as `busy`, for the worker from before a reload
+#   workers           their IDs, the newest first (default: 8)
+#   exec.PROGRAM      "STATUS OUTPUT" of PROGRAM in the container
 # shellcheck disable=SC2154 # the file declares the elements
 
 docker() {
@@ -21,24 +23,45 @@ docker() {
     return
   fi
   local -A ha=()
-  local ha_request ha_result
   # shellcheck source=/dev/null
   source "$FAKE/haproxy"
   log_call docker "$@"
 
   case ${ha[state]}:$* in
     *:container*) echo "${ha[state]/deaf/running}" ;;
-    running:*admin.sock) read -r ha_request && ha_respond "$ha_request" ;;
-    running:*master.sock) printf '%s\n' '1 master 1' '8 worker 0' ;;
-    running:*)
-      ha_result=${ha["exec.${3##*/}"]-0}
-      if [[ $ha_result == *' '* ]]; then
-        printf '%b\n' "${ha_result#* }"
-      fi
-      return "${ha_result%% *}"
-      ;;
+    running:*.sock) ha_serve ;;
+    running:*'--interactive lb /bin/sh -c '*) ha_run_script "${*: -1}" ;;
+    running:*) ha_run_program "${3##*/}" ;;
     *) return 1 ;;
   esac
+}
+
+# ha_run_program PROGRAM
+ha_run_program() {
+  local ha_result=${ha["exec.$1"]-0}
+  if [[ $ha_result == *' '* ]]; then
+    printf '%b\n' "${ha_result#* }"
+  fi
+  return "${ha_result%% *}"
+}
+
+# ha_run_script TEXT: the calls of its programs are logged as `proxy PROGRAM ARG...`.
+# shellcheck disable=SC2317,SC2329 # the script calls the functions
+ha_run_script() (
+  curl() { log_call proxy curl "$@" && ha_run_program curl; }
+  socat() { log_call proxy socat "$@" && ha_run_program socat; }
+  eval "$1"
+)
+
+# Responds to the commands on the standard input.
+ha_serve() {
+  local ha_request ha_requests
+  IFS=';' read -r -a ha_requests
+  for ha_request in "${ha_requests[@]}"; do
+    ha_respond "$ha_request"
+    # shellcheck source=/dev/null
+    source "$FAKE/haproxy"
+  done
 }
 
 # ha_put KEY VALUE
@@ -51,10 +74,12 @@ ha_respond() {
   read -r -a ha_words <<<"$1"
   read -r ha_now _ <"$HERD_ROOT/proc/uptime"
   ha_now=$((${ha_now%.*} - 1000))
-  ha_server=${ha_words[2]}
+  ha_server=${ha_words[2]-}
   case $1 in
-    'show stat '*) ha_show_stat "${ha_words[2]}" "$ha_now" ;;
-    'show servers state') ha_show_servers ;;
+    'show stat '*) ha_show_stat "${ha_words[2]}" "$ha_now" busy ;;
+    '@!'*' show stat '*) ha_show_stat "${ha_words[3]}" "$ha_now" old_busy ;;
+    'show proc') tr ' ' '\n' <<<"${ha[workers]-8}" | sed 's/$/ worker 0/' ;;
+    'show servers state'*) ha_show_servers "${ha_words[3]-}" ;;
     'set server '*' state '*) ha_put "$ha_server.admin" "${ha_words[4]}" ;;
     'set server '*' health '*) ha_put "$ha_server.health" "${ha_words[4]^^}" && ha_put "$ha_server.since" "$ha_now" ;;
     'set server '*' addr '*) ha_put "$ha_server.address" "${ha_words[4]}:${ha_words[6]}" ;;
@@ -65,7 +90,7 @@ ha_respond() {
   esac
 }
 
-# ha_show_stat BACKEND|-1 TIME
+# ha_show_stat BACKEND|-1 TIME busy|old_busy
 ha_show_stat() {
   local name health check sessions
   echo '# pxname,svname,qcur,qmax,scur'
@@ -84,20 +109,27 @@ ha_show_stat() {
       maint:*) health=MAINT ;;
       drain:UP) health=DRAIN ;;
     esac
-    sessions=$(($2 < ${ha["$name.busy"]-0}))
+    sessions=$(($2 < ${ha["$name.$3"]-0}))
     echo "${name/\//,},,,$sessions,,,,,,,,,,,,,$health,,,,,,,,,,,,,,,,,,,${ha["$name.check"]-$check},"
   done
 }
 
+# ha_show_servers [BACKEND]
 ha_show_servers() {
-  local name target state
+  local name target state result check_state
+  local -A admin_state=([ready]=0 [maint]=1 [drain]=8)
   printf '%s\n' 1 '# be_id be_name srv_id srv_name srv_addr srv_op_state'
   for name in ${ha[servers]-}; do
+    [[ -z $1 || $name == "$1"/* ]] || continue
     target=${ha["$name.address"]-10.0.0.1:80}
-    state=2
+    state=2 result=3 check_state=6
     if [[ ${ha["$name.health"]-} == DOWN ]]; then
       state=0
     fi
-    echo "3 ${name%/*} 1 ${name#*/} ${target%:*} $state 0 1 1 9 6 3 4 6 0 0 0 - ${target#*:} -"
+    if [[ ${ha["$name.check"]-} == '* '* ]]; then
+      result=0 check_state=7
+    fi
+    echo "3 ${name%/*} 1 ${name#*/} ${target%:*} $state ${admin_state[${ha["$name.admin"]-ready}]} 1 1 9 6 $result 4" \
+      "$check_state 0 0 0 - ${target#*:} - 0 0"
   done
 }

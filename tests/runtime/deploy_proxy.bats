@@ -15,7 +15,7 @@ setup() {
 
 # write_config FILE PORT [LINE]: the backend `web`, with an HTTP check and the servers ops1 and ops2.
 write_config() {
-  write_file "$1" 'backend web' "  ${3-}" \
+  write_file "$1" 'backend web' "  ${3-}" '  option httpchk' \
     "  http-check send meth GET uri '/up' ver HTTP/1.1 hdr Host shop.test" '  http-check expect status 200-299,404' \
     "  server ops1 10.0.0.1:$2 check inter 4s weight 5" "  server ops2 10.0.0.2:$2 check"
 }
@@ -31,11 +31,16 @@ start_proxy() {
 assert_changes() {
   local line changes=''
   while read -r line; do
-    [[ $line == 'haproxy '* && $line != 'haproxy show '* ]] || continue
+    [[ $line == 'haproxy '* && $line != *' show '* ]] || continue
     line=${line#haproxy }
     changes+="; ${line#set server }"
   done <"$FAKE/calls"
   assert_equal "${changes#; }" "${1-}"
+}
+
+# Makes each pause last 100 s, so that the real time that a test takes does not matter.
+use_long_pauses() {
+  stub sleep 'SECONDS=$((SECONDS + 100)); echo "$((1000 + SECONDS / 100 * 100)).00 0.00" >"$HERD_ROOT/proc/uptime"'
 }
 
 # assert_waited SECONDS
@@ -52,17 +57,54 @@ assert_waited() { assert_file "$HERD_ROOT/proc/uptime" "$((1000 + $1)).00 0.00";
 
   write_file "$STATE/data/lb/drained" ops3 '"forged"'
   start_proxy
-  deploy routes lb 7 web # waits for the longest interval between checks
+  use_long_pauses
+  write_config "$CONFIG" 80 'default-server inter 3m'
+  deploy routes lb 900 web # the direct check fails, so this waits for the longest interval between checks
   assert_report routes lb '"drained":["ops3"]'
-  assert_waited 5
+  assert_waited 200
   start_proxy "web/ops1.health=DOWN 'web/ops2.check=* L7OK'" # this result is from before the reload
-  stub sleep 'SECONDS=$((SECONDS + 60))'
   deploy routes lb 60 web
-  assert_called 'sleep 0.5'
+  assert_waited 200 # once for the interval, and once for a settled result
 
   start_proxy state=deaf
   deploy routes lb
   assert_equal "$status$stdout" 0
+}
+
+# assert_execs COUNT: of the last run.
+assert_execs() { assert_equal "$(calls 'docker exec *' | wc -l)" "$1"; }
+
+check_confirmation() { # LINE SETTINGS SECONDS
+  write_config "$CONFIG" 80 "$1"
+  echo '  default-server inter 1m' >>"$CONFIG"
+  start_proxy "'exec.curl=0 204' $2"
+  deploy routes lb 60 web
+  assert_waited "$3"
+}
+
+@test "routes are checked at once, unless only HAProxy can send their checks" {
+  use_long_pauses
+  each_row check_confirmation <<'END'
+    balance source                         |                                           | 0
+    default-server inter 1s fall 3 rise 1  |                                           | 0
+    default-server rise 2                  |                                           | 100
+    default-server send-proxy              |                                           | 100
+    server ops3 10.0.0.3:80 check ssl      |                                           | 100
+    http-check expect string elected_time  |                                           | 100
+    option tcp-check                       |                                           | 100
+                                           | 'exec.curl=0 500'                         | 100
+                                           | 'exec.curl=28 200'                        | 100
+                                           | 'exec.curl=0 200\n200'                    | 100
+                                           | servers=web/ops1 'web/ops1.address=-K:80' | 100
+END
+
+  printf '%s\n' 'backend db' '  server ops1 10.0.0.1:5432 check' >>"$CONFIG"
+  start_proxy "'exec.curl=0 200' 'servers=web/ops1 web/ops2 db/ops1' web/ops1.admin=maint web/ops2.address=10.0.0.2:80"
+  deploy routes lb 60 web db
+  assert_called 'proxy curl * Host: shop.test http://10.0.0.2:80/up'
+  assert_called 'proxy socat *'
+  assert_execs 3
+  refute_called 'sleep *'
 }
 
 check_hostile_proxy() { # PREPARATION TEXT
@@ -159,6 +201,28 @@ END
   assert_waited 2
 }
 
+check_drain_time() { # PRESENT NEXT SETTINGS SECONDS
+  rm -rf "$DRAINED"*
+  write_config "$CONFIG" 80 "${1:+# drain-seconds $1}"
+  write_config "$WORK/haproxy/lb.cfg" 80 "${2:+# drain-seconds $2}"
+  start_proxy "$3"
+  deploy drain '' lb/web/ops1
+  assert_status 0
+  assert_waited "$4"
+}
+
+@test "a request may take as long as its route allows, also one from before a reload" {
+  use_long_pauses
+  each_row check_drain_time <<'END'
+        |     | web/ops1.busy=200                   | 100
+    600 |     | web/ops1.busy=200                   | 200
+        | 600 | web/ops1.busy=200                   | 200
+    600 |     | 'workers=9 8' web/ops1.old_busy=200 | 200
+        |     | servers=web/ops1 web/ops1.busy=200  | 0
+    600 |     | servers=web/ops1 web/ops1.busy=200  | 200
+END
+}
+
 check_resume() { # LIST SETTINGS STATUS CHANGES
   write_file "$DRAINED${1#drained}" lb/web/ops1
   start_proxy "$2"
@@ -193,6 +257,25 @@ END
   assert_changes 'web/ops2 state ready; web/ops1 state drain'
 }
 
+@test "a server returns as soon as it passes its check" {
+  start_proxy "'exec.curl=0 200'"
+  deploy drain ops2 lb/web/ops1
+  assert_execs 4
+  deploy recheck
+  assert_execs 1
+  save_host rechecked
+  deploy resume 60
+  assert_changes 'web/ops1 health up; web/ops1 state ready'
+  assert_execs 4
+  refute_called 'sleep *'
+
+  restore_host rechecked
+  set_haproxy 'web/ops1.check=* L7OK' # this check may still fail
+  deploy resume 60
+  assert_changes 'web/ops1 state ready'
+  assert_waited 1
+}
+
 @test "an update that changes the port" {
   write_config "$WORK/haproxy/lb.cfg" 81
   start_proxy "web/ops2.health=DOWN 'exec.curl=0 404' 'servers=web/ops1 web/ops2 web/ops3'"
@@ -200,7 +283,7 @@ END
   assert_status 0
   save_host drained
   deploy resume 0
-  assert_called 'docker exec lb curl * Host: shop.test http://10.0.0.1:81/up'
+  assert_called 'proxy curl * Host: shop.test http://10.0.0.1:81/up'
   assert_changes 'web/ops1 addr 10.0.0.1 port 81; disable health web/ops1; web/ops1 health up; web/ops1 state ready'
   deploy restore_routes lb/web/ops1
   assert_changes 'web/ops1 addr 10.0.0.1 port 80; enable health web/ops1'
@@ -221,8 +304,8 @@ END
   restore_host drained
   deploy recheck failed
   deploy resume 2
-  assert_changes 'web/ops1 state ready'
-  refute_called '* curl *'
+  assert_changes 'web/ops1 health up; web/ops1 state ready'
+  refute_called '* curl *:81/up'
 }
 
 @test "a surge container takes the requests of the only server" {

@@ -76,6 +76,8 @@ void add_global(Lines& lines, const Proxy& proxy) {
   lines.add("  log stdout format raw daemon info");
   lines.add("  # After a reload, connections to the previous process are closed after this time.");
   lines.add("  hard-stop-after 30m");
+  lines.add("  # A deployment waits for the first check of each new server.");
+  lines.add("  max-spread-checks 1s");
   lines.add("  ssl-default-bind-options ssl-min-ver TLSv1.2");
   lines.add(".if defined(HERD_RUN)");
   lines.add("  # The container's start script sets HERD_RUN.");

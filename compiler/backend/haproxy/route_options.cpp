@@ -165,6 +165,26 @@ void check_backend_tls(const RouteBuilder& builder) {
   }
 }
 
+void check_drain(const RouteBuilder& builder) {
+  // An update drains twice, and a deployment's lock expires after 30 idle minutes. See
+  // runtime/host/takeover.sh.
+  constexpr std::int64_t max_milliseconds = 600'000;
+  const auto drain = builder.source.timeouts().drain();
+  if (!drain) return;
+  const auto& targets = builder.route.targets;
+  const auto is_service = [](const Target& target) { return target.port && !target.scheduler.valid(); };
+  if (builder.source.only()) {
+    report_inapplicable(builder, drain.span(), "drain", "a route with `only` is not drained")
+        .with_hint("set `stop_timeout` in the service");
+  } else if (!targets.empty() && std::ranges::none_of(targets, is_service)) {
+    report_inapplicable(builder, drain.span(), "drain", "only services are drained, and it leads to none")
+        .with_hint("remove it; for an app, set `stop_timeout` in the app");
+  } else if (drain->milliseconds > max_milliseconds) {
+    report_invalid(builder, drain.span(), "drain", "it is longer than 10 minutes")
+        .with_hint("set it to 10min, and let longer requests finish within the service's `stop_timeout`");
+  }
+}
+
 }  // namespace
 
 void check_options(const RouteBuilder& builder) {
@@ -190,6 +210,7 @@ void check_options(const RouteBuilder& builder) {
   check_duration(builder, source.timeouts().connect(), "connect");
   check_duration(builder, source.timeouts().server(), "server");
   check_duration(builder, source.timeouts().tunnel(), "tunnel");
+  check_drain(builder);
   check_duration(builder, source.rate_limit().per(), "per");
   if (const auto requests = source.rate_limit().requests()) {
     check_range(builder, requests.span(), "requests", *requests, std::numeric_limits<std::int32_t>::max());

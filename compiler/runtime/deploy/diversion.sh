@@ -4,7 +4,7 @@
 #
 # ENDPOINTS lists where the surge container has each port of the service, as KIND:PORT=ADDRESS:PORT with commas between
 # them. KIND is `host` for a published port, and `local` for a port of the container. See service/surge.sh.
-import common/messages common/waiting deploy/drain_files deploy/haproxy_api deploy/routes
+import common/messages common/waiting deploy/checks deploy/drain_files deploy/haproxy_api deploy/routes
 
 # divert_to_surge SECONDS SERVER ENDPOINTS: adds the temporary server, once the surge container passes the check of the
 # next route. Does nothing if that container lacks the route's ports.
@@ -19,9 +19,9 @@ divert_to_surge() {
 
   settings=$(print_connection_settings "$route")
   echo "$surge" >>"$surge_list"
-  server_command 'add server' "$surge" "$target$settings"
-  point_server "$surge" "$target" # it already exists if it had idle connections at the end of the last update
-  set_server "$surge" 'state ready'
+  # The server already exists if it had idle connections at the end of the last update.
+  server_commands "$surge" "add server %s $target$settings" "set server %s addr ${target/:/ port }" \
+    'set server %s state ready'
   [[ $(print_server_state "$surge") == *UP* ]] || die "$failed" "proxy $proxy cannot add a server to route ${server%/*}"
 }
 

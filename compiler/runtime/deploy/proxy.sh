@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checking the routes and the certificates of the proxies on this host, before and after a reload.
 import common/capture common/lists common/messages common/paths common/report common/untrusted common/waiting
-import deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
+import deploy/checks deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
 
 readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
 
@@ -40,8 +40,7 @@ require_new_servers() {
 # print_moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each route that CONFIG moves to other servers.
 print_moved_routes() {
   local proxy=$1 config=$2
-  awk -f "$generated_directory/runtime/deploy/moved_routes.awk" \
-    <(haproxy_command "$proxy" 'show servers state' '[0-9]+ [[:print:]]*') "$config" | sort
+  awk -f "$generated_directory/runtime/deploy/moved_routes.awk" <(print_server_records "$proxy") "$config" | sort
 }
 
 # has_listening_server "ADDRESS:PORT...": tests whether any of them accepts a connection. Tries 32 at once.
@@ -119,11 +118,12 @@ was_proxy_running() {
 # await_new_checks PROXY SECONDS BACKEND...: waits until the backends work, or until the timeout.
 await_new_checks() {
   local proxy=$1 seconds=$2 interval
-  # A reload carries over the previous results, so they count only after each server has been checked again.
+  # The results of HAProxy may predate an update or a reload, so they count only after it has checked each server again.
   locate_proxy_config "$proxy"
   interval=$(awk -f "$generated_directory/runtime/deploy/check_interval.awk" "$REPLY")
-  sleep "$((interval < seconds ? interval : seconds))"
-  wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
+  # SECONDS may be about to advance, so one more keeps the wait from being shorter than the interval.
+  wait_until "$((interval < seconds ? interval + 1 : seconds))" confirm_routes "$proxy" "${@:3}" ||
+    wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
 }
 
 # are_routes_working PROXY BACKEND...

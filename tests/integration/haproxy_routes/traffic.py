@@ -103,11 +103,8 @@ def test_balancing(proxy, marathon):
 
 
 def test_drain(proxy, _):
-    """The drain script of `herdc deploy` takes a weighted server out of service, also for sticky clients."""
+    """Runs the operations of `herdc deploy` on a real proxy. Only the `docker exec` around them is replaced."""
     tree = proxy.tree.parent
-    prefix = next(entry["prefix"]
-                  for entry in json.loads((tree / "ansible/cluster.d/web.json").read_text())["resources"]
-                  if entry.get("prefix", "").startswith("drain/") and entry["name"] == "web")
     Path("/var/lib/herd/config").mkdir(parents=True)
     Path("/var/lib/herd/config/drain").symlink_to(proxy.config)
     (tree.parent / "haproxy").symlink_to(tree / "haproxy")  # the next configurations, which the caller sends
@@ -115,15 +112,57 @@ def test_drain(proxy, _):
     def call(command):
         subprocess.run(["bash", "-euc", f"""source {tree}/runtime/import.sh; import deploy/drain; locate_drain_files
             docker() {{ echo running; }}
-            haproxy_command() {{ socat -t 5 - UNIX-CONNECT:{proxy.run}/admin.sock <<<"$2"; }}
+            docker_within() {{ shift 4; "${{@/\\/run\\/haproxy/{proxy.run}}}"; }}
             {command}"""], check=True)
 
+    prefixes = [entry["prefix"] for entry in json.loads((tree / "ansible/cluster.d/web.json").read_text())["resources"]
+                if entry.get("prefix", "").startswith("drain/") and entry["name"] == "web"]
+    check_weighted_server(call, next(prefix for prefix in prefixes if "a.example" in prefix))
+    check_versioned_assets(call)
+    check_long_request(call, proxy)
+
+
+def check_weighted_server(call, prefix):
+    """A drained server gets no requests, even from sticky clients, and returns."""
     first = next(answer for answer in (get("a.example.com", "/x", 80) for _ in range(8)) if "127.0.4.1" in answer.body)
     cookie = {"Cookie": first.headers["Set-Cookie"].partition(";")[0]}
     call(f"drain_servers web1,web2 {prefix}web1")
     check("127.0.4.1" not in count("a.example.com", 8, "address", path="/x", headers=cookie), "it still gets requests")
     call("recheck_servers; resume_servers 15")
     check(set(count("a.example.com", 4, "address", path="/x", headers=cookie)) == {"127.0.4.1"}, "it is not enabled")
+
+
+def check_versioned_assets(call):
+    """Each server stands for a version, which has only the assets of its own page and responds to others with 404."""
+    def count_missing_assets(host, jar):
+        page = get(host, "/", 80, headers=jar)
+        if cookie := page.headers.get("Set-Cookie"):
+            jar["Cookie"] = cookie.partition(";")[0]
+        return 4 - count(host, 4, "address", path="/app.js", headers=jar)[json.loads(page.body)["address"]]
+
+    check(count_missing_assets("plain.example.com", {}) > 0, "the test cannot detect a missing asset")
+    jars = []
+    for host in ("web1", "web2"):
+        for operations in (f"drain_servers web1,web2 drain/sticky.example.com/{host}",
+                           "recheck_servers; resume_servers 15"):
+            call(operations)
+            jars += [{}, {}]  # new clients join the earlier ones
+            check(sum(count_missing_assets("sticky.example.com", jar) for jar in jars) == 0, f"404 after {operations}")
+
+
+def check_long_request(call, proxy):
+    """Draining waits for a request from before a reload, and the server then returns without HAProxy's next check."""
+    server = "drain/sticky.example.com/web1"
+    first = next(answer for answer in (get("sticky.example.com", "/", 80) for _ in range(8))
+                 if "127.0.4.1" in answer.body)
+    with socket.create_connection((PROXY, 80), 30) as client:
+        client.sendall(b"GET /wait?6 HTTP/1.1\r\nHost: sticky.example.com\r\nCookie: %s\r\n\r\n"
+                       % first.headers["Set-Cookie"].partition(";")[0].encode())
+        edit(proxy, "inter 10s", "inter 1h")
+        call(f"[[ $(print_drain_seconds {server}) == 120 ]]; drain_servers web1,web2 {server}")
+        client.setblocking(False)
+        check(client.recv(12) == b"HTTP/1.1 200", "the request has failed")  # raises if it has not finished
+    call("recheck_servers; resume_servers 15; confirm_routes drain sticky.example.com plain.example.com")
 
 
 def test_limits(*_):

@@ -70,8 +70,8 @@ change() {
   printf '%s\n' "${text/"$2"/"$3"}" >"$source/$1"
 }
 
-# Each deployment waits for the longest check interval of the routes, which is 10 s by default. It never waits for less
-# than 2 s, and a shorter interval would also shorten HAProxy's timeout for the connection of a check.
+# A deployment that cannot confirm a route itself waits for the longest check interval, which is 10 s by default. It
+# never waits for less than 2 s, and a shorter interval would also shorten HAProxy's timeout for a check's connection.
 short_route_intervals='/^ *route .*}$/{/interval/!s/{ /{ interval = 2s, /}' # a sed script
 shorten_route_intervals() { sed -i "$short_route_intervals" "$source/cluster.herd"; }
 
