@@ -236,11 +236,9 @@ check_resume() { # LIST SETTINGS STATUS CHANGES
   start_proxy
   deploy drain ops2 lb/web/ops1
   assert_changes 'web/ops1 state drain'
-  deploy recheck
-  assert_changes 'web/ops1 state drain; web/ops1 health down'
-  deploy resume 60
+  deploy resume 60 updated
   assert_status 0
-  assert_changes 'web/ops1 state ready'
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
   assert_waited 1
 
   each_row check_resume <<'END'
@@ -261,18 +259,16 @@ END
   start_proxy "'exec.curl=0 200'"
   deploy drain ops2 lb/web/ops1
   assert_execs 4
-  deploy recheck
-  assert_execs 1
-  save_host rechecked
-  deploy resume 60
-  assert_changes 'web/ops1 health up; web/ops1 state ready'
-  assert_execs 4
+  save_host drained
+  deploy resume 60 updated
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
+  assert_execs 5
   refute_called 'sleep *'
 
-  restore_host rechecked
+  restore_host drained
   set_haproxy 'web/ops1.check=* L7OK' # this check may still fail
-  deploy resume 60
-  assert_changes 'web/ops1 state ready'
+  deploy resume 60 updated
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 state ready'
   assert_waited 1
 }
 
@@ -302,9 +298,8 @@ END
   refute_file "$FAKE/ran"
 
   restore_host drained
-  deploy recheck failed
-  deploy resume 2
-  assert_changes 'web/ops1 health up; web/ops1 state ready'
+  deploy resume 2 failed
+  assert_changes 'web/ops1 state drain; web/ops1 health down; web/ops1 health up; web/ops1 state ready'
   refute_called '* curl *:81/up'
 }
 
