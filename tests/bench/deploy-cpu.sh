@@ -27,7 +27,9 @@ compose=$("$root/tests/conda.sh" docker-compose)/docker-compose
 prepare_workstation() {
   local process namespace
   on workstation install /dev/stdin /usr/bin/docker-compose <"$compose"
-  printf '%s\n' 'User admin' 'ControlMaster auto' 'ControlPath /run/ssh-%h' 'ControlPersist 1' >"$home/.ssh/config"
+  # The default key exchange of some versions of OpenSSH takes so long that it would hide the differences.
+  printf '%s\n' 'User admin' 'KexAlgorithms curve25519-sha256' 'ControlMaster auto' 'ControlPath /run/ssh-%h' \
+    'ControlPersist 1' >"$home/.ssh/config"
   mkdir -p "$cgroup/commands"
   namespace=$(readlink "/proc/${machine_pid[workstation]}/ns/pid")
   for process in /proc/[0-9]*; do
@@ -43,7 +45,7 @@ prepare_host() {
     DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends docker.io docker-cli
     usermod --append --groups docker admin
     echo MaxSessions 200 >/etc/ssh/sshd_config.d/many.conf
-    systemctl restart ssh docker' &>"$WORK/$1/apt.log"
+    systemctl restart ssh' &>"$WORK/$1/apt.log"
   on "$1" install /dev/stdin /usr/local/bin/sleep <<'END'
 #!/bin/sh
 echo "$1" >>/run/sleeps
@@ -181,6 +183,7 @@ set_up_services() {
   present_state=$state
   mapfile -t services < <(seq --format web%g "$1")
   write_projects
+  cp "$images/built.json" "$tree/images/" # so that the image of the proxy is not built again
   deploy --prune
   for host in $(hosts_for floor); do
     on "$host" sh -c 'docker ps --all --quiet --filter name=floor- | xargs -r docker rm --force' >/dev/null

@@ -272,8 +272,12 @@ ReportAnswer HostClient::list_containers() const {
   return run_probe({});
 }
 
-ReportAnswer HostClient::probe_job(const Service& job) const {
-  return run_probe({probe_entry("service", job.name, {script_path(job), "--status"})});
+ReportAnswer HostClient::probe_services(const std::vector<const Service*>& services) const {
+  Words entries;
+  for (const auto* service : services) {
+    entries.push_back(probe_entry("service", service->name, {script_path(*service), "--status"}));
+  }
+  return run_probe(entries);
 }
 
 ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {

@@ -55,8 +55,8 @@ class HostClient {
   ReportAnswer probe(ProbeMode mode, const std::optional<Locking>& locking = {}) const;
   /// Reports the containers and their volumes, but no service.
   ReportAnswer list_containers() const;
-  /// Examines only one job.
-  ReportAnswer probe_job(const Service& job) const;
+  /// Examines only these services or jobs.
+  ReportAnswer probe_services(const std::vector<const Service*>& services) const;
   /// Reports only the apps and jobs of a launcher.
   ReportAnswer probe_launcher(const Launcher& launcher) const;
   /// Reports what the containers use.

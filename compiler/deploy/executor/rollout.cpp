@@ -7,7 +7,8 @@
 namespace herdc::deploy {
 namespace {
 
-constexpr int max_stalled_rounds = 10;
+/// The pause between stalled rounds grows with the time waited, from this to a tenth of the time limit.
+constexpr std::chrono::milliseconds first_pause(500);
 
 /// Runs a batch, unless an earlier update has crashed or the gate objects.
 void offer_batch(const Batch& batch, const Stage& stage, Rollout& rollout) {
@@ -33,10 +34,11 @@ void run_stage(Stage& stage, Rollout& rollout) {
   while (count_done() < std::ssize(stage) && !rollout.progress.must_stop()) {
     if (rollout.failed_launches.skip(stage.front())) return;
     // The round after the first stalled one offers further steps, so only later ones mean waiting.
-    if (stalled > max_stalled_rounds || (stalled > 1 && Clock::now() - last_progress > limit)) {
-      return rollout.progress.give_up(stage);
+    if (stalled > 1) {
+      const auto waited = std::chrono::ceil<std::chrono::milliseconds>(Clock::now() - last_progress);
+      if (waited >= limit) return rollout.progress.give_up(stage);
+      platform::pause(std::min(limit / 10, std::max(first_pause, waited)));
     }
-    if (stalled > 1) platform::pause(limit / max_stalled_rounds);
 
     const auto done_before = count_done();
     for (const auto& batch : next_round(stage, stalled > 0)) {

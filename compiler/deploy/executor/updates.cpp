@@ -40,21 +40,49 @@ void Updates::recheck_all() const {
 }
 
 void Updates::recheck(const std::vector<Update>& updates) const {
-  platform::for_each_concurrently(updates.size(), hosts_.settings.parallel, [&](std::size_t i) {
-    const auto& host = updates[i].step->host;
-    const auto& service = *updates[i].work->service;
-    const auto answer = HostClient(hosts_, host).service_status(script_of(*updates[i].work));
-    const auto& container = answer.service;
-    if (!container) return progress_.fail(host, "cannot check " + service.name + " again", answer);
+  std::map<std::string, std::vector<Update>> by_host;
+  for (const auto& update : updates) by_host[update.step->host].push_back(update);
+  const std::vector groups(by_host.begin(), by_host.end());
+  platform::for_each_concurrently(groups.size(), hosts_.settings.parallel,
+                                  [&](std::size_t i) { recheck_host(groups[i].first, groups[i].second); });
+}
 
-    // A member of an ensemble is unhealthy during an election, and its gate waits for that.
-    const bool is_unhealthy = container->health == "unhealthy" && !service.is_gated;
-    if (container->running && !is_unhealthy && container->restart_count == updates[i].restart_count) return;
-    progress_.fail(
-        host,
-        fmt::format("{0} {1} after its update; see `herdc logs {0}`, and deploy a fix or the previous commit",
-                    service.name, is_unhealthy ? "became unhealthy" : "has crashed"));
-  });
+void Updates::recheck_host(const std::string& host, const std::vector<Update>& updates) const {
+  const HostClient client(hosts_, host);
+  // A probe queries Docker once for all services, but costs more than one script and runs only new ones.
+  const auto keeps_version = [](const Update& update) { return update.work->keeps_version; };
+  if (updates.size() == 1 || std::ranges::any_of(updates, keeps_version)) {
+    for (const auto& update : updates) {
+      const auto answer = client.service_status(script_of(*update.work));
+      require_stable(update, answer.service ? &*answer.service : nullptr, answer);
+    }
+    return;
+  }
+
+  std::vector<const Deployment::Service*> services;
+  for (const auto& update : updates) services.push_back(update.work->service);
+  const auto answer = client.probe_services(services);
+  if (!answer.ok()) return progress_.fail(host, "cannot check the updated services again", answer);
+  for (const auto& update : updates) {
+    require_stable(update, answer.report.find<ServiceReport>(update.work->service->name), answer);
+  }
+}
+
+void Updates::require_stable(const Update& update, const ServiceReport* container,
+                             const Answer& answer) const {
+  const auto& host = update.step->host;
+  const auto& service = *update.work->service;
+  if (container == nullptr || !container->error.empty()) {
+    return progress_.fail(host, "cannot check " + service.name + " again", answer);
+  }
+
+  // A member of an ensemble is unhealthy during an election, and its gate waits for that.
+  const bool is_unhealthy = container->health == "unhealthy" && !service.is_gated;
+  if (container->running && !is_unhealthy && container->restart_count == update.restart_count) return;
+  progress_.fail(
+      host,
+      fmt::format("{0} {1} after its update; see `herdc logs {0}`, and deploy a fix or the previous commit",
+                  service.name, is_unhealthy ? "became unhealthy" : "has crashed"));
 }
 
 void Updates::roll_back(Step& step) const {

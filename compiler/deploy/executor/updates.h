@@ -35,6 +35,9 @@ class Updates {
   };
 
   void recheck(const std::vector<Update>& updates) const;
+  void recheck_host(const std::string& host, const std::vector<Update>& updates) const;
+  /// Fails the deployment unless `container`, which is null if `answer` lacks it, has kept running.
+  void require_stable(const Update& update, const ServiceReport* container, const Answer& answer) const;
 
   const Hosts& hosts_;
   Progress& progress_;

@@ -16,7 +16,7 @@ std::string pack(const Files& files) {
   auto* writer = archive_write_new();
   archive_write_set_format_gnutar(writer);
   archive_write_add_filter_gzip(writer);
-  archive_write_set_options(writer, "gzip:compression-level=1");
+  archive_write_set_options(writer, "gzip:compression-level=1,gzip:!timestamp");
   archive_write_set_bytes_in_last_block(writer, 1);
   bool is_written = archive_write_open(writer, &bytes, nullptr, append, nullptr) == ARCHIVE_OK;
   for (const auto& [path, file] : files) {
