@@ -214,7 +214,9 @@ class FakeCluster : public Transport {
   }
 
   Reply probe(const Call& call) {
-    if (auto refusal = lock(call); refusal.status != 0) return refusal;
+    if (const auto& owner = call.arguments.at(0); !owner.empty()) {
+      if (auto refusal = lock(call); refusal.status != 0) return refusal;
+    }
     const auto& host = hosts_.at(call.host);
     auto lines = fmt::format(
         R"({{"kind": "setup"}})"

@@ -272,10 +272,10 @@ ReportAnswer HostClient::list_containers() const {
   return run_probe({});
 }
 
-ReportAnswer HostClient::probe_services(const std::vector<const Service*>& services) const {
+ReportAnswer HostClient::probe_services(const Names& names) const {
   Words entries;
-  for (const auto* service : services) {
-    entries.push_back(probe_entry("service", service->name, {script_path(*service), "--status"}));
+  for (const auto& name : names) {
+    entries.push_back(probe_entry("service", name, {script_path(hosts_.scope.service(name)), "--status"}));
   }
   return run_probe(entries);
 }

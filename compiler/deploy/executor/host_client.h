@@ -56,7 +56,7 @@ class HostClient {
   /// Reports the containers and their volumes, but no service.
   ReportAnswer list_containers() const;
   /// Examines only these services or jobs.
-  ReportAnswer probe_services(const std::vector<const Service*>& services) const;
+  ReportAnswer probe_services(const Names& names) const;
   /// Reports only the apps and jobs of a launcher.
   ReportAnswer probe_launcher(const Launcher& launcher) const;
   /// Reports what the containers use.

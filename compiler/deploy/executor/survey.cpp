@@ -20,7 +20,7 @@ bool Survey::probe(ClusterLock& lock, HostClient::ProbeMode mode) {
   const auto answers = lock.lock_and_probe(hosts_, mode);
   for (const auto* job : excluded_jobs(hosts_.scope)) {
     const auto& host = job->hosts.front();
-    reports_[host].append(HostClient(hosts_, host).probe_services({job}).report);
+    reports_[host].append(HostClient(hosts_, host).probe_services({job->name}).report);
   }
   return add(answers);
 }

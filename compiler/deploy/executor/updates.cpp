@@ -59,8 +59,8 @@ void Updates::recheck_host(const std::string& host, const std::vector<Update>& u
     return;
   }
 
-  std::vector<const Deployment::Service*> services;
-  for (const auto& update : updates) services.push_back(update.work->service);
+  Names services;
+  for (const auto& update : updates) services.insert(update.work->service->name);
   const auto answer = client.probe_services(services);
   if (!answer.ok()) return progress_.fail(host, "cannot check the updated services again", answer);
   for (const auto& update : updates) {
