@@ -221,7 +221,7 @@ median() { sort --numeric-sort "$WORK/$1.times" | sed -n "$(((runs + 1) / 2))p";
 
 # run_job JOB TARGET: reports the run of each tool that has the median CPU time.
 run_job() {
-  local job=$1 target=$2 run tool herdc workstation slept floor compose
+  local job=$1 target=$2 run tool herdc workstation slept floor compose tenths
   rm -f "$WORK"/*.times
   for ((run = 0; run < runs; ++run)); do
     begin_run "${job%-*}" "${job#*-}"
@@ -233,8 +233,9 @@ run_job() {
   read -r herdc workstation slept < <(median herdc)
   read -r floor _ < <(median floor)
   read -r compose _ < <(median compose)
+  tenths=$(((10 * herdc + floor / 2) / floor))
   report "$job: floor $floor ms, Compose $compose ms, herdc $herdc ms ($workstation on the workstation)," \
-    "$((herdc / floor)).$((10 * herdc / floor % 10)) times the floor (target: $target), $slept ms of sleep"
+    "$((tenths / 10)).$((tenths % 10)) times the floor (target: $target), $slept ms of sleep"
   if ((herdc > target * floor)) || [[ $job == image-* && $slept -gt $max_sleep_ms ]]; then
     misses+=("$job")
   fi

@@ -28,9 +28,14 @@ struct FakeRollout : Transport {
           status_of(call), R"({"kind": "app", "resource": "api", "id": "api", "scheduler": "nomad"})", ""};
     }
     const auto* restarts = call == crashed && std::ranges::count(calls, call) >= crash_at ? "1" : "";
-    return platform::ProgramResult{
-        status_of(call),
-        fmt::format(R"({{"kind": "service", "running": true, "restart_count": "{}"}})", restarts), ""};
+    std::string lines;
+    for (const auto& name : call.starts_with("probe@") ? Words{"edge", "web"} : Words{""}) {
+      lines +=
+          fmt::format(R"({{"kind": "service", "resource": "{}", "running": true, "restart_count": "{}"}})",
+                      name, restarts);
+      lines += "\n";
+    }
+    return platform::ProgramResult{status_of(call), lines, ""};
   }
 
   std::string shell_command(const Deployment::Host&, const Words&) override { return "false"; }
@@ -123,6 +128,14 @@ TEST_CASE("a container that crashes after its health check ends the update") {
   rollout.crash_at = repetition;
   CHECK_FALSE(rollout.succeeds());
   CHECK(rollout.updates() == updates);
+}
+
+TEST_CASE("the updated services of a host are checked with one call") {
+  FakeRollout rollout(1);
+  rollout.shop.report("h1", "edge", Report::Action::reload);
+  rollout.crashed = GENERATE("", "probe@h1");
+  CHECK(rollout.succeeds() == rollout.crashed.empty());
+  CHECK(rollout.hosts_of("probe") == "h1");
 }
 
 TEST_CASE("a version that fails its route's check is rolled back") {
