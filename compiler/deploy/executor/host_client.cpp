@@ -272,8 +272,12 @@ ReportAnswer HostClient::list_containers() const {
   return run_probe({});
 }
 
-ReportAnswer HostClient::probe_job(const Service& job) const {
-  return run_probe({probe_entry("service", job.name, {script_path(job), "--status"})});
+ReportAnswer HostClient::probe_services(const Names& names) const {
+  Words entries;
+  for (const auto& name : names) {
+    entries.push_back(probe_entry("service", name, {script_path(hosts_.scope.service(name)), "--status"}));
+  }
+  return run_probe(entries);
 }
 
 ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {

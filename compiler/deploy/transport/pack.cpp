@@ -3,6 +3,7 @@
 
 #include "compiler/deploy/transport/transport.h"
 #include "compiler/support/base/assert.h"
+#include "compiler/support/base/hash.h"
 
 namespace herdc::deploy {
 
@@ -15,7 +16,7 @@ std::string pack(const Files& files) {
   auto* writer = archive_write_new();
   archive_write_set_format_gnutar(writer);
   archive_write_add_filter_gzip(writer);
-  archive_write_set_options(writer, "gzip:compression-level=1");
+  archive_write_set_options(writer, "gzip:compression-level=1,gzip:!timestamp");
   archive_write_set_bytes_in_last_block(writer, 1);
   bool is_written = archive_write_open(writer, &bytes, nullptr, append, nullptr) == ARCHIVE_OK;
   for (const auto& [path, file] : files) {
@@ -32,5 +33,8 @@ std::string pack(const Files& files) {
   HERDC_ASSERT(is_written, "writing an archive to memory cannot fail");
   return bytes;
 }
+
+SharedFiles::SharedFiles(Files contents)
+    : files(std::move(contents)), archive(pack(files)), digest(sha256(archive)) {}
 
 }  // namespace herdc::deploy
