@@ -120,6 +120,25 @@ class Launcher(Case):
         self.replay(recorded("never-scheduled", "/v2/apps")["app"])
         self.assertIn("InsufficientPorts (2 of 2)", self.fixture.launch("--status", code=3))
 
+    def test_declined_offers_are_not_mentioned_while_a_task_starts(self):
+        queue = recorded("never-scheduled", "/v2/queue")["queue"]
+
+        def causes(*tasks):
+            self.write("live", json.dumps({"app": {"version": "1", "tasks": tasks}}))
+            directory = ROOT / "compiler/backend/marathon/runtime"
+            program = "".join(path.read_text() for path in (
+                ROOT / "compiler/runtime/launcher/common.jq", directory / "tasks.jq", directory / "causes.jq"))
+            return subprocess.run(["jq", "-r", "--slurpfile", "live", self.directory / "live", program],
+                                  input=json.dumps(queue), capture_output=True, text=True, check=True).stdout
+
+        self.assertIn("declines", causes())
+        self.assertEqual(causes({"id": "a", "host": "cow1", "version": "1", "state": "TASK_STAGING"}),
+                         "task a is being pulled or started on cow1\n")
+        for entry in queue:  # one offer fits
+            for reason in entry["processedOffersSummary"]["rejectSummaryLastOffers"]:
+                reason["declined"] = min(reason["declined"], 1)
+        self.assertEqual(causes(), "")
+
     def test_the_results_of_earlier_tasks_are_ignored(self):
         [app] = (app for app in recorded("stale-health", "/v2/apps")["apps"] if app["id"] == "/postgis")
         self.replay(app | {"tasks": recorded("stale-health", "/v2/tasks")["tasks"][:1]})

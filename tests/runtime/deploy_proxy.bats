@@ -96,7 +96,7 @@ check_reload() { # SERVER_LINE ACCEPTS OPTION STATUS
   deploy update R lb "$3"
   assert_status "$4"
   if (($4 == 3)); then
-    assert_report_has service lb '"waiting":"route web keeps its servers, because no new one accepts connections: 10.'
+    assert_report_has service lb '"waiting":"route web of proxy lb keeps its servers, because no new one accepts'
     refute_called reloaded
   fi
 }
@@ -143,7 +143,7 @@ check_drain() { # SETTINGS STATUS CHANGES [TEXT]
 
 @test "which servers are drained" {
   each_row check_drain <<'END'
-    web/ops2.health=DOWN                      | 3 | none | "waiting":"ops2 fails the health check of route lb/web"
+    web/ops2.health=DOWN                      | 3 | none | "waiting":"ops2 fails the health check of route web of proxy
     web/ops2.health=DOWN web/ops1.health=DOWN | 0 | web/ops1 state drain
     web/ops2.admin=maint                      | 0 | none
     web/ops1.admin=maint                      | 0 | none
@@ -209,7 +209,7 @@ END
   set_haproxy 'exec.curl=0 300'
   deploy resume 0
   assert_status 1
-  assert_output 'ops1 fails the new health check of route lb/web at 10.0.0.1:81'
+  assert_output 'ops1 fails the new health check of route web of proxy lb at 10.0.0.1:81'
   assert_changes 'web/ops1 state ready'
 
   restore_host drained
@@ -230,7 +230,7 @@ END
   start_proxy "servers=web/ops1 'exec.curl=0 500'"
   deploy drain --wait=0 '' lb/web/ops1=local:80=172.18.0.9:80,host:80=10.0.0.1:3080
   assert_status 1
-  assert_output 'the new version fails the health check of route lb/web; the existing container was not changed'
+  assert_output 'the new version fails the health check of route web of proxy lb; the existing container was not'
   assert_changes ''
 
   set_haproxy 'exec.curl=0 200'
@@ -247,7 +247,7 @@ END
   start_proxy "'servers=web/ops1 web/ops2 master/ops1 master/ops2 own/a:local own/b last/a:ops2'"
   deploy exclude 60 lb '' ops2 local
   assert_changes 'web/ops2 state maint'
-  assert_report routes lb '"notes":["route lb/last still uses ops2, because it has no other healthy server"]'
+  assert_report routes lb '"notes":["route last of proxy lb still uses ops2, because it has no other healthy server"]'
   assert_file "$STATE/data/lb/drained" $'ops2\nlocal'
 
   deploy exclude 60 lb ''

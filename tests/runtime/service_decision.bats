@@ -30,13 +30,15 @@ check_plan() {
 @test "an edit of the command leads to the least disruptive action" {
   each_row check_plan <<END
     web:1           | web:alias                         | keep
-    $memory         | --memory=1g --memory-swap=1g      | update in place | memory: 256m -> 1g | memory-swap: 256m -> 1g
+    $memory         | --memory=1g --memory-swap=1g      | update in place | memory: 256m -> 1g
     --cpus=1        | --cpus=0.5                        | update in place | cpus: 1 -> 0.5
     =always         | =on-failure:3                     | update in place | restart: always -> on-failure:3
     --memory=256m   | --memory=128m                     | replace | memory: 256m -> 128m
-    $memory         |                                   | replace | memory: 256m -> none | memory-swap: 256m -> none
+    $memory         |                                   | replace | memory: 256m -> none
     --cpus=1        |                                   | replace | cpus: 1 -> none
     --cpus=1        | --cpus=2 --env=B=2                | replace | env B: none -> 2 | cpus: 1 -> 2
+    swap=256m       | swap=1g                           | update in place | memory-swap: 256m -> 1g
+    web:1 a b       | web:alias a c                     | replace | argument 2: b -> c
     a b             | a --cpus=9                        | replace | argument 2: b -> --cpus=9
 END
 }
@@ -61,6 +63,26 @@ check_comparison() { # OLD NEW CHANGE...
 END
 }
 
+@test "only the real reasons are listed, in the terms of the source" {
+  local tag=0123456789abcdef0123456789abcdef own=--label=org.herdc
+  each_row check_comparison <<END
+    --image=a --image-id=1 --user=1 | --image=b --image-id=1 --user=2 | user: 1 -> 2
+    --image=a --image-id=1          | --image=b --image-id=2          | image: a -> b
+    --image=a --image-id=1          | --image=a --image-id=2          | image: 1 -> 2
+    --image=a --image-id=1          | --image=a:$tag --image-id=2     | image: 1 -> 2
+    --image=a --image-id=1          | --image=a:$tag --image-id=      | image: a -> a:$tag
+    $own.link.db=10.0.0.1           | $own.link.db=10.0.0.2           | address of db: 10.0.0.1 -> 10.0.0.2
+    --memory=1g --memory-swap=1g    | --memory=2g --memory-swap=2g    | memory: 1g -> 2g
+    --init                          | --init $own.aliases=www         | aliases: none -> www
+END
+  local check="$own.check=HTTP\\ 80\\ 500\\ 0\\ 2\\ localhost\\ /"
+  run_bash service/changes 'compare_descriptions "$@"; printf "%s\n" "${changes[@]}"' "$check" "${check}up"
+  assert_equal "$stdout" 'health.path: / -> /up'
+  run_bash service/changes 'compare_descriptions "$@"; echo "${changes[@]}"' --init $'--no-healthcheck=true\n'"$check"
+  assert_output 'health.protocol: none -> HTTP'
+  refute_output no-healthcheck
+}
+
 @test "an unchanged service is left alone, without waiting" {
   web --json
   assert_status 0
@@ -80,7 +102,7 @@ END
   assert_status 1
   assert_containers web:running:unless-stopped:web:1 web.failed:exited:no:web:1 # not the policy of its label
 
-  check_plan always unless-stopped replace 'memory: 512m -> 256m' 'memory-swap: 512m -> 256m'
+  check_plan always unless-stopped replace 'memory: 512m -> 256m'
 }
 
 @test "a new limit of memory replaces the container, and one of CPUs does not" {
@@ -97,8 +119,7 @@ END
   docker update --memory=1g --memory-swap=1g --restart=no web
   docker rename web other
   web
-  assert_log 'update in place' 'name: other -> web' 'memory: 1g -> 256m' 'memory-swap: 1g -> 256m' \
-    'restart: no -> always' healthy
+  assert_log 'update in place' 'name: other -> web' 'memory: 1g -> 256m' 'restart: no -> always' healthy
   refute_called 'docker @(create|stop|start) *'
   assert_containers web:running:always:web:1
   assert_equal "$(docker fake get web memory)" 268435456

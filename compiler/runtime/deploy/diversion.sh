@@ -15,14 +15,15 @@ divert_to_surge() {
   target=$(print_surge_address "$(print_route_address "$route")" "$endpoints") || return 0
   check_target=$(print_surge_address "$(print_check_address "$route")" "$endpoints") || return 0
   wait_until "$seconds" passes_route_check "$proxy" "$route" "$check_target" ||
-    die "$failed" "the new version fails the health check of route ${server%/*}; the existing container was not changed"
+    die "$failed" "the new version fails the health check of $(describe_route "$server");" \
+      "the existing container was not changed"
 
   settings=$(print_connection_settings "$route")
   echo "$surge" >>"$surge_list"
   server_command 'add server' "$surge" "$target$settings"
   point_server "$surge" "$target" # it already exists if it had idle connections at the end of the last update
   set_server "$surge" 'state ready'
-  [[ $(print_server_state "$surge") == *UP* ]] || die "$failed" "proxy $proxy cannot add a server to route ${server%/*}"
+  [[ $(print_server_state "$surge") == *UP* ]] || die "$failed" "cannot add a server to $(describe_route "$server")"
 }
 
 # print_surge_address ADDRESS:PORT ENDPOINTS: prints where the surge container has that port. Fails if it has none.

@@ -74,7 +74,7 @@ require_healthy_peers() {
   local without_host=${server%"${server##*[/:]}"}
   for peer in ${peers//,/ }; do
     if has_server_status "$table" "$without_host$peer" DOWN && ! is_route_changing "$without_host$peer"; then
-      postpone_for_proxy "${server%%/*}" "$peer fails the health check of route ${server%/*}"
+      postpone_for_proxy "${server%%/*}" "$peer fails the health check of $(describe_route "$server")"
     fi
   done
 }
@@ -84,7 +84,7 @@ await_idle_servers() {
   local server
   for server in "$@"; do
     if ! wait_until "$drain_seconds" is_server_idle "$server"; then
-      echo "$server still has connections after $drain_seconds s"
+      echo "$(describe_server "$server") still has connections from $(describe_route "$server") after $drain_seconds s"
     fi
   done
 }
@@ -131,7 +131,7 @@ await_server_check() {
   if is_route_changing "$server"; then
     use_next_route "$seconds" "$server"
   elif ! wait_until "$seconds" lacks_server_status "$server" "$pattern|resolution"; then
-    echo "${server##*/} fails the health check of route ${server%/*}"
+    echo "$(describe_server "$server") fails the health check of $(describe_route "$server")"
     return 1
   fi
 }
@@ -170,7 +170,7 @@ use_next_route() {
   [[ -n $target ]] || return 0
   check_target=$(print_check_address "$route")
   if ! wait_until "$seconds" passes_route_check "${server%%/*}" "$route" "$check_target"; then
-    echo "${server##*/} fails the new health check of route ${server%/*} at $check_target"
+    echo "$(describe_server "$server") fails the new health check of $(describe_route "$server") at $check_target"
     return 1
   fi
 

@@ -18,6 +18,38 @@ haproxy_command() {
 # has_one_worker PROXY: tests whether the process that a reload has replaced has exited.
 has_one_worker() { [[ $(haproxy_command "$1" 'show proc' '[0-9]+ +worker.*' master | wc -l) == 1 ]]; }
 
+# --- Names for messages ---
+
+# describe_route PROXY/BACKEND[/...]: prints "route LABEL of proxy PROXY", with the label that the source has. It
+# reverses `topology::backend_name`.
+describe_route() {
+  local proxy label path=''
+  IFS=/ read -r proxy label _ <<<"$1"
+  label=${label//_::7e/\~}
+  label=${label//_::40/@}
+  if [[ $label == path:*:* ]]; then
+    path=:${label#path:*:}
+    label=${label%"$path"}
+    label=${label#path:}
+  elif [[ $label == port:* ]]; then
+    label=${label#port}
+  fi
+  echo "route ${label//_/*}${path//://} of proxy $proxy"
+}
+
+# describe_server SERVER: prints its host, or "SERVICE on HOST" if the route has several services or replicas.
+describe_server() {
+  local name=${1##*/}
+  local place=${name##*:}
+  if [[ $place == local ]]; then
+    place=$host
+  fi
+  if [[ $name == *:* ]]; then
+    place="${name%.*:*} on $place"
+  fi
+  echo "$place"
+}
+
 # --- Changing servers ---
 
 # server_command VERB SERVER [ARGUMENTS]: sends a command such as `del server`, and discards the response.

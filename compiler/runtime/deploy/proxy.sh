@@ -26,13 +26,14 @@ print_excluded_hosts() {
 # require_new_servers PROXY CONFIG: exits with status 3 if CONFIG would move a working route to servers of which none
 # accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
-  local proxy=$1 config=$2 backend targets
+  local proxy=$1 config=$2 backend targets route
   local hint='to reload anyway, pass --service-option=--force'
   is_running_now "$proxy" || return 0
   while read -r backend targets; do
     if ! has_listening_server "$targets"; then
+      route=$(describe_route "$proxy/$backend")
       postpone_for_proxy "$proxy" \
-        "route $backend keeps its servers, because no new one accepts connections: $targets ($hint)"
+        "$route keeps its servers, because no new one accepts connections: $targets ($hint)"
     fi
   done < <(print_moved_routes "$proxy" "$config")
 }
@@ -57,10 +58,26 @@ hand_over() {
   for proxy in "${@:2}"; do
     is_running_now "$proxy" || continue
     status=0
-    container_message "$((seconds + 60))" exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" | cat -v ||
-      status=$?
+    container_message "$((seconds + 60))" exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" | cat -v |
+      name_pending_routes "$proxy" || status=$?
     # 126 and 127 mean that the image lacks the command, and therefore keeps no previous servers.
     ((status == 0 || status == 126 || status == 127)) || return 1
+  done
+}
+
+# name_pending_routes PROXY: copies the output of `haproxy-start handover`, with routes in place of its backends.
+name_pending_routes() {
+  local proxy=$1 line entry
+  local -a entries
+  while IFS= read -r line; do
+    if [[ $line =~ health\ check\ of\ ([^\;]*)\; ]]; then
+      IFS=', ' read -ra entries <<<"${BASH_REMATCH[1]}"
+      for entry in "${entries[@]}"; do
+        echo "no new server has passed the health check of $(describe_route "$proxy/$entry")"
+      done | sort -u
+    else
+      printf '%s\n' "$line"
+    fi
   done
 }
 

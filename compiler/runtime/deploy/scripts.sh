@@ -156,7 +156,10 @@ install_launch_tools() {
 launch() {
   local release=$1 scheduler=$2
   if ! has_launch_tools; then
-    capture as_log install_launch_tools
+    # The caller shows each line of the log as progress.
+    echo 'installing curl and jq' >&2
+    collect as_log install_launch_tools ||
+      die "$failed" "failed to install curl and jq: $(tail -n 1 <<<"${captured_log%$'\n'}")"
   fi
   if (($# > 2)); then
     HERD_RELEASE=$release capture_with_progress run_with_json "$release/$3" "${@:4}"

@@ -47,7 +47,8 @@ credential() {
       return 0
     fi
   done
-  abort "$could_not_run" "cannot read the secret $secret; run this script as root on a host of $service, or see --help"
+  abort "$could_not_run" "cannot read the secret $secret;" \
+    "$(advice "run this script as root on a host of $service, or see --help" "run \`herdc deploy --only $service\`")"
 }
 
 # use_credentials OPTION SECRET [SERVICE]: logs in with the user:password in the file that an option of this script
@@ -77,7 +78,8 @@ use_addresses() {
   [[ $1 =~ ^$|^https?://[^/@\ ]+/?$ ]] ||
     abort "$could_not_run" "the address of $server must be http://HOST:PORT; $login_hint"
   read -ra urls <<<"${1:-$2}"
-  ((${#urls[@]})) || abort "$could_not_run" "the address of $server is unknown; pass --${server,,} http://HOST:PORT"
+  ((${#urls[@]})) ||
+    abort "$could_not_run" "the address of $server is unknown; pass $(launch_option "--${server,,}=http://HOST:PORT")"
   set_addresses "${urls[@]}"
 }
 

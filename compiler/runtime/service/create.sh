@@ -99,7 +99,7 @@ release_stale_port() {
   local reason="Docker still reserves port $1 for a container that no longer exists"
   if ! docker_setting LiveRestoreEnabled || [[ $REPLY != true ]]; then
     log_error "$reason. Live restore is off, so restarting Docker stops all containers on this host;" \
-      "run \`service docker restart\` when that is acceptable, then run this script again"
+      "run \`service docker restart\` when that is acceptable, then $run_again"
     return 1
   fi
 

@@ -84,7 +84,7 @@ remember_volume() {
 # comma-separated list WRITERS.
 require_valid_marker() {
   local path=$1 writers=$2 marked_deployment marked_service marked_host
-  local start_empty="use --init-volume to start $service with an empty volume"
+  local start_empty="use $service_option--init-volume to start $service with an empty volume"
   local -a markers
   if ! find_markers "$path" markers; then
     is_known_volume "$path" && [[ -z ${options[init_volume]} ]] || return 0

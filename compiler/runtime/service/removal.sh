@@ -41,7 +41,8 @@ former_host_main() {
     leave) leave_service ;;
     plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
     *)
-      log "this host was removed from the service but still has its container; run core/$service.sh --leave"
+      log "this host was removed from the service but still has its container;" \
+        "run $(advice "core/$service.sh --leave" "\`herdc deploy --prune\`")"
       report_waiting "this host was removed from the service but still has its container"
       return "$waiting"
       ;;

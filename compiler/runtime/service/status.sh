@@ -18,7 +18,8 @@ plan_service() {
   require_kept_data
   log_missing_volumes
   if was_interrupted; then
-    log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
+    log "a previous run was interrupted or is waiting for other hosts;" \
+      "$(advice 'a run without --plan' 'a deployment') resumes it first"
   fi
   assume_recovered
   decide

@@ -92,7 +92,7 @@ check_host_path() {
   require_no_escape "$path"
   if [[ -n $mount_point ]] && ! mountpoint -q -- "$mount_point"; then
     die "$could_not_run" "no disk is mounted at $mount_point, which volume $path requires; nothing was changed." \
-      "Mount the disk and run this script again"
+      "Mount the disk and $run_again"
   elif [[ ($type == file && ! -f $path) || ($type == socket && ! -S $path) ]]; then
     die "$could_not_run" "the $type $path does not exist on this host; nothing was changed"
   elif is_single_file "$i"; then
@@ -122,7 +122,7 @@ require_owner() {
   present=$(stat --dereference --format %u -- "$path")
   [[ $wanted == 0:0 || $present == "${wanted%:*}" ]] ||
     die "$could_not_run" "$path is owned by user $present, but $service runs as user ${wanted%:*};" \
-      "nothing was changed. Run chown -R $wanted $path, then run this script again"
+      "nothing was changed. Run chown -R $wanted $path, then $run_again"
 }
 
 # require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
@@ -154,7 +154,7 @@ check_named_volume() {
     # Only a plain local volume holds its data itself. Any other one can be created again.
     if is_known_volume "$name" && [[ -z ${options[init_volume]} && $driver == local && -z $wanted_options ]]; then
       die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
-        "nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+        "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
     fi
     return 0
   fi

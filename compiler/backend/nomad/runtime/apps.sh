@@ -136,7 +136,7 @@ await_unlocked() {
       log "locked by deployment $(query deployment '.ID[:8]'); waiting"
     fi
     logged=yes
-    pause "$id is still locked by a deployment; try again later, or use --force"
+    pause "$id is still locked by a deployment; try again later, or use $(launch_option --force)"
     fetch_live
   done
 }

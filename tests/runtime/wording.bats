@@ -1,0 +1,79 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
+# Messages use the names of the source, and their advice suits the command that the reader has run.
+load harness
+
+# check_output MODULES CODE EXPECTED
+check_output() {
+  run_bash "$1" "$2"
+  assert_equal "$output" "$3"
+}
+
+# check_advice MODULES CODE FOR_SCRIPT FOR_HERDC
+check_advice() {
+  check_output "$1" "$2" "$3"
+  HERD_CALLER=herdc check_output "$1" "$2" "$4"
+}
+
+# check_gate_advice MESSAGE FOR_HERDC
+check_gate_advice() { check_advice service/gate "adapt_gate_advice <<<'$1'" "$1" "$2"; }
+
+# refute_in_runtime REGEX [EXCEPTIONS]: no string in a module may match.
+refute_in_runtime() {
+  local compiler=$BATS_TEST_DIRNAME/../../compiler found
+  found=$(grep -rnE --include='*.sh' "^[^#]*[\"'].*($1)" "$compiler/runtime" "$compiler"/backend/*/runtime |
+    grep -vE "${2:-^$}") || true
+  assert_equal "$found" ''
+}
+
+@test "advice depends on the caller" {
+  each_row check_advice <<'END'
+    common/messages | set_script_name web.sh; log_error x | web.sh: x             | web: x
+    common/messages | echo "$run_again"                   | run this script again | repeat the command
+    common/messages | echo "$service_option--force"       | --force               | --service-option=--force
+    launcher/engine | describe_engine x X c; launch_option --force | --force      | --launch-option x=--force
+END
+  each_row check_gate_advice <<'END'
+    busy; run core/zk-members.sh again | busy
+    busy; use --break-lock             | busy; if that host is permanently lost, pass --service-option=--force
+    busy; try again later              | busy; try again later
+END
+}
+
+@test "no message recommends a script or one of its options to every caller" {
+  local of_herdc='use --(adopt|discard-changes)|--service-option' never_with_herdc='use --project|on the build host'
+  refute_in_runtime 'script again|\b(use|pass) --[a-z]|\brun [^ ]*\.sh\b' \
+    "advice |run_again=|$of_herdc|$never_with_herdc|build.sh --bundle"
+}
+
+@test "routes and servers have the names of the source" {
+  each_row check_output <<'END'
+    deploy/haproxy_api | describe_route lb/_/ops1                | route * of proxy lb
+    deploy/haproxy_api | describe_route lb/path:_:media          | route */media of proxy lb
+    deploy/haproxy_api | describe_route lb/path:_.a.b:x_y:_::7ez | route *.a.b/x_y/~z of proxy lb
+    deploy/haproxy_api | describe_route lb/port:5432             | route :5432 of proxy lb
+    deploy/haproxy_api | describe_server lb/_/web-2.http:ops2    | web-2 on ops2
+    deploy/haproxy_api | set_host ops1; describe_server lb/_/local | ops1
+END
+  check_output deploy/proxy 'name_pending_routes lb <<<"no new server has passed the health check of _/a., _; stop"' \
+    'no new server has passed the health check of route * of proxy lb'
+  refute_in_runtime 'route \$\{?(server|backend)|\$\{server##\*/\} [a-z]'
+}
+
+@test "the labels in which a launcher keeps its records are not named" {
+  local changes=$'labels.org.herdc.cluster: a -> b\nMeta[org.herdc.cluster]: a -> b\nlabels.tier: a -> b\n'
+  changes+='deployment/web spec.template.metadata.annotations.herdc/secrets: a -> b'
+  assert_equal "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
+    --from-file "$GENERATED/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')" \
+    'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b'
+}
+
+@test "the output of apt is not part of the progress of a launch" {
+  local code='start_reports; begin_capture "$FAKE"; releases=$FAKE; has_launch_tools() { false; }; launch R marathon'
+  stub apt-get 'echo Unpacking; echo debconf >&2'
+  check_output deploy/scripts "$code" 'installing curl and jq'
+  stub apt-get 'echo "E: no network" >&2; return 100'
+  run_bash deploy/scripts "$code"
+  assert_status 1
+  assert_output 'failed to install curl and jq: E: no network'
+}
