@@ -135,7 +135,9 @@ class MoveFinder {
     }
     if (data.is_persistent) {
       return fmt::format(
-          "manual step: stop on {} with `launch.sh --prune --destroy=ID`, which deletes the data", scheduler);
+          "manual step: stop on {} with `herdc deploy --prune --launch-option ENGINE=--destroy=ID`, which "
+          "deletes the data",
+          scheduler);
     }
     return "stop on " + scheduler;
   }

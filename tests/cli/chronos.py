@@ -110,7 +110,7 @@ class Plans(Plan):
         self.write("cluster.herd", CLUSTER + EXPORT.replace("0 4", "0 5").replace("csv", "tsv") + RESTORE)
         shown = self.herdc("plan").out
         for pattern in (r"schedule.*0 4 \* \* \*.*0 5 \* \* \*", r"env FORMAT.*csv.*tsv", r"add +Chronos job +restore",
-                        r"remove +Chronos job +compress", r"chronos/launch.sh --prune"):
+                        r"remove +Chronos job +compress", r"`herdc deploy --prune`"):
             self.assertRegex(shown, pattern)
 
 

@@ -24,6 +24,11 @@ proxy edge {
 PREPARE = "machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members"
 
 
+def without_preface(steps):
+    assert steps[0] == "none with `herdc deploy --prune`, which runs the following", steps
+    return list(steps[1:])
+
+
 class Shop(Plan):
     def source(self):
         return CLUSTER + SHOP
@@ -40,10 +45,10 @@ class ByHand(Shop):
         """Running members listen on the old port until they are replaced, but the gate queries them first."""
         self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { host_port = 2182 } }\n"))
         todo, = self.by_hand("zookeeper")
-        self.assertTrue(todo.startswith("core/zookeeper.sh --force on one host at a time"), todo)
+        self.assertTrue(todo.startswith("`herdc deploy --only zookeeper --service-option=--force`"), todo)
         self.assertIn("port 2182", todo)
-        self.assertIn("\n    manual step: core/zookeeper.sh --force", self.herdc("plan").out)
-        self.assertIn("<br>**manual step**: `core/zookeeper.sh --force", self.herdc("plan", "--format=markdown").out)
+        self.assertIn("\n    manual step: `herdc deploy --only", self.herdc("plan").out)
+        self.assertIn("<br>**manual step**: `` `herdc deploy --only", self.herdc("plan", "--format=markdown").out)
 
     def test_ports_that_lie_beside_the_data(self):
         for port in "client", "peer", "election":
@@ -72,7 +77,7 @@ class Members(Plan):
         self.edit((old, new))
         step, = [step for step in self.steps() if step["kind"] == "members of"]
         self.write("cluster.herd", self.source())
-        return step["by_hand"]
+        return without_preface(step["by_hand"])
 
     def test_one_more(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[1..4]"), [
@@ -147,11 +152,11 @@ class Members(Plan):
         """The host is a new member despite its address, and `--leave` cannot run on the old host."""
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3"]'))
         step, = [step for step in self.steps() if step["kind"] == "members of"]
-        self.assertEqual(step["by_hand"], [
+        self.assertEqual(without_preface(step["by_hand"]), [
             PREPARE, "then core/zookeeper.sh on core3",
             "then core/zookeeper-members.sh on ops1 or ops2",
             "then core/zookeeper.sh on ops1 and ops2, one at a time"])
-        self.assertIn("`core/zookeeper.sh --init-volume`", " ".join(self.herdc("plan").err.split()))
+        self.assertIn("--only zookeeper --service-option=--init-volume`", " ".join(self.herdc("plan").err.split()))
 
     def test_other_machines_in_another_order(self):
         self.edit(('"ops[1..3]"', '["ops3", "ops1", "ops2"]'))
@@ -167,7 +172,7 @@ class Quorum(Plan):
         found = {tuple(step["by_hand"]) for step in self.steps() if step["name"] == "master" and step.get("by_hand")}
         self.write("cluster.herd", self.source())
         self.assertEqual(len(found), 1)
-        return list(found.pop())
+        return without_preface(found.pop())
 
     WAITS = "; the ensemble may have no quorum while a member restarts"
 

@@ -34,6 +34,18 @@ class Limits(Plan):
         self.assert_action("web", "swap = 64MiB, ", "", "replace")
         self.assert_action("web", "1GiB, swap = 64MiB", "1025MiB, swap = 1MiB", "replace")
 
+    def test_only_the_edited_field_is_a_reason(self):
+        def reasons(old, new):
+            self.edit((old, new))
+            names = [change["name"] for step in self.steps() for change in step["changes"]]
+            self.commit()
+            return names
+
+        self.assertEqual(reasons("128MiB", "256MiB"), ["memory"])
+        added = reasons("on = ops }", 'on = ops, ports { http = 80 }, health { path = "/" } }')
+        self.assertEqual([name for name in added if not name.startswith("health.")], ["publish"])
+        self.assertEqual(reasons('path = "/"', 'path = "/up"'), ["health.path"])
+
     def test_cpus(self):
         self.assert_action("web", "cpus = 1", "cpus = 2", IN_PLACE)
         self.assert_action("web", "cpus = 1", "cpus = 0.5", IN_PLACE)

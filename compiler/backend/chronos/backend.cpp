@@ -128,10 +128,11 @@ void flatten(const Document& value, const std::string& name, std::vector<backend
 
 void complete_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
   if (step.action != backend::Action::remove) return;
-  step.manual_steps.emplace_back(transition.after.tree.artifacts.contains("chronos/launch.sh")
-                                     ? "chronos/launch.sh --prune: otherwise Chronos keeps running the job"
-                                     : "delete the job in Chronos, children first: chronos/launch.sh is not "
-                                       "generated for a cluster without Chronos");
+  step.manual_steps.emplace_back(
+      transition.after.tree.artifacts.contains("chronos/launch.sh")
+          ? "`herdc deploy --prune`: otherwise Chronos keeps running the job"
+          : "delete the job in Chronos, children first: herdc cannot reach a Chronos that "
+            "is no longer declared");
 }
 
 }  // namespace

@@ -15,10 +15,16 @@
 namespace herdc::docker {
 namespace {
 
-/// Appends "core/SERVICE`script` on `hosts`" to a sequence of manual steps.
+/// Appends a command to the sequence that changes the members of an ensemble without `herdc deploy`.
+void add_command(const std::string& command, backend::Step& step) {
+  const bool is_first = step.manual_steps.empty();
+  if (is_first) step.manual_steps.emplace_back("none with `herdc deploy --prune`, which runs the following");
+  step.manual_steps.push_back((is_first ? "" : "then ") + command);
+}
+
+/// Appends "core/SERVICE`script` on `hosts`" to that sequence.
 void add_script_run(std::string_view script, std::string_view hosts, backend::Step& step) {
-  step.manual_steps.push_back(
-      fmt::format("{}core/{}{} on {}", step.manual_steps.empty() ? "" : "then ", step.name, script, hosts));
+  add_command(fmt::format("core/{}{} on {}", step.name, script, hosts), step);
 }
 
 bool keeps_quorum_size(const topology::MembershipChange& members) {
@@ -85,10 +91,10 @@ void add_gate_bypass(const backend::Transition& transition, model::ServiceView s
   const auto old_ports = declared_port_numbers(model::ServiceView(*old));
   for (const auto port : declared_port_numbers(service)) {
     if (!old_ports.contains(port) && gate_connects_to(after, service, port)) {
-      step.manual_steps.push_back(fmt::format(
-          "core/{}.sh --force on one host at a time, waiting until each is healthy: the gate connects to "
-          "port {}, on which a member listens only after it is replaced",
-          step.name, port));
+      step.manual_steps.push_back(
+          fmt::format("`herdc deploy --only {} --service-option=--force`: the gate connects to "
+                      "port {}, on which a member listens only after it is replaced",
+                      step.name, port));
     }
   }
 }
@@ -110,6 +116,22 @@ void add_ownership_change(const backend::Change& change, backend::Step& step) {
   }
 }
 
+/// Removes the changes of flags that only accompany another change.
+void drop_implied_changes(std::vector<backend::Change>& changes) {
+  const auto find = [&](std::string_view name) {
+    return std::ranges::find(changes, name, &backend::Change::name);
+  };
+  if (const auto swap = find("memory-swap"), memory = find("memory");
+      swap != changes.end() && memory != changes.end() && swap->before == memory->before &&
+      swap->after == memory->after) {
+    changes.erase(swap);
+  }
+  if (const auto flag = find("no-healthcheck");
+      flag != changes.end() && find("health.protocol") != changes.end()) {
+    changes.erase(flag);
+  }
+}
+
 void complete_service_step(const backend::Transition& transition, const backend::Resource*,
                            backend::Step& step) {
   const auto &before = transition.before.model, &after = transition.after.model;
@@ -124,7 +146,14 @@ void complete_service_step(const backend::Transition& transition, const backend:
       step.stops_first = topology::overlap_obstacle(after, model::ServiceView(*service));
     }
   }
+  drop_implied_changes(step.changes);
   for (const auto& change : step.changes) add_ownership_change(change, step);
+}
+
+void complete_host_job_step(const backend::Transition& transition, const backend::Resource* old,
+                            backend::Step& step) {
+  drop_implied_changes(step.changes);
+  complete_job_step(transition, old, step);
 }
 
 /// prepare.sh installs the boot unit of the host's current group but does not know that of its old group.
@@ -152,8 +181,7 @@ void complete_membership_step(const backend::Transition& transition, const backe
   if (kept.empty() || (added.empty() && removed.empty())) return;
   const auto kept_hosts = enumerate(kept) + (kept.size() > 1 ? ", one at a time" : "");
   if (!added.empty()) {
-    step.manual_steps.emplace_back(
-        "machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members");
+    add_command("machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members", step);
     add_script_run(".sh", enumerate(added), step);
   }
   if (removed.empty()) add_script_run(".sh", kept_hosts, step);  // so that they can resolve the new hosts
@@ -184,7 +212,7 @@ const std::array<backend::ResourceKind, 5> resource_kinds = {{
      .summary_rank = 15,
      .declared_by = {schema::BlockType::service},  // see `model::expand_jobs`
      .directories = {"core/"},
-     .complete_step = &complete_job_step},
+     .complete_step = &complete_host_job_step},
     {.name = "image",
      .plural_name = "images",
      .noun = "image",

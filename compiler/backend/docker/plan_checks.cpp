@@ -309,7 +309,8 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
   for (const auto& service : hosts.ensembles) {
     warning.with_hint(fmt::format(
         "on the same host, `{0}` also finds the old member ID on disk: remove its container, directories and "
-        "marker files there, then run `core/{0}.sh --init-volume`; the other members restore the data",
+        "marker files there, then run `herdc deploy --only {0} --service-option=--init-volume`; the other "
+        "members restore the data",
         service));
   }
   for (const auto& service : hosts.logs) {
@@ -400,7 +401,7 @@ void check_recorded_builds(const backend::PlanContext& context) {
                 : image.parents.empty() ? "its context"
                                         : "its context or that of a parent image")
         .with_hint(
-            "run images/build.sh and `herdc lock --built`; until then, hosts keep running the recorded "
+            "`herdc deploy` builds it again; until then, hosts keep running the recorded "
             "build");
   }
 }

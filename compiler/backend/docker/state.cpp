@@ -47,6 +47,27 @@ std::string text_at(const ShellWord& word, const Row& row) {
   return text;
 }
 
+/// Returns the name of a property in the terms of the source, if it is that of one of herdc's own labels. See
+/// runtime/service/changes.sh.
+std::string in_source_terms(const std::string& name) {
+  constexpr std::string_view own = "label org.herdc.", link = "label org.herdc.link.";
+  if (name.starts_with(link)) return "address of " + name.substr(link.size());
+  return name.starts_with(own) ? name.substr(own.size()) : name;
+}
+
+/// Adds a property for each field in the label of an HTTP or a TCP check; see `add_network_check`.
+void add_check_fields(const Property& label, std::vector<Property>& properties) {
+  constexpr std::pair<const char*, const char*> fields_and_units[] = {
+      {"protocol", ""}, {"port", ""}, {"timeout", "ms"}, {"start_period", "s"},
+      {"retries", ""},  {"host", ""}, {"path", ""}};
+  const auto values = split(label.value, " ");
+  for (std::size_t i = 0; const auto& [field, unit] : fields_and_units) {
+    auto& property = properties.emplace_back(label);
+    property.name = std::string("health.") + field;
+    property.value = values.at(i++) + unit;
+  }
+}
+
 /// Converts a flag to a property. Each variable and each label is a separate one, such as `env NAME`.
 Property property_of(const Flag& flag, const Row& row = {}) {
   auto name = flag.name, value = text_at(flag.value, row);
@@ -56,7 +77,7 @@ Property property_of(const Flag& flag, const Row& row = {}) {
     name += " " + value.substr(0, equals);
     value.erase(0, equals + 1);
   }
-  auto property = backend::property(std::move(name), std::move(value), Effect::replace, flag.origins);
+  auto property = backend::property(in_source_terms(name), std::move(value), Effect::replace, flag.origins);
   if (kind == FlagKind::update) property.effect_of_change = &effect_of_update;
   if (kind == FlagKind::raise) property.effect_of_change = &effect_of_raise;
   return property;
@@ -87,7 +108,13 @@ class Flags {
 
   void add_at(const Row& row, std::vector<Property>& properties) const {
     if (!has_network_) properties.push_back({"network", "bridge", Effect::replace, container_.span});
-    for (const auto* flag : single_) properties.push_back(property_of(*flag, row));
+    for (const auto* flag : single_) {
+      if (auto property = property_of(*flag, row); property.name == "check") {
+        add_check_fields(property, properties);
+      } else {
+        properties.push_back(std::move(property));
+      }
+    }
     for (const auto& [name, flags] : lists_) {
       properties.push_back(common_.contains(name) ? common_.at(name) : list_at(name, row));
     }

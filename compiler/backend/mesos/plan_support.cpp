@@ -96,9 +96,10 @@ void complete_agent_step(const backend::Transition& transition, const backend::R
         fmt::format("systemctl disable --now {} on each host after draining it: no script stops an agent",
                     program->value));
   } else if (std::ranges::count(step.changes, "program", &backend::Change::name) > 0) {
-    step.manual_steps.push_back(fmt::format(
-        "systemctl disable --now {0} on each host before provision.sh, which does nothing while {0} runs",
-        program->value));
+    step.manual_steps.push_back(
+        fmt::format("systemctl disable --now {0} on each host before the deployment, which skips the agent "
+                    "while {0} runs",
+                    program->value));
   }
 }
 
