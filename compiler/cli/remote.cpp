@@ -87,6 +87,7 @@ Remote::Remote(const Options& options, Environment& environment)
                 options_.break_lock,      options_.adopt,
                 options_.service_options, options_.provision_options},
       ssh_{options_.ssh_options} {
+  ssh_.on_wait = [this](const std::string& host, bool is_waiting) { output.note_wait(host, is_waiting); };
   settings_.launch_wait_seconds = options_.wait;
   settings_.timeout_seconds = options_.timeout;
   for (const auto& word : options_.launch_options) {
@@ -141,8 +142,15 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   return status;
 }
 
-std::optional<deploy::HostReports> Remote::identify(const deploy::Names& dispensable) {
-  auto reports = deploy::identify_hosts(hosts(), emit, dispensable);
+std::optional<deploy::HostReports> Remote::identify(const deploy::Names& dispensable, bool has_limit_option) {
+  const auto emit_with_hint = [&](deploy::Event event) {
+    if (has_limit_option && scope_.hosts.size() > 1 &&
+        event.message.starts_with(deploy::unreachable_prefix)) {
+      event.details.push_back(fmt::format("To continue without it, pass `--limit '!{}'`.", event.host));
+    }
+    emit(event);
+  };
+  auto reports = deploy::identify_hosts(hosts(), emit_with_hint, dispensable);
   for (const auto& host : cluster_.hosts) {
     if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0) {
       absent_.insert(host.name);
@@ -160,6 +168,7 @@ Status Remote::open() {
   }
   interrupts_.emplace();
   if (!options_.sudo_password_file.empty()) {
+    output.flush();
     const auto password = deploy::read_password(options_.sudo_password_file, "Sudo");
     if (!password) return password.failure();
     ssh_.sudo_password = split(*password, "\n").front();

@@ -39,7 +39,9 @@ class Remote {
   const deploy::Scope& scope() const { return scope_; }
 
   /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
-  std::optional<deploy::HostReports> identify(const deploy::Names& dispensable = {});
+  /// With `has_limit_option`, the error for an unreachable host recommends --limit.
+  std::optional<deploy::HostReports> identify(const deploy::Names& dispensable = {},
+                                              bool has_limit_option = true);
 
   /// Prepares the transport once, after `select`. From now on, an interrupt does not end the process.
   Status open();

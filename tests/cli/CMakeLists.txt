@@ -62,6 +62,7 @@ herdc_cli_tests(
   nomad_clients
   nomad_jobs
   operations
+  output
   packages
   pins
   plan

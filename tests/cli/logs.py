@@ -1,4 +1,6 @@
 """Tests `herdc logs`. A fake ssh runs the remote command locally, with a fake sudo, id and docker."""
+import re
+
 from herdc import ROOT, Case, main
 
 CLUSTER = """\
@@ -68,7 +70,7 @@ class Logs(Case):
     def test_unreachable_host_does_not_hide_the_others(self):
         result = self.logs("site", code=1, DOWN="10.0.0.9")
         self.assertEqual(result.out, "ops10 | docker logs site on 10.0.0.10\n")
-        self.assertEqual(result.err, "error: ops9: unreachable: refused\n")
+        self.assertEqual(re.findall("error.*", result.err), ["error: ops9: unreachable: refused"])
 
     def test_errors(self):
         self.assertIn("did you mean `site`?", self.logs("stie", code=2).err)

@@ -60,7 +60,8 @@ with open(state / "calls", "a") as calls:
     calls.write(json.dumps({"host": host, "operation": operation, "arguments": arguments, "files": list(files),
                             "secrets": secrets, "ssh": sys.argv[1:-1]}) + "\n")
 extra = json.loads(read(f"{operation}.json") or "{}")
-print("a login banner\nherd:started", flush=True)
+for stream in sys.stdout, sys.stderr:
+    print("a login banner\nherd:started", file=stream, flush=True)
 time.sleep(extra.get("seconds", 0))
 match None if "status" in extra else operation:
     case "identify": report("host", record=read("record").partition("\n")[0])

@@ -183,7 +183,8 @@ chronos_saw 'POST report, POST mail'
 herdc 0 deploy --yes
 shows '^No changes'
 herdc 0 status
-shows '^cow1 +report +scheduled +- +chronos +- +- +[0-9-]+T03:00:00 UTC +none'
+shows '^cow1 +report +scheduled +- +chronos +none'
+shows '^cow1 +report +- +- +[0-9-]+T03:00:00 UTC$'
 sed -i '/^job mail/d; s/0 3 \*/0 4 */' cluster.herd
 herdc 0 deploy --yes --only report
 chronos_saw 'POST report'

@@ -6,6 +6,7 @@
 machines=(ops100 ops110)
 start_machines
 init_starter
+change cluster.herd $'env    = database\n  ports' $'env    = merge(database, { LOG_LEVEL = "info" })\n  ports'
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 deploy --build-network host
 commit "Add the shop"
@@ -16,7 +17,7 @@ record() {
   printf '$ %s\n%s\n' "$1" "$output" | grep -v '\.\.\.' >>"$WORK/transcript"
 }
 
-change cluster.herd 'memory = 256MiB' 'memory = 512MiB'
+change cluster.herd '"info"' '"debug"'
 record 'git diff cluster.herd' 'git diff --unified=0 --color=always cluster.herd | tail -n 2'
 record 'herdc deploy --yes' 'herdc deploy --yes --color=always'
 "$scenarios/terminal_svg.py" <"$WORK/transcript" >"$root/docs/deploy.svg"

@@ -373,10 +373,11 @@ class DeploymentBuilder {
     const bool secure = proxy.tls() && pattern.port == 0;
     const auto port = pattern.port != 0 ? pattern.port : *(secure ? proxy.tls().port() : proxy.port());
     const auto suffix = http && port == (secure ? 443 : 80) ? "" : fmt::format(":{}", port);
-    const auto add = [&](const std::string& host) {
+    const auto add = [&](const std::string& name, const std::string& host = "") {
       result_.urls.push_back(
-          http ? fmt::format("{}://{}{}{}/", secure ? "https" : "http", host, suffix, pattern.path)
-               : fmt::format("tcp://{}{}", host, suffix));
+          {http ? fmt::format("{}://{}{}{}/", secure ? "https" : "http", name, suffix, pattern.path)
+                : fmt::format("tcp://{}{}", name, suffix),
+           host});
     };
     if (!pattern.host.empty() && pattern.host != topology::any_host) return add(pattern.host);
     if (const auto vip = proxy.vip().address()) return add(*vip);
@@ -384,7 +385,8 @@ class DeploymentBuilder {
       const auto& address = model_.hosts[*host].public_address;
       add(address.empty()                          ? model_.hosts[*host].address
           : address.find(':') == std::string::npos ? address
-                                                   : "[" + address + "]");
+                                                   : "[" + address + "]",
+          model_.hosts[*host].name);
     }
   }
 

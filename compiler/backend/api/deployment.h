@@ -132,6 +132,11 @@ struct Deployment {
     std::optional<std::string> vault_key;
   };
 
+  struct Url {
+    std::string text;
+    std::string host = {};  ///< set if `text` has the address of this one host
+  };
+
   std::string name;                 ///< of the generated directory: "shop-staging"
   std::string identity;             ///< see `identity_of`
   std::vector<Host> hosts;          ///< machines, agents, then retired hosts; each deployment locks the first
@@ -144,9 +149,9 @@ struct Deployment {
   /// The services and the apps with instances behind each route that has no external servers, by the names of
   /// its proxy and its backend.
   std::map<std::pair<std::string, std::string>, Names> backends;
-  std::vector<std::string> urls;  ///< of all routes
-  Names task_paths;               ///< the directories that apps and jobs mount from their agents
-  Names secret_paths;             ///< the files of the secrets that the user has placed on the hosts
+  std::vector<Url> urls;  ///< of all routes
+  Names task_paths;       ///< the directories that apps and jobs mount from their agents
+  Names secret_paths;     ///< the files of the secrets that the user has placed on the hosts
   bool has_registry = false;
 
   /// Returns the service with a name, or null if there is none.

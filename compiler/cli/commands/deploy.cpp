@@ -295,6 +295,7 @@ class DeployCommand {
       for (auto& [name, source] : sources) source = restoration_->secrets.at(name);
     }
     if (!outdated_.empty()) sources.merge(logins_.password_sources());
+    if (std::ranges::count(options_.remote.vault_password_files, "prompt") > 0) remote_.output.flush();
     auto secrets = deploy::resolve_secrets(sources, secret_settings(project_, options_), environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);

@@ -95,7 +95,9 @@ class ExecCommand {
         }
       }
       words.front() = join_path(directory.path(), words.front());
-      return attach(launcher.name, [&] { return platform::run_attached(deploy::concat({{"bash"}, words})); });
+      return attach(launcher.name, [&] {
+        return platform::run_attached(deploy::concat({{"env", "HERD_CALLER=herdc", "bash"}, words}));
+      });
     }
     const auto host = choose_host(launcher.hosts);
     if (!host) return host.failure();
@@ -115,6 +117,7 @@ class ExecCommand {
     }
     const auto entry = history_entry(project_, options_, environment_);
     deploy::append_entry(hosts_, place, entry, remote_.emit);
+    remote_.output.flush();
     const auto status = command();
     deploy::append_entry(hosts_, place, deploy::end_entry(entry, status && *status == 0), remote_.emit);
     return status;

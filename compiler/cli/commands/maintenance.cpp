@@ -68,7 +68,8 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
     std::erase_if(others, [&](const auto& host) {
       return change->hosts.contains(host) || (restarted != nullptr && restarted->runs_on(host));
     });
-    auto identities = remote.identify(others);
+    const bool has_limit_option = kind == Maintenance::Kind::restart || kind == Maintenance::Kind::reboot;
+    auto identities = remote.identify(others, has_limit_option);
     if (!identities) return Remote::exit_status(false);
 
     const auto confirm = [&] {

@@ -49,7 +49,7 @@ Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& buil
                                       const std::string& in_memory, const std::string& copy) {
   Files files;
   for (const auto& [name, value] : build.passwords) files[join_path(in_memory, name)] = {value};
-  Words variables = {"HERD_SECRETS=" + in_memory};
+  Words variables = {"HERD_CALLER=herdc", "HERD_SECRETS=" + in_memory};
   if (!build.host.empty()) {
     // For such a DOCKER_HOST, the client starts the first `ssh` on its PATH and talks to the engine through
     // it. The directory in memory may not allow programs.

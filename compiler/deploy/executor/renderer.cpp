@@ -6,6 +6,7 @@
 #include <csignal>
 #include <ostream>
 
+#include "compiler/deploy/executor/table.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"
@@ -15,6 +16,8 @@ namespace herdc::deploy {
 namespace {
 
 constexpr std::string_view bold = "1", red = "31", green = "32", yellow = "33", cyan = "36";
+constexpr std::size_t status_width = 120;
+constexpr std::chrono::seconds max_silence(2);
 
 /// In the order of `Event::Type`.
 constexpr std::array event_names = {"phase",  "change",  "progress", "waiting", "done",   "log",
@@ -66,17 +69,79 @@ std::string with_suffix(const std::string& text, std::string_view suffix) {
   return text.empty() ? text : text + std::string(suffix);
 }
 
-/// Appends a column to the `lines` of a table, of which the first is its heading.
-void append_column(std::vector<std::string>& lines, const std::string& title,
-                   const std::function<std::string(std::size_t row)>& cell) {
-  std::vector cells = {title};
-  for (std::size_t row = 0; row + 1 < lines.size(); ++row) {
-    cells.push_back(cell(row).empty() ? "-" : printable(cell(row)));
+/// Returns the main table of `herdc status`, without the optional columns that no row needs.
+Table status_table(const std::vector<StatusRow>& rows) {
+  Table table(rows.size() + 1);
+  const auto add_column = [&](const std::string& title, const auto& cell_of) {
+    table.front().push_back(title);
+    for (std::size_t i = 0; i < rows.size(); ++i) table[i + 1].push_back(std::invoke(cell_of, rows[i]));
+  };
+  Names schedulers;
+  for (const auto& row : rows) schedulers.insert(row.scheduler);
+  schedulers.erase("");
+  add_column("HOST", &StatusRow::host);
+  add_column("SERVICE", &StatusRow::service);
+  add_column("HEALTH", &StatusRow::health);
+  add_column("VERSION", &StatusRow::version);
+  if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); })) {
+    add_column("RESTARTS", &StatusRow::restarts);
   }
-  // A longer cell only shifts the rest of its own line, or else one host could inflate all lines.
-  constexpr std::size_t max_width = 80;
-  const auto width = std::min(std::ranges::max(cells, {}, &std::string::size).size(), max_width);
-  for (std::size_t i = 0; i < cells.size(); ++i) lines[i] += fmt::format("{:{}}  ", cells[i], width);
+  if (std::ranges::any_of(rows, [](const auto& row) { return !row.usage.empty(); })) {
+    add_column("USAGE", &StatusRow::usage);
+  }
+  if (schedulers.size() > 1) add_column("SCHEDULER", &StatusRow::scheduler);
+  add_column("DRIFT", [](const StatusRow& row) {
+    auto text = row.drift.empty() ? "none" : replace_all(simplify(row.drift.front()), "\n", " ");
+    if (row.drift.size() > 1) text += fmt::format(" (and {} more)", row.drift.size() - 1);
+    return text;
+  });
+  return table;
+}
+
+/// Strings with the hosts that have each, in the order of their first occurrence.
+class HostsByText {
+ public:
+  void add(const std::string& text, const std::string& host) {
+    const auto [entry, is_new] = positions_.try_emplace(text, entries.size());
+    if (is_new) entries.push_back({text, {}});
+    entries[entry->second].second.push_back(host);
+  }
+
+  std::vector<std::pair<std::string, std::vector<std::string>>> entries;
+
+ private:
+  std::map<std::string, std::size_t> positions_;
+};
+
+/// Returns what a change consists of, without the values, which may differ between hosts. The first two words
+/// of a detail name its subject, as in "env ID: 1 -> 2" and "add: --ip 10.0.0.1".
+std::vector<std::string> outline_of(const Event& change) {
+  std::vector outline = {change.resource, change.message};
+  for (const auto& detail : change.details) {
+    outline.push_back(detail.substr(0, detail.find(' ', detail.find(' ') + 1)));
+  }
+  return outline;
+}
+
+/// Returns the details of changes with the same outline. Those that differ between the hosts name theirs.
+std::vector<std::string> merge_details(const std::vector<const Event*>& changes, bool shows_all) {
+  constexpr std::size_t max_variants = 3;
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < changes.front()->details.size(); ++i) {
+    HostsByText variants;
+    for (const auto* change : changes) variants.add(simplify(change->details[i]), change->host);
+    const auto count = variants.entries.size();
+    if (count > max_variants && !shows_all) {
+      const auto& [text, hosts] = variants.entries.front();
+      lines.push_back(
+          fmt::format("{} (on {}; --verbose shows {} other values)", text, list_hosts(hosts), count - 1));
+      continue;
+    }
+    for (const auto& [text, hosts] : variants.entries) {
+      lines.push_back(count == 1 ? text : fmt::format("{} (on {})", text, list_hosts(hosts)));
+    }
+  }
+  return lines;
 }
 
 std::string work_line(const Event& event) {
@@ -87,13 +152,14 @@ std::string work_line(const Event& event) {
 }  // namespace
 
 Renderer::Renderer(std::ostream& out, std::ostream& err, Style style) : out_(out), err_(err), style_(style) {
-  if (!style.is_live) return;
+  if (style.is_json) return;
   ticker_ = std::jthread([this](const std::stop_token& stop) {
     std::condition_variable_any stopped;
     std::unique_lock lock(mutex_);
     while (!stopped.wait_for(lock, stop, std::chrono::milliseconds(200),
                              [&] { return stop.stop_requested(); })) {
-      draw_live_lines();
+      explain_silence();
+      if (style_.is_live) draw_live_lines();
     }
   });
 }
@@ -113,17 +179,44 @@ void Renderer::flush() {
   const std::lock_guard lock(mutex_);
   work_.clear();
   erase_live_lines();
-  print_changes();
+  print_held_events();
+  silent_since_.reset();
+}
+
+void Renderer::note_wait(const std::string& host, bool is_waiting) {
+  const std::lock_guard lock(mutex_);
+  if (is_waiting) {
+    awaited_.insert(host);
+    if (!silent_since_) silent_since_ = Clock::now();
+  } else {
+    awaited_.erase(awaited_.find(host));
+  }
+}
+
+// The line is not a live one, because ssh or the command of a secret may be showing a prompt.
+void Renderer::explain_silence() {
+  const bool is_explained = !work_.empty() || previous_ == Event::Type::waiting;
+  if (is_explained || !silent_since_ || Clock::now() - *silent_since_ < max_silence) return;
+  std::vector<std::string> hosts;
+  std::ranges::unique_copy(awaited_, std::back_inserter(hosts));
+  const auto line = hosts.empty() ? "  still working..." : "  waiting for " + list_hosts(hosts) + "...";
+  if (std::exchange(silence_line_, line) == line) return;
+  print_held_events();
+  write(err_, line);
+  silent_since_ = Clock::now();
 }
 
 void Renderer::print_text(const Event& event) {
   using enum Event::Type;
   const auto previous = std::exchange(previous_, event.type);
-  if (event.type == change) return changes_.push_back(event);
-  print_changes();
+  silent_since_ = event.type == output ? std::nullopt : std::optional(Clock::now());
+  silence_line_.clear();
+  if (event.type != previous) print_held_events();
   if (event.type == phase || event.type == summary) work_.clear();
   const auto text = with_suffix(event.host, ": ") + with_suffix(event.resource, ": ") + event.message;
   switch (event.type) {
+    case change:
+      return changes_.push_back(event);
     case phase:
       return write(out_, text, bold);
     case log:
@@ -136,7 +229,7 @@ void Renderer::print_text(const Event& event) {
       return write(err_, event.message);
     case note:
       if (previous != note) write(out_, previous == change ? "Manual steps:" : "\nManual steps:", yellow);
-      return write(out_, text, yellow, "  ");
+      return notes_.push_back(text);
     case error:
       work_.erase(event.host);
       write(err_, "error: " + replace_all(trim(text, "\n"), "\n", "\n    "), red);
@@ -169,27 +262,41 @@ void Renderer::print_work(const Event& event) {
   write(out_, fmt::format("{} ({})", work_line(event), join(facts, ", ")), green);
 }
 
+void Renderer::print_held_events() {
+  print_changes();
+  print_notes();
+}
+
 void Renderer::print_changes() {
   if (changes_.empty()) return;
-  const auto key_of = [](const Event& change) {
-    return std::tie(change.resource, change.message, change.details);
-  };
-  std::map<decltype(key_of(changes_.front())), std::vector<std::string>> hosts;
-  for (const auto& change : changes_) hosts[key_of(change)].push_back(change.host);
+  std::map<std::vector<std::string>, std::vector<const Event*>> by_outline;
+  for (const auto& change : changes_) by_outline[outline_of(change)].push_back(&change);
   write(out_, "\n");
   for (const auto& change : changes_) {
-    const auto equal = hosts.extract(key_of(change));
-    if (!equal) continue;  // it was listed with an earlier, equal change
+    const auto similar = by_outline.extract(outline_of(change));
+    if (!similar) continue;  // it was listed with an earlier change
+    std::vector<std::string> hosts;
+    for (const auto* one : similar.mapped()) hosts.push_back(one->host);
     const auto& action = change.message;
     const auto [symbol, color] = action == "add" || action == "run" ? std::pair('+', green)
                                  : action == "remove"               ? std::pair('-', red)
                                                                     : std::pair('~', yellow);
-    write(out_, fmt::format("{} {}: {} on {}", symbol, change.resource, action, list_hosts(equal.mapped())),
-          color);
-    for (const auto& detail : change.details) write(out_, simplify(detail), "", "    ");
+    write(out_, fmt::format("{} {}: {} on {}", symbol, change.resource, action, list_hosts(hosts)), color);
+    for (const auto& line : merge_details(similar.mapped(), style_.is_verbose)) write(out_, line, "", "    ");
   }
   write(out_, "\n");
   changes_.clear();
+}
+
+// A note about one host starts with its name and a colon. All hosts are named, because each needs the step.
+void Renderer::print_notes() {
+  HostsByText steps;
+  for (const auto& note : std::exchange(notes_, {})) {
+    const auto colon = note.find(": ");
+    const bool has_host = colon < note.find(' ');
+    steps.add(has_host ? note.substr(colon) : note, has_host ? note.substr(0, colon) : "");
+  }
+  for (const auto& [text, hosts] : steps.entries) write(out_, join(hosts, ", ") + text, yellow, "  ");
 }
 
 void Renderer::write(std::ostream& stream, std::string_view text, std::string_view color,
@@ -226,6 +333,7 @@ void Renderer::draw_live_lines() {
 }
 
 void Renderer::print_status(const std::vector<StatusRow>& rows) {
+  flush();
   const std::lock_guard lock(mutex_);
   if (style_.is_json) {
     json::Value::Array services;
@@ -233,39 +341,20 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
     out_ << json::write(json::Value::Object{{"version", 1}, {"services", std::move(services)}});
     return;
   }
-  std::vector<std::string> lines(rows.size() + 1);
-  const auto add_column = [&](const std::string& title, std::string StatusRow::* member) {
-    append_column(lines, title, [&](std::size_t row) { return rows[row].*member; });
-  };
-  Names schedulers;
-  for (const auto& row : rows) schedulers.insert(row.scheduler);
-  schedulers.erase("");
-  add_column("HOST", &StatusRow::host);
-  add_column("SERVICE", &StatusRow::service);
-  add_column("HEALTH", &StatusRow::health);
-  add_column("VERSION", &StatusRow::version);
-  if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); })) {
-    add_column("RESTARTS", &StatusRow::restarts);
+  const auto texts = lay_out(status_table(rows), status_width);
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    write(out_, texts[i], i == 0 || rows[i - 1].is_fine() ? "" : yellow);
   }
-  if (std::ranges::any_of(rows, [](const auto& row) { return !row.usage.empty(); })) {
-    add_column("USAGE", &StatusRow::usage);
+
+  Table runs = {{"HOST", "JOB", "LAST RUN", "LAST SUCCESS", "NEXT RUN"}};
+  for (const auto& row : rows) {
+    if (row.is_job) runs.push_back({row.host, row.service, row.last_run, row.last_success, row.next_run});
   }
-  if (schedulers.size() > 1) add_column("SCHEDULER", &StatusRow::scheduler);
-  if (std::ranges::any_of(rows, &StatusRow::is_job)) {
-    add_column("LAST RUN", &StatusRow::last_run);
-    add_column("LAST SUCCESS", &StatusRow::last_success);
-    add_column("NEXT RUN", &StatusRow::next_run);
-  }
-  write(out_, lines.front() + "DRIFT");
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const auto& drift = rows[i].drift;
-    auto text = drift.empty() ? "none" : replace_all(simplify(drift.front()), "\n", " ");
-    if (drift.size() > 1) text += fmt::format(" (and {} more)", drift.size() - 1);
-    write(out_, lines[i + 1] + text, rows[i].is_fine() ? "" : yellow);
-  }
+  if (runs.size() > 1) write(out_, "\n" + join(lay_out(std::move(runs), status_width), "\n"));
 }
 
 void Renderer::print_history(const History& history) {
+  flush();
   const std::lock_guard lock(mutex_);
   if (style_.is_json) {
     json::Value::Array entries;
@@ -273,19 +362,16 @@ void Renderer::print_history(const History& history) {
     out_ << json::write(json::Value::Object{{"version", 1}, {"entries", std::move(entries)}});
     return;
   }
-  std::vector<std::string> lines(history.size() + 1);
-  append_column(lines, "ENTRY", [&](std::size_t i) { return history[i].id; });
-  append_column(lines, "USER", [&](std::size_t i) { return history[i].user + "@" + history[i].machine; });
-  append_column(lines, "COMMIT", [&](std::size_t i) {
-    return history[i].commit.substr(0, 12) + (history[i].is_modified ? "-dirty" : "");
-  });
-  append_column(lines, "RESULT",
-                [&](std::size_t i) { return history[i].result.empty() ? "unfinished" : history[i].result; });
-  write(out_, lines.front() + "COMMAND");
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    const auto& entry = history[i];
-    const auto origin = entry.restores.empty() ? "" : " (to " + entry.restores + ")";
-    write(out_, lines[i + 1] + printable(entry.command + origin), entry.has_succeeded() ? "" : yellow);
+  Table table = {{"ENTRY", "USER", "COMMIT", "RESULT", "COMMAND"}};
+  for (const auto& entry : history) {
+    table.push_back({entry.id, entry.user + "@" + entry.machine,
+                     entry.commit.substr(0, 12) + (entry.is_modified ? "-dirty" : ""),
+                     entry.result.empty() ? "unfinished" : entry.result,
+                     entry.command + (entry.restores.empty() ? "" : " (to " + entry.restores + ")")});
+  }
+  const auto texts = lay_out(std::move(table), SIZE_MAX);
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    write(out_, texts[i], i == 0 || history[i - 1].has_succeeded() ? "" : yellow);
   }
 }
 

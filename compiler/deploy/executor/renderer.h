@@ -5,15 +5,20 @@
 #include <iosfwd>
 #include <map>
 #include <mutex>
+#include <optional>
+#include <set>
 #include <thread>
 
 #include "compiler/deploy/executor/events.h"
 #include "compiler/deploy/planner/history.h"
 #include "compiler/deploy/planner/status.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 
 /// Writes all output of the commands that contact hosts, and escapes the control characters in it.
+///
+/// If a command is silent for two seconds and no step is in progress, a line on `err` says what it waits for.
 class Renderer {
  public:
   struct Style {
@@ -26,10 +31,13 @@ class Renderer {
   Renderer(std::ostream& out, std::ostream& err, Style style);
   ~Renderer();
 
-  /// Prints an event. Consecutive changes are held back, so that equal ones on several hosts are listed once.
+  /// Prints an event. Consecutive changes and notes are held back, so that each is listed once for all hosts.
   void print(const Event& event);
-  /// Prints the changes that were held back and removes the live lines, so that others can use the terminal.
+  /// Prints what was held back and removes the live lines. Others can then use the terminal until the next
+  /// event or wait.
   void flush();
+  /// Notes that a wait for a host begins or ends.
+  void note_wait(const std::string& host, bool is_waiting);
   /// Prints the table of `herdc status`, or its JSON document.
   void print_status(const std::vector<StatusRow>& rows);
   /// Prints the table of `herdc history`, or its JSON document.
@@ -44,7 +52,10 @@ class Renderer {
 
   void print_text(const Event& event);
   void print_work(const Event& event);
+  void print_held_events();
   void print_changes();
+  void print_notes();
+  void explain_silence();
   void write(std::ostream& stream, std::string_view text, std::string_view color = {},
              std::string_view indent = {});
   void erase_live_lines();
@@ -54,10 +65,15 @@ class Renderer {
   const Style style_;
   std::mutex mutex_;
   std::vector<Event> changes_;
+  std::vector<std::string> notes_;
   std::map<std::string, Work> work_;  ///< in progress, by host
   std::size_t live_lines_ = 0;
   Event::Type previous_ = Event::Type::phase;
-  std::jthread ticker_;  ///< redraws the live lines; last, because it uses the other members
+  std::multiset<std::string, NaturalLess> awaited_;  ///< the hosts whose answers are outstanding
+  /// The start of the present silence. Unset while others use the terminal, or the user reads a stream.
+  std::optional<Clock::time_point> silent_since_ = Clock::now();
+  std::string silence_line_;  ///< the last line about that silence
+  std::jthread ticker_;       ///< last, because it uses the other members
 };
 
 /// Escapes the control characters of a line, except for tabs, and removes carriage returns at its end.

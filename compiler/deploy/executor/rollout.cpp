@@ -8,6 +8,7 @@
 #include "compiler/deploy/executor/reinstall.h"
 #include "compiler/deploy/executor/routes.h"
 #include "compiler/deploy/executor/traffic.h"
+#include "compiler/deploy/planner/route_names.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -185,8 +186,9 @@ class Executor {
   void end_surge(const Step& step) {
     const Command command{.words = concat({script_words(step), {"--end-surge"}}), .tolerated_interrupts = 1};
     if (const auto answer = hosts_.call(step.host, command); !answer.ok()) {
-      progress_.note(step.host,
-                     fmt::format("{}.surge may be left; the next deployment removes it", step.name));
+      progress_.note(
+          step.host,
+          fmt::format("a temporary container of {} may be left; the next deployment removes it", step.name));
     }
   }
 
@@ -237,12 +239,13 @@ class Executor {
     if (!answer.ok()) progress_.fail(routes.host, "cannot check the routes of " + routes.proxy, answer);
     if (dead.empty()) return true;
     progress_.has_failed = true;
+    Words names;
+    for (const auto& backend : dead) names.push_back(describe_route(backend));
     progress_.emit(
         {Type::error, routes.host, "",
-         fmt::format(
-             "no server passes the health check of route {} in proxy {}; compare the route's port and "
-             "`check` with its target, and see `herdc status`",
-             fmt::join(dead, ", "), routes.proxy)});
+         fmt::format("no server passes the health check of {} in proxy {}; compare the route's port and "
+                     "`check` with its target, and see `herdc status`",
+                     fmt::join(names, ", "), routes.proxy)});
     return false;
   }
 

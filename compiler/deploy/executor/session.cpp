@@ -467,7 +467,11 @@ class DeploymentRun {
       say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"),
                       seconds_since_start()));
     }
-    if (!cluster.urls.empty() && !request_.is_dry_run) say("Routes:", cluster.urls);
+    Words urls;
+    for (const auto& url : cluster.urls) {
+      if (url.host.empty() || scope_.hosts.contains(url.host)) urls.push_back(url.text);
+    }
+    if (!urls.empty() && !request_.is_dry_run) say("Routes:", urls);
   }
 
   const Hosts& hosts_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/deploy/planner/route_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
@@ -37,7 +38,10 @@ class HostPlanner {
       add(Step::Kind::images, "", "deliver", {"for " + join(need_images_, ", ")}).arguments = need_images_;
     }
     if (!files->drained.empty()) {
-      add(Step::Kind::resume, "", "restore", {"still drained: " + join(files->drained, ", ")});
+      std::vector<std::string> servers;
+      for (const auto& server : files->drained)
+        servers.push_back("still drained: " + describe_server(server, host_.name));
+      add(Step::Kind::resume, "", "restore", servers);
     }
     if (replaces_container_) add(Step::Kind::cleanup, "", "remove old images").is_implied = true;
   }
@@ -140,9 +144,10 @@ class HostPlanner {
     std::vector<std::string> awaited;
     for (const auto& backend : dead) {
       if (draft_.scope.deploys_route(proxy, backend)) {
-        awaited.push_back(fmt::format("route {} has no healthy server", backend));
+        awaited.push_back(describe_route(backend) + " has no healthy server");
       } else if (draft_.scope.cluster.needs_server(proxy, backend)) {
-        note(fmt::format("proxy {}: route {} had no healthy server before this deployment", proxy, backend));
+        note(fmt::format("proxy {}: {} had no healthy server before this deployment", proxy,
+                         describe_route(backend)));
       }
     }
     if (awaited.empty()) return;

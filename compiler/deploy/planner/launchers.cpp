@@ -161,8 +161,7 @@ class LauncherPlanner {
       for (const auto& launcher : cluster_.launchers) {
         if (!schema::traits_of(launcher.engine).uses_mesos || !launcher.workloads.contains(app)) continue;
         if (scope_.host_of(launcher).empty() || !scope_.includes(app)) {
-          note(fmt::format("app {0} has a new secret; restart it with `{1}/launch.sh --restart={0} {0}`", app,
-                           launcher.engine));
+          note(fmt::format("app {0} has a new secret; restart it with `herdc restart {0}`", app));
           continue;
         }
         launch(launcher).arguments.push_back("--restart=" + app);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "compiler/deploy/planner/route_names.h"
+
 namespace herdc::deploy {
 namespace {
 
@@ -91,7 +93,8 @@ class StatusTable {
       if (!routes->health.empty()) add_problem(service.name + " (routes)", routes->health, routes->summary);
       for (const auto& route : routes->notes) {
         if (cluster_.needs_server(service.name, route)) {
-          add_problem(service.name + " (route)", "unhealthy", route + " has no healthy server");
+          add_problem(service.name + " (route)", "unhealthy",
+                      describe_route(route) + " has no healthy server");
         }
       }
     }
@@ -129,7 +132,8 @@ class StatusTable {
       return;
     }
     auto drift = drift_of(*setup);
-    for (const auto& server : files->drained) drift.push_back(server + " is still drained");
+    for (const auto& server : files->drained)
+      drift.push_back(describe_server(server, host_) + " is still drained");
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
     if (drift.empty() && !files->is_drained) return;
     rows_.emplace_back(StatusRow{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)})

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <herdc/embedded_become_script.h>
+#include <herdc/embedded_skip_login_script.h>
 #include <herdc/embedded_start_script.h>
 
 #include <filesystem>
@@ -26,7 +27,7 @@ constexpr int ssh_failed = 255;
 /// A server, such as a jump host, starts to drop connections once 10 are logging in. Source: sshd_config(5),
 /// `MaxStartups`.
 constexpr int safe_logins = 8;
-/// The line that precedes the output of a command. The login shell may print anything before it.
+/// The line that precedes the output of a command in each stream. The login may print anything before it.
 constexpr std::string_view start_marker = "herd:started";
 
 /// Returns the parent for the temporary directory of the control sockets. A socket's path is limited to 90
@@ -85,6 +86,14 @@ std::string command_script(const Command& command, std::size_t archive_size) {
                      on_one_line(embedded::start_script.front().bytes));
 }
 
+/// Removes everything up to the end of the start marker from `text`. Returns whether there was one.
+bool skip_login(std::string& text) {
+  const auto line = std::string(start_marker) + "\n";
+  const auto marker = text.find(line);
+  if (marker != std::string::npos) text.erase(0, marker + line.size());
+  return marker != std::string::npos;
+}
+
 std::string exec_line(const Words& words) {
   std::string line = "exec";
   for (const auto& word : words) line += " " + artifact::posix_word(word);
@@ -115,7 +124,7 @@ std::string explain_ssh_error(const backend::Deployment::Host& host, const std::
   if (says("Permission denied")) {
     return address + " rejected the SSH key; check `ssh.user`, and use ssh-add or --identity-file";
   }
-  return "unreachable: " + (errors.empty() ? "the connection was lost" : last_line(errors));
+  return unreachable_prefix + (errors.empty() ? "the connection was lost" : last_line(errors));
 }
 
 }  // namespace
@@ -146,10 +155,24 @@ Words SshTransport::on_host(const backend::Deployment::Host& host, Command::User
   return ssh;
 }
 
+Words SshTransport::attached_on_host(const backend::Deployment::Host& host, Command::User user,
+                                     bool sends_password, Words words, bool has_terminal) const {
+  if (host.ssh.is_local) return on_host(host, user, sends_password, std::move(words));
+  // A terminal joins both streams, so it gets only one marker.
+  const auto announce = fmt::format(R"(echo {0}; [ -t 1 ] || echo {0} >&2; exec "$@")", start_marker);
+  words.insert(words.begin(), {"sh", "-c", announce, "herd"});
+  auto ssh = on_host(host, user, sends_password, std::move(words));
+  // These options follow "ssh -T", which they override.
+  if (has_terminal) ssh.insert(ssh.begin() + 2, {"-tt", "-q", "-e", "none"});
+  const auto filter = fmt::format("marker={}\n{}", start_marker, embedded::skip_login_script.front().bytes);
+  ssh.insert(ssh.begin(), {"bash", "-c", filter, "herd"});
+  return ssh;
+}
+
 std::string SshTransport::shell_command(const backend::Deployment::Host& host, const Words& words) {
   const std::lock_guard lock(mutex_);
   const bool sends_password = need_password_.contains(host.name);
-  const auto line = exec_line(on_host(host, Command::User::root, sends_password, words));
+  const auto line = exec_line(attached_on_host(host, Command::User::root, sends_password, words));
   if (!sends_password) return line;
   return fmt::format("{} < <(printf '%s\\n' {}; exec cat)", line,
                      artifact::posix_word(*settings_.sudo_password));
@@ -157,21 +180,20 @@ std::string SshTransport::shell_command(const backend::Deployment::Host& host, c
 
 Result<int> SshTransport::attach(const backend::Deployment::Host& host, const Words& words,
                                  bool has_terminal) {
+  auto command = words;
+  command.insert(command.begin(), {"env", "HERD_CALLER=herdc"});
   const bool needs_password = need_password_.contains(host.name);
   if (needs_password && !has_terminal) {  // the password must not be an argument
     const platform::TemporaryDirectory directory(platform::memory_directory());
     const auto script = directory.path() + "/attach";
-    if (auto written = platform::replace_cache_file(script, shell_command(host, words)); !written) {
+    if (auto written = platform::replace_cache_file(script, shell_command(host, command)); !written) {
       return written.failure();
     }
     return platform::run_attached({"bash", script});
   }
-  auto command = words;
   if (needs_password) command.insert(command.begin(), "sudo");  // it asks on the terminal
-  command = on_host(host, needs_password ? Command::User::any : Command::User::root, false, command);
-  // These options follow "ssh -T", which they override.
-  if (has_terminal && !host.ssh.is_local) command.insert(command.begin() + 2, {"-tt", "-q", "-e", "none"});
-  return platform::run_attached(command);
+  const auto user = needs_password ? Command::User::any : Command::User::root;
+  return platform::run_attached(attached_on_host(host, user, false, command, has_terminal));
 }
 
 SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& host, const Command& command,
@@ -190,22 +212,24 @@ SshTransport::Attempt SshTransport::attempt(const backend::Deployment::Host& hos
 
   Attempt attempt;
   std::string early_errors;
+  bool has_log_started = false;
   if (command.on_line) {
     program.on_line = [&](bool is_stderr, std::string_view line) {
-      if (attempt.has_started) return command.on_line(is_stderr, line);
-      attempt.has_started = !is_stderr && line.ends_with(start_marker);
+      auto& has_started = is_stderr ? has_log_started : attempt.has_started;
+      if (has_started) return command.on_line(is_stderr, line);
+      has_started = line.ends_with(start_marker);
       if (is_stderr && early_errors.size() < 65536) early_errors.append(line).append("\n");
     };
   }
+  settings_.on_wait(host.name, true);
   attempt.result = platform::run(std::move(program));
+  settings_.on_wait(host.name, false);
   if (attempt.result.exit_code == platform::exceeded_limit) {
     return {attempt.result, true};  // it may have started
   }
-  attempt.result.errors += early_errors;
-  if (const auto marker = attempt.result.output.find(start_marker); marker != std::string::npos) {
-    attempt.has_started = true;
-    attempt.result.output.erase(0, marker + start_marker.size() + 1);
-  }
+  if (!has_log_started) attempt.result.errors += early_errors;
+  attempt.has_started |= skip_login(attempt.result.output);
+  skip_login(attempt.result.errors);
   return attempt;
 }
 

@@ -10,9 +10,14 @@
 
 namespace herdc::deploy {
 
+/// The start of the failure for a host to which no connection can be made.
+inline constexpr const char* unreachable_prefix = "unreachable: ";
+
 struct SshSettings {
   std::vector<std::string> options = {};  ///< for ssh; they take precedence over herdc's and the source's
   std::optional<std::string> sudo_password = {};
+  /// Called before and after each command, possibly from several threads at once.
+  std::function<void(const std::string& host, bool is_waiting)> on_wait = [](const auto&, bool) {};
 };
 
 /// Runs commands through the system's OpenSSH, with the user's configuration, or directly if the host is this
@@ -42,6 +47,11 @@ class SshTransport : public Transport {
   /// input must be the sudo password.
   std::vector<std::string> on_host(const backend::Deployment::Host& host, Command::User user,
                                    bool sends_password, std::vector<std::string> words) const;
+  /// Works like `on_host`, for a program that gets the standard streams of its caller. The command drops what
+  /// the login prints. With `has_terminal`, the program gets one too.
+  std::vector<std::string> attached_on_host(const backend::Deployment::Host& host, Command::User user,
+                                            bool sends_password, std::vector<std::string> words,
+                                            bool has_terminal = false) const;
   Attempt attempt(const backend::Deployment::Host& host, const Command& command, bool sends_password);
   /// Works like `attempt`, but repeats a login that a server may have dropped because of concurrent ones.
   Attempt attempt_with_retries(const backend::Deployment::Host& host, const Command& command,

@@ -35,7 +35,8 @@ commit first
 deploy
 assert_output "No changes"
 expect 0 workstation herdc status
-assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} +2.* UTC \([0-9]+ min ago\) +- +none'
+assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} .*none$'
+assert_matches '^ops110 +migrate +2.* UTC \([0-9]+ min ago\) +-$'
 
 log "neither a rebuilt image nor other limits run the migration again"
 change cluster.herd 'before = [web]' 'before = [web], memory = 64MiB'

@@ -40,8 +40,10 @@ assert_matches 'migrate: run \('
 deploy
 assert_output "No changes"
 expect 0 workstation herdc status
-assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} +2.* UTC \([0-9]+ min ago\) +- +none'
-assert_matches '^ops110 +backup +scheduled .* - +2...-01-01 03:00:00 UTC +none'
+assert_matches '^ops110 +migrate +succeeded +[0-9a-f]{12} .*none$'
+assert_matches '^ops110 +migrate +2.* UTC \([0-9]+ min ago\) +-$'
+assert_matches '^ops110 +backup +scheduled .*none$'
+assert_matches '^ops110 +backup +- +- +2...-01-01 03:00:00 UTC$'
 assert_matches '^ops110 +restore +manual '
 
 log "runs on demand, and a timeout"

@@ -1,13 +1,15 @@
 # shellcheck shell=sh disable=SC2154 # ssh.cpp sets the variables
 # Runs its arguments, with these variables:
 #
-#   marker  The line that precedes the output
+#   marker  The line that precedes the output in each stream
 #   mode    `plain`, `stream` for a command that runs until the caller disconnects, or `files`
 #   parent  For `files`, a directory in memory
 #   size    For `files`, the size of the archive if more input follows it
 #
 # With `files`, the input starts with an archive, and the first argument is a script in it.
 echo "$marker"
+echo "$marker" >&2
+export HERD_CALLER=herdc
 if [ "$mode" = plain ]; then
   exec "$@"
 fi

@@ -1,0 +1,144 @@
+"""Tests what the commands that contact hosts print. tests/runtime/wording.bats covers the messages of the scripts."""
+import json
+import re
+import subprocess
+
+from deploy import Remote
+from herdc import HERDC, main
+
+PROXY = """\
+service shop { image = debian, on = ops, memory = 64MiB, cpus = 0.1, ports { http = 8080 } }
+proxy lb { image = debian, on = ops, route "*" { to = shop.ports.http }, route "*/media" { to = shop.ports.http } }
+"""
+JOB = 'job nightly-backup { image = debian, on = "ops1", schedule = "0 3 * * *", args = ["true"] }\n'
+TIME = "2030-01-01 03:00:00 UTC"
+
+
+class Output(Remote):
+    def fake(self, program, script):
+        self.write(f"{self.state}/bin/{program}", f"#!/bin/bash\n{script}\n").chmod(0o755)
+
+    def wrap_ssh(self, script):
+        """Replaces ssh. The script can pass its arguments on to the fake `host`."""
+        (self.state / "bin/ssh").rename(self.state / "bin/host")
+        self.fake("ssh", script)
+
+
+class Lists(Output):
+    def setUp(self):
+        super().setUp()
+        self.replace("ops[1..2]", "ops[1..5]")
+
+    def report_setup(self, **members):
+        """Makes each host of `ops` report these lists, with its number in place of `{}`."""
+        for number in range(1, 6):
+            line = {key: [text.format(number) for text in texts] for key, texts in members.items()}
+            report = {"kind": "setup", "action": "update" if "changes" in line else "keep", **line}
+            self.write(f"{self.state}/hosts/10.0.0.{number}/probe.json", json.dumps({"reports": [report]}))
+
+    def test_hosts_with_the_same_changes_are_listed_once(self):
+        self.report_setup(changes=["add: --ip 10.0.0.{}", "add: --port 5051"])
+        self.assertIn("~ host setup: update on ops1, ops2, ops3, ops4, ops5\n"
+                      "    add: --ip 10.0.0.1 (on ops1; --verbose shows 4 other values)\n"
+                      "    add: --port 5051\n", self.deploy("--dry-run").out)
+        self.assertIn("    add: --ip 10.0.0.5 (on ops5)\n    add: --port", self.deploy("--dry-run", "--verbose").out)
+
+    def test_hosts_with_the_same_manual_step_are_listed_once(self):
+        self.report_setup(notes=["reboot", "mount disk {}"])
+        text = self.deploy("--dry-run").out
+        self.assertIn("\n  ops1, ops2, ops3, ops4, ops5: reboot\n", text)
+        self.assertIn("\n  ops2: mount disk 2\n", text)
+
+
+class Status(Output):
+    def test_it_fits_in_120_columns(self):
+        self.source(more=JOB)
+        self.deploy()
+        drift = "env URL: " + "long " * 40 + "end"
+        self.answer("probe",
+                    {"kind": "service", "resource": "site", "action": "replace", "changes": [drift],
+                     "summary": "2 of 2 running, 2 healthy, crashed recently, all on ops1", "restart_count": "3"},
+                    {"kind": "service", "resource": "nightly-backup", "health": "failed", "next_run": TIME,
+                     "last_run": f"{TIME} (timed out after 3600 s)", "last_success": f"{TIME} (100 days ago)"},
+                    {"kind": "container", "resource": "stranger-" * 5, "image": "registry.example.com/" * 4})
+        text = self.run_command("status", code=1).out
+        self.assertLessEqual(max(map(len, text.splitlines())), 120, text)
+        self.assertIn(drift, " ".join(text.split()))
+        self.assertRegex(text, rf"\nops1 +nightly-backup +{TIME} .* {TIME}\n")
+
+
+class Routes(Output):
+    def setUp(self):
+        super().setUp()
+        self.source(more=PROXY)
+        self.deploy("--service-option=--force")  # the fake hosts do not answer for their proxies
+
+    def test_routes_have_the_names_of_the_source(self):
+        self.answer("probe", {"kind": "routes", "resource": "lb", "notes": ["path:_:media"]},
+                    {"kind": "files", "drained": ["lb/_/shop-2.http:local"]})
+        for words, code in (["status"], 1), (["status", "--format=json"], 1), (["deploy", "--dry-run"], 0):
+            text = self.run_command(*words, code=code).out
+            self.assertIn("route */media has no healthy server", text)
+            self.assertIn("shop-2 on ops1 in route * of proxy lb", text)
+
+    def test_an_unreachable_host_can_be_left_out(self):
+        self.wrap_ssh('[[ ${*: -2:1} == 10.0.0.2 ]] || exec host "$@"; echo "No route to host" >&2; exit 255')
+        self.assertIn("--limit '!ops2'", self.deploy(code=1).err)
+        self.assertNotIn("--limit", self.run_command("drain", "ops2", code=1).err)  # it has no such option
+        self.assertIn("Routes:\n  http://10.0.0.1/\n  http://10.0.0.1/media/\n", self.deploy("--limit", "!ops2").out)
+        self.assertNotIn("10.0.0.2", self.deploy("--limit", "!ops2").out)
+
+
+class Waits(Output):
+    """Each command is held up until it has printed a line about that."""
+    WAIT = 'until [ -e "$STATE/continue" ]; do sleep 0.05; done'
+
+    def assert_line(self, line, *words):
+        with subprocess.Popen(["timeout", "120", HERDC, *words], cwd=self.directory, env=self.variables, text=True,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as process:
+            was_printed = line in process.stderr
+            (self.state / "continue").touch()
+        self.assertTrue(was_printed)
+
+    def test_a_host(self):
+        self.answer("probe", shell=self.WAIT)
+        self.assert_line("  waiting for ops1...\n", "status")
+
+    def test_this_machine(self):
+        self.fake("slow", f"{self.WAIT}; echo value")
+        self.source(more='secret token { command = ["slow"] }\n')
+        self.replace("on = ops", "on = ops, secrets = [token]")
+        self.assert_line("  still working...\n", "deploy", "--dry-run")
+
+
+class Login(Output):
+    """The login prints to both streams. Commands without files then really run, with a fake `bash` or `docker`."""
+
+    def setUp(self):
+        super().setUp()
+        self.source(more=JOB)
+        self.wrap_ssh('printf "welcome\\nwelcome"; printf "welcome\\nwelcome" >&2\n'
+                      '[[ $* != *deploy.sh* ]] || exec host "$@"; exec sh -c "${*: -1}"')
+        self.fake("sudo", 'exec "${@:2}"')
+        self.fake("docker", "echo a line")
+        script = self.write(f"{self.state}/var/lib/herd/releases/demo/services/site/core/site.sh",
+                            '#!/bin/sh\nprintf "$HERD_CALLER\\0\\r\\nend"; echo an error >&2; exit 7\n')
+        script.chmod(0o755)
+        self.variables["HERD_ROOT"] = str(self.state)
+
+    def test_exec(self):
+        result = self.run_command("exec", "site", "--host=ops1", "--", "true", code=7)
+        self.assertEqual(result.out, "herdc\0\r\nend")
+        self.assertEqual(re.sub(r" .*\.\.\.\n", "", result.err), "an error\n")
+
+    def test_other_commands(self):
+        self.answer("run_job", log="a line")
+        self.answer("update", status=1, log="a line")
+        for words, code in (["logs", "site"], 0), (["run", "nightly-backup"], 0), (["deploy", "--yes", "-v"], 1):
+            result = self.run_command(*words, code=code)
+            self.assertIn("a line", result.out + result.err)
+            self.assertNotRegex(result.out + result.err, "welcome|banner|herd:started")
+
+
+if __name__ == "__main__":
+    main()
