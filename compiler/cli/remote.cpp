@@ -142,7 +142,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   return status;
 }
 
-std::optional<deploy::HostReports> Remote::identify(const deploy::Names& dispensable, bool has_limit_option) {
+std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option) {
   const auto emit_with_hint = [&](deploy::Event event) {
     if (has_limit_option && scope_.hosts.size() > 1 &&
         event.message.starts_with(deploy::unreachable_prefix)) {
@@ -192,7 +192,7 @@ Status Remote::accept_host_keys() {
       return Failure{fmt::format("the host key of {} was not accepted", host.name)};
     }
     if (auto trusted = deploy::trust_host_key(host.ssh, ssh_, *key); !trusted) return trusted;
-    emit({deploy::Event::Type::output, host.name, "", fact + ", which is now trusted"});
+    emit(Event::output(fact + ", which is now trusted").on(host.name));
   }
   return success();
 }

@@ -11,6 +11,8 @@
 /// What the commands that contact hosts share.
 namespace herdc::cli {
 
+using deploy::Event;
+
 /// Returns the cluster that `--cluster` names. The option is required if there are several.
 Result<pipeline::Cluster*> select_cluster(pipeline::Compilation& compilation, const Options& options);
 
@@ -40,8 +42,8 @@ class Remote {
 
   /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
   /// With `has_limit_option`, the error for an unreachable host recommends --limit.
-  std::optional<deploy::HostReports> identify(const deploy::Names& dispensable = {},
-                                              bool has_limit_option = true);
+  std::optional<deploy::Identities> identify(const deploy::Names& dispensable = {},
+                                             bool has_limit_option = true);
 
   /// Prepares the transport once, after `select`. From now on, an interrupt does not end the process.
   Status open();
@@ -58,7 +60,7 @@ class Remote {
   static int exit_status(bool succeeded);
 
   deploy::Renderer output;
-  const deploy::EventSink emit = [this](const deploy::Event& event) { output.print(event); };
+  const deploy::EventSink emit = [this](const Event& event) { output.print(event); };
 
  private:
   const RemoteOptions& options_;

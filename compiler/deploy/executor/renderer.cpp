@@ -195,7 +195,8 @@ void Renderer::note_wait(const std::string& host, bool is_waiting) {
 
 // The line is not a live one, because ssh or the command of a secret may be showing a prompt.
 void Renderer::explain_silence() {
-  const bool is_explained = !work_.empty() || previous_ == Event::Type::waiting;
+  const bool shows_work = style_.is_live ? !work_.empty() : previous_ == Event::Type::progress;
+  const bool is_explained = shows_work || previous_ == Event::Type::waiting;
   if (is_explained || !silent_since_ || Clock::now() - *silent_since_ < max_silence) return;
   std::vector<std::string> hosts;
   std::ranges::unique_copy(awaited_, std::back_inserter(hosts));

@@ -18,7 +18,8 @@ namespace herdc::deploy {
 
 /// Writes all output of the commands that contact hosts, and escapes the control characters in it.
 ///
-/// If a command is silent for two seconds and no step is in progress, a line on `err` says what it waits for.
+/// If a command is silent for two seconds and shows no work in progress, a line on `err` says what it waits
+/// for.
 class Renderer {
  public:
   struct Style {
