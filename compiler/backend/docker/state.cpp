@@ -73,6 +73,7 @@ Property property_of(const Flag& flag, const Row& row = {}) {
   auto name = flag.name, value = text_at(flag.value, row);
   const auto kind = kind_of_flag(flag.name);
   if (kind == FlagKind::named) {
+    if (value.starts_with("'org.herdc.")) value = std::string(trim(value, "'"));  // quoted as one word
     const auto equals = value.find('=');
     name += " " + value.substr(0, equals);
     value.erase(0, equals + 1);

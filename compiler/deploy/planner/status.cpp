@@ -154,8 +154,9 @@ class StatusTable {
       return;
     }
     auto drift = drift_of(*setup);
-    for (const auto& server : files->drained)
+    for (const auto& server : files->drained) {
       drift.push_back(describe_server(server, host_) + " is still drained");
+    }
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
     if (drift.empty() && !files->is_drained) return;
     rows_.emplace_back(StatusRow{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)})
