@@ -55,7 +55,7 @@ credential() {
 # names, or else in a `credential`.
 use_credentials() {
   local file=${given[$1]-} permissions line
-  reset_login "pass --$1 with a file that contains user:password"
+  reset_login "pass $(advice "--$1" "$(launch_option "--$1=FILE")") with a file that contains user:password"
   if [[ -z $file ]]; then
     file=$(credential "${@:2}") || exit
     if [[ -n $file ]]; then
