@@ -152,7 +152,7 @@ check_drain() { # SETTINGS STATUS CHANGES [TEXT]
     state=deaf                                | 1 | none | cannot reach the runtime API of proxy lb
 END
   stub sleep 'SECONDS=$((SECONDS + 30))'
-  check_drain web/ops1.busy=99 0 'web/ops1 state drain' 'still has connections after 30 s'
+  check_drain web/ops1.busy=99 0 'web/ops1 state drain' 'from route web of proxy lb after 30 s'
   : >"$FAKE/stubs"
   write_config "$CONFIG" 80 'cookie server insert'
   check_drain web/ops1.busy=2 0 'web/ops1 state maint'
