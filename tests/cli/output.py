@@ -131,6 +131,17 @@ class Login(Output):
         self.assertEqual(result.out, "herdc\0\r\nend")
         self.assertEqual(re.sub(r" .*\.\.\.\n", "", result.err), "an error\n")
 
+    def test_exec_on_a_terminal(self):
+        """A remote terminal joins both streams."""
+        remote = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))"
+        self.fake("ssh", '[[ $* != *deploy.sh* ]] || exec host "$@"; [[ $* == *" -tt "* ]] || exit 1\n'
+                         f'exec python3 -c "{remote}" sh -c "echo welcome; ${{*: -1}}"')
+        result = self.herdc("exec", "site", "--host=ops1", shell='script --quiet --return --command "$*" /dev/null',
+                            **self.variables)
+        self.assert_code(result, 7)
+        self.assertIn("an error", result.out)
+        self.assertNotRegex(result.out, "welcome|herd:started")
+
     def test_other_commands(self):
         self.answer("run_job", log="a line")
         self.answer("update", status=1, log="a line")
