@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/planner/route_names.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -72,11 +73,13 @@ Names RouteMonitor::verify(const ProxyRoutes& routes, const Names& backends) con
   const auto [answer, dead] = check(routes, backends);
   if (!answer.ok()) progress_.fail(routes.host, "cannot check the routes of " + routes.proxy, answer);
   if (!dead.empty()) {
+    Words names;
+    for (const auto& backend : dead) names.push_back(describe_route(backend));
     progress_.fail(
         routes.host,
-        fmt::format("no server passes the health check of route {} in proxy {}; compare the route's port and "
+        fmt::format("no server passes the health check of {} in proxy {}; compare the route's port and "
                     "`check` with its target, and see `herdc status`",
-                    fmt::join(dead, ", "), routes.proxy));
+                    fmt::join(names, ", "), routes.proxy));
   }
   return dead;
 }

@@ -33,8 +33,9 @@ void end_surges(const Batch& batch, const Traffic::Resumed& resumed, Rollout& ro
     if (!update.surges) return;
     const auto host = HostClient(rollout.hosts, step.host).tolerating(1);
     if (!resumed.is_complete || !host.end_surge(script_of(update)).ok()) {
-      rollout.progress.note(step.host,
-                            fmt::format("{}.surge may be left; the next deployment removes it", step.name()));
+      rollout.progress.note(
+          step.host, fmt::format("a temporary container of {} may be left; the next deployment removes it",
+                                 step.name()));
     }
   });
 }

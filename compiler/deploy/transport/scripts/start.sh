@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # ssh.cpp sets the variables
 # Runs its arguments, with these variables:
 #
-#   marker  The line that precedes the output
+#   marker  The line that precedes the output in each stream
 #   mode    `plain`, `stream` for a command that runs until the caller disconnects, or `files`
 #   parent  For `files`, a directory in memory
 #   size    For `files`, the size of the archive if more input follows it
@@ -18,6 +18,8 @@ if [ -n "$digest" ]; then
 fi
 
 echo "$marker"
+echo "$marker" >&2
+export HERD_CALLER=herdc
 if [ "$mode" = plain ]; then
   exec "$@"
 fi
