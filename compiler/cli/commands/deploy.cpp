@@ -143,6 +143,7 @@ class DeployCommand {
 
   /// Reads the secrets from their `sources`, and identifies the hosts.
   bool reach_hosts(const std::map<std::string, deploy::Deployment::Secret>& sources) {
+    if (std::ranges::count(options_.remote.vault_password_files, "prompt") > 0) remote_.output.flush();
     auto secrets = deploy::resolve_secrets(sources, checkout_.settings().secrets, environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);

@@ -89,6 +89,7 @@ class Hosts {
 
  private:
   const artifact::Tree& tree_;
+  const std::shared_ptr<const SharedFiles> host_script_;
   Transport& transport_;
   const Secrets secrets_;
   const std::string token_;  ///< random; identifies this run as the holder of the locks

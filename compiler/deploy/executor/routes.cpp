@@ -4,6 +4,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/planner/route_names.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -14,10 +15,12 @@ std::string backend_of(const Deployment::Route& route) {
 }
 
 std::string describe_dead(const Names& backends, const std::string& proxy) {
+  Words names;
+  for (const auto& backend : backends) names.push_back(describe_route(backend));
   return fmt::format(
-      "no server passes the health check of route {} in proxy {}; compare the route's port and "
+      "no server passes the health check of {} in proxy {}; compare the route's port and "
       "`check` with its target, and see `herdc status`",
-      fmt::join(backends, ", "), proxy);
+      fmt::join(names, ", "), proxy);
 }
 
 bool affects_routes(const Step& step) {

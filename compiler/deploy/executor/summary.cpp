@@ -60,7 +60,12 @@ void Summary::show_deployment() const {
   } else {
     say(fmt::format("Deployed to {} in {:.0f} s.", count_noun(changed.size(), "host"), ending_.seconds));
   }
-  if (!cluster.urls.empty() && !ending_.is_dry_run) say("Routes:", cluster.urls);
+
+  Words urls;
+  for (const auto& url : cluster.urls) {
+    if (url.host.empty() || scope_.hosts.contains(url.host)) urls.push_back(url.text);
+  }
+  if (!urls.empty() && !ending_.is_dry_run) say("Routes:", urls);
 }
 
 Words Summary::describe_state() const {

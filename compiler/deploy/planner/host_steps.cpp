@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/deploy/planner/route_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
 
@@ -38,7 +39,11 @@ class HostPlanner {
       add(DeliverImages{need_images_, missing_images_}, "deliver", {"for " + join(names, ", ")});
     }
     if (!files->drained.empty()) {
-      add(RestoreServers{}, "restore", {"still drained: " + join(files->drained, ", ")});
+      std::vector<std::string> servers;
+      for (const auto& server : files->drained) {
+        servers.push_back("still drained: " + describe_server(server, host_.name));
+      }
+      add(RestoreServers{}, "restore", servers);
     }
     if (replaces_container_) add(RemoveOldImages{}, "remove old images").is_implied = true;
   }
@@ -146,10 +151,10 @@ class HostPlanner {
     std::vector<std::string> awaited;
     for (const auto& backend : dead) {
       if (draft_.scope.deploys_route(proxy.name, backend)) {
-        awaited.push_back(fmt::format("route {} has no healthy server", backend));
+        awaited.push_back(describe_route(backend) + " has no healthy server");
       } else if (draft_.scope.cluster.needs_server(proxy.name, backend)) {
-        note(fmt::format("proxy {}: route {} had no healthy server before this deployment", proxy.name,
-                         backend));
+        note(fmt::format("proxy {}: {} had no healthy server before this deployment", proxy.name,
+                         describe_route(backend)));
       }
     }
     if (awaited.empty()) return;
