@@ -172,10 +172,11 @@ class Cluster {
     return join(found, "; ");
   }
 
-  /// Returns the URLs that some proxy holds.
+  /// Returns the URLs that a running proxy holds.
   Names held_urls() const {
     Names urls;
     for (const auto& entry : containers_) {
+      if (!entry.second.is_running) continue;
       std::ranges::copy_if(all_urls, std::inserter(urls, urls.end()),
                            [&](const auto& url) { return holds(entry.first, url); });
     }
@@ -469,12 +470,13 @@ TEST_CASE("every prefix of a handover is safe, and so are its undoing, its rerun
   const Change rollback{change.title, change.after, change.before, ""};
   for (const auto* direction : {&change, &rollback}) {
     deploy_checked(Cluster(*direction), direction->after, [&](const Cluster& cluster, Planned& planned) {
-      const auto is_left = [](const Step* step) {
-        return !step->is_done && !step->is<RemoveService, RemoveOldImages>();
+      const auto undone = undo_checked(cluster, planned);
+      CHECK(undone.held_urls().empty());
+      // A service that is going to be removed stays stopped once its successor has taken over.
+      const auto is_open = [](const Step* step) {
+        return !step->is_done && step->handover == HandoverRole::provisional;
       };
-      if (std::ranges::any_of(planned.steps(), is_left)) {
-        CHECK_FALSE(undo_checked(cluster, planned).has_outage());
-      }
+      if (std::ranges::any_of(planned.steps(), is_open)) CHECK_FALSE(undone.has_outage());
       for (const auto* source : {&direction->after, &direction->before}) {
         deploy_checked(cluster, *source,
                        [](const Cluster& later, Planned& rerun) { undo_checked(later, rerun); });
