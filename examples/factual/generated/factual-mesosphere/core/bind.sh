@@ -38,6 +38,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/bind,target=/etc/hosts,readonly'
     registry.example.com:5000/bind:ed8d91b0bb5cefb2eed4af0b1b339108
   )
+  host_network_ports=(
+    53/tcp
+    53/udp
+  )
 }
 
 # Per-host values.

@@ -40,6 +40,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/boot,target=/etc/hosts,readonly'
     registry.example.com:5000/tftp:0d3974bca37aaac10326bc6c92be4c7e
   )
+  host_network_ports=(
+    8069/tcp
+    69/udp
+  )
 }
 
 # Per-host values.

@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
-    registry.example.com:5000/haproxy:1ef25599a35d13e841036e1299304ca7
+    registry.example.com:5000/haproxy:c2407612f0b537af8384653b3309bd78
   )
   host_names=(
     ops100:10.0.0.100

@@ -37,6 +37,9 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/kea,target=/etc/hosts,readonly'
     registry.example.com:5000/kea:1c73af8c36032a0d14000b2cc4cdcc66
   )
+  host_network_ports=(
+    67/udp
+  )
 }
 
 # Per-host values.

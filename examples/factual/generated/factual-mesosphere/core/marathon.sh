@@ -47,6 +47,10 @@ definition() {
     unpinned.invalid/marathon@sha256:run-herdc-lock
   )
   health_command='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'
+  host_network_ports=(
+    8080/tcp
+    15101/tcp
+  )
 }
 
 # Per-host values.

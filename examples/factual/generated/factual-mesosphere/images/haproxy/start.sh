@@ -14,6 +14,7 @@
 #   /run/secrets/NAME               Certificates, and files of `user:hash` lines for `http_auth(NAME)`
 #   /var/lib/haproxy                Saved server state and ACME certificates; should be a volume
 #   /var/lib/haproxy/drained        The hosts whose servers are disabled, one per line; optional
+#   /var/lib/haproxy/held           Regular expressions for the requests that a deployment answers with 503; optional
 #
 # SIGUSR2 reloads the files without dropping connections. If they are invalid, the previous configuration stays active.
 # SIGTERM stops gracefully, after the last request or after HAPROXY_STOP_SECONDS (default: 50).
@@ -211,7 +212,10 @@ stopping=''
 
 # Starts HAProxy. Its errors are also saved for `check --running`, because they are hard to find in the request log.
 start_master() {
-  export HERD_RUN=$run
+  export HERD_RUN=$run HERD_HELD=$data/held
+  if [[ ! -e $HERD_HELD ]]; then
+    (set -o noclobber && : >"$HERD_HELD")
+  fi
   exec 3> >(exec tee -a "$run/complaints" >&2)
   haproxy -W -db -S "$run/master.sock,mode,600" -f "$run/users.cfg.global" -f "$config" -f "$run/users.cfg" 2>&3 3>&- &
   master=$!

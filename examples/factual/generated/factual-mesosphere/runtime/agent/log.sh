@@ -38,14 +38,14 @@ abort() {
   finish "$1"
 }
 
-log_failed_step() { log_error "step failed: $step. Fix the error above and run this script again"; }
+log_failed_step() { log_error "step failed: $step. Fix the error above and $run_again"; }
 
 # Exits unless this is the only run that changes the agent. Descriptor 9 holds the lock.
 lock_agent() {
   ((EUID == 0)) || abort "$could_not_run" "run this script as root"
   mkdir -p "$run_root"
   exec 9>"$run_root/$program.lock"
-  flock -n 9 || abort "$could_not_run" "another run of this script is in progress"
+  flock -n 9 || abort "$could_not_run" "another run is in progress"
 }
 
 log_progress() {

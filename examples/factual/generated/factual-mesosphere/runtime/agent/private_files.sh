@@ -50,8 +50,9 @@ add_secret() {
   if [[ ! -f ${source:=$private/$path} || ! -r $source ]]; then
     [[ $mode != status ]] || { log_change "secret $name is missing" && return 0; }
     [[ $source == "$private/$path" ]] || abort "$could_not_run" "secret $name is missing: cannot read $source"
-    abort "$could_not_run" "secret $name has not been delivered to this host; run \`herdc deploy\`," \
-      "or set HERD_SECRETS to a directory that contains the file $name"
+    local alternative=", or set HERD_SECRETS to a directory that contains the file $name"
+    abort "$could_not_run" "secret $name has not been delivered to this host;" \
+      "run \`herdc deploy\`$(advice "$alternative" '')"
   fi
   private_sources[$path]=$source
   [[ -n $variable ]] || return 0

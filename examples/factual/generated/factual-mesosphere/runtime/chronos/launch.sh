@@ -48,7 +48,8 @@ engine_connect() {
       | select((.state // "TASK_RUNNING") == "TASK_RUNNING" and .ports[$i])
       | "http://\(.host):\(.ports[$i])"] | join(" ")')
     set_masters "$(query app '.app.env.CHRONOS_MASTERS | strings')"
-    [[ -n $tasks ]] || abort "$could_not_run" "Marathon runs no task of $app; run marathon/launch.sh first"
+    [[ -n $tasks ]] ||
+      abort "$could_not_run" "Marathon runs no task of $app; run $(advice marathon/launch.sh "\`herdc deploy\`") first"
   fi
 
   use_server Chronos "$api/jobs"

@@ -63,5 +63,5 @@ examine_run() {
 
 engine_run() {
   start_once PUT "$api/job/$name"
-  log "queued; --status shows the result"
+  log "queued; $(advice --status "\`herdc status\`") shows the result"
 }

@@ -10,11 +10,37 @@ readonly failed=1        # a change was attempted and has failed
 readonly could_not_run=2 # a precondition does not hold
 readonly waiting=3       # another host or a person has to act first
 
-script_name=${0##*/} # the prefix of errors
-log_prefix=''        # the prefix of progress messages, such as "HOST SERVICE"
+is_run_by_herdc='' # `yes` if the reader has run a command of herdc, and knows neither this script nor its options
 
-set_script_name() { script_name=$1; }
+# Parts of advice.
+run_again='run this script again'
+prepare_host=machines/GROUP/prepare.sh
+service_option='' # precedes an option of core/SERVICE.sh
+
+if [[ ${HERD_CALLER-} == herdc ]]; then
+  is_run_by_herdc=yes
+  run_again='repeat the command'
+  prepare_host="\`herdc deploy\`"
+  service_option=--service-option=
+fi
+
+script_name='' # the prefix of errors
+log_prefix=''  # the prefix of progress messages, such as "HOST SERVICE"
+
+# set_script_name FILE
+set_script_name() { script_name=${1%"${is_run_by_herdc:+.sh}"}; }
+set_script_name "${0##*/}"
+
 set_log_prefix() { log_prefix=$1; }
+
+# advice FOR_SCRIPT FOR_HERDC: prints the wording that suits the command that the reader has run.
+advice() {
+  if [[ -n $is_run_by_herdc ]]; then
+    printf %s "$2"
+  else
+    printf %s "$1"
+  fi
+}
 
 # print_line WORD...: prints one line, with non-printable characters replaced by `?`.
 print_line() {

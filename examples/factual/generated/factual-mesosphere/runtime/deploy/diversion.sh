@@ -4,7 +4,7 @@
 #
 # ENDPOINTS lists where the surge container has each port of the service, as KIND:PORT=ADDRESS:PORT with commas between
 # them. KIND is `host` for a published port, and `local` for a port of the container. See service/surge.sh.
-import common/messages common/waiting deploy/drain_files deploy/haproxy_api deploy/routes
+import common/messages common/waiting deploy/checks deploy/drain_files deploy/haproxy_api deploy/routes
 
 # divert_to_surge SECONDS SERVER ENDPOINTS: adds the temporary server, once the surge container passes the check of the
 # next route. Does nothing if that container lacks the route's ports.
@@ -15,14 +15,15 @@ divert_to_surge() {
   target=$(print_surge_address "$(print_route_address "$route")" "$endpoints") || return 0
   check_target=$(print_surge_address "$(print_check_address "$route")" "$endpoints") || return 0
   wait_until "$seconds" passes_route_check "$proxy" "$route" "$check_target" ||
-    die "$failed" "the new version fails the health check of route ${server%/*}; the existing container was not changed"
+    die "$failed" "the new version fails the health check of $(describe_route "$server");" \
+      "the existing container was not changed"
 
   settings=$(print_connection_settings "$route")
   echo "$surge" >>"$surge_list"
-  server_command 'add server' "$surge" "$target$settings"
-  point_server "$surge" "$target" # it already exists if it had idle connections at the end of the last update
-  set_server "$surge" 'state ready'
-  [[ $(print_server_state "$surge") == *UP* ]] || die "$failed" "proxy $proxy cannot add a server to route ${server%/*}"
+  # The server already exists if it had idle connections at the end of the last update.
+  server_commands "$surge" "add server %s $target$settings" "set server %s addr ${target/:/ port }" \
+    'set server %s state ready'
+  [[ $(print_server_state "$surge") == *UP* ]] || die "$failed" "cannot add a server to $(describe_route "$server")"
 }
 
 # print_surge_address ADDRESS:PORT ENDPOINTS: prints where the surge container has that port. Fails if it has none.

@@ -2,7 +2,7 @@
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/messages host/adoptions
 import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
-import deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts deploy/session
+import deploy/moving_routes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts deploy/session
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -25,6 +25,8 @@ declare -gA operations=(
   ['run_deployed']='release run_deployed'
   ['update']='release update_service'
   ['revert']='release revert_service'
+  ['stop']='release stop_service'
+  ['withdraw']='exclusive withdraw_service'
   ['remove']='release remove_service'
   ['pull']='release pull_for_services'
   ['load']='release load_sent_image'
@@ -41,9 +43,12 @@ declare -gA operations=(
   ['certificates']='admitted report_certificates'
   ['hand_over']='admitted hand_over'
   ['drain']='admitted drain_servers'
-  ['recheck']='admitted recheck_servers'
-  ['resume']='admitted resume_servers'
+  ['resume']='admitted end_draining'
   ['restore_routes']='admitted restore_routes'
+
+  ['hold']='exclusive hold_routes'
+  ['release']='exclusive release_routes'
+  ['await_reload']='admitted await_reload'
 
   ['mark']='exclusive mark_host'
   ['exclude']='exclusive exclude_hosts'

@@ -7,7 +7,7 @@
 import common/capture common/cluster_hosts common/messages common/paths common/project common/report
 import common/this_host docker/client docker/containers docker/volumes
 import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/takeover
-import deploy/lock deploy/proxy deploy/reinstall deploy/releases deploy/scripts deploy/session
+import deploy/lock deploy/moving_routes deploy/proxy deploy/reinstall deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -41,6 +41,7 @@ probe() {
   if [[ -z $probe_needs_docker ]]; then
     report_containers
     report_proxies
+    report_route_tables
   fi
 }
 

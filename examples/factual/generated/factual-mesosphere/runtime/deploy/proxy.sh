@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checking the routes and the certificates of the proxies on this host, before and after a reload.
 import common/capture common/lists common/messages common/paths common/report common/untrusted common/waiting
-import deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
+import deploy/checks deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
 
 readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
 
@@ -26,13 +26,14 @@ print_excluded_hosts() {
 # require_new_servers PROXY CONFIG: exits with status 3 if CONFIG would move a working route to servers of which none
 # accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
-  local proxy=$1 config=$2 backend targets
+  local proxy=$1 config=$2 backend targets route
   local hint='to reload anyway, pass --service-option=--force'
   is_running_now "$proxy" || return 0
   while read -r backend targets; do
     if ! has_listening_server "$targets"; then
+      route=$(describe_route "$proxy/$backend")
       postpone_for_proxy "$proxy" \
-        "route $backend keeps its servers, because no new one accepts connections: $targets ($hint)"
+        "$route keeps its servers, because no new one accepts connections: $targets ($hint)"
     fi
   done < <(print_moved_routes "$proxy" "$config")
 }
@@ -40,8 +41,7 @@ require_new_servers() {
 # print_moved_routes PROXY CONFIG: prints "BACKEND ADDRESS:PORT..." for each route that CONFIG moves to other servers.
 print_moved_routes() {
   local proxy=$1 config=$2
-  awk -f "$generated_directory/runtime/deploy/moved_routes.awk" \
-    <(haproxy_command "$proxy" 'show servers state' '[0-9]+ [[:print:]]*') "$config" | sort
+  awk -f "$generated_directory/runtime/deploy/moved_routes.awk" <(print_server_records "$proxy") "$config" | sort
 }
 
 # has_listening_server "ADDRESS:PORT...": tests whether any of them accepts a connection. Tries 32 at once.
@@ -57,10 +57,26 @@ hand_over() {
   for proxy in "${@:2}"; do
     is_running_now "$proxy" || continue
     status=0
-    container_message "$((seconds + 60))" exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" | cat -v ||
-      status=$?
+    container_message "$((seconds + 60))" exec "$proxy" /usr/local/bin/haproxy-start handover "$seconds" | cat -v |
+      name_pending_routes "$proxy" || status=$?
     # 126 and 127 mean that the image lacks the command, and therefore keeps no previous servers.
     ((status == 0 || status == 126 || status == 127)) || return 1
+  done
+}
+
+# name_pending_routes PROXY: copies the output of `haproxy-start handover`, with routes in place of its backends.
+name_pending_routes() {
+  local proxy=$1 line entry
+  local -a entries
+  while IFS= read -r line; do
+    if [[ $line =~ health\ check\ of\ ([^\;]*)\; ]]; then
+      IFS=', ' read -ra entries <<<"${BASH_REMATCH[1]}"
+      for entry in "${entries[@]}"; do
+        echo "no new server has passed the health check of $(describe_route "$proxy/$entry")"
+      done | sort -u
+    else
+      printf '%s\n' "$line"
+    fi
   done
 }
 
@@ -119,11 +135,12 @@ was_proxy_running() {
 # await_new_checks PROXY SECONDS BACKEND...: waits until the backends work, or until the timeout.
 await_new_checks() {
   local proxy=$1 seconds=$2 interval
-  # A reload carries over the previous results, so they count only after each server has been checked again.
+  # The results of HAProxy may predate an update or a reload, so they count only after it has checked each server again.
   locate_proxy_config "$proxy"
   interval=$(awk -f "$generated_directory/runtime/deploy/check_interval.awk" "$REPLY")
-  sleep "$((interval < seconds ? interval : seconds))"
-  wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
+  # SECONDS may be about to advance, so one more keeps the wait from being shorter than the interval.
+  wait_until "$((interval < seconds ? interval + 1 : seconds))" confirm_routes "$proxy" "${@:3}" ||
+    wait_until "$seconds" are_routes_working "$proxy" "${@:3}" || true
 }
 
 # are_routes_working PROXY BACKEND...

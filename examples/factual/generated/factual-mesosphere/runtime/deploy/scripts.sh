@@ -2,7 +2,7 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/capture common/files common/messages common/paths common/report
-import deploy/proxy deploy/releases deploy/session host/ownership
+import deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -101,6 +101,43 @@ report_member() {
   run_script "$deployed" "core/$name.sh" --status
 }
 
+# stop_service RELEASE GROUP SERVICE: frees the ports and the volumes of a service that is going to be removed.
+# run_deployed can start it again. Only its gate may stop a member of an ensemble, so that one is removed at once.
+stop_service() {
+  local name=$3
+  find_own_container "$name" || return 0
+  if own_label "$REPLY" gate; then
+    remove_service "$@"
+  else
+    stop_for_good "$name"
+  fi
+}
+
+# withdraw_service SERVICE: undoes the start of a service that was not running. The boot unit then skips it.
+withdraw_service() {
+  local name=$1
+  rm -f -- "$releases/services/$name"
+  sync -- "$releases/services"
+  if find_own_container "$name"; then
+    stop_for_good "$name"
+  fi
+}
+
+# find_own_container SERVICE: inspects the container of a service, and returns its ID in REPLY. Fails if there is none.
+find_own_container() {
+  local name=$1 id
+  require_inventory
+  id=${container_named[$name]-}
+  [[ -n $id && ${service_of[$id]-} == "$name" ]] || return 1
+  inspect_containers "$id" || die "$could_not_run" "cannot inspect container $name"
+  REPLY=$id
+}
+
+# stop_for_good NAME: stops a container so that Docker does not start it again.
+stop_for_good() {
+  { change_container update --restart=no "$1" && change_container stop "$1"; } || die "$failed" "failed to stop $1"
+}
+
 # remove_service RELEASE GROUP SERVICE
 remove_service() {
   local release=$1 script=core/$2-up.sh name=$3
@@ -156,7 +193,10 @@ install_launch_tools() {
 launch() {
   local release=$1 scheduler=$2
   if ! has_launch_tools; then
-    capture as_log install_launch_tools
+    # The caller shows each line of the log as progress.
+    echo 'installing curl and jq' >&2
+    collect as_log install_launch_tools ||
+      die "$failed" "failed to install curl and jq: $(tail -n 1 <<<"${captured_log%$'\n'}")"
   fi
   if (($# > 2)); then
     HERD_RELEASE=$release capture_with_progress run_with_json "$release/$3" "${@:4}"

@@ -8,7 +8,7 @@ import common/messages
 copy_with_exec_check() {
   local template=$1 name=$2 command=$3 body response
   if ! command -v jq >/dev/null; then
-    log_error "a health check without a shell needs jq; install it, or run machines/GROUP/prepare.sh"
+    log_error "a health check without a shell needs jq; install it, or run $prepare_host"
     return 1
   fi
   body=$(docker container inspect "$template" |

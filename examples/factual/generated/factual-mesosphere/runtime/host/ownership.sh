@@ -26,7 +26,7 @@ require_ownership() {
     find_conflict "$@"
     if [[ -n $conflict ]] && ! follow_successor; then
       die "$could_not_run" "$conflict; nothing was changed. To transfer it to $(describe_identity "$identity")," \
-        "run machines/GROUP/prepare.sh --take-over${*:+ $*}"
+        "run $(advice "machines/GROUP/prepare.sh --take-over${*:+ $*}" "\`herdc deploy --take-over $host\`")"
     fi
   fi
   read_own_history

@@ -86,7 +86,7 @@ install_timer() {
   fi
   installed_script
   [[ -n ${HERD_RELEASE-} || -x $REPLY ]] ||
-    die "$could_not_run" "the timer needs $REPLY; run machines/GROUP/prepare.sh first"
+    die "$could_not_run" "the timer needs $REPLY; run $prepare_host first"
 
   unit_file timer
   timer=${REPLY##*/}

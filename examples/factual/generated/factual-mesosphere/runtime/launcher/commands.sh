@@ -127,7 +127,7 @@ command_run() {
 }
 
 command_exec() {
-  [[ $kind == app ]] || abort "$could_not_run" "$id is a job, and --exec requires an app"
+  [[ $kind == app ]] || abort "$could_not_run" "$id is a job, and $(advice --exec "\`herdc exec\`") requires an app"
   [[ -n $exists ]] || abort "$could_not_run" "$id is not deployed"
   [[ -z $plan ]] || return 0
   if ((${#arguments[@]} > 0)); then

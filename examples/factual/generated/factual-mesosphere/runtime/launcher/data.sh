@@ -16,12 +16,11 @@ lost='' # describes the lost instances
 # is_destroyed ID STATE
 is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; }
 
-# destroy_options ID...: prints the options that delete instances. `herdc deploy` and `herdc status` are the callers
-# that pass --json.
+# destroy_options ID...: prints the options that delete instances.
 destroy_options() {
-  local words
-  printf -v words " ${json:+--launch-option $engine_name=}--destroy=%s" "$@"
-  printf '%s' "\`${words:1}\`"
+  local option
+  option=$(launch_option --destroy=)
+  printf '%s' "\`${*/#/$option}\`"
 }
 
 forget_instances() {

@@ -2,7 +2,12 @@
 # string, and the named arguments are the other members.
 def lines: split("\n") - [""];
 
-$ARGS.named + {changes: lines, drift: ($drift | lines), notes: ($notes | lines)}
+# Replaces the names of the labels and annotations in which herdc keeps its own records.
+def without_internal_names:
+  sub("^(labels\\.|Meta\\[)org\\.herdc\\.(?<name>[^]:]+)\\]?:"; "\(.name):")
+  | sub(" [a-z.]+annotations\\.herdc/(?<name>[a-z]+):"; " \(.name):");
+
+$ARGS.named + {changes: (lines | map(without_internal_names)), drift: ($drift | lines), notes: ($notes | lines)}
 | (.has_data, .claimable) |= (. != "")
 | .hosts |= (. // "" | split(" "))
 | if $method | IN("", "keep", "add", "remove") then .action = $method | del(.method)

@@ -27,6 +27,7 @@
 #
 # engine_run, engine_logs, engine_exec COMMAND..., engine_drain and engine_undrain implement the options of these names.
 # An engine leaves out the hooks that only its unsupported options or kinds need.
+import common/messages
 
 engine_name='' # such as `marathon`
 directory=''   # the generated directory of that name, with the definitions
@@ -45,6 +46,9 @@ describe_engine() {
 
 # set_server NAME: for an engine that also sends requests to another product.
 set_server() { server=$1; }
+
+# launch_option OPTION: prints how the reader passes an option to this launcher.
+launch_option() { advice "$1" "--launch-option $engine_name=$1"; }
 
 # provide_hooks FUNCTION...
 provide_hooks() {

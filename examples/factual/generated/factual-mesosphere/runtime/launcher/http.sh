@@ -47,14 +47,15 @@ credential() {
       return 0
     fi
   done
-  abort "$could_not_run" "cannot read the secret $secret; run this script as root on a host of $service, or see --help"
+  abort "$could_not_run" "cannot read the secret $secret;" \
+    "$(advice "run this script as root on a host of $service, or see --help" "run \`herdc deploy --only $service\`")"
 }
 
 # use_credentials OPTION SECRET [SERVICE]: logs in with the user:password in the file that an option of this script
 # names, or else in a `credential`.
 use_credentials() {
   local file=${given[$1]-} permissions line
-  reset_login "pass --$1 with a file that contains user:password"
+  reset_login "pass $(advice "--$1" "$(launch_option "--$1=FILE")") with a file that contains user:password"
   if [[ -z $file ]]; then
     file=$(credential "${@:2}") || exit
     if [[ -n $file ]]; then
@@ -77,7 +78,8 @@ use_addresses() {
   [[ $1 =~ ^$|^https?://[^/@\ ]+/?$ ]] ||
     abort "$could_not_run" "the address of $server must be http://HOST:PORT; $login_hint"
   read -ra urls <<<"${1:-$2}"
-  ((${#urls[@]})) || abort "$could_not_run" "the address of $server is unknown; pass --${server,,} http://HOST:PORT"
+  ((${#urls[@]})) ||
+    abort "$could_not_run" "the address of $server is unknown; pass $(launch_option "--${server,,}=http://HOST:PORT")"
   set_addresses "${urls[@]}"
 }
 

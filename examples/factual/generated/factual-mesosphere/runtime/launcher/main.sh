@@ -171,7 +171,7 @@ start_up() {
   local program
   for program in "$client" jq; do
     command -v "$program" >/dev/null ||
-      abort "$could_not_run" "$program is not installed; this script requires $client and jq"
+      abort "$could_not_run" "$program is not installed; $server is reached with $client and jq"
   done
   make_work_directory
   begin_report

@@ -89,7 +89,7 @@ Exit status: 0 success, 1 failure, 2 could not run, 3 still in progress after --
 END
 }
 
-usage_error() { abort "$could_not_run" "$*; see --help"; }
+usage_error() { abort "$could_not_run" "$*$(advice '; see --help' '')"; }
 
 # set_option NAME [VALUE]
 set_option() {

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Whether an app or a job belongs to this deployment.
-import common/messages launcher/current launcher/options launcher/process launcher/report launcher/state launcher/tables
+import common/messages launcher/current launcher/engine launcher/options launcher/process launcher/report
+import launcher/state launcher/tables
 
 # describe_owner IDENTITY
 describe_owner() {
@@ -26,7 +27,8 @@ check_owner() {
   if is_ours; then
     return 0
   elif [[ -z $marker && -z $adopt ]]; then
-    problem="${marked:+$marked is }not managed by this script; use --adopt to take it over"
+    problem="${marked:+$marked is }not managed by $(advice 'this script' herdc)"
+    problem+="; use $(launch_option --adopt) to take it over"
   elif [[ -n $marker && -z $take_over ]]; then
     if [[ $marker != "$cluster" ]]; then
       forget_owner # the record may describe another object or an earlier app
@@ -35,7 +37,7 @@ check_owner() {
     if [[ -z $owner && $marker == "$cluster" ]]; then
       problem+=', but its environment is not recorded'
     fi
-    problem+='; use --take-over to claim it'
+    problem+="; use $(advice --take-over "--take-over ${HERD_HOST:-$scheduler}") to claim it"
     mark_claimable
   fi
   set_error "$problem"

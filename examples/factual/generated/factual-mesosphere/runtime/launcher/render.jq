@@ -1,4 +1,5 @@
-# Prints a report line for a person. $mode, $prune and $plan are the variables of options.sh.
+# Prints a report line for a person. $mode, $prune and $plan are the variables of options.sh, and $destroy is
+# the option that deletes the data.
 def status:
   if .health == "absent" then .health
   else "\(.summary // .health), \(if .action == "keep" then "up to date" else "out of date" end)"
@@ -9,7 +10,7 @@ def status:
 
 def removal:
   if .has_data then
-    "keep: no longer declared, but has persistent volumes (--prune --destroy=\(.id) deletes it and its data)"
+    "keep: no longer declared, but has persistent volumes (--prune \($destroy) deletes it and its data)"
   elif $prune == "" then "remove: no longer declared (--prune removes it)"
   elif $plan != "" then "remove: no longer declared"
   else "remove" end;

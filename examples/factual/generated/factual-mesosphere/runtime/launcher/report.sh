@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The log and the JSON report. With --json, descriptor 3 receives the report, and everything else goes to the standard
 # error.
-import common/messages launcher/current launcher/json launcher/options launcher/process launcher/state
+import common/messages launcher/current launcher/engine launcher/json launcher/options launcher/process launcher/state
 
 # The members of the current line that are not in state.sh.
 notes=''
@@ -41,7 +41,8 @@ announce() {
     return 0
   fi
   describe
-  query line --arg mode "$mode" --arg prune "$prune" --arg plan "$plan" launcher/render.jq | print_lines ''
+  query line --arg mode "$mode" --arg prune "$prune" --arg plan "$plan" \
+    --arg destroy "$(launch_option "--destroy=$id")" launcher/render.jq | print_lines ''
 }
 
 # Adds the current app or job to the JSON report.

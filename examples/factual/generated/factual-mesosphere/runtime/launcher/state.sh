@@ -3,7 +3,7 @@
 #
 # The scheduler keeps a record of each app and job: its owner, and the digest and the instance count of the definition
 # that was last submitted.
-import common/messages launcher/current launcher/json launcher/options launcher/process launcher/tables
+import common/messages launcher/current launcher/engine launcher/json launcher/options launcher/process launcher/tables
 
 # The live state.
 exists=''
@@ -85,7 +85,8 @@ choose_count() {
     count=${live_count:-$count}
   fi
   if [[ $count != "$declared_count" ]]; then
-    drift="instances: $count live, $declared_count declared; keeping the live count (use --instances=set to change it)"
+    drift="instances: $count live, $declared_count declared; keeping the live count"
+    drift+=" (use $(launch_option --instances=set) to change it)"
   fi
 
   if [[ $mode == rollback ]]; then

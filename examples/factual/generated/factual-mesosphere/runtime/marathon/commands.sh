@@ -2,7 +2,7 @@
 # Changing apps.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import common/messages launcher/current launcher/health launcher/http launcher/json launcher/options launcher/process
-import launcher/retries launcher/state marathon/state marathon/tasks
+import launcher/engine launcher/retries launcher/state marathon/state marathon/tasks
 
 update='' # what must be submitted: definition, instances or nothing
 locks=''  # describes the deployments that lock the app
@@ -68,7 +68,7 @@ await_unlocked() {
       log "locked by $locks; waiting"
     fi
     logged=yes
-    pause "$id is still locked by $locks; try again later, or use --force"
+    pause "$id is still locked by $locks; try again later, or use $(launch_option --force)"
   done
   if [[ -z $logged ]]; then
     pause "Marathon has not accepted the change of $id"

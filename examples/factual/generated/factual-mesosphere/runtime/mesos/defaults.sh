@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The settings in /etc/default, and those of the host, that can prevent the agent from starting.
 # shellcheck disable=SC2016 # a quoted `$` is literal
-import agent/log agent/services agent/values mesos/differences mesos/init mesos/package
+import agent/log agent/services agent/values common/messages mesos/differences mesos/init mesos/package
 
 setting_location='' setting_value=''
 
@@ -60,7 +60,7 @@ check_other_agent() {
     other=mesos-agent
   fi
   if is_active "$other" && [[ $init != systemd || $(unit_of "$other") != "$(unit_of "$program")" ]]; then
-    manual_step "stop and disable $other, then run this script again: $program replaces it"
+    manual_step "stop and disable $other, then $run_again: $program replaces it"
   fi
 }
 

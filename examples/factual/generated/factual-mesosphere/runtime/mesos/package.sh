@@ -80,7 +80,7 @@ hold_package() {
   fi
   apt-mark hold "$package_name" >/dev/null || true # verified on the next line
   is_held || abort "$failed" "failed to hold $package_name, so the next upgrade would replace it;" \
-    "check the output of \`apt-mark hold $package_name\` and run this script again. The flags were not changed"
+    "check the output of \`apt-mark hold $package_name\` and $run_again. The flags were not changed"
   unheld=''
 }
 
@@ -91,7 +91,7 @@ unhold_package() {
   unheld=yes
   apt-mark unhold "$package_name" >/dev/null || true
   ! is_held || abort "$failed" "failed to release the hold on $package_name, so its version cannot change;" \
-    "check the output of \`apt-mark unhold $package_name\` and run this script again. The flags were not changed"
+    "check the output of \`apt-mark unhold $package_name\` and $run_again. The flags were not changed"
 }
 
 # Restores the hold after a failed installation.
@@ -148,7 +148,7 @@ install_version() {
   [[ -n $problem ]] || return 0
   restore_hold
   abort "$failed" "$package_name $package_version is not installed: $problem. When \`apt-get install" \
-    "$target\` succeeds on this host, run this script again. The flags were not changed"
+    "$target\` succeeds on this host, $run_again. The flags were not changed"
 }
 
 require_pinned_package() {

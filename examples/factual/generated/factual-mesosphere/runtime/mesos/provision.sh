@@ -102,12 +102,13 @@ may_change() {
   fi
   names=${names//$'\n'/, }
   if [[ -z $drained ]]; then
-    manual_step "drain this agent, then run ${0##*/} --drained: a running agent cannot change $names"
+    manual_step "$(advice "drain this agent, then run ${0##*/} --drained" \
+      "drain this agent with \`herdc drain\`, and deploy again"): a running agent cannot change $names"
     return 1
   fi
   count=$(executors | wc -l)
   if ((count > 0)); then
-    manual_step "wait for $count executors to finish: --drained requires an agent without tasks"
+    manual_step "wait for $count executors to finish: $(advice --drained 'this change') requires an agent without tasks"
     return 1
   fi
   needs_drain=yes

@@ -11,7 +11,7 @@ prepare_boot() {
   local unit_file=$1 unit=${1##*/}
   link_generated_directory
   if ! has_systemd; then
-    log "systemd is not running, so core/*-up.sh will not run at boot; Docker still starts the containers"
+    log "systemd is not running, so the services will not be checked at boot; Docker still starts the containers"
     return 0
   fi
 

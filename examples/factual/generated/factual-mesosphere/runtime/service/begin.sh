@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The first steps that the commands of services and jobs share.
 import common/messages common/this_host docker/client docker/containers host/ownership
-import service/adoptable service/containers service/data_guards service/definition service/description service/image
-import service/inputs service/lock service/options service/settings service/volumes
+import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
+import service/image service/inputs service/lock service/options service/settings service/volumes
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -48,6 +48,7 @@ begin_changes() {
   require_adoptable
   check_volumes
   require_kept_data
+  require_released_volumes
   create_volumes
   trap '' PIPE # on Ctrl-C or a lost connection, the reader of our output exits first
 }

@@ -39,6 +39,9 @@ bookkeeping_labels() {
     "--label=org.herdc.definition=$description"
     ${options[restart]:+"--label=org.herdc.restart=${options[restart]}"}
   )
+  if ((${#host_network_ports[@]} > 0)); then # Docker does not know them; see blockers.sh
+    label_flags+=("--label=org.herdc.ports=${host_network_ports[*]}")
+  fi
   if has_gate; then # --prune needs the gate after the service's script has been deleted
     printf -v gate_lines '%s\n' "$gate_image $gate_id $gate_digest" "${gate[@]}"
     label_flags+=("--label=org.herdc.gate=${gate_lines%$'\n'}")
@@ -99,7 +102,7 @@ release_stale_port() {
   local reason="Docker still reserves port $1 for a container that no longer exists"
   if ! docker_setting LiveRestoreEnabled || [[ $REPLY != true ]]; then
     log_error "$reason. Live restore is off, so restarting Docker stops all containers on this host;" \
-      "run \`service docker restart\` when that is acceptable, then run this script again"
+      "run \`service docker restart\` when that is acceptable, then $run_again"
     return 1
   fi
 

@@ -99,7 +99,7 @@ require_filled_volumes() {
   while IFS= read -r storage; do
     if [[ -n ${writable_volumes[$storage]-} ]] && ! find_data "$service" "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed." \
-        "Restore the data, or use --init-volume to start $service with an empty volume"
+        "Restore the data, or use $service_option--init-volume to start $service with an empty volume"
     fi
   done <"$file"
 }
@@ -218,5 +218,5 @@ has_new_secret() {
 die_of_init_change() {
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
     "old value would stay in effect; nothing was changed. Undo the change, or first make it with the program's own" \
-    "tools and then use \`herdc deploy --skip-check HERD7053\` (--allow-init-change for this script)"
+    "tools and then use \`herdc deploy --skip-check HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
 }

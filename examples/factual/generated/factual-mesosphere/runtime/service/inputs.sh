@@ -90,8 +90,9 @@ die_without_input() {
   elif [[ -n ${HERD_SECRETS-} ]]; then
     die "$could_not_run" "secret $name is missing: cannot read $source"
   fi
-  die "$could_not_run" "secret $name has not been delivered to this host; run \`herdc deploy\`," \
-    "or set HERD_SECRETS to a directory that contains the file $name"
+  local alternative=", or set HERD_SECRETS to a directory that contains the file $name"
+  die "$could_not_run" "secret $name has not been delivered to this host;" \
+    "run \`herdc deploy\`$(advice "$alternative" '')"
 }
 
 # --- Digests ---

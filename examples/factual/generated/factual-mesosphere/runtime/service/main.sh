@@ -40,7 +40,8 @@ Options:
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
   --init-volume   Start with empty volumes after the data on this host has been lost
   --allow-data-change=VOLUME
-                  Replace the container even if the new one does not have the data that is in VOLUME now
+                  Replace the container even if the new one does not have the data that is in VOLUME now, or
+                  take VOLUME over from another service of this deployment
   --allow-init-change
                   Accept a new value of a variable that the image reads only when it initializes its data
   --help          Show this help and exit

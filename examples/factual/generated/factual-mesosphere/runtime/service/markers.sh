@@ -80,11 +80,21 @@ remember_volume() {
   fi
 }
 
-# require_valid_marker PATH WRITERS: exits unless a directory is new, or is marked for one of the services in the
-# comma-separated list WRITERS.
+# find_other_writer PATH WRITERS: returns the service that a directory is marked for in REPLY. Fails if there is none,
+# or if it is in the comma-separated list WRITERS.
+find_other_writer() {
+  local path=$1 writers=$2
+  local -a markers
+  find_markers "$path" markers && read_marker "${markers[0]}" || return 1
+  read -r _ REPLY _ <<<"$REPLY"
+  [[ ,$writers, != *",$REPLY,"* ]]
+}
+
+# require_valid_marker PATH WRITERS VOLUME: exits unless a directory is new, or is marked for one of the WRITERS. VOLUME
+# is its name in the source, or `-`.
 require_valid_marker() {
-  local path=$1 writers=$2 marked_deployment marked_service marked_host
-  local start_empty="use --init-volume to start $service with an empty volume"
+  local path=$1 writers=$2 name=$3 marked_deployment marked_service marked_host is_ours=''
+  local start_empty="use $service_option--init-volume to start $service with an empty volume"
   local -a markers
   if ! find_markers "$path" markers; then
     is_known_volume "$path" && [[ -z ${options[init_volume]} ]] || return 0
@@ -99,7 +109,13 @@ require_valid_marker() {
 
   # Any earlier name of the deployment or the host counts, because a take-over does not touch the markers.
   read -r marked_deployment marked_service marked_host <<<"$REPLY"
-  if [[ " ${owner_history[*]}" != *" $marked_deployment $marked_host "* || ,$writers, != *",$marked_service,"* ]]; then
+  if [[ " ${owner_history[*]}" == *" $marked_deployment $marked_host "* ]]; then
+    is_ours=yes
+  fi
+  if [[ -n $is_ours && $name != - && ,$writers, != *",$marked_service,"* ]]; then
+    die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
+      "$marked_deployment; nothing was changed. To hand it over to $service, use --allow-data-change=$name"
+  elif [[ -z $is_ours || ,$writers, != *",$marked_service,"* ]]; then
     die "$could_not_run" "$path contains data of service $marked_service on $marked_host in cluster" \
       "$marked_deployment, according to ${markers[0]}; nothing was changed. Mount the correct disk," \
       "or remove ${markers[*]} if the data is meant for $service on $host"
@@ -109,13 +125,13 @@ require_valid_marker() {
   fi
 }
 
-# write_markers PATH SERVICE: writes the markers, or updates them after a take-over. Those of a shared volume keep
-# naming the first service that used it.
+# write_markers PATH SERVICE GIVER: writes the markers, or updates them after a take-over. Those of a shared volume keep
+# naming the first service that used it, unless that is a GIVER.
 write_markers() {
-  local path=$1 writer=$2 file owner_name owner_host
+  local path=$1 writer=$2 giver=$3 file owner_name owner_host
   local -a markers
   read -r owner_name owner_host _ <<<"${owner_history[-1]}"
-  if find_markers "$path" markers && read_marker "${markers[0]}"; then
+  if [[ -z $giver ]] && find_markers "$path" markers && read_marker "${markers[0]}"; then
     read -r _ writer _ <<<"$REPLY"
   fi
 

@@ -3,6 +3,8 @@
 import common/report docker/containers docker/images
 import service/changes service/containers service/data_guards service/image service/reload service/settings
 
+missing_images=() # the references of the service's images that this host lacks
+
 # report_process ID: adds the members about the process of an inspected container.
 report_process() {
   if is_running "$1"; then
@@ -12,10 +14,16 @@ report_process() {
 }
 
 report_missing_images() {
-  if ! for_each_image find_local_image; then
+  missing_images=()
+  for_each_image note_missing_image
+  if ((${#missing_images[@]} > 0)); then
     report_flag needs_image
+    report_list missing_images "${missing_images[@]}"
   fi
 }
+
+# note_missing_image REFERENCE ID DIGEST ARCHITECTURE
+note_missing_image() { find_local_image "$@" || missing_images+=("$1"); }
 
 # print_service_report ACTION: prints the line, with the members that have been added so far.
 print_service_report() {

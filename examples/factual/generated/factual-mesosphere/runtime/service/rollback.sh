@@ -13,9 +13,9 @@ abort() {
   log_error "$reason"
   if ! wait_for_docker; then
     if has_two_containers; then
-      die "$failed" "$service IS NOT RUNNING on $host; run this script again when Docker responds"
+      die "$failed" "$service IS NOT RUNNING on $host; $run_again when Docker responds"
     fi
-    die "$failed" "$service may not be running on $host; run this script again when Docker responds"
+    die "$failed" "$service may not be running on $host; $run_again when Docker responds"
   fi
 
   read_service_containers # the failed command may have taken effect
@@ -88,7 +88,7 @@ roll_back_replacement() {
   if exists "$service"; then
     try_restore_previous "$reason"
   else
-    log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; run this script again"
+    log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; $run_again"
   fi
 }
 

@@ -51,6 +51,8 @@ host_names=()       # NAME:ADDRESS for each entry of the container's /etc/hosts;
 host_name_groups=() # the groups in hosts.conf whose hosts are added to those
 secret_env=()       # VARIABLE=SECRET for each variable that holds a secret, and =SECRET for one in a template
 secret_env_files=() # their sources, as in `secret_files`
+
+host_network_ports=() # FIRST[-LAST]/PROTOCOL for each port that it opens directly on the host
 definition() { :; }
 
 # Calls `directory` or `named_volume` for each volume; see volumes.sh.

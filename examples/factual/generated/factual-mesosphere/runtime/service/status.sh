@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
 import common/messages common/report common/untrusted docker/containers host/inventory
-import service/adoptable service/containers service/data_guards service/decision service/gate service/health
-import service/recovery service/reports service/secrets service/settings service/volumes
+import service/adoptable service/blockers service/containers service/data_guards service/decision service/gate
+import service/health service/recovery service/reports service/secrets service/settings service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -18,7 +18,8 @@ plan_service() {
   require_kept_data
   log_missing_volumes
   if was_interrupted; then
-    log "a previous run was interrupted or is waiting for other hosts; a run without --plan resumes it first"
+    log "a previous run was interrupted or is waiting for other hosts;" \
+      "$(advice 'a run without --plan' 'a deployment') resumes it first"
   fi
   assume_recovered
   decide
@@ -73,6 +74,9 @@ describe_service() {
     report_container "${id_of[$service]}"
   else
     report_string health absent
+  fi
+  if [[ $action == add || $action == restart || $action == replace ]]; then
+    report_blockers
   fi
   report_missing_images
   print_service_report "$action"

@@ -199,7 +199,7 @@ confirm_action() {
 
 wait_for_other_hosts() {
   local reachable="$reachable_count of ${#hosts[@]} hosts are reachable on port $ready_port"
-  log "$reachable; run this script on ${missing_peers[*]}"
+  log "$reachable; $(advice 'run this script on' 'deploy to') ${missing_peers[*]}"
   report_waiting "$reachable, but not ${missing_peers[*]}"
   if has_two_containers; then
     record_inputs # the next run resumes from here, and can still roll back
@@ -231,7 +231,7 @@ commit_action() {
     remove_previous # before its files, because recovery.sh would restore it as long as it exists
   fi
   commit_phase
-  record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the previous image"
+  record_image || log_error "cannot write to $state_root/state: a cleanup may remove the previous image"
   if exists "$service.surge" && [[ -z ${options[keep_surge]} ]]; then
     remove_surge
   fi

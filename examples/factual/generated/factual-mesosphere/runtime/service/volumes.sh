@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/messages common/project docker/client docker/volumes host/data host/ownership host/records
+import common/lists common/messages common/project docker/client docker/volumes host/data host/ownership host/records
 import host/volume_files service/adoptable service/image service/markers service/options service/settings
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
@@ -12,6 +12,7 @@ import host/volume_files service/adoptable service/image service/markers service
 #   is_writable   `yes` unless it is mounted read-only
 #   is_exclusive  `yes` unless containers from outside the deployment may write to it
 #   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
+#   giver         the other service that its marker names, if --allow-data-change hands it over
 #   mount_point   where its disk must be mounted; may be empty
 #   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
 volume_storage=()
@@ -30,7 +31,7 @@ declare_volume() {
   local storage=$2 index=${#volume_storage[@]} note key
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
-    [mount_point]='' [driver]=local [options]=''
+    [giver]='' [mount_point]='' [driver]=local [options]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -60,13 +61,18 @@ load_volumes() {
   directories
 }
 
+# is_exclusive_volume INDEX: tests for a directory or a Docker volume that the service writes to, and no stranger may.
+is_exclusive_volume() {
+  [[ -n ${volume[$1.is_writable]} && -n ${volume[$1.is_exclusive]} && ${volume[$1.type]} != file ]]
+}
+
 # exclusive_storage ARRAY_NAME: fills an array with the directories and Docker volumes that no stranger may write to.
 exclusive_storage() {
   local -n found=$1
   local i
   found=()
   for i in "${!volume_storage[@]}"; do
-    if [[ -n ${volume[$i.is_writable]} && -n ${volume[$i.is_exclusive]} && ${volume[$i.type]} != file ]]; then
+    if is_exclusive_volume "$i"; then
       found+=("${volume_storage[i]}")
     fi
   done
@@ -89,10 +95,11 @@ check_declared_volumes() {
 # check_host_path INDEX
 check_host_path() {
   local i=$1 path=${volume_storage[$1]} type=${volume[$1.type]} mount_point=${volume[$1.mount_point]}
+  local writers=${volume[$1.writers]},$service
   require_no_escape "$path"
   if [[ -n $mount_point ]] && ! mountpoint -q -- "$mount_point"; then
     die "$could_not_run" "no disk is mounted at $mount_point, which volume $path requires; nothing was changed." \
-      "Mount the disk and run this script again"
+      "Mount the disk and $run_again"
   elif [[ ($type == file && ! -f $path) || ($type == socket && ! -S $path) ]]; then
     die "$could_not_run" "the $type $path does not exist on this host; nothing was changed"
   elif is_single_file "$i"; then
@@ -103,7 +110,13 @@ check_host_path() {
   [[ -n ${volume[$i.is_writable]} ]] || return 0
 
   require_no_overlap "$path"
-  require_valid_marker "$path" "${volume[$i.writers]},$service"
+  if is_listed "${volume[$i.name]}" "${allowed_volumes[@]}" && find_other_writer "$path" "$writers"; then
+    writers+=,$REPLY
+    if [[ -z $job ]]; then # a job only shares it with the service that takes it
+      volume[$i.giver]=$REPLY
+    fi
+  fi
+  require_valid_marker "$path" "$writers" "${volume[$i.name]}"
   if [[ -n $may_adopt && -d $path ]]; then
     require_owner "$path" "${volume[$i.owner]}"
   fi
@@ -122,7 +135,7 @@ require_owner() {
   present=$(stat --dereference --format %u -- "$path")
   [[ $wanted == 0:0 || $present == "${wanted%:*}" ]] ||
     die "$could_not_run" "$path is owned by user $present, but $service runs as user ${wanted%:*};" \
-      "nothing was changed. Run chown -R $wanted $path, then run this script again"
+      "nothing was changed. Run chown -R $wanted $path, then $run_again"
 }
 
 # require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.
@@ -154,7 +167,7 @@ check_named_volume() {
     # Only a plain local volume holds its data itself. Any other one can be created again.
     if is_known_volume "$name" && [[ -z ${options[init_volume]} && $driver == local && -z $wanted_options ]]; then
       die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
-        "nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+        "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
     fi
     return 0
   fi
@@ -223,7 +236,7 @@ create_volumes() {
     [[ -n ${volume[$i.is_writable]} ]] || continue
     case ${volume[$i.type]} in
       named) remember_volume "${volume_storage[i]}" ;;
-      directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" ;;
+      directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" "${volume[$i.giver]}" ;;
     esac
   done
 }

@@ -18,12 +18,14 @@ seconds_since() {
   REPLY=$((now - past))
 }
 
-# wait_until SECONDS COMMAND...: repeats a command until it succeeds. Fails after the timeout.
+# wait_until SECONDS COMMAND...: repeats a command until it succeeds. Fails after the timeout. Most waits are short, so
+# the pause grows from 0.1 s to 0.5 s.
 wait_until() {
-  local deadline=$((SECONDS + $1))
+  local deadline=$((SECONDS + $1)) tenths=1
   until "${@:2}"; do
     ((SECONDS < deadline)) || return 1
-    sleep 0.5
+    sleep "0.$tenths"
+    tenths=$((tenths < 5 ? tenths + 1 : 5))
   done
 }
 

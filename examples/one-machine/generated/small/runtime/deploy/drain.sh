@@ -1,13 +1,12 @@
 # shellcheck shell=bash
 # Draining the servers of a service while it is updated. The caller runs these operations on each host with a proxy:
 #
-#   1. drain_servers     before the update
-#   2. recheck_servers   after it, to discard the results of earlier health checks
-#   3. resume_servers    to wait for new results, and to send requests again
+#   1. drain_servers   before the update
+#   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
 import common/files common/messages common/waiting docker/containers
-import deploy/diversion deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
+import deploy/checks deploy/diversion deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
 
-readonly drain_seconds=30 # how long the requests in progress may take
+readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
 
 # --- Before the update ---
 
@@ -15,7 +14,7 @@ readonly drain_seconds=30 # how long the requests in progress may take
 # in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
 # PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations.
 drain_servers() {
-  local seconds=60 peers entry proxy
+  local seconds=60 peers entry proxy server
   local -a servers
   if [[ $1 == --wait=* ]]; then
     seconds=${1#*=}
@@ -27,7 +26,6 @@ drain_servers() {
   install -d -m 0700 -- "$next_routes"
   for entry in "${@:2}"; do
     proxy=${entry%%/*}
-    is_running_now "$proxy" || continue
     if [[ -f $work/haproxy/$proxy.cfg ]]; then
       cp -- "$work/haproxy/$proxy.cfg" "$next_routes/"
     fi
@@ -35,25 +33,34 @@ drain_servers() {
   done
 
   mapfile -t servers < <(print_files "$drained_list")
+  # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
+  for server in $(print_files "$watched_list"); do
+    if [[ -n $(print_drain_seconds "$server") ]]; then
+      servers+=("$server")
+    fi
+  done
   await_idle_servers "${servers[@]}"
 }
 
 # drain_server SECONDS PEERS SERVER[=ENDPOINTS]
 drain_server() {
   local seconds=$1 peers=$2 entry=$3 server table
-  server=$(print_server_name "${entry%%=*}")
-  table=$(print_backend_table "$server") || die "$failed" "cannot reach the runtime API of proxy ${server%%/*}"
+  if ! table=$(print_backend_table "${entry%%=*}"); then
+    is_running_now "${entry%%/*}" || return 0
+    die "$failed" "cannot reach the runtime API of proxy ${entry%%/*}"
+  fi
+  server=$(print_server_name "$table" "${entry%%=*}")
   if ! has_server_status "$table" "$server" UP && ! has_server_status "$table" "$server" DOWN; then
     return 0 # it is unknown to this proxy, or disabled
   fi
 
   if [[ $entry == *=* ]]; then
     divert_to_surge "$seconds" "$server" "${entry#*=}"
+    table=$(print_backend_table "$server")
   elif has_server_status "$table" "$server" UP; then
     require_healthy_peers "$table" "$server" "$peers"
   fi
 
-  table=$(print_backend_table "$server")
   if is_only_healthy_server "$table" "$server"; then
     echo "$server" >>"$watched_list"
     return 0
@@ -74,22 +81,37 @@ require_healthy_peers() {
   local without_host=${server%"${server##*[/:]}"}
   for peer in ${peers//,/ }; do
     if has_server_status "$table" "$without_host$peer" DOWN && ! is_route_changing "$without_host$peer"; then
-      postpone_for_proxy "${server%%/*}" "$peer fails the health check of route ${server%/*}"
+      postpone_for_proxy "${server%%/*}" "$peer fails the health check of $(describe_route "$server")"
     fi
   done
 }
 
 # await_idle_servers SERVER...: waits for the requests in progress. A timeout is only logged.
 await_idle_servers() {
-  local server
+  local server seconds began=$SECONDS
   for server in "$@"; do
-    if ! wait_until "$drain_seconds" is_server_idle "$server"; then
-      echo "$server still has connections after $drain_seconds s"
+    seconds=$(print_drain_seconds "$server")
+    seconds=${seconds:-$default_drain_seconds}
+    if ! wait_until "$((began + seconds - SECONDS))" is_server_idle "$server"; then
+      echo "$(describe_server "$server") still has connections from $(describe_route "$server") after $seconds s;" \
+        "\`timeouts { drain = … }\` in the route sets that time"
     fi
   done
 }
 
 # --- After the update ---
+
+# end_draining SECONDS [updated|failed]: works like resume_servers. With the result of an update, it first discards the
+# results of earlier health checks.
+end_draining() {
+  local seconds=$1 result=${2-}
+  # The servers must be enabled again even if this fails.
+  case $result in
+    updated) recheck_servers '' || true ;;
+    failed) recheck_servers failed || true ;;
+  esac
+  resume_servers "$seconds"
+}
 
 # recheck_servers [failed]: marks the drained servers as down, because their last successful check may have reached the
 # previous container. After a failed update, they keep their present routes.
@@ -102,8 +124,7 @@ recheck_servers() {
     if is_route_changing "$server"; then
       restore_routes "$server"
     fi
-    set_server "$server" 'state drain' # there are no checks in the state `maint`
-    set_server "$server" 'health down'
+    set_server "$server" 'state drain' 'health down' # there are no checks in the state `maint`
   done
 }
 
@@ -130,11 +151,14 @@ await_server_check() {
   local seconds=$1 server=$2 pattern=$3
   if is_route_changing "$server"; then
     use_next_route "$seconds" "$server"
-  elif ! wait_until "$seconds" lacks_server_status "$server" "$pattern|resolution"; then
-    echo "${server##*/} fails the health check of route ${server%/*}"
+  elif ! wait_until "$seconds" has_recovered "$server" "$pattern|resolution"; then
+    echo "$(describe_server "$server") fails the health check of $(describe_route "$server")"
     return 1
   fi
 }
+
+# has_recovered SERVER PATTERN
+has_recovered() { confirm_server "$1" || lacks_server_status "$@"; }
 
 # lacks_server_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then
 # unknown.
@@ -156,7 +180,7 @@ remove_surge_servers() {
   done
   await_idle_servers "${servers[@]}"
   for server in "${servers[@]}"; do
-    server_command 'del server' "$server" || true
+    server_commands "$server" 'del server %s' || true
   done
 }
 
@@ -170,13 +194,12 @@ use_next_route() {
   [[ -n $target ]] || return 0
   check_target=$(print_check_address "$route")
   if ! wait_until "$seconds" passes_route_check "${server%%/*}" "$route" "$check_target"; then
-    echo "${server##*/} fails the new health check of route ${server%/*} at $check_target"
+    echo "$(describe_server "$server") fails the new health check of $(describe_route "$server") at $check_target"
     return 1
   fi
 
   point_server "$server" "$target"
-  server_command 'disable health' "$server" # the proxy still has the previous check
-  set_server "$server" 'health up'
+  server_commands "$server" 'disable health %s' 'set server %s health up' # the proxy still has the previous check
 }
 
 # restore_routes SERVER...: undoes use_next_route, for a service that returns to its previous version.
@@ -184,10 +207,10 @@ restore_routes() {
   local server target
   for server in "$@"; do
     is_running_now "${server%%/*}" || continue
-    server=$(print_server_name "$server")
+    server=$(print_server_name "$(print_backend_table "$server")" "$server")
     target=$(print_route_address "$(print_present_route "$server")")
     if [[ -n $target ]]; then
-      point_server "$server" "$target" && server_command 'enable health' "$server"
+      point_server "$server" "$target" && server_commands "$server" 'enable health %s'
     fi
   done
 }

@@ -37,7 +37,7 @@ exclude_hosts() {
         echo "$server" >>"$drained_list" # it returns like a server that has been updated
       fi
     elif is_only_healthy_server "$(print_backend_table "$server")" "$server"; then
-      notes+=("route ${server%/*} still uses $server_host, because it has no other healthy server")
+      notes+=("$(describe_route "$server") still uses $server_host, because it has no other healthy server")
     else
       set_server "$server" 'state maint'
       leaving+=("$server")

@@ -4,7 +4,7 @@
 # A ROUTE is the part of a configuration that concerns one server: the `http-check` lines of its backend, and then its
 # own line. The present route is that of the running proxy. The next one is what the proxy receives later in the
 # deployment, after the service has been updated.
-import common/paths deploy/drain_files docker/answers
+import common/files common/paths deploy/drain_files
 
 # locate_proxy_config PROXY: returns the file with the running configuration in REPLY.
 locate_proxy_config() { REPLY=$state_root/config/$1/$1.cfg; }
@@ -50,6 +50,18 @@ is_sticky_server() {
     END { exit !found }' "$REPLY"
 }
 
+# print_drain_seconds SERVER: prints the `timeouts.drain` of its route, or nothing if that is not set. If the deployment
+# changes it, the longer time applies.
+print_drain_seconds() {
+  local proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  locate_proxy_config "$proxy"
+  print_files "$REPLY" "$next_routes/$proxy.cfg" | awk -v backend="$backend" '
+    /^[a-z]/ { inside = $1 == "backend" && $2 == backend }
+    inside && /^  # drain-seconds [0-9]+$/ && (longest == "" || $3 > longest) { longest = $3 }
+    END { print longest }'
+}
+
 # print_route_address ROUTE: prints the server's ADDRESS:PORT, or nothing if the route has no such server.
 print_route_address() { awk '$1 == "server" { print $3 }' <<<"$1"; }
 
@@ -59,33 +71,4 @@ print_check_address() {
     for (i = 4; i < NF; ++i) if ($i == "port") sub(/[0-9]+$/, $(i + 1), $3)
     print $3
   }' <<<"$1"
-}
-
-# passes_route_check PROXY ROUTE ADDRESS:PORT: sends the route's health check from the proxy's container. HAProxy itself
-# knows only the checks of its running configuration.
-passes_route_check() {
-  local proxy=$1 route=$2 target=$3 scheme=http path='' host_header statuses code
-  read -r path host_header statuses < <(awk -f "$generated_directory/runtime/deploy/http_check.awk" <<<"$route") || true
-  if [[ -z $path ]]; then
-    container_message 20 exec "$proxy" socat -u /dev/null "TCP:$target,connect-timeout=3" >/dev/null
-    return
-  fi
-
-  if [[ $route == *' check-ssl'* ]]; then
-    scheme=https
-  fi
-  code=$(container_lines 20 '[0-9]{3}' exec "$proxy" curl --silent --insecure --globoff --noproxy '*' --max-time 10 \
-    --output /dev/null --write-out '%{http_code}' --header "Host: $host_header" "$scheme://$target$path") || return 1
-  ((${#code} == 3)) && is_expected_status "$code" "$statuses"
-}
-
-# is_expected_status CODE STATUSES: tests whether an HTTP status is in a list such as `200-299,404`.
-is_expected_status() {
-  local code=$1 statuses=$2 range
-  for range in ${statuses//,/ }; do
-    if ((10#${range%-*} <= 10#$code && 10#$code <= 10#${range#*-})); then
-      return 0
-    fi
-  done
-  return 1
 }

@@ -15,10 +15,16 @@ container_message() { docker_within "$@" 2>&1 </dev/null | accept_message; }
 # gets a name, by which it is removed.
 docker_within() {
   local seconds=$1 command=$2 name='' status=0
+  local -a limits=(--kill-after=5 "$seconds")
   if [[ $command == run ]]; then
     name=herd-temporary-$BASHPID-$RANDOM
   fi
-  timeout --foreground --kill-after=5 "$seconds" docker "$command" ${name:+"--name=$name"} "${@:3}" || status=$?
+  # `timeout` reacts to signals that the script ignores during a commit or a rollback. It then needs its own process
+  # group, which Ctrl-C does not reach.
+  if [[ $(trap -p INT) != "trap -- '' "* ]]; then
+    limits=(--foreground "${limits[@]}")
+  fi
+  timeout "${limits[@]}" docker "$command" ${name:+"--name=$name"} "${@:3}" || status=$?
   ((status == over_limit || status == 128 + 9)) || return "$status"
 
   if [[ -n $name ]]; then

@@ -43,8 +43,10 @@ report_missing_image() {
   print_line "  | local: not found" >&2
   print_line "  | registry: ${fetch_failure[registry]}" >&2
   print_line "  | bundle: ${fetch_failure[bundle]}" >&2
-  log_error "on the build host, run images/build.sh --push and \`herdc lock --built\`," \
-    "or run images/build.sh --bundle and copy images/bundle to this host"
+  if [[ -z $is_run_by_herdc ]]; then # herdc sends the image itself
+    log_error "on the build host, run images/build.sh --push and \`herdc lock --built\`," \
+      "or run images/build.sh --bundle and copy images/bundle to this host"
+  fi
   return 1
 }
 

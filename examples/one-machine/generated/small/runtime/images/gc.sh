@@ -102,7 +102,7 @@ keep_images_of_containers() {
   local id
   list_containers || die "$could_not_run" "failed to list containers"
   inspect_containers "${container_ids[@]}" ||
-    die "$could_not_run" "the list of containers changed during the scan; run this script again"
+    die "$could_not_run" "the list of containers changed during the scan; $run_again"
   for id in "${container_ids[@]}"; do
     keep_images "used by a container" "${container[$id.image]}"
   done

@@ -155,7 +155,7 @@ await_earlier_run() {
 
 install_job() {
   update_job_inputs
-  record_image || log_error "cannot write to $state_root/state: images/gc.sh may remove the job's image"
+  record_image || log_error "cannot write to $state_root/state: a cleanup may remove the job's image"
   if [[ $job_action != run && ($run_state == absent || $run_state == service) ]]; then
     create_job_container # through its container, --prune finds a job that has never run
   fi

@@ -63,7 +63,8 @@ run_job() {
 }
 
 die_while_job_runs() {
-  die "$failed" "interrupted; job $service keeps running, and the next run of this script records its result"
+  die "$failed" "interrupted; job $service keeps running, and the next" \
+    "$(advice 'run of this script' deployment) records its result"
 }
 
 announce_running() {

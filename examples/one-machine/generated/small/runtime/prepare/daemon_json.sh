@@ -43,7 +43,7 @@ provide_jq() {
     return 0
   elif begin_change "add: the package jq"; then
     if ! install_package jq; then
-      manual_step "install jq and run this script again; without it, $daemon_file is not checked"
+      manual_step "install jq and $run_again; without it, $daemon_file is not checked"
       return 1
     fi
   elif [[ $text != '{}' ]]; then # a dry run without jq understands only an empty file

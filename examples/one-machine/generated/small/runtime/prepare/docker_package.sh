@@ -13,7 +13,7 @@ prepare_docker() {
 
   if runs_replaced_dockerd; then
     manual_step "dockerd was upgraded, but the previous version is still running;" \
-      "run systemctl restart docker and then core/*-up.sh, on one host at a time"
+      "run $(advice 'systemctl restart docker and then core/*-up.sh, on one host at a time' "\`herdc reboot\`")"
   fi
 }
 
@@ -29,7 +29,7 @@ install_docker() {
   begin_change "add: the package docker.io" || return 0
 
   install_package docker.io "${optional[@]}" ||
-    die "$failed" "failed to install docker.io (see the error above); fix the problem and run this script again"
+    die "$failed" "failed to install docker.io (see the error above); fix the problem and $run_again"
   read_packages
 }
 

@@ -49,7 +49,7 @@ sort_anonymous_volume() {
     anonymous_volumes[$target]=$name
   elif [[ -z ${options[init_volume]} ]]; then
     die "$could_not_run" "$service had data in $target, but its Docker volume $name no longer exists;" \
-      "nothing was changed. Restore it, or use --init-volume to start $service with an empty volume"
+      "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
   fi
 }
 

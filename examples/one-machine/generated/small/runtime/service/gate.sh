@@ -90,7 +90,16 @@ run_gate() {
   fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
   gate_image_id=$REPLY
   container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
-    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v
+    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v | adapt_gate_advice
+}
+
+# Copies the output of a gate. Its advice, which follows a semicolon, is meant for those who run the scripts.
+adapt_gate_advice() {
+  sed -E "${is_run_by_herdc:+
+    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass $service_option--force/
+    s/; [^;]*\\.sh\\b.*//
+    s/this script/the source/
+  }"
 }
 
 # gate_network_flags ARRAY_NAME: fills an array with the flags that give the gate the service's view of the network.
@@ -134,7 +143,7 @@ may_join() {
   ((status != 0)) || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use --force to start it anyway"
+  log_error "not started: $reason; use $service_option--force to start it anyway"
   report_waiting "$reason"
   return "$waiting"
 }
@@ -166,7 +175,7 @@ take_rolling_lock() {
 
   postpone_update "${reason:-${gate[0]} exited with status $status}" || true
   log_error "the running container was not changed; try again later," \
-    "or use --force if the other members are permanently lost"
+    "or use $service_option--force if the other members are permanently lost"
   return "$waiting"
 }
 
@@ -193,7 +202,7 @@ leave_gate() {
   if ((status != 0)); then
     [[ $state == waits ]] || return 0 # this host holds no lock, and the next run reports the outcome again
     log_error "still holding the rolling-update lock: ${reason:-${gate[0]} exited with status $status};" \
-      "run this script again"
+      "$run_again"
     report_waiting "still holding the rolling-update lock: $reason"
     return "$waiting"
   fi
@@ -223,7 +232,7 @@ may_leave() {
   ((status != 0)) && [[ -z ${options[force]} ]] || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use --force to remove it anyway"
+  log_error "$container_name was not removed: $reason; use $service_option--force to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
 }

@@ -37,11 +37,18 @@ setting_differs() {
 find_limit_changes() {
   local id=$1 name
   for name in "${updatable_flags[@]}"; do
-    if setting_differs "$id" "$name"; then
+    if setting_differs "$id" "$name" && ! follows_memory "$id" "$name"; then
       from_inspected_unit "$name" "${container[$id.$name]}"
       add_change "$name: $REPLY -> ${flag_value[$name]:-none}"
     fi
   done
+}
+
+# follows_memory ID NAME: tests whether a flag only repeats the memory limit, both in the container and in the script.
+follows_memory() {
+  local id=$1 name=$2
+  [[ $name == memory-swap && ${container[$id.$name]} == "${container[$id.memory]}" ]] &&
+    [[ ${flag_value[$name]-} == "${flag_value[memory]-}" ]]
 }
 
 # can_update_in_place ID: tests whether `docker update` can apply all differences.

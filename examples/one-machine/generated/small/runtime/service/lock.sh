@@ -10,6 +10,6 @@ lock_service() {
   mkdir -p -- "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
   exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
   flock --wait "${options[wait]}" "$service_lock" ||
-    die "$could_not_run" "timed out after ${options[wait]} s waiting for another run of this script to release $file;" \
+    die "$could_not_run" "timed out after ${options[wait]} s waiting for another run to release $file;" \
       "nothing was changed"
 }

@@ -56,11 +56,12 @@ members_main() {
 }
 
 require_running_member() {
-  exists "$service" || die "$could_not_run" "$service has no container on $host; run this script on a current member"
+  exists "$service" ||
+    die "$could_not_run" "$service has no container on $host$(advice '; run this script on a current member' '')"
   require_managed "$service"
   is_running "$REPLY" ||
     die "$could_not_run" "$service is not running on this host ($(describe_state "$REPLY"));" \
-      "run this script on a healthy member"
+      "$(advice 'run this script on a healthy member' "see \`herdc logs $service\`")"
 }
 
 # Implements --dry-run with --json. A change that has to wait is part of the report, and no failure.

@@ -41,7 +41,8 @@ former_host_main() {
     leave) leave_service ;;
     plan) log "remove: $host was removed from $service; --leave removes the container and keeps its data" ;;
     *)
-      log "this host was removed from the service but still has its container; run core/$service.sh --leave"
+      log "this host was removed from the service but still has its container;" \
+        "run $(advice "core/$service.sh --leave" "\`herdc deploy --prune\`")"
       report_waiting "this host was removed from the service but still has its container"
       return "$waiting"
       ;;
@@ -90,6 +91,6 @@ release_claim() {
   for kind in "${all_kinds[@]}"; do
     rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
   done
-  rm -rf -- "$state_root/data/$name/drained" # the container may have made it a directory
+  rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
   rm -f -- "$state_root/state/$name"{,.updated} "$names_root/$name" "$owners/$deployment/services/$name"
 }

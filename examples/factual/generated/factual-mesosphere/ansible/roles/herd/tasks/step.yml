@@ -55,17 +55,11 @@
       changed_when: herd_applied.rc == 0 or herd_step.kind == 'agent'
       failed_when: herd_applied.rc not in ([0] if herd_step.kind == 'launcher' else [0, 3])
   always:
-    - name: Repeat the proxies' health checks of {{ herd_step.host }}
-      ansible.builtin.command:
-        argv: "{{ herd_call + ['recheck'] + (['failed'] if herd_applied | default({}) is failed else []) }}"
-      loop: "{{ [] if herd_postponed | bool else herd_servers | list }}"
-      delegate_to: "{{ item }}"
-      changed_when: false
-      failed_when: false # the next task must run, and reports the problem
-
     - name: Resume sending requests to {{ herd_step.host }}
       ansible.builtin.command:
-        argv: "{{ herd_call + ['resume', '0' if herd_postponed | bool else herd_wait | string] }}"
+        argv: "{{ herd_call + (['resume', '0'] if herd_postponed | bool else ['resume', herd_wait | string, herd_outcome]) }}"
+      vars:
+        herd_outcome: "{{ 'failed' if herd_applied | default({}) is failed else 'updated' }}"
       loop: "{{ herd_servers | list }}"
       delegate_to: "{{ item }}"
       register: herd_resumed
