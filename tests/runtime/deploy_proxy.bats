@@ -303,6 +303,22 @@ END
   refute_called '* curl *:81/up'
 }
 
+@test "the server of a route that moves to the updated service stays with its present one" {
+  write_config "$WORK/haproxy/lb.cfg" 81
+  write_file "${CONFIG%.cfg}.map" '# route shop.test web old'
+  write_file "$WORK/haproxy/lb.map" '# route shop.test web new'
+  start_proxy
+  deploy drain '' lb/web/ops1
+  assert_status 0
+  assert_changes
+  deploy resume 0 updated
+  assert_changes
+
+  write_file "$WORK/haproxy/lb.map" '# route shop.test web new old'
+  deploy drain '' lb/web/ops1
+  assert_changes 'web/ops1 state drain'
+}
+
 @test "a surge container takes the requests of the only server" {
   local surge=web/ops1.surge
   start_proxy "servers=web/ops1 'exec.curl=0 500'"

@@ -3,6 +3,7 @@
 
 #include <regex>
 
+#include "compiler/deploy/planner/moves.h"
 #include "compiler/deploy/planner/route_table.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
@@ -555,6 +556,19 @@ TEST_CASE("all images are delivered before a handover begins") {
   const auto plan = shop.plan();
   REQUIRE(plan.stages.front().size() == 1);
   CHECK(plan.stages.front().front().is<DeliverImages>());
+}
+
+TEST_CASE("a forged route table with too many combinations of hosts and paths is not compared") {
+  const Shop shop(1);
+  RouteTableReport forged;
+  forged.resource = "edge";
+  for (int i = 0; i < 100; ++i) {
+    forged.routes.push_back("h" + std::to_string(i) + ".a.test backend web");
+    forged.routes.push_back("*/p" + std::to_string(i) + " backend web");
+  }
+  HostReports reports;
+  reports["h1"].lines.emplace_back(forged);
+  CHECK(compare_routes(shop.scope, reports, shop.scope.service("edge")).has_too_many_routes);
 }
 
 TEST_CASE("the pattern of a held route matches its host with any port") {

@@ -42,7 +42,9 @@ struct FakeRollout : Transport {
 
   bool succeeds() {
     artifact::Tree tree;
-    for (const auto* path : {backend::host_script, "haproxy/edge.cfg"}) tree.artifacts[path] = {};
+    for (const auto* path : {backend::host_script, "haproxy/edge.cfg", "haproxy/edge.map"}) {
+      tree.artifacts[path] = {};
+    }
     const Settings settings{.wait_seconds = 0};
     auto plan = shop.plan();
     ImageArchives archives("");
@@ -201,7 +203,9 @@ TEST_CASE("another host of a scheduler reports its apps if the first is lost") {
 
   rollout.status_of = [](const auto& call) { return call == "probe@h1" ? 255 : 0; };
   artifact::Tree tree;
-  for (const auto* path : {backend::host_script, "haproxy/edge.cfg"}) tree.artifacts[path] = {};
+  for (const auto* path : {backend::host_script, "haproxy/edge.cfg", "haproxy/edge.map"}) {
+    tree.artifacts[path] = {};
+  }
   const Settings settings;
   const auto rows = query_status(Hosts(shop.scope, tree, settings, rollout));
   const auto api = std::ranges::find(rows, "api", &StatusRow::service);

@@ -452,7 +452,9 @@ Answer HostClient::drain(const Draining& draining) const {
     words.push_back(endpoints.empty() ? server : server + "=" + join(endpoints, ","));
   }
   Names configurations;
-  for (const auto& proxy : draining.next_proxies) configurations.insert("haproxy/" + proxy + ".cfg");
+  for (const auto& proxy : draining.next_proxies) {
+    configurations.insert({"haproxy/" + proxy + ".cfg", "haproxy/" + proxy + ".map"});
+  }
   return call(Duration::change, {std::move(words), hosts_.generated(configurations)});
 }
 

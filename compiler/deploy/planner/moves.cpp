@@ -8,8 +8,8 @@
 namespace herdc::deploy {
 namespace {
 
-/// Limits the work that a forged report can cause.
-constexpr std::size_t max_deleted_routes = 1000;
+/// These limit the work that a forged report can cause.
+constexpr std::size_t max_deleted_routes = 1000, max_deleted_parts = 4000;
 
 Names difference(Names names, const Names& removed) {
   std::erase_if(names, [&](const auto& name) { return removed.contains(name); });
@@ -18,19 +18,19 @@ Names difference(Names names, const Names& removed) {
 
 class RouteComparison {
  public:
-  RouteComparison(const Scope& scope, const HostReports& reports, const Deployment::Service& proxy,
-                  const Names& vacating)
-      : scope_(scope), reports_(reports), vacating_(vacating), next_(proxy.route_table), change_{&proxy} {}
+  RouteComparison(const Scope& scope, const Deployment::Service& proxy, const Names& vacating)
+      : scope_(scope), vacating_(vacating), next_(proxy.route_table), change_{&proxy} {}
 
   void add_installed(const ProxyInstance& instance, const RouteTableReport& line) {
     is_installed_ = true;
-    if (line.routes.size() > next_.routes().size() + max_deleted_routes) {
+    const RouteTable installed(line.routes);
+    if (is_too_large(installed)) {
       change_.has_too_many_routes = true;
       return;
     }
     // A proxy whose servers are up to date no longer uses the addresses that are vacated.
     const bool has_old_servers = instance.name != change_.proxy->name || !line.changes.empty();
-    add_moves(instance, RouteTable(line.routes), has_old_servers ? vacating_ : Names{});
+    add_moves(instance, installed, has_old_servers ? vacating_ : Names{});
     if (!line.held.empty()) change_.held[instance.host] = line.held;
     if (instance.name != change_.proxy->name) return add_all_backends();
     change_.changed_backends.insert(line.changes.begin(), line.changes.end());
@@ -49,6 +49,13 @@ class RouteComparison {
   }
 
  private:
+  /// Each host inherits the paths of the wildcards, so a few routes can divide the requests into many parts.
+  bool is_too_large(const RouteTable& installed) const {
+    return installed.routes().size() > next_.routes().size() + max_deleted_routes ||
+           divide_requests(installed, next_).size() >
+               divide_requests(next_, next_).size() + max_deleted_parts;
+  }
+
   void add_all_backends() {
     for (const auto& destination : next_.routes() | std::views::values) {
       change_.changed_backends.insert(destination.backend);
@@ -63,9 +70,6 @@ class RouteComparison {
       RouteMove move{instance, part.text(), "", after.backend, before.backend.empty()};
       move.losers = difference(before.targets, after.targets);
       move.gainers = difference(after.targets, before.targets);
-      if (!move.is_new && before.backend != after.backend) {
-        move.losers.merge(difference(early_targets(before.backend), after.targets));
-      }
       std::ranges::set_intersection(before.targets, vacating,
                                     std::inserter(move.vacating, move.vacating.end()));
       if (move.losers.empty() && move.gainers.empty() && move.vacating.empty()) continue;
@@ -74,21 +78,7 @@ class RouteComparison {
     }
   }
 
-  /// Returns the services that may receive all requests of a backend before the proxy is reloaded. The update
-  /// of a running one points the servers of its new routes at itself; see runtime/deploy/drain.sh.
-  Names early_targets(const std::string& backend) const {
-    auto targets = next_.targets_of(backend);
-    std::erase_if(targets, [&](const auto& name) {
-      return std::ranges::none_of(reports_ | std::views::values, [&](const HostReport& report) {
-        const auto* line = report.find<ServiceReport>(name);
-        return line != nullptr && line->running;
-      });
-    });
-    return targets;
-  }
-
   const Scope& scope_;
-  const HostReports& reports_;
   const Names& vacating_;
   const RouteTable next_;
   ProxyChange change_;
@@ -110,7 +100,7 @@ Names required_targets(const Scope& scope, const ProxyChange& change) {
 
 ProxyChange compare_routes(const Scope& scope, const HostReports& reports, const Deployment::Service& proxy,
                            const std::set<ProxyInstance>& predecessors, const Names& vacating) {
-  RouteComparison comparison(scope, reports, proxy, vacating);
+  RouteComparison comparison(scope, proxy, vacating);
   auto instances = predecessors;
   for (const auto& host : reports | std::views::keys) instances.insert({proxy.name, host});
   for (const auto& instance : instances) {

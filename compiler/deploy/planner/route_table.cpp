@@ -12,6 +12,9 @@
 namespace herdc::deploy {
 namespace {
 
+/// Limits the memory that a forged line can take.
+constexpr std::size_t max_targets = 256;
+
 bool is_listener(const std::string& host) {
   return host.starts_with(':');
 }
@@ -47,7 +50,8 @@ std::string host_regex(const std::string& host) {
 RouteTable::RouteTable(const std::vector<std::string>& lines) {
   for (const auto& line : lines) {
     const auto words = split(line, " ");
-    if (words.size() < 2 || !sema::validate_route_pattern(words[0]).empty()) continue;
+    if (words.size() < 2 || words.size() > 2 + max_targets) continue;
+    if (!sema::validate_route_pattern(words[0]).empty()) continue;
     const auto pattern = to_lower(words[0]);
     const auto host = pattern.substr(0, pattern.find('/'));
     routes_[{host, pattern.substr(host.size())}] = {words[1], {words.begin() + 2, words.end()}};
@@ -60,13 +64,6 @@ Destination RouteTable::find(const Requests& requests) const {
       if (const auto found = routes_.find({host, path}); found != routes_.end()) return found->second;
       if (path.empty()) break;
     }
-  }
-  return {};
-}
-
-Names RouteTable::targets_of(const std::string& backend) const {
-  for (const auto& [requests, destination] : routes_) {
-    if (destination.backend == backend) return destination.targets;
   }
   return {};
 }

@@ -30,8 +30,6 @@ class RouteTable {
 
   /// Returns the destination that the proxy selects, as backend/haproxy/route_map.cpp defines it.
   Destination find(const Requests& requests) const;
-  /// Returns the services and apps behind a backend.
-  Names targets_of(const std::string& backend) const;
   const std::map<Requests, Destination>& routes() const { return routes_; }
 
  private:

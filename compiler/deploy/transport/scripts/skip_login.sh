@@ -13,8 +13,16 @@ skip_login() {
   printf %s "$skipped$line" >&2
 }
 
-# The filter of the standard error keeps the pipe open as descriptor 3, so the job ends only after both filters.
-set -o pipefail
-"$@" <&0 2> >(skip_login 3>&1 >&2) | skip_login &
-trap 'kill %1' HUP INT TERM
-wait "$!"
+# This is no pipeline, because `wait` may return the status of its last command despite `pipefail`. The filter of the
+# standard error keeps the input of the other one open as descriptor 3, so that one ends last.
+exec 4> >(skip_login)
+filter=$!
+"$@" <&0 >&4 2> >(skip_login 3>&4 >&2) 4>&- &
+command=$!
+exec 4>&-
+
+trap 'kill "$command"' HUP INT TERM
+wait "$command"
+status=$?
+wait "$filter"
+exit "$status"
