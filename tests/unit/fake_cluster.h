@@ -81,7 +81,9 @@ class FakeCluster : public Transport {
     for (const auto& [name, host] : hosts_) {
       if (!host.lock.empty()) found.push_back(name + ": the lock");
       for (const auto& [service, container] : host.containers) {
-        if (container.has_surge) found.push_back(fmt::format("{}: {}.surge", name, service));
+        if (container.has_surge) {
+          found.push_back(fmt::format("{}: a temporary container of {}", name, service));
+        }
       }
     }
     return found;

@@ -260,8 +260,9 @@ class HandoverOrder {
 
   /// Returns the turn before which a route must be held, or std::nullopt if the order is safe without that.
   std::optional<std::size_t> turn_of_hold(const PlacedProxy& proxy, const PlacedMove& move) const {
-    if (proxy.confirmation.empty() || !draft_.scope.hosts.contains(move.move->instance.host))
+    if (proxy.confirmation.empty() || !draft_.scope.hosts.contains(move.move->instance.host)) {
       return std::nullopt;
+    }
     const auto update = first_turn(proxy.updates);
     const auto loser = first_turn(move.losers);
     if (std::ranges::any_of(move.gainers, [&](Position gainer) { return turns_[gainer] > update; })) {

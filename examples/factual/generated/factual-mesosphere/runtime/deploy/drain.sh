@@ -12,7 +12,7 @@ readonly default_drain_seconds=30 # how long the requests in progress may take, 
 
 # drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
 # in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
-# PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations.
+# PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations and maps.
 drain_servers() {
   local seconds=60 peers entry proxy server
   local -a servers
@@ -29,7 +29,9 @@ drain_servers() {
     if [[ -f $work/haproxy/$proxy.cfg ]]; then
       cp -- "$work/haproxy/$proxy.cfg" "$next_routes/"
     fi
-    drain_server "$seconds" "$peers" "$entry"
+    if ! is_route_moving "${entry%%=*}" "$work/haproxy/$proxy.map"; then
+      drain_server "$seconds" "$peers" "$entry"
+    fi
   done
 
   mapfile -t servers < <(print_files "$drained_list")

@@ -39,6 +39,16 @@ print_next_route() {
 # is_route_changing SERVER: tests whether the next route differs from the present one.
 is_route_changing() { [[ $(print_present_route "$1") != "$(print_next_route "$1")" ]]; }
 
+# is_route_moving SERVER NEXT_MAP: tests whether its backend leads to none of the services that it has in NEXT_MAP. The
+# server then has the name of one of those, but belongs to another service until the proxy is reloaded.
+is_route_moving() {
+  local next_map=$2 proxy backend
+  IFS=/ read -r proxy backend _ <<<"$1"
+  locate_proxy_config "$proxy"
+  [[ -f $next_map && -f ${REPLY%.cfg}.map ]] || return 1
+  awk -v backend="$backend" -f "$generated_directory/runtime/deploy/moving_backend.awk" "${REPLY%.cfg}.map" "$next_map"
+}
+
 # is_sticky_server SERVER: tests whether its backend uses a cookie to keep each client on one server.
 is_sticky_server() {
   local proxy backend

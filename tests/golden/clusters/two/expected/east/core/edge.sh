@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
-    registry.east.example.com:5000/haproxy:9e5fa090f5bdfa6f27704a12fecb7f09
+    registry.east.example.com:5000/haproxy:d4101c7c383c84656dba5583a92d977c
   )
   host_names=(
     east-ops1:10.1.0.1

@@ -33,6 +33,9 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/kea,target=/etc/hosts,readonly'
     registry.example.com:5000/kea:a63cc380ab86b1ddc9ea63071abef8e6
   )
+  host_network_ports=(
+    67/udp
+  )
 }
 
 # Per-host values.

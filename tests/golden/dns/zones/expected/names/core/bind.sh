@@ -34,6 +34,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/bind,target=/etc/hosts,readonly'
     names/bind:70ebd867516e783109e6f96dd218b707
   )
+  host_network_ports=(
+    53/tcp
+    53/udp
+  )
 }
 
 # Per-host values.

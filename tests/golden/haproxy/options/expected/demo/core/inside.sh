@@ -29,7 +29,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/inside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/inside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/inside,target=/etc/hosts,readonly'
-    demo/haproxy:9e5fa090f5bdfa6f27704a12fecb7f09
+    demo/haproxy:d4101c7c383c84656dba5583a92d977c
+  )
+  host_network_ports=(
+    8000/tcp
   )
 }
 

@@ -34,6 +34,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/names,target=/etc/hosts,readonly'
     registry.example.org/bind:7bf3ae19fb14e8b87bec925971d86292
   )
+  host_network_ports=(
+    53/tcp
+    53/udp
+  )
 }
 
 # Per-host values.

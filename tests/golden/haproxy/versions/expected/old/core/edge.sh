@@ -31,6 +31,9 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
+  host_network_ports=(
+    80/tcp
+  )
 }
 
 # Per-host values.

@@ -33,6 +33,9 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/kea,target=/etc/hosts,readonly'
     boot/kea:54268d5d632c1a0c7f6de5db2c108abb
   )
+  host_network_ports=(
+    67/udp
+  )
 }
 
 # Per-host values.

@@ -36,6 +36,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/netboot,target=/etc/hosts,readonly'
     boot/tftp:a64c8cea1eb62be36e34d8b3b3bbab31
   )
+  host_network_ports=(
+    8070/tcp
+    69/udp
+  )
 }
 
 # Per-host values.

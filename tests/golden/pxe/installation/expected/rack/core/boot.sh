@@ -35,6 +35,10 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/boot,target=/etc/hosts,readonly'
     rack/tftp:b0b0607102f11d3ba08fd8b0c3b1f6bf
   )
+  host_network_ports=(
+    8069/tcp
+    69/udp
+  )
 }
 
 # Per-host values.

@@ -33,6 +33,9 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/hosts/kea,target=/etc/hosts,readonly'
     rack/kea:76bf46c900b97c6d64ff13c44b55f476
   )
+  host_network_ports=(
+    67/udp
+  )
 }
 
 # Per-host values.

@@ -30,6 +30,10 @@ definition() {
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     infinity
   )
+  host_network_ports=(
+    53/udp
+    8080/tcp
+  )
 }
 
 # Per-host values.
