@@ -156,7 +156,7 @@ class Commands(Remote):
     def test_exec(self):
         (self.state / "bin/ssh").rename(self.state / "bin/host")
         # The fake host logs the command. Of the session itself, only the address and the remote command are printed.
-        self.fake("ssh", 'if [[ $* == *deploy.sh* ]]; then exec host "$@"; fi; echo "${*: -2}"')
+        self.fake("ssh", 'if [[ $* == *deploy.sh* ]]; then exec host "$@"; fi; echo herd:started; echo "${*: -2}"')
         session = self.output("exec", "site", "--host", "ops2", "--", "id")
         self.assertRegex(session, r"(?s)^10.0.0.2 .*run_deployed.sh.* demo site ops2 --exec -- id")
 
