@@ -483,7 +483,7 @@ class Slaves(Plan):
     def test_agents_of_another_name(self):
         self.edit(('{ domain = "example.com" }', '{ domain = "example.com", targets { layout = "mesosphere" } }'))
         todo, = self.todo("cow9")
-        self.assertIn("does nothing while mesos-agent runs", todo)
+        self.assertIn("skips the agent while mesos-agent runs", todo)
 
     def test_many_machines_in_few_words(self):
         self.edit(("cow[1..9]", "cow[1..40]"))
