@@ -41,7 +41,8 @@ END
 }
 
 @test "no message recommends a script or one of its options to every caller" {
-  local of_herdc='use --(adopt|discard-changes)|--service-option' never_with_herdc='use --project|on the build host'
+  local of_herdc='use --(adopt|allow-data-change|discard-changes)|--service-option'
+  local never_with_herdc='use --project|on the build host'
   refute_in_runtime 'script again|\b(use|pass) --[a-z]|\brun [^ ]*\.sh\b' \
     "advice |run_again=|$of_herdc|$never_with_herdc|build.sh --bundle"
 }
