@@ -342,9 +342,9 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
     out_ << json::write(json::Value::Object{{"version", 1}, {"services", std::move(services)}});
     return;
   }
-  const auto texts = lay_out(status_table(rows), status_width);
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    write(out_, texts[i], i == 0 || rows[i - 1].is_fine() ? "" : yellow);
+  const auto lines = lay_out(status_table(rows), status_width);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    write(out_, lines[i], i == 0 || rows[i - 1].is_fine() ? "" : yellow);
   }
 
   Table runs = {{"HOST", "JOB", "LAST RUN", "LAST SUCCESS", "NEXT RUN"}};
@@ -370,9 +370,9 @@ void Renderer::print_history(const History& history) {
                      entry.result.empty() ? "unfinished" : entry.result,
                      entry.command + (entry.restores.empty() ? "" : " (to " + entry.restores + ")")});
   }
-  const auto texts = lay_out(std::move(table), SIZE_MAX);
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    write(out_, texts[i], i == 0 || history[i - 1].has_succeeded() ? "" : yellow);
+  const auto lines = lay_out(std::move(table), SIZE_MAX);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    write(out_, lines[i], i == 0 || history[i - 1].has_succeeded() ? "" : yellow);
   }
 }
 

@@ -13,7 +13,7 @@ namespace {
 using Widths = std::vector<std::size_t>;
 
 constexpr std::size_t gap = 2, indent = 4;
-constexpr std::size_t short_text_width = 24;  ///< such a text, like a time, always fits into the last column
+constexpr std::size_t short_text_width = 24;  ///< such a cell, like a time, always fits into the last column
 /// Without these limits, one host could inflate all lines.
 constexpr std::size_t max_column_width = 80, max_cell_length = 200;
 
