@@ -272,6 +272,15 @@ END
   assert_waited 1
 }
 
+@test "the next check of a route with HTTP/2 uses that protocol" {
+  write_config "$WORK/haproxy/lb.cfg" 81
+  sed -i 's/ check inter/ check proto h2 check-proto h2 inter/' "$WORK/haproxy/lb.cfg"
+  start_proxy "'exec.curl=0 200'"
+  deploy drain ops2 lb/web/ops1
+  deploy resume 0
+  assert_called 'proxy curl * --http2-prior-knowledge http://10.0.0.1:81/up'
+}
+
 @test "an update that changes the port" {
   write_config "$WORK/haproxy/lb.cfg" 81
   start_proxy "web/ops2.health=DOWN 'exec.curl=0 404' 'servers=web/ops1 web/ops2 web/ops3'"

@@ -198,6 +198,7 @@ void use_health_of_apps(RouteBuilder& builder) {
       check_on_app_port(builder, target);
     }
     target.check_tls = health.protocol().value_or("").ends_with("HTTPS");
+    target.check_http2 = false;  // as in the scheduler's own check
     target.spans.insert(target.spans.end(), origins.begin(), origins.end());
     check.path = path;
     check.origins.insert(check.origins.end(), origins.begin(), origins.end());

@@ -247,12 +247,24 @@ std::string tls_options(const Route& route, const Target& target) {
   return target.check_tls ? text : text + " no-check-ssl";
 }
 
+/// Returns the options that select HTTP/2. With TLS, a server also needs that announced in the handshake.
+std::string http2_options(const Route& route, const Target& target) {
+  std::string text;
+  if (target.http2) text += target.tls ? " proto h2 alpn h2" : " proto h2";
+  if (!route.check.path) return text;
+  if (target.check_http2)
+    return text + (target.check_tls ? " check-proto h2 check-alpn h2" : " check-proto h2");
+  // Otherwise, the check would use the protocol of the server.
+  return target.http2 ? text + " check-proto h1" : text;
+}
+
 void add_servers(Lines& all, const Route& route, const Target& target) {
   std::string options;
   if (target.check_port) options += fmt::format(" port {}", *target.check_port);
   if (target.slots && !target.slots->check_port.empty()) options += " port 9";  // the refresher sets it
   if (target.weight) options += fmt::format(" weight {}", *target.weight);
   if (target.tls || target.check_tls) options += tls_options(route, target);
+  options += http2_options(route, target);
   Lines lines(route.span);
   for (const auto& server : target.servers) {
     lines.add(

@@ -76,6 +76,8 @@ struct Target {
   std::optional<std::int64_t> check_port;  ///< set if checks use another port, whose number is known
   bool tls = false;
   bool check_tls = false;
+  bool http2 = false;
+  bool check_http2 = false;
   std::vector<Span> spans;  ///< the origins of the settings
 };
 

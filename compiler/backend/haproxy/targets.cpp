@@ -80,6 +80,7 @@ PortView named_check_port(const RouteBuilder& builder, PortView port) {
 void set_check_port(const RouteBuilder& builder, PortView port, Target& target) {
   const auto field = check_port_of(builder, port);
   target.check_tls = target.tls || port.speaks() == "https";
+  target.check_http2 = port.speaks() == "h2c";
   if (!field) return;
   target.spans.push_back(field.span());
   if (port && !is_private(port) && topology::replica_ports(builder.model, port).size() > 1) {
@@ -93,12 +94,14 @@ void set_check_port(const RouteBuilder& builder, PortView port, Target& target) 
     check_range(builder, field.span(), "check_port", *number, 65535);
     target.check_port = *number;
     target.check_tls = false;
+    target.check_http2 = false;
     return;
   }
   const auto named = named_check_port(builder, port);
   if (!named) return;
   target.checked = named;
   if (named->key != port->key) target.check_tls = named.speaks() == "https";
+  target.check_http2 = named.speaks() == "h2c";
   target.spans.insert(target.spans.end(), {named.span(), named.speaks().span()});
   if (target.scheduler.valid()) {
     check_on_app_port(builder, target);
@@ -151,6 +154,7 @@ void add_targets(RouteBuilder& builder, const RouteTarget& source) {
     if (source.port) target.owner = name_of_owner(builder, source.port);
     target.share = weight * 1'000'000 / std::ssize(targets);
     target.tls = tls || (builder.route.http && source.port.speaks() == "https");
+    target.http2 = builder.route.http && source.port.speaks() == "h2c";
     if (tls) target.spans.push_back(tls.span());
     if (source.port.speaks()) target.spans.push_back(source.port.speaks().span());
     set_check_port(builder, source.port, target);

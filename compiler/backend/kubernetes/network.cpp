@@ -87,7 +87,8 @@ Document service_port(const Port& port) {
   // A name stays valid while old and new pods listen on different numbers.
   entry.put("targetPort", is_container_port_name(port.name) ? text(port.name, span) : number_of(port));
   if (const auto speaks = port.source.speaks(); speaks && speaks != "tcp") {
-    entry.put("appProtocol", text(*speaks, speaks.span()));
+    // Source: "Application protocol" in the documentation of Kubernetes' Services.
+    entry.put("appProtocol", text(speaks == "h2c" ? "kubernetes.io/h2c" : *speaks, speaks.span()));
   }
   return entry;
 }

@@ -85,8 +85,9 @@ bool is_http(const std::string& label, model::RouteView route) {
     return true;
   }
   if (route.mode()) return route.mode() == "http";
-  return std::ranges::all_of(targets_of(route),
-                             [](const RouteTarget& target) { return target.port.speaks() == "http"; });
+  return std::ranges::all_of(targets_of(route), [](const RouteTarget& target) {
+    return target.port.speaks() == "http" || target.port.speaks() == "h2c";
+  });
 }
 
 }  // namespace herdc::topology

@@ -11,6 +11,7 @@ from collections import Counter
 from pathlib import Path
 from urllib.parse import unquote
 
+import grpc_echo
 from client import PROXY, ask, check, get, status, until, up
 
 POSTGRES_PORT = 31432
@@ -200,6 +201,20 @@ def test_checks(proxy, _):
     check(seen("tls.example.com")["server"] == "web", "TLS after a reload")
     until(15, "the app's check port after a reload", lambda: "app.example.com" not in failing())
     check(up(proxy.run, "app.example.com"), f"{status(proxy.run)}")
+
+
+def test_grpc(proxy, _):
+    secrets = Path("/run/secrets")
+    servers = [grpc_echo.serve(f"127.0.4.{n}", secrets / "authority") for n in (1, 2)]
+    for backend in ("a.example.com", "checked.example.com", "tls.example.com"):
+        until(30, f"{backend} is up", lambda: len(up(proxy.run, backend)) == 2)
+    for port, host, authority in [(80, "a.example.com", None), (443, "a.example.com", secrets / "certificate"),
+                                  (80, "checked.example.com", None), (80, "tls.example.com", None),
+                                  (8050, "any", None)]:
+        until(10, f"a call of {host} on port {port}",
+              lambda: grpc_echo.call(f"{PROXY}:{port}", host, authority) == [b"one", b"two", "the end"])
+    for server in servers:
+        server.stop(0)
 
 
 def test_service_ports(proxy, _):
