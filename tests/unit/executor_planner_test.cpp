@@ -69,6 +69,49 @@ TEST_CASE("new containers start together, and an unhealthy host precedes the hea
   CHECK(batches_of(shop) == "add web@h3,h4; restart web@h2; restart web@h1");
 }
 
+/// Formats the stages of a plan by their services: "a,b; c".
+std::string stages_of(const Shop& shop) {
+  std::vector<std::string> texts;
+  for (const auto& stage : shop.plan().stages) {
+    Names names;
+    for (const auto& step : stage) names.insert(step.name());
+    if (stage.front().is<UpdateService>()) texts.push_back(join({names.begin(), names.end()}, ","));
+  }
+  return join(texts, "; ");
+}
+
+TEST_CASE("independent services start together") {
+  Shop shop(1);
+  for (const auto* name : {"a", "b", "c", "d", "e"}) {
+    shop.cluster.services.push_back({.name = name, .hosts = {"h1"}});
+    shop.report("h1", name, Action::add);
+  }
+  CHECK(stages_of(shop) == "a,b,c,d; e");
+  SECTION("not with a dependency, even through a service that is up to date") {
+    shop.service("b").after = {"a"};
+    shop.service("c").after = {"b"};
+    shop.report("h1", "b", Action::keep);
+    CHECK(stages_of(shop) == "a; c,d,e");
+  }
+  SECTION("not with a common volume") {
+    shop.service("a").mounted_volumes = {"files"};
+    shop.service("c").mounted_volumes = {"files", "cache"};
+    CHECK(stages_of(shop) == "a,b; c,d,e");
+  }
+  SECTION("not with one that stops a container, is a job or adopts") {
+    SECTION("stops") {
+      shop.report("h1", "c", Action::replace);
+    }
+    SECTION("job") {
+      shop.service("c").job = model::JobMode::once;
+    }
+    SECTION("adopts") {
+      shop.service("c").adopts = true;
+    }
+    CHECK(stages_of(shop) == "a,b; c; d,e");
+  }
+}
+
 TEST_CASE("an interrupted update is finished before another host is touched") {
   Shop shop;
   auto& files = shop.add<FilesReport>("h1");

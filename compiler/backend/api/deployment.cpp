@@ -192,6 +192,8 @@ class DeploymentBuilder {
     service.is_replicated = service.is_ensemble || replication == replicated;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
                          !writable_volumes(view).empty();
+    for (const auto& [path, mount] : view.mounts())
+      service.mounted_volumes.insert(model_[*mount.volume()].name);
 
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);

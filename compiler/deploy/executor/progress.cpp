@@ -54,6 +54,10 @@ const Wording& wording_of(const Step& step) {
   return wordings[step.work.index()];
 }
 
+void add_once(Words& words, const std::string& word) {
+  if (std::ranges::count(words, word) == 0) words.push_back(word);
+}
+
 }  // namespace
 
 bool was_interrupted() {
@@ -61,10 +65,15 @@ bool was_interrupted() {
 }
 
 void Progress::begin(const Batch& batch) const {
-  const auto& first = *batch.front();
-  Words places;
-  for (const auto* step : batch) places.push_back(place_of(*step));
-  const auto heading = fmt::format(fmt::runtime(wording_of(first).heading), subject_of(first));
+  Words subjects, places;
+  for (const auto* step : batch) {
+    add_once(subjects, subject_of(*step));
+    add_once(places, place_of(*step));
+  }
+  // Of several services, one may be restarted and another one added.
+  const auto& wording =
+      subjects.size() == 1 ? wording_of(*batch.front()) : wordings[batch.front()->work.index()];
+  const auto heading = fmt::format(fmt::runtime(wording.heading), join(subjects, ", "));
   emit(Event::phase(fmt::format("{} ({})", heading, list_hosts(places))));
 }
 
@@ -81,14 +90,24 @@ void Progress::note(const std::string& host, const std::string& text) {
   plan_.notes.push_back(host + ": " + text);
 }
 
-void Progress::report_error(const std::string& host, const std::string& message, const Answer& answer) const {
+void Progress::report_error(const Step& step, const Answer& answer) const {
+  report_error(Event::error(step.action + " failed").on(step.host).about(subject_of(step)), answer);
+}
+
+void Progress::report_error(Event error, const Answer& answer) const {
   if (answer.is_lost() && was_interrupted()) return;
-  emit(Event::error(message, {answer.log.empty() ? answer.reason() : answer.log}).on(host));
+  error.details = {answer.log.empty() ? answer.reason() : answer.log};
+  emit(error);
+}
+
+void Progress::fail(const Step& step, const Answer& answer) {
+  has_failed_ = true;
+  report_error(step, answer);
 }
 
 void Progress::fail(const std::string& host, const std::string& message, const Answer& answer) {
   has_failed_ = true;
-  report_error(host, message, answer);
+  report_error(Event::error(message).on(host), answer);
 }
 
 void Progress::fail(const std::string& host, const std::string& message) {
@@ -105,12 +124,13 @@ void Progress::postpone(const Step& step, const std::string& reason) {
 void Progress::give_up(const Stage& stage) {
   has_failed_ = true;
   const std::lock_guard lock(mutex_);
-  Words reasons;
+  std::map<std::string, Words> reasons;  // by name
   for (const auto& step : stage) {
-    if (!step.is_done) reasons.push_back(step.host + ": " + reasons_[&step]);
+    if (!step.is_done) reasons[step.name()].push_back(step.host + ": " + reasons_[&step]);
   }
-  emit(Event::error(stage.front().name() + " is still waiting; see `herdc status` and `herdc logs`:",
-                    reasons));
+  for (const auto& [name, lines] : reasons) {
+    emit(Event::error(name + " is still waiting; see `herdc status` and `herdc logs`:", lines));
+  }
 }
 
 void Progress::abandon(const std::string& host) {

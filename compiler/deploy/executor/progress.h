@@ -29,9 +29,11 @@ class Progress {
   /// Adds a manual step to the plan.
   void note(const std::string& host, const std::string& text);
 
-  /// Reports an error, with the log of `answer` unless that was interrupted. The deployment continues.
-  void report_error(const std::string& host, const std::string& message, const Answer& answer) const;
+  /// Reports that a step has failed, with the log of `answer` unless that was interrupted. The deployment
+  /// continues.
+  void report_error(const Step& step, const Answer& answer) const;
   /// Each reports an error that ends the deployment.
+  void fail(const Step& step, const Answer& answer);
   void fail(const std::string& host, const std::string& message, const Answer& answer);
   void fail(const std::string& host, const std::string& message);
 
@@ -45,6 +47,8 @@ class Progress {
   Names abandoned_hosts();
 
  private:
+  void report_error(Event error, const Answer& answer) const;
+
   std::atomic<bool> has_failed_ = false;
   std::mutex mutex_;  ///< guards the notes of the plan, and the members below
   Plan& plan_;

@@ -232,7 +232,10 @@ void Renderer::print_text(const Event& event) {
       if (previous != note) write(out_, previous == change ? "Manual steps:" : "\nManual steps:", yellow);
       return notes_.push_back(text);
     case error:
-      work_.erase(event.host);
+      std::erase_if(work_, [&](const auto& entry) {
+        const auto& [host, resource] = entry.first;
+        return host == event.host && (event.resource.empty() || resource == event.resource);
+      });
       write(err_, "error: " + replace_all(trim(text, "\n"), "\n", "\n    "), red);
       for (const auto& detail : event.details) write(err_, detail, "", "    ");
       return;
@@ -246,7 +249,7 @@ void Renderer::print_text(const Event& event) {
 }
 
 void Renderer::print_work(const Event& event) {
-  const auto [entry, is_new] = work_.try_emplace(event.host, Work{event, Clock::now()});
+  const auto [entry, is_new] = work_.try_emplace({event.host, event.resource}, Work{event, Clock::now()});
   auto& work = entry->second;
   if (event.type == Event::Type::progress) {
     // The details change quickly, as a count of bytes does, so only a live line shows them.
@@ -321,7 +324,7 @@ void Renderer::erase_live_lines() {
 void Renderer::draw_live_lines() {
   erase_live_lines();
   const auto [rows, columns] = platform::terminal_size();
-  for (const auto& [host, work] : work_) {
+  for (const auto& [subject, work] : work_) {
     const bool is_full = live_lines_ + 3 > rows;  // keeps a row for "and N more", and one for the cursor
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - work.start).count();
     const auto line = is_full ? fmt::format("  and {} more", work_.size() - live_lines_)

@@ -67,7 +67,7 @@ class Renderer {
   std::mutex mutex_;
   std::vector<Event> changes_;
   std::vector<std::string> notes_;
-  std::map<std::string, Work> work_;  ///< in progress, by host
+  std::map<std::pair<std::string, std::string>, Work> work_;  ///< in progress, by host and resource
   std::size_t live_lines_ = 0;
   Event::Type previous_ = Event::Type::phase;
   std::multiset<std::string, NaturalLess> awaited_;  ///< the hosts whose answers are outstanding

@@ -17,9 +17,7 @@ Traffic::Surges start_surges(const Batch& batch, Rollout& rollout) {
     rollout.progress.tell(step,
                           Event::progress("starting the new container, and waiting until it is healthy"));
     const auto answer = HostClient(rollout.hosts, step.host).start_surge(script_of(update));
-    if (!answer.ok()) {
-      return rollout.progress.fail(step.host, fmt::format("{}: {} failed", step.name(), step.action), answer);
-    }
+    if (!answer.ok()) return rollout.progress.fail(step, answer);
     const std::lock_guard lock(mutex);
     if (answer.service && !answer.service->endpoints.empty()) surges[step.host] = answer.service->endpoints;
   });

@@ -1,7 +1,5 @@
 #include "compiler/deploy/executor/steps.h"
 
-#include <fmt/format.h>
-
 #include "compiler/support/base/assert.h"
 
 namespace herdc::deploy {
@@ -9,7 +7,6 @@ namespace {
 
 void conclude(Step& step, const Outcome& outcome, Progress& progress) {
   const auto& answer = outcome.answer;
-  const auto failure = fmt::format("{}: {} failed", subject_of(step), step.action);
   switch (outcome.state) {
     case Outcome::State::done:
       step.is_done = true;
@@ -21,9 +18,9 @@ void conclude(Step& step, const Outcome& outcome, Progress& progress) {
       return progress.postpone(step, answer.reason());
     case Outcome::State::failed:
       if (answer.is_lost()) progress.abandon(step.host);
-      return progress.fail(step.host, failure, answer);
+      return progress.fail(step, answer);
     case Outcome::State::failed_alone:
-      return progress.report_error(step.host, failure, answer);
+      return progress.report_error(step, answer);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "compiler/deploy/planner/concurrency.h"
 #include "compiler/deploy/planner/handovers.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
@@ -440,7 +441,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
   guard_firewalls(draft);
   guard_names(draft);
   if (target != nullptr) run_plan_checks(*target, draft);
-  draft.plan.stages = order_steps(draft);
+  draft.plan.stages = merge_independent_starts(order_steps(draft), scope.cluster);
   return std::move(draft.plan);
 }
 

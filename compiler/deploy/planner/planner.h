@@ -47,7 +47,8 @@ Plan plan_maintenance(const Scope& scope, const HostReports& reports, const Main
 /// Returns the jobs that other services wait for, but whose host is outside the scope.
 std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope);
 
-/// Steps that run at the same time. They have the same type and name, and different hosts.
+/// Steps that run at the same time. They have the same type. They also have the same name and different
+/// hosts, unless they only start services; see concurrency.h.
 using Batch = std::vector<Step*>;
 
 /// Groups the unfinished steps of a stage. `is_stalled` means that the previous round finished none. Changes

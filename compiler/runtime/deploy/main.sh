@@ -12,6 +12,7 @@ import deploy/moving_routes deploy/proxy deploy/reboot deploy/reinstall deploy/r
 #   locked      The caller holds the lock. The function checks that it is admitted.
 #   exclusive   Both `locked` and `admitted`.
 #   release     The same, and the first argument is the ID of a release. The function receives its directory.
+#   concurrent  The same, but several such operations may run at once.
 declare -gA operations=(
   ['identify']='claiming identify'
   ['record']='claiming print_record'
@@ -23,7 +24,7 @@ declare -gA operations=(
 
   ['run']='release run_script'
   ['run_deployed']='release run_deployed'
-  ['update']='release update_service'
+  ['update']='concurrent update_service'
   ['revert']='release revert_service'
   ['stop']='release stop_service'
   ['withdraw']='exclusive withdraw_service'
@@ -95,8 +96,9 @@ run_operation() {
   shift 2
   case $precondition in
     locked | exclusive | release) require_lock ;;&
-    admitted | exclusive | release) admit ;;&
-    release) set -- "$releases/$1" "${@:2}" ;;
+    concurrent) require_lock --shared ;;&
+    admitted | exclusive | release | concurrent) admit ;;&
+    release | concurrent) set -- "$releases/$1" "${@:2}" ;;
     claiming)
       if [[ ${1-} == --take-over ]]; then
         allow_take_over
