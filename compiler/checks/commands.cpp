@@ -1,4 +1,4 @@
-// Rules about the commands that a container runs: its entrypoint, its arguments and its health check.
+// Rules about the commands that a container runs: its entrypoint, its arguments and its checks.
 
 #include "compiler/formats/dockerfile/commands.h"
 
@@ -12,6 +12,7 @@
 #include "compiler/formats/dockerfile/steps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/workloads.h"
 
 namespace herdc::checks {
 namespace {
@@ -19,6 +20,14 @@ namespace {
 using model::HealthView;
 using model::StepView;
 using StringView = model::Typed<std::string>;
+
+/// Returns the commands of the health check and of the `checks` that a service or an image declares.
+template <class View>
+std::vector<model::ListView<StringView>> check_commands(View owner) {
+  std::vector commands{owner.health().command()};
+  for (const auto& [name, check] : owner.checks()) commands.push_back(check.command());
+  return commands;
+}
 
 // Program names
 
@@ -107,9 +116,9 @@ void check_argument_syntax(const Model& model, Workload workload, DiagnosticSink
   }
 }
 
-void check_health_syntax(HealthView health, DiagnosticSink& sink) {
+void check_command_syntax(model::ListView<StringView> command, DiagnosticSink& sink) {
   std::string previous;
-  for (const auto word : health.command()) {
+  for (const auto word : command) {
     if (is_shell_command_option(*word)) return;
     if (!is_shell_operator(*word, std::exchange(previous, *word))) continue;
     sink.report(catalog::unexpanded_variable, word.span(), *word)
@@ -283,8 +292,11 @@ void check_program_names(const Model& model, DiagnosticSink& sink) {
     } else {
       check_first_argument(model, service, sink);
     }
-    check_program_name(service.health().command().front(), sink);
+    for (const auto command : check_commands(service)) check_program_name(command.front(), sink);
     check_program_name(service.config().validate().front(), sink);
+  }
+  for (const auto image : all<ImageView>(model)) {
+    for (const auto& [name, check] : image.checks()) check_program_name(check.command().front(), sink);
   }
   for (const auto job : all<model::JobView>(model)) {
     check_program_name(job.entrypoint().front().as_string(), sink);
@@ -298,15 +310,19 @@ void check_shell_syntax(const Model& model, DiagnosticSink& sink) {
   for (const auto job : all<model::JobView>(model)) {
     check_argument_syntax(model, Workload(model::as_service(*job)), sink);
   }
-  for (const auto service : all<ServiceView>(model)) check_health_syntax(service.health(), sink);
-  for (const auto image : all<ImageView>(model)) check_health_syntax(image.health(), sink);
+  for (const auto service : all<ServiceView>(model)) {
+    for (const auto command : check_commands(service)) check_command_syntax(command, sink);
+  }
+  for (const auto image : all<ImageView>(model)) {
+    for (const auto command : check_commands(image)) check_command_syntax(command, sink);
+  }
 }
 
 /// A copied program without the executable bit fails with "permission denied".
 void check_executable_bits(const Model& model, DiagnosticSink& sink) {
   for (const auto image : all<ImageView>(model)) {
     check_executable(model, image, image.entrypoint().front(), sink);
-    check_executable(model, image, image.health().command().front(), sink);
+    for (const auto command : check_commands(image)) check_executable(model, image, command.front(), sink);
   }
 }
 
@@ -328,6 +344,17 @@ void check_health_programs(const Model& model, DiagnosticSink& sink) {
                     topology::shell_command(check).value_or(join(command.to_vector(), " ")), command.span(),
                     sink);
       }
+    }
+  }
+}
+
+/// No scheduler runs a command in a task and only reports the result. A job has no lasting outcome to check.
+void check_inherited_checks(const Model& model, DiagnosticSink& sink) {
+  for (const auto app : all<AppView>(model)) {
+    for (const auto& [name, check] : model::checks_of(model, *app)) {
+      sink.report(catalog::checks_not_run, app.image().span(), name, app->path)
+          .with_note(check.key_span(), "the check is declared here")
+          .with_hint("run the image as a service, or let your monitoring watch this outcome");
     }
   }
 }

@@ -15,6 +15,7 @@ std::span<const topology::Rule> rules() {
       {"shell-syntax", check_shell_syntax},
       {"executable-bit", check_executable_bits},
       {"health-program", check_health_programs},
+      {"inherited-check", check_inherited_checks},
       {"startup-cycle", check_startup_cycles},
       {"ineffective-after", check_ineffective_after},
       // Network

@@ -32,6 +32,7 @@ RuleFunction check_program_names;
 RuleFunction check_shell_syntax;
 RuleFunction check_executable_bits;
 RuleFunction check_health_programs;
+RuleFunction check_inherited_checks;
 
 // startup.cpp
 RuleFunction check_startup_cycles;

@@ -83,6 +83,35 @@ void validate_health_type(model::HealthView health, bool is_of_image, Diagnostic
   reject(type != "HTTP", health.host(), "host");
 }
 
+void validate_check_command(model::ListView<model::Typed<std::string>> command, DiagnosticSink& sink) {
+  constexpr std::string_view expected = "a program and its arguments";
+  const auto first = command.front();
+  if (command && command.empty()) {
+    sink.report(catalog::out_of_range, command.span(), "command", expected, "an empty list");
+  }
+  if (first != "CMD" && first != "CMD-SHELL") return;
+  auto& finding = sink.report(catalog::out_of_range, first.span(), "command", expected,
+                              fmt::format("the Docker keyword `{}`", *first));
+  if (first == "CMD") {
+    finding.with_hint("remove `CMD`").with_fix(diagnostics::removal_fix(first.span()));
+  } else {
+    finding.with_hint("run the shell explicitly: `[\"sh\", \"-c\", \"…\"]`")
+        .with_fix("write `\"sh\", \"-c\"`", "\"sh\", \"-c\"");
+  }
+}
+
+void validate_checks(model::MapView<model::CheckView> checks, DiagnosticSink& sink) {
+  for (const auto& [name, check] : checks) {
+    validate_check_command(check.command(), sink);
+    const auto timeout = check.timeout();
+    if (timeout && (timeout->milliseconds < 1000 || timeout->milliseconds > 60'000)) {
+      sink.report(catalog::out_of_range, timeout.span(), "timeout", "from 1s to 1min",
+                  fmt::format("{} ms", timeout->milliseconds))
+          .with_hint("do slow work in a scheduled job, and let the check read its result");
+    }
+  }
+}
+
 void validate_image(ImageView image, DiagnosticSink& sink) {
   namespace field = schema::field::image;
   constexpr schema::FieldId need_dockerfile[] = {field::context, field::target, field::build_args};
@@ -90,7 +119,7 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
       field::dockerfile, field::name,        field::base,         field::reads,    field::keeps,
       field::ensemble,   field::replication, field::context,      field::target,   field::build_args,
       field::platform,   field::hermetic,    field::settings_env, field::init_env, field::unauthenticated,
-      field::safeguards, field::database};
+      field::safeguards, field::database,    field::checks};
   validate_exactly_one(*image, image.dockerfile(), image.base(), catalog::image_form,
                        "add `base = NAME`, such as `std.debian.base`, or `dockerfile = \"…/Dockerfile\"`",
                        sink);
@@ -113,6 +142,7 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
   }
   for (const auto step : image.steps()) validate_step(step, sink);
   validate_health_type(image.health(), true, sink);
+  validate_checks(image.checks(), sink);
 }
 
 bool is_mounted_writable(const Model& model, VolumeView volume) {
@@ -220,23 +250,6 @@ bool validate_volume(const Model& model, VolumeView volume, DiagnosticSink& sink
   return valid;
 }
 
-void validate_health_command(model::ListView<model::Typed<std::string>> command, DiagnosticSink& sink) {
-  constexpr std::string_view expected = "a program and its arguments";
-  const auto first = command.front();
-  if (command && command.empty()) {
-    sink.report(catalog::out_of_range, command.span(), "command", expected, "an empty list");
-  }
-  if (first != "CMD" && first != "CMD-SHELL") return;
-  auto& finding = sink.report(catalog::out_of_range, first.span(), "command", expected,
-                              fmt::format("the Docker keyword `{}`", *first));
-  if (first == "CMD") {
-    finding.with_hint("remove `CMD`").with_fix(diagnostics::removal_fix(first.span()));
-  } else {
-    finding.with_hint("run the shell explicitly: `[\"sh\", \"-c\", \"…\"]`")
-        .with_fix("write `\"sh\", \"-c\"`", "\"sh\", \"-c\"");
-  }
-}
-
 /// Applies the string types of the typed fields to the same settings in an app's `marathon` block.
 void validate_raw_names(AppView app, DiagnosticSink& sink) {
   using schema::Scalar;
@@ -290,7 +303,7 @@ void validate_batch_size(AnyView size, DiagnosticSink& sink) {
 
 void validate_app(AppView app, DiagnosticSink& sink) {
   validate_raw_names(app, sink);
-  for (const auto check : topology::health_checks_of(app)) validate_health_command(check.command(), sink);
+  for (const auto check : topology::health_checks_of(app)) validate_check_command(check.command(), sink);
   const auto upgrade = app.upgrade();
   validate_batch_size(upgrade.batch_size(), sink);
   if (const auto capacity = upgrade.minimum_health_capacity();
@@ -349,7 +362,8 @@ void validate_service(ServiceView service, DiagnosticSink& sink) {
   }
   validate_batch_size(service.upgrade().batch_size(), sink);
   validate_health_type(service.health(), false, sink);
-  validate_health_command(service.health().command(), sink);
+  validate_check_command(service.health().command(), sink);
+  validate_checks(service.checks(), sink);
   validate_hosts("on", service.on(), sink);
 }
 

@@ -4,7 +4,6 @@
 
 #include "compiler/model/build_options.h"
 #include "compiler/model/host_paths.h"
-#include "compiler/model/views.h"
 #include "compiler/support/base/decimal.h"
 
 namespace herdc::model {
@@ -177,6 +176,15 @@ std::map<std::string, Span> init_variables(const Model& model, const Declaration
     }
   }
   return names;
+}
+
+std::map<std::string, CheckView> checks_of(const Model& model, const Declaration& workload) {
+  std::map<std::string, CheckView> checks;
+  for (const auto& [name, check] : as<ServiceView>(workload).checks()) checks.emplace(name, check);
+  for (const auto id : image_lineage(model, workload)) {
+    for (const auto& [name, check] : as<ImageView>(model[id]).checks()) checks.emplace(name, check);
+  }
+  return checks;
 }
 
 View unauthenticated(const Model& model, const Declaration& declaration) {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "compiler/formats/dockerfile/image_name.h"
-#include "compiler/model/model.h"
+#include "compiler/model/views.h"
 
 /// Facts about services and apps that several checks and backends need.
 namespace herdc::model {
@@ -86,6 +86,10 @@ std::vector<DeclId> image_lineage(const Model& model, DeclId image);
 
 /// Returns the `init_env` entries of all images in that lineage, with their spans.
 std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);
+
+/// Returns the `checks` of a service and of the images in that lineage, by name. The nearest entry of a name
+/// takes precedence. For an app or a job, the result has those of its images, which do not run.
+std::map<std::string, CheckView> checks_of(const Model& model, const Declaration& workload);
 
 /// Returns the value that shows that anyone who can connect to a service or an app controls it: the
 /// `unauthenticated` of its image, or else its `provides`. The result is absent if there is no such value.

@@ -76,6 +76,7 @@ inline constexpr std::array fields = {
     field::service::user,
     field::service::workdir,
     field::service::health,
+    field::service::checks,
     field::service::log,
     field::service::pids,
     field::service::stop_timeout,

@@ -298,6 +298,18 @@ void add_health_check(ContainerBuilder& builder, const image::Contexts& images) 
   builder.flag("health-retries", std::to_string(*health.retries()), {health.span()});
 }
 
+void add_checks(ContainerBuilder& builder) {
+  if (builder.container.is_job) return;
+  for (const auto& [name, check] : model::checks_of(builder.model(), *builder.service())) {
+    for (const auto word : check.command()) builder.check_argument(*word, "this argument", word.span(), 0);
+    builder.container.checks.push_back(
+        {.name = name,
+         .timeout_seconds = (check.timeout()->milliseconds + 999) / 1000,
+         .command = check.command().to_vector(),
+         .origins = {check.span(), check.key_span(), builder.container.image_span}});
+  }
+}
+
 // `--entrypoint` takes only the program. The rest of `entrypoint` goes before the `args`.
 void add_command(ContainerBuilder& builder) {
   const auto entrypoint = builder.service().entrypoint();
@@ -377,6 +389,7 @@ Container build_container(const model::Model& model, const image::Contexts& imag
   add_env(builder);
   add_labels(builder);
   add_health_check(builder, images);
+  add_checks(builder);
   add_command(builder);
   add_rolling_update(builder, images);
   attribute_columns_to_hosts(builder.container);

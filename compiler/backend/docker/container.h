@@ -105,6 +105,14 @@ struct Gate {
   Span image_span;
 };
 
+/// An entry of `checks`. It is no part of the container's definition.
+struct Check {
+  std::string name;
+  std::int64_t timeout_seconds;
+  std::vector<std::string> command;
+  std::vector<Span> origins;
+};
+
 /// An `--add-host` flag that makes the name of a service lead to one of its hosts, or a `link_label`.
 struct RemoteName {
   std::string service;  ///< The linked one.
@@ -164,6 +172,7 @@ struct Container {
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
+  std::vector<Check> checks;
   /// The flags that follow from the fields. `run_command` turns them into those that Docker receives.
   std::vector<Flag> flags;
   /// The flag `health-cmd` as a command for /bin/sh; empty unless the image is known to have that shell.

@@ -259,6 +259,20 @@ void add_restrictions(artifact::Lines& lines, const std::vector<Restriction>& re
   lines.add("}", of_all);
 }
 
+void add_checks(artifact::Lines& lines, const std::vector<Check>& checks) {
+  std::vector<Span> of_all;
+  for (const auto& check : checks) std::ranges::copy(check.origins, std::back_inserter(of_all));
+  lines.add("", of_all);
+  lines.add("# Checks of outcomes: the name, the timeout in seconds, and the command.", of_all);
+  lines.add("declared_checks() {", of_all);
+  for (const auto& check : checks) {
+    auto text = fmt::format("  run_check {} {}", literal(check.name), check.timeout_seconds);
+    for (const auto& word : check.command) text += " " + literal(word);
+    lines.add(text, check.origins);
+  }
+  lines.add("}", of_all);
+}
+
 /// Adds everything between the import and the last line. `settings` are those that only a job has.
 void add_container(artifact::Lines& lines, const Container& container, const artifact::Lines& settings) {
   const auto command = run_command(container);
@@ -275,6 +289,7 @@ void add_container(artifact::Lines& lines, const Container& container, const art
   }
   add_directories(lines, container);
   if (!container.restrictions.empty()) add_restrictions(lines, container.restrictions);
+  if (!container.checks.empty()) add_checks(lines, container.checks);
 }
 
 /// Adds the port of a pool's agents, which may differ between its `hosts`, and who may connect to it.

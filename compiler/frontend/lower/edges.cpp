@@ -37,9 +37,9 @@ bool is_links(schema::FieldId field) {
 
 /// Returns whether a process can take a host name from the field, unlike from a label or a path.
 bool configures_process(schema::FieldId field) {
-  constexpr std::array<std::string_view, 10> names = {"env",        "settings",      "entrypoint", "args",
-                                                      "command",    "config",        "health",     "steps",
-                                                      "build_args", "rolling_update"};
+  constexpr std::array<std::string_view, 11> names = {"env",        "settings",       "entrypoint", "args",
+                                                      "command",    "config",         "health",     "steps",
+                                                      "build_args", "rolling_update", "checks"};
   return std::ranges::count(names, schema::info(field).name) > 0;
 }
 

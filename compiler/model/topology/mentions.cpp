@@ -62,8 +62,9 @@ bool may_be_port_of(model::Workload target, std::int64_t number) {
 
 std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service) {
   std::vector<Setting> all;
-  for (const auto* value : {service.env().raw(), service.entrypoint().raw(), service.args().raw(),
-                            service.health().command().raw(), service.config().raw()}) {
+  for (const auto* value :
+       {service.env().raw(), service.entrypoint().raw(), service.args().raw(),
+        service.health().command().raw(), service.checks().raw(), service.config().raw()}) {
     collect(model, "", AnyView(value), all);
   }
   return all;

@@ -16,7 +16,7 @@ struct Setting {
   Span span;
 };
 
-/// Returns the environment, the command, the health check and the configuration files of a service. A value
+/// Returns the environment, the command, the checks and the configuration files of a service. A value
 /// that differs per host is listed for every host.
 std::vector<Setting> settings_of(const model::Model& model, model::ServiceView service);
 

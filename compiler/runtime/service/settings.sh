@@ -61,6 +61,9 @@ directories() { :; }
 # Calls `restrict` for each port with `allow_from`; see network.sh.
 restrictions() { :; }
 
+# Calls `run_check` for each entry of `checks`; see outcomes.sh.
+declared_checks() { :; }
+
 has_gate() { ((${#gate[@]} > 0)); }
 
 # set_gate IMAGE ID DIGEST [WORD...]: sets the gate of a service whose script no longer exists.

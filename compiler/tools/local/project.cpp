@@ -122,6 +122,8 @@ class Generator {
     } else {
       const model::ServiceView service(*unit.view);
       ignore(service.health() && !service.health().command(), "health");
+      ignore(!unit.job && !service.checks() && !model::checks_of(model_, *service).empty(),
+             "checks");  // of its image
       ignore(service.config().validate().exists(), "config.validate");
       ignore(service.config().reload().exists(), "config.reload");
       if (service.restart().is_set() && service.restart() != "no" &&
