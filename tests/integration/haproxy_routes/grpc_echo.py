@@ -1,4 +1,5 @@
 """A gRPC server and client of the real library. The messages are plain bytes, so nothing has to be generated."""
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
@@ -16,7 +17,7 @@ def serve(address, certificate):
     pem = certificate.read_bytes()
     server.add_secure_port(f"{address}:18051", grpc.ssl_server_credentials([(pem, pem)]))
     server.start()
-    return server
+    threading.Thread(target=server.wait_for_termination, daemon=True).start()  # an unreferenced server would stop
 
 
 def call(target, host, authority=None):

@@ -12,6 +12,7 @@ import sys
 import time
 from pathlib import Path
 
+import grpc_echo
 import traffic
 from client import PROXY, check, get, status, until
 from proxy import Proxy
@@ -64,6 +65,7 @@ def start_servers(secrets):
     context.load_cert_chain(secrets / "authority")
     for n in (1, 2):
         Server(f"127.0.4.{n}", 18443, echo("web"), context)
+        grpc_echo.serve(f"127.0.4.{n}", secrets / "authority")
     marathon.apps = [{"id": f"/{app}", "version": VERSION, "portDefinitions": [{"name": "http"}, {"name": "admin"}]}
                      for app in TASKS]
     marathon.apps.append({"id": "/db", "version": VERSION, "portDefinitions": [{"name": "sql"}]})

@@ -204,17 +204,17 @@ def test_checks(proxy, _):
 
 
 def test_grpc(proxy, _):
-    secrets = Path("/run/secrets")
-    servers = [grpc_echo.serve(f"127.0.4.{n}", secrets / "authority") for n in (1, 2)]
-    for backend in ("a.example.com", "checked.example.com", "tls.example.com"):
-        until(30, f"{backend} is up", lambda: len(up(proxy.run, backend)) == 2)
-    for port, host, authority in [(80, "a.example.com", None), (443, "a.example.com", secrets / "certificate"),
+    def has_passed_checks():
+        rows = [line.split(",") for line in ask("show stat -1 4 -1", proxy.run).splitlines()[1:] if line]
+        return [row[36] for row in rows if row[0] == "checked.example.com"] == ["L7OK", "L7OK"]
+
+    until(15, "the checks of the other port, which speaks HTTP/1.1", has_passed_checks)
+    certificate = Path("/run/secrets/certificate")
+    for port, host, authority in [(80, "a.example.com", None), (443, "a.example.com", certificate),
                                   (80, "checked.example.com", None), (80, "tls.example.com", None),
                                   (8050, "any", None)]:
-        until(10, f"a call of {host} on port {port}",
-              lambda: grpc_echo.call(f"{PROXY}:{port}", host, authority) == [b"one", b"two", "the end"])
-    for server in servers:
-        server.stop(0)
+        answers = grpc_echo.call(f"{PROXY}:{port}", host, authority)
+        check(answers == [b"one", b"two", "the end"], f"a call of {host} on port {port}: {answers}")
 
 
 def test_service_ports(proxy, _):

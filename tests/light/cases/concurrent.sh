@@ -12,6 +12,8 @@ component service part from small {
   env { VERSION = version }
   ports { http = { listen = 8080, publish = false } }
   health { command = ["wget", "-qO-", "http://\(next):8080/"], interval = 1s, start_period = 1min }
+
+  allow HERD4153 because "a reference would order the starts"
 }
 service one from part { next = "two" }
 service two from part { next = "three" }
