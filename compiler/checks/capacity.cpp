@@ -105,8 +105,8 @@ void check_missing_limits(const Model& model, DiagnosticSink& sink) {
               others == 0 ? fmt::format("`{}` has", first->name)
                           : fmt::format("`{}` and {} have", first->name, count_noun(others, "other service")))
       .with_hint(
-          "set `memory` and `cpus`, so that one container cannot exhaust its host; `herdc status` shows the "
-          "actual use");
+          "set `memory` and `cpus`, so that one container cannot exhaust its host; `herdc status --usage` "
+          "shows the actual use");
 }
 
 /// Files in a tmpfs count toward the memory limit, so the container is killed before the tmpfs is full.

@@ -439,7 +439,7 @@ constexpr std::array commands = {
             add_rollback, run_rollback, true},
     Command{Topic::operate, "run", "Run a deployed job now and print its output", add_run, run_job, true,
             true},
-    Command{Topic::operate, "status", "Show the health, version and drift of each service on each host",
+    Command{Topic::operate, "status", "Show the health, version, drift and failed checks of each service",
             add_status, run_status, true},
     Command{Topic::write, "test", "Run the project's tests", add_test, run_test},
     Command{Topic::operate, "undrain", "Return drained hosts to service", add_undrain, run_undrain, true},

@@ -62,6 +62,7 @@ struct RemoteOptions {
   bool no_terminal = false;
   std::optional<int> tail;
   bool follow = false;
+  bool usage = false;
 };
 
 /// The options of `herdc import`.

@@ -288,6 +288,7 @@ void add_status(CLI::App& app, Options& options) {
   add_remote(app, options);
   add_script_options(app, options.remote);
   add_host_limit(app, options);
+  app.add_flag("--usage", options.remote.usage, "Also show the CPU, memory and disk use against the limits");
   add_format(app, options, "Output format");
 }
 

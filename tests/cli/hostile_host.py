@@ -208,7 +208,7 @@ class Answers(Hostile):
     def test_answers_that_are_too_large(self):
         self.answer("probe", shell="yes")
         self.assert_only_ops1_fails("larger than 8 MiB")
-        self.answer("probe", {"kind": "certificates", "resource": "site", "notes": [""] * 200_000})
+        self.answer("probe", {"kind": "routes", "resource": "site", "notes": [""] * 200_000})
         self.assert_only_ops1_fails("too many entries")
 
     def test_the_output_is_no_larger_than_the_answer(self):

@@ -67,6 +67,48 @@ class Status(Output):
         self.assertRegex(text, rf"\nops1 +nightly-backup +{TIME} .* {TIME}\n")
 
 
+class Checks(Output):
+    MESSAGE = "the archive is " + "far " * 40 + "behind \033[2J"
+    FAILED = {"kind": "check", "resource": "site", "name": "archive", "failed": True, "summary": MESSAGE}
+
+    def status_of(self, service, *words, code):
+        rows = json.loads(self.run_command("status", "--format=json", *words, code=code).out)["services"]
+        return next(row for row in rows if row["service"] == service)
+
+    def test_a_failed_check_fails_the_status(self):
+        self.deploy()
+        self.answer("probe", {"kind": "check", "resource": "site", "name": "archive"})
+        self.assertNotIn("failed_checks", self.status_of("site", code=0))
+
+        self.answer("probe", self.FAILED, {**self.FAILED, "resource": "", "name": "space", "subject": "/docker"})
+        text = self.run_command("status", code=1).out
+        self.assertLessEqual(max(map(len, text.splitlines())), 120, text)
+        self.assertIn("ops1 site archive the archive is far", " ".join(text.split()))
+        self.assertNotIn("\033", text)
+        self.assertEqual(self.status_of("(host)", code=1)["failed_checks"],
+                         [{"name": "space", "subject": "/docker", "message": self.MESSAGE}])
+
+    def test_a_deployment_reports_the_checks_of_what_it_has_changed(self):
+        self.answer("probe", self.FAILED, {**self.FAILED, "resource": "other"})
+        result = self.deploy(code=1)
+        self.assertEqual(result.err.count("check `archive` failed"), 1, result.err)
+        self.assertIn("ops1: site: check `archive` failed: the archive is", result.err)
+        self.assertEqual(self.calls("revert"), [])
+        self.assertNotIn("unfinished", self.run_command("history").out)
+
+    def test_usage(self):
+        self.deploy()
+        usage = {"kind": "usage", "resource": "site"}
+        self.answer("measure", {**usage, "name": "cpu", "used": "250"},
+                    {**usage, "name": "memory", "used": str(48 << 20), "limit": str(64 << 20)},
+                    {**usage, "name": "disk", "subject": "/data", "used": str(3 << 29), "limit": str(3 << 30)})
+        self.assertNotIn("MEMORY", self.run_command("status").out)
+        self.assertIn("ops1 site 0.25 (no limit) 48MiB of 64MiB (75%) /data: 1.5GiB of 3GiB (50%)",
+                      " ".join(self.run_command("status", "--usage").out.split()))
+        self.assertEqual(self.status_of("site", "--usage", code=0)["usage"][0],
+                         {"name": "cpu", "subject": "", "used": 250, "limit": None})
+
+
 class Routes(Output):
     def setUp(self):
         super().setUp()
@@ -78,8 +120,8 @@ class Routes(Output):
                     {"kind": "files", "drained": ["lb/_/shop-2.http:local"]})
         for words, code in (["status"], 1), (["status", "--format=json"], 1), (["deploy", "--dry-run"], 0):
             text = self.run_command(*words, code=code).out
-            self.assertIn("route */media has no healthy server", text)
             self.assertIn("shop-2 on ops1 in route * of proxy lb", text)
+        self.assertIn("route */media has no healthy server", text)
 
     def test_an_unreachable_host_can_be_left_out(self):
         self.wrap_ssh('[[ ${*: -2:1} == 10.0.0.2 ]] || exec host "$@"; echo "No route to host" >&2; exit 255')

@@ -179,6 +179,13 @@ ports { redis = { listen = 6379, service = 10001 } } }
         self.assert_code(self.without_docker("down"), 0)
         self.assertFalse(copy.exists())
 
+    def test_checks_do_not_run(self):
+        self.cluster(more=service("api", 'checks { queue = ["true"] }') + """
+            image checked { base = std.debian.base, checks { queue = ["true"] } }
+            service heir { image = checked, on = ops, memory = 64MiB, cpus = 1 }""")
+        self.printed()
+        self.assertRegex(self.result.err, "Ignores `checks`: (api, heir|heir, api)\n")
+
     def test_the_proxy_needs_no_certificate(self):
         self.cluster(more=service("api", "ports { http = 8000 }") + """secret key { from_env = "UNSET" }
             proxy edge {

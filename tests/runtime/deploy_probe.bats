@@ -138,13 +138,19 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   assert_report_has container store '"service":"store","volumes":["rows"],'
   assert_report container lb '"running":true,"health":"running","image":"app:1"'
   assert_report routes lb '"notes":["web"]'
-  assert_report certificates lb '"notes":["expired"]'
+  assert_report check lb '"name":"certificate","failed":true,"summary":"expired"'
   refute_output mesos-1
   refute_output stopped
   assert_call_count 'docker container inspect *' 1
 
+  docker fake info DockerRootDir /docker
+  docker update --memory=256m --memory-swap=256m --cpus=0.5 web
   deploy measure
-  assert_report usage web '"summary":"10MiB, 1.50% CPU"'
+  assert_report usage web '"name":"cpu","used":"15","limit":"500"'
+  assert_report usage web '"name":"memory","used":"10485760","limit":"268435456"'
+  assert_report usage store '"name":"memory","used":"10485760"'
+  assert_report usage store '"name":"disk","subject":"/a","used":"10","limit":"100"'
+  assert_report usage '' '"name":"disk","subject":"/docker","used":"10","limit":"100"'
   refute_output lb
 }
 
@@ -160,4 +166,18 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   assert_report_has service web '"action":"keep"'
   assert_file "$LOCK" $'mine {}\nshop::ID'
   assert_file "$OWNER/history" 'shop ops1 shop::OLD'
+}
+
+@test "the checks of the services and of Docker's directory run only on request" {
+  write_service web '--restart=always app:1' 'declared_checks() { run_check queue 10 false; }'
+  docker fake info DockerRootDir /docker
+  stub df 'echo 95 5 1 99'
+  on_docker 'exec *' 'echo stalled; exit 1'
+  probe "${ALL[@]}"
+  refute_output '"kind":"check"'
+
+  probe --checks 'service:web=core/web.sh --status'
+  assert_status 0
+  assert_report check web '"name":"queue","failed":true,"summary":"stalled"'
+  assert_report_has check '' '"name":"space","subject":"/docker","failed":true'
 }

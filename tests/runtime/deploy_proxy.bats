@@ -107,17 +107,36 @@ END
   refute_called 'sleep *'
 }
 
+check_down_server() { # SETTINGS CONFIGURATION FAILED_CHECK
+  start_proxy "$1"
+  write_file "$CONFIG" 'backend web' "  $2"
+  run_bash deploy/outcomes 'start_reports; check_routes lb'
+  assert_equal "$(cut -d '"' -f 12,16 --output-delimiter=' ' <<<"$stdout")" "$3"
+}
+
+@test "a server that is down fails a check, unless that is by design" {
+  each_row check_down_server <<'END'
+    web/ops2.health=UP                        |                                                 |
+    web/ops2.health=DOWN                      |                                                 | server web/ops2
+    web/ops1.health=DOWN web/ops2.health=DOWN |                                                 | route web
+    web/ops2.health=DOWN web/ops2.check=L7OK  |                                                 |
+    web/ops2.health=DOWN web/ops2.admin=maint |                                                 |
+    web/ops2.health=DOWN                      | default-server on-marked-down shutdown-sessions |
+    web/ops2.health=DOWN                      | http-check expect string elected_time           |
+END
+}
+
 check_hostile_proxy() { # PREPARATION TEXT
   rm -rf "$STATE/data/lb/drained"
   start_proxy
   eval "$1"
-  run_bash deploy/proxy 'start_reports; probe_routes lb'
-  assert_report_has routes lb '"health":"unhealthy"'
+  run_bash deploy/outcomes 'start_reports; check_routes lb'
+  assert_report_has check lb '"name":"route","failed":true'
   assert_output "$2"
   refute_output private
 }
 
-@test "a proxy that blocks or floods a probe is unhealthy" {
+@test "a proxy that blocks or floods a probe fails its check" {
   write_file "$HERD_ROOT/etc/file" private
   stub sleep 'SECONDS=$((SECONDS + 60))'
   each_row check_hostile_proxy <<'END'
@@ -171,7 +190,11 @@ check_hand_over() { # SETTINGS STATUS
 END
   start_proxy "'exec.haproxy-certificates=0 a has expired\nb is missing'"
   deploy certificates lb 0
-  assert_report certificates lb '"notes":["a has expired","b is missing"]'
+  assert_report_has check lb '"summary":"a has expired"'
+  assert_report_has check lb '"summary":"b is missing"'
+  start_proxy exec.haproxy-certificates=124
+  deploy certificates lb 0
+  assert_report_has check lb 'cannot be examined'
 }
 
 check_drain() { # SETTINGS STATUS CHANGES [TEXT]

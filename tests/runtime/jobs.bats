@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# shellcheck disable=SC2016,SC2154
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154
 # The scripts of jobs.
 load harness
 
@@ -162,6 +162,7 @@ END
   refute_called 'docker start *'
   grep -qx OnCalendar=daily "$units/herd-shop-job-migrate.timer"
   grep -qx "ExecStart=$state/releases/shop/services/migrate/core/migrate.sh --run" "$units"/*.service
+  install -D /dev/null "$state/releases/shop/services/migrate/core/migrate.sh"
   job --status
   assert_equal "$status $output" '1 ops1 migrate: overdue; next run 2999-01-01 00:00:00 UTC'
 
@@ -169,6 +170,70 @@ END
   job
   assert_output 'schedule: daily -> none'
   refute_file "$units/herd-shop-job-migrate.timer"
+}
+
+check_drift() { # DAMAGE CHANGE
+  restore_host scheduled
+  eval "$1"
+  job --status --json
+  assert_output '"action":"update"' "$2"
+}
+
+@test "whatever a deployment supplies to a job is drift if it is missing" {
+  local script=$state/releases/shop/services/migrate/core/migrate.sh
+  restore_host empty
+  export HERD_RELEASE=release
+  mkdir -p "$HERD_ROOT/run/systemd/system"
+  stub systemd-analyze :
+  install -D /dev/null "$script"
+  write_job scheduled app:1 'calendar=(daily) recorded_id=sha256:1'
+  job
+  job --status
+  assert_status 0
+  save_host scheduled
+  each_row check_drift <<'END'
+    docker rm migrate; docker rmi sha256:1 | image app:1 is missing
+    rm "$script"                           | the timer's script
+    stub systemctl 'return 1'              | the timer is stopped or disabled
+END
+}
+
+@test "a run uses the recorded image, wherever its tag points" {
+  restore_host empty
+  write_job manual app:1 recorded_id=sha256:1
+  docker fake image app:1 id=sha256:2
+  job --run
+  assert_called 'docker create * sha256:1'
+}
+
+check_start() { # DAMAGE MESSAGE
+  restore_host manual
+  eval "$1"
+  job --status --json --checks
+  assert_output '"action":"keep"' '"name":"start","failed":true,"summary":"the job could not start now: ' "$2"
+  job --status
+  assert_status 1
+  job --run
+  assert_output "$2"
+}
+
+@test "a check fails if a job could not start now" {
+  local mount=--mount=type=bind,source=$HERD_ROOT/data,target=/data
+  restore_host empty
+  write_file "$HERD_ROOT/etc/key" value
+  docker network create outside
+  write_job manual "--network=outside $mount app:1" "
+    networks=(external:outside) secret_names=(key) secret_files=($HERD_ROOT/etc/key)
+    directories() { directory $HERD_ROOT/data 0:0 0750 volume=data; }"
+  job
+  job --status --json --checks
+  assert_output '"name":"start"}' '"name":"space"'
+  save_host manual
+  each_row check_start <<'END'
+    rm "$HERD_ROOT/etc/key"                         | for secret key is missing
+    docker network rm outside                       | network outside does not exist
+    docker run --detach --name=other "$mount" app:1 | container other
+END
 }
 
 check_usage() { # OPTIONS STATUS MESSAGE

@@ -22,6 +22,7 @@ is_in_fake_list() {
 }
 
 chown() { log_call chown "$@"; }
+df() { log_call df "$@" && echo 10 90 10 90; }
 service() { log_call service "$@"; }
 ss() { log_call ss "$@"; }
 sync() { log_call sync "$@"; }

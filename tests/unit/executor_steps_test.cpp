@@ -5,6 +5,7 @@
 #include "compiler/deploy/executor/queries.h"
 #include "compiler/deploy/executor/rollout.h"
 #include "compiler/deploy/executor/traffic.h"
+#include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
@@ -189,8 +190,27 @@ TEST_CASE("a deployment without changes fails if the route to an app has no serv
   const bool has_instances = GENERATE(true, false);
   shop.cluster.backends[{"edge", "api"}] = has_instances ? Names{"api"} : Names{};
   CHECK(rollout.succeeds() == !has_instances);
-  const auto rows = status_rows(shop.scope, "h1", shop.reports.at("h1"));
-  CHECK(std::ranges::count(rows, "edge (route)", &StatusRow::service) == has_instances);
+}
+
+TEST_CASE("the check of a route or a server counts only if that should be up") {
+  Shop shop(2);
+  shop.scope.hosts.erase("h2");
+  shop.cluster.backends[{"edge", "unused"}] = {};
+  const auto counts = [&](const std::string& name, const std::string& subject) {
+    CheckReport check;
+    check.resource = "edge";
+    check.name = name;
+    check.subject = subject;
+    check.failed = true;
+    return !failed_checks(shop.scope, {{check}}, "edge").empty();
+  };
+  CHECK(counts("route", "web"));
+  CHECK(counts("route", ""));
+  CHECK(counts("server", "web/h1"));
+  CHECK(counts("server", "web/web-2.http:local"));
+  CHECK(!counts("server", "web/web.http:h2"));
+  CHECK(!counts("route", "unused"));
+  CHECK(!counts("server", "unused/h1"));
 }
 
 TEST_CASE("another host of a scheduler reports its apps if the first is lost") {

@@ -174,7 +174,9 @@ class DeploymentBuilder {
       service.replica_of = model_[original->second].name;
     }
     service.adopts = bool(view.adopts());
-    service.lacks_limit = !view.memory() || !view.cpus();
+    for (const auto& [name, check] : model::checks_of(model_, *view)) {
+      service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
+    }
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = model::batch_size_of(view.upgrade().batch_size(), std::ssize(service.hosts));

@@ -11,19 +11,19 @@
 namespace herdc::cli {
 
 int run_status(const Options& options, Environment& environment) {
-  return with_remote(options, environment,
-                     [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
-                       const auto outdated = pin::outdated_builds(project, cluster);
-                       if (!outdated) return report_fatal(outdated.failure().message, environment);
-                       if (!outdated->empty()) {
-                         environment.err << fmt::format("note: `herdc deploy` would first build {}: {}\n",
-                                                        count_noun(outdated->size(), "image"),
-                                                        join(keys_of(*outdated), ", "));
-                       }
-                       const auto rows = deploy::query_status(remote.hosts());
-                       remote.output.print_status(rows);
-                       return Remote::exit_status(std::ranges::all_of(rows, &deploy::StatusRow::is_fine));
-                     });
+  return with_remote(
+      options, environment, [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
+        const auto outdated = pin::outdated_builds(project, cluster);
+        if (!outdated) return report_fatal(outdated.failure().message, environment);
+        if (!outdated->empty()) {
+          environment.err << fmt::format("note: `herdc deploy` would first build {}: {}\n",
+                                         count_noun(outdated->size(), "image"),
+                                         join(keys_of(*outdated), ", "));
+        }
+        const auto rows = deploy::query_status(remote.hosts(), {.measures_usage = options.remote.usage});
+        remote.output.print_status(rows);
+        return Remote::exit_status(std::ranges::all_of(rows, &deploy::StatusRow::is_fine));
+      });
 }
 
 }  // namespace herdc::cli

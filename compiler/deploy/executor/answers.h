@@ -59,10 +59,6 @@ struct ResumeAnswer : Answer {
   bool has_resumed() const { return ok() || is_rejected(); }
 };
 
-struct CertificatesAnswer : Answer {
-  Report::Strings problems = {};
-};
-
 struct PullAnswer : Answer {
   std::map<std::string, std::string> missing = {};  ///< why each image was not pulled, by its reference
 };

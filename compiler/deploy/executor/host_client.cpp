@@ -136,6 +136,9 @@ std::chrono::seconds HostClient::time_limit(Duration duration) const {
   for (const auto& launcher : hosts_.scope.cluster.launchers) {
     for_query += std::chrono::seconds(launcher.workloads.size());
   }
+  for (const auto* service : hosts_.scope.services_on(name())) {
+    for_query += std::chrono::seconds(service->check_seconds);  // a check that hangs must not fail the report
+  }
   switch (duration) {
     case Duration::query:
       return for_query;
@@ -225,7 +228,8 @@ Words HostClient::probe_entries(ProbeMode mode) const {
   if (host_.is_retired) return {};
   const auto& scope = hosts_.scope;
   const auto option = option_for(mode);
-  Words entries = {probe_entry("setup", host_.group, {setup_path(host_), "--plan"})};
+  auto entries = word_if(mode == ProbeMode::checks, "--checks");
+  entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--plan"}));
   for (const auto* service : scope.services_on(name())) {
     entries.push_back(probe_entry("service", service->name,
                                   concat({{script_path(*service), option}, hosts_.service_options()})));
@@ -272,12 +276,20 @@ ReportAnswer HostClient::list_containers() const {
   return run_probe({});
 }
 
-ReportAnswer HostClient::probe_services(const Names& names) const {
+Words HostClient::status_entries(const Names& services) const {
   Words entries;
-  for (const auto& name : names) {
+  for (const auto& name : services) {
     entries.push_back(probe_entry("service", name, {script_path(hosts_.scope.service(name)), "--status"}));
   }
-  return run_probe(entries);
+  return entries;
+}
+
+ReportAnswer HostClient::probe_services(const Names& names) const {
+  return run_probe(status_entries(names));
+}
+
+ReportAnswer HostClient::check(const Names& names) const {
+  return run_probe(concat({{"--checks"}, status_entries(names)}));
 }
 
 ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {
@@ -440,10 +452,8 @@ RoutesAnswer HostClient::await_routes(const std::string& proxy, const Names& bac
       Duration::change, {concat({{"routes", proxy, route_seconds}, {backends.begin(), backends.end()}})}));
 }
 
-CertificatesAnswer HostClient::certificates(const Service& proxy) const {
-  const auto answer = call(Duration::change, {{"certificates", proxy.name, acme_seconds}});
-  const auto* line = answer.report.find<CertificatesReport>();
-  return {answer, line == nullptr ? Words{} : line->notes};
+Answer HostClient::await_certificates(const Service& proxy) const {
+  return call(Duration::change, {{"certificates", proxy.name, acme_seconds}});
 }
 
 Answer HostClient::drain(const Draining& draining) const {

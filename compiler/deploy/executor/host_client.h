@@ -50,6 +50,7 @@ class HostClient {
   enum class ProbeMode {
     plan,
     status,  ///< sends no secrets
+    checks,  ///< like `status`, and runs the checks of outcomes
   };
   /// Examines everything that the scope has on the host. Takes the lock first if `locking` is set.
   ReportAnswer probe(ProbeMode mode, const std::optional<Locking>& locking = {}) const;
@@ -57,9 +58,11 @@ class HostClient {
   ReportAnswer list_containers() const;
   /// Examines only these services or jobs.
   ReportAnswer probe_services(const Names& names) const;
+  /// Works like `probe_services`, and runs the checks of outcomes.
+  ReportAnswer check(const Names& names) const;
   /// Reports only the apps and jobs of a launcher.
   ReportAnswer probe_launcher(const Launcher& launcher) const;
-  /// Reports what the containers use.
+  /// Reports the CPU, memory and disk use.
   ReportAnswer measure() const;
 
   // --- Files and packages ---
@@ -122,8 +125,8 @@ class HostClient {
   /// Works like `routes`, after waiting a limited time until a server of each of `backends` passes a new
   /// check.
   RoutesAnswer await_routes(const std::string& proxy, const Names& backends) const;
-  /// Reports the problems with the certificates, after waiting a limited time for the first ones.
-  CertificatesAnswer certificates(const Service& proxy) const;
+  /// Waits a limited time for the first certificates.
+  Answer await_certificates(const Service& proxy) const;
 
   struct Server {
     std::string name;      ///< "PROXY/BACKEND/HOST"
@@ -217,6 +220,7 @@ class HostClient {
   /// Runs `probe` without the lock and without secrets.
   ReportAnswer run_probe(const Words& entries) const;
   Words probe_entries(ProbeMode mode) const;
+  Words status_entries(const Names& services) const;
   Words update_options(const Service& service) const;
   ServiceAnswer run_script(const Script& script, const Words& options, Files secrets = {}) const;
   Files secrets_for(const Script& script) const;

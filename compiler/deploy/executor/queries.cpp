@@ -4,11 +4,10 @@
 
 namespace herdc::deploy {
 
-std::vector<StatusRow> query_status(const Hosts& hosts) {
+std::vector<StatusRow> query_status(const Hosts& hosts, StatusQuery query) {
   auto answers = on_each(hosts, hosts.scope.hosts, [&](const HostClient& host) {
-    auto answer = host.probe(HostClient::ProbeMode::status);
-    if (answer.ok() &&
-        std::ranges::any_of(hosts.scope.services_on(host.name()), &Deployment::Service::lacks_limit)) {
+    auto answer = host.probe(HostClient::ProbeMode::checks);
+    if (answer.ok() && query.measures_usage && hosts.is_machine(host.name())) {
       answer.report.append(host.measure().report);
     }
     return answer;

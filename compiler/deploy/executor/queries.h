@@ -6,8 +6,13 @@
 /// The commands that need no plan and no lock.
 namespace herdc::deploy {
 
-/// Examines all hosts of the scope, and returns the rows of `herdc status`, sorted by host.
-std::vector<StatusRow> query_status(const Hosts& hosts);
+struct StatusQuery {
+  bool measures_usage = false;
+};
+
+/// Examines all hosts of the scope, runs their checks, and returns the rows of `herdc status`, sorted by
+/// host.
+std::vector<StatusRow> query_status(const Hosts& hosts, StatusQuery query = {});
 
 /// Runs the deployed version of a job, on its host or its scheduler. The log of the answer is its output.
 Answer run_deployed_job(const Hosts& hosts, const HostClient::JobRun& run);

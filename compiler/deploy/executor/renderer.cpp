@@ -6,6 +6,7 @@
 #include <csignal>
 #include <ostream>
 
+#include "compiler/deploy/executor/status_details.h"
 #include "compiler/deploy/executor/table.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
@@ -41,7 +42,7 @@ json::Value to_json(const StatusRow& row) {
                              {"version", row.version},
                              {"drift", json::Value::Array(row.drift.begin(), row.drift.end())}};
   if (!row.scheduler.empty()) object["scheduler"] = row.scheduler;
-  if (!row.usage.empty()) object["usage"] = row.usage;
+  add_details_as_json(row, object);
   const auto or_null = [](const std::string& time) { return time.empty() ? json::Value() : time; };
   if (row.is_job) {
     object.insert({{"last_run", or_null(row.last_run)},
@@ -85,9 +86,6 @@ Table status_table(const std::vector<StatusRow>& rows) {
   add_column("VERSION", &StatusRow::version);
   if (std::ranges::any_of(rows, [](const auto& row) { return !row.restarts.empty(); })) {
     add_column("RESTARTS", &StatusRow::restarts);
-  }
-  if (std::ranges::any_of(rows, [](const auto& row) { return !row.usage.empty(); })) {
-    add_column("USAGE", &StatusRow::usage);
   }
   if (schedulers.size() > 1) add_column("SCHEDULER", &StatusRow::scheduler);
   add_column("DRIFT", [](const StatusRow& row) {
@@ -351,7 +349,12 @@ void Renderer::print_status(const std::vector<StatusRow>& rows) {
   for (const auto& row : rows) {
     if (row.is_job) runs.push_back({row.host, row.service, row.last_run, row.last_success, row.next_run});
   }
-  if (runs.size() > 1) write(out_, "\n" + join(lay_out(std::move(runs), status_width), "\n"));
+  const auto write_table = [&](Table table, std::string_view color = "") {
+    if (table.size() > 1) write(out_, "\n" + join(lay_out(std::move(table), status_width), "\n"), color);
+  };
+  write_table(std::move(runs));
+  write_table(usage_table(rows));
+  write_table(failed_checks_table(rows), yellow);
 }
 
 void Renderer::print_history(const History& history) {

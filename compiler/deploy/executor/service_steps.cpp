@@ -57,14 +57,12 @@ void verify_proxies(const Batch& batch, const Rollout& rollout) {
   }
 }
 
-/// Notes the problems with the certificates of a proxy. Each proxy with `tls` has a settings file.
-void check_certificates(const Deployment::Service& service, const Attempt& attempt) {
+/// Waits for the first certificates of a proxy, so that they can pass their check after the deployment. Each
+/// proxy with `tls` has a settings file.
+void await_certificates(const Deployment::Service& service, const Attempt& attempt) {
   if (std::ranges::count(service.files, "haproxy/" + service.name + ".settings") == 0) return;
-  auto& progress = attempt.rollout.progress;
-  progress.tell(attempt.step, Event::progress("waiting for its certificates"));
-  for (const auto& problem : attempt.host.certificates(service).problems) {
-    progress.note(attempt.step.host, fmt::format("proxy {}: {}", service.name, problem));
-  }
+  attempt.rollout.progress.tell(attempt.step, Event::progress("waiting for its certificates"));
+  attempt.host.await_certificates(service);
 }
 
 }  // namespace
@@ -86,7 +84,7 @@ void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
 Outcome run(const UpdateService& update, const Attempt& attempt) {
   const auto answer = attempt.host.update(script_of(update), {.is_kept = update.surges});
   if (!answer.ok()) return Outcome::repeating_if_waiting(answer);
-  if (!update.keeps_version) check_certificates(*update.service, attempt);
+  if (!update.keeps_version) await_certificates(*update.service, attempt);
   if (answer.service && answer.service->running) attempt.rollout.updates.add(attempt.step, *answer.service);
   return Outcome::of(answer);
 }

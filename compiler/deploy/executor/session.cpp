@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "compiler/deploy/executor/images.h"
+#include "compiler/deploy/executor/outcomes.h"
 #include "compiler/deploy/executor/record_store.h"
 #include "compiler/deploy/executor/summary.h"
 #include "compiler/deploy/executor/survey.h"
@@ -79,10 +80,13 @@ class Session {
     emit_(Event::phase(request_.maintenance ? "Examine the hosts" : "Compare the hosts with the source"));
     ending_.has_succeeded =
         lock_.lock_first_host(known_, emit_) && make_plan() && present(plan_, emit_) && apply();
+    if (ending_.has_succeeded && ending_.has_applied && !request_.maintenance) {
+      ending_.has_failed_checks = !check_outcomes(plan_, hosts_, emit_);
+    }
     record_and_unlock();
     ending_.seconds = std::chrono::duration<double>(Clock::now() - start_).count();
     Summary(hosts_.scope, plan_, ending_, emit_).show();
-    return ending_.has_succeeded;
+    return ending_.has_succeeded && !ending_.has_failed_checks;
   }
 
  private:

@@ -20,7 +20,8 @@ struct Request {
 };
 
 /// Locks and examines the hosts, plans, executes, updates the deployment record and unlocks, the last two
-/// also after a failure or an interrupt. Returns whether the hosts match the source, or could for a dry run.
+/// also after a failure or an interrupt. Returns whether the hosts match the source, or could for a dry run,
+/// and the services that it has updated pass their checks.
 bool deploy(const Hosts& hosts, const Request& request, const EventSink& emit);
 
 }  // namespace herdc::deploy

@@ -66,6 +66,9 @@ void Summary::show_deployment() const {
     if (url.host.empty() || scope_.hosts.contains(url.host)) urls.push_back(url.text);
   }
   if (!urls.empty() && !ending_.is_dry_run) say("Routes:", urls);
+  if (ending_.has_failed_checks) {
+    say("Not all checks have passed. Nothing was rolled back; `herdc status` runs the checks again.");
+  }
 }
 
 Words Summary::describe_state() const {

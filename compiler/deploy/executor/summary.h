@@ -11,9 +11,10 @@ class Summary {
   struct Ending {
     bool has_succeeded = false;
     bool is_dry_run = false;
-    bool has_applied = false;  ///< the plan was accepted, and its steps have started
-    double seconds = 0;        ///< since then
-    Names abandoned = {};      ///< see `RolloutResult`
+    bool has_applied = false;        ///< the plan was accepted, and its steps have started
+    double seconds = 0;              ///< since then
+    Names abandoned = {};            ///< see `RolloutResult`
+    bool has_failed_checks = false;  ///< after all steps have succeeded
   };
 
   Summary(const Scope& scope, const Plan& plan, Ending ending, const EventSink& emit)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
+#include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/deploy/planner/route_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
@@ -123,8 +124,9 @@ class HostPlanner {
     const bool is_healthy = service.job || line->is_healthy(), is_running = !service.job && line->running;
     if (action == keep && is_healthy && !line->unfinished) {
       in_sync_.push_back(name);
-      if (const auto* certificates = report_.find<CertificatesReport>(name)) {
-        for (const auto& problem : certificates->notes) note(fmt::format("proxy {}: {}", name, problem));
+      // The only checks in this report are those of certificates.
+      for (const auto& check : failed_checks(scope_, report_, name)) {
+        note(fmt::format("proxy {}: {}", name, check.summary));
       }
       if (const auto* routes = report_.find<RoutesReport>(name)) {
         plan_dead_routes(service, routes->notes);

@@ -34,6 +34,9 @@ struct MemberReader {
 
   void operator()(const char* key, bool& flag) const { flag = object.is_true_at(key); }
   void operator()(const char* key, std::string& text) const { text = shortened(object.text_at(key)); }
+  void operator()(const char* key, std::int64_t& number) const {
+    number = parse_integer(object.text_at(key)).value_or(0);
+  }
   void operator()(const char* key, Report::Strings& list) {
     list = object.texts_at(key);
     for (auto& item : list) item = shortened(std::move(item));
@@ -107,8 +110,18 @@ void read_members(MemberReader& read, ContainerReport& line) {
   read("volumes", line.volumes);
 }
 
-void read_members(MemberReader& read, UsageReport& line) {
+void read_members(MemberReader& read, CheckReport& line) {
+  read("name", line.name);
+  read("subject", line.subject);
   read("summary", line.summary);
+  read("failed", line.failed);
+}
+
+void read_members(MemberReader& read, UsageReport& line) {
+  read("name", line.name);
+  read("subject", line.subject);
+  read("used", line.used);
+  read("limit", line.limit);
 }
 
 void read_members(MemberReader& read, MembersReport& line) {
@@ -117,7 +130,6 @@ void read_members(MemberReader& read, MembersReport& line) {
 }
 
 void read_members(MemberReader& read, RoutesReport& line) {
-  read("summary", line.summary);
   read("drained", line.drained);
 }
 
@@ -125,8 +137,6 @@ void read_members(MemberReader& read, RouteTableReport& line) {
   read("routes", line.routes);
   read("held", line.held);
 }
-
-void read_members(MemberReader&, CertificatesReport&) {}
 
 void read_members(MemberReader& read, ImageReport& line) {
   read("summary", line.summary);
@@ -164,22 +174,14 @@ struct LineKind {
   ReportLine (*read)(MemberReader&);
 };
 constexpr LineKind line_kinds[] = {
-    {"host", read_line<IdentityReport>},
-    {"lock", read_line<LockReport>},
-    {"files", read_line<FilesReport>},
-    {"os", read_line<OsReport>},
-    {"setup", read_line<SetupReport>},
-    {"service", read_line<ServiceReport>},
-    {"container", read_line<ContainerReport>},
-    {"usage", read_line<UsageReport>},
-    {"members", read_line<MembersReport>},
-    {"routes", read_line<RoutesReport>},
-    {"route_table", read_line<RouteTableReport>},
-    {"certificates", read_line<CertificatesReport>},
-    {"image", read_line<ImageReport>},
-    {"agent", read_line<AgentReport>},
-    {"launcher", read_line<LauncherReport>},
-    {"app", read_line<WorkloadReport>},
+    {"host", read_line<IdentityReport>},       {"lock", read_line<LockReport>},
+    {"files", read_line<FilesReport>},         {"os", read_line<OsReport>},
+    {"setup", read_line<SetupReport>},         {"service", read_line<ServiceReport>},
+    {"container", read_line<ContainerReport>}, {"check", read_line<CheckReport>},
+    {"usage", read_line<UsageReport>},         {"members", read_line<MembersReport>},
+    {"routes", read_line<RoutesReport>},       {"route_table", read_line<RouteTableReport>},
+    {"image", read_line<ImageReport>},         {"agent", read_line<AgentReport>},
+    {"launcher", read_line<LauncherReport>},   {"app", read_line<WorkloadReport>},
     {"job", read_line<WorkloadReport>},
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -78,8 +79,16 @@ struct ContainerReport : Report {
   Strings volumes;
 };
 
+/// The result of a check of an outcome. `resource` is the service, or empty for the host itself.
+struct CheckReport : Report {
+  std::string name, subject, summary;
+  bool failed = false;
+};
+
+/// A measurement. `resource` is the service, or empty for the host itself.
 struct UsageReport : Report {
-  std::string summary;
+  std::string name, subject;
+  std::int64_t used = 0, limit = 0;  ///< in bytes or thousandths of a CPU; 0 means no limit
 };
 
 struct MembersReport : Report {
@@ -87,15 +96,12 @@ struct MembersReport : Report {
 };
 
 struct RoutesReport : Report {
-  std::string summary;
   Strings drained;
 };
 
 struct RouteTableReport : Report {
   Strings routes, held;
 };
-
-struct CertificatesReport : Report {};
 
 struct ImageReport : Report {
   std::string summary;
@@ -119,8 +125,8 @@ struct WorkloadReport : Report {
 };
 
 using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
-                                ContainerReport, UsageReport, MembersReport, RoutesReport, RouteTableReport,
-                                CertificatesReport, ImageReport, AgentReport, LauncherReport, WorkloadReport>;
+                                ContainerReport, CheckReport, UsageReport, MembersReport, RoutesReport,
+                                RouteTableReport, ImageReport, AgentReport, LauncherReport, WorkloadReport>;
 
 /// Returns the members of a line that do not depend on its kind.
 const Report& common_part(const ReportLine& line);

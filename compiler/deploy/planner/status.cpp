@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/deploy/planner/route_names.h"
 
 namespace herdc::deploy {
@@ -28,6 +29,9 @@ std::string version_of(const std::string& image) {
 /// Each adds the members that only its kind of line has to a row.
 void add_details(const ServiceReport& line, StatusRow& row) {
   if (line.unfinished) row.drift.emplace_back("the last update is unfinished");
+  if (line.action == Report::Action::keep) {
+    for (const auto& image : line.missing_images) row.drift.push_back("image " + image + " is missing");
+  }
   row.version = version_of(line.image);
   row.last_run = line.last_run;
   row.next_run = line.next_run;
@@ -93,6 +97,15 @@ class StatusTable {
     return row;
   }
 
+  /// Adds the failed checks and the usage of a service to its row, or those of the host if `service` is
+  /// empty.
+  void add_outcomes(const std::string& service, StatusRow& row) const {
+    row.failed_checks = failed_checks(scope_, report_, service);
+    for (const auto* usage : report_.all<UsageReport>()) {
+      if (usage->resource == service) row.usage.push_back(*usage);
+    }
+  }
+
   void add_unpinned(const std::string& name) {
     add_problem(name, "skipped", "herd.lock does not pin " + cluster_.unpinned.at(name));
   }
@@ -104,24 +117,10 @@ class StatusTable {
     } else {
       add(service.name, report_.find<ServiceReport>(service.name)).is_job = service.job.has_value();
     }
-    if (const auto* usage = report_.find<UsageReport>(service.name)) rows_.back().usage = usage->summary;
-    if (const auto* certificates = report_.find<CertificatesReport>(service.name)) {
-      for (const auto& problem : certificates->notes) {
-        add_problem(service.name + " (certificate)", "unhealthy", problem);
-      }
-    }
+    add_outcomes(service.name, rows_.back());
     if (const auto* table = report_.find<RouteTableReport>(service.name); table && !table->held.empty()) {
       add_problem(service.name + " (routes)", "unhealthy",
                   "some answer 503 until a deployment has moved them");
-    }
-    if (const auto* routes = report_.find<RoutesReport>(service.name)) {
-      if (!routes->health.empty()) add_problem(service.name + " (routes)", routes->health, routes->summary);
-      for (const auto& route : routes->notes) {
-        if (cluster_.needs_server(service.name, route)) {
-          add_problem(service.name + " (route)", "unhealthy",
-                      describe_route(route) + " has no healthy server");
-        }
-      }
     }
   }
 
@@ -162,9 +161,10 @@ class StatusTable {
       drift.push_back(describe_server(server, host_) + " is still drained");
     }
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
-    if (drift.empty() && !files->is_drained) return;
-    rows_.emplace_back(StatusRow{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)})
-        .is_healthy = true;
+    StatusRow row{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)};
+    row.is_healthy = true;
+    add_outcomes("", row);
+    if (!row.is_fine() || files->is_drained || !row.usage.empty()) rows_.push_back(std::move(row));
   }
 
   /// A host that was installed in another way has no image to compare.

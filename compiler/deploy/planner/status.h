@@ -10,10 +10,12 @@ struct StatusRow {
   std::string host, service, health;
   std::vector<std::string> drift = {};  ///< empty if it is up to date
   std::string version = {}, scheduler = {}, last_run = {}, next_run = {};
-  std::string last_success = {}, restarts = {}, usage = {};
+  std::string last_success = {}, restarts = {};
   bool is_job = false, is_healthy = false;
+  std::vector<CheckReport> failed_checks = {};
+  std::vector<UsageReport> usage = {};
 
-  bool is_fine() const { return is_healthy && drift.empty(); }
+  bool is_fine() const { return is_healthy && drift.empty() && failed_checks.empty(); }
 };
 
 /// Returns the rows for the report of one host of `scope`.

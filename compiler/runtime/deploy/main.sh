@@ -2,7 +2,8 @@
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/messages host/adoptions
 import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
-import deploy/moving_routes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts deploy/session
+import deploy/moving_routes deploy/outcomes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts
+import deploy/session deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -40,7 +41,7 @@ declare -gA operations=(
   ['count_layers']='admitted count_layers'
 
   ['routes']='admitted report_routes'
-  ['certificates']='admitted report_certificates'
+  ['certificates']='admitted check_certificates'
   ['hand_over']='admitted hand_over'
   ['drain']='admitted drain_servers'
   ['resume']='admitted end_draining'

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
-import docker/containers host/inventory job/definition job/results job/timer
-import service/changes service/containers service/data_guards service/inputs service/settings service/volumes
+import docker/containers docker/images host/inventory job/definition job/results job/timer
+import service/changes service/containers service/data_guards service/definition service/inputs
+import service/settings service/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 
@@ -47,6 +48,10 @@ decide_job() {
 
 find_job_changes() {
   compare_descriptions "$(<"$job_directory/definition")" "$job_description"
+  # `docker system prune --all` removes the image of a job that is not running. A new image is a change already.
+  if ((${#changes[@]} == 0)) && ! find_local_image "$image" "$recorded_id" "$recorded_digest"; then
+    add_change "image $image is missing"
+  fi
   find_input_changes || true
   find_timer_changes
   if [[ $run_state == service ]]; then

@@ -18,12 +18,12 @@ herdc() { # STATUS VARIANT WORD...
 log "a certificate that does not cover a route is reported after a change, without a change, and by the status"
 # The certificate of machine.sh has only a common name.
 for changes in 1 0; do
-  herdc 0 first deploy --yes
+  herdc "$changes" first deploy --yes # only a deployment that changes the proxy fails
   [[ $(grep -c '^[+~] edge: ' "$WORK/out") == "$changes" ]] || fail "expected $changes changes of the proxy"
-  assert_output 'edge7: proxy edge: no certificate covers wiki.test.example.com'
+  assert_matches 'edge7: .*edge: .*no certificate covers wiki.test.example.com'
 done
 herdc 1 first status
-assert_matches 'edge \(certificate\) *unhealthy .*no certificate covers wiki.test.example.com'
+assert_matches 'edge +certificate +no certificate covers wiki.test.example.com'
 
 log "a deployment waits for the first ACME certificate"
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=pebble -addext "subjectAltName=IP:$address" \
