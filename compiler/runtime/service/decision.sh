@@ -2,8 +2,8 @@
 # Deciding what to do with the service's container. Nothing here changes anything.
 import common/messages docker/containers host/inventory
 import service/adoptable service/changes service/containers service/data_guards service/description service/gate
-import service/inputs service/limits service/names service/network service/options service/phase service/secrets
-import service/settings
+import service/inputs service/limits service/names service/network service/options service/outcomes service/phase
+import service/secrets service/settings
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -40,6 +40,9 @@ decide() {
   elif is_restart_pending "$id"; then
     action=replace
     add_change "a restart was requested"
+  elif has_drifted "$id"; then
+    action=replace
+    add_change "$drift_message"
   else
     decide_for_current "$id"
   fi
@@ -58,6 +61,15 @@ needs_no_replacement() {
 is_restart_pending() {
   [[ -n ${options[restart]} ]] && ! has_two_containers || return 1
   ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
+}
+
+# has_drifted ID: tests whether the check `drift` exits with status 1. Any other failure is no reason to stop a
+# container, and neither is the answer of a program that is still starting.
+has_drifted() {
+  local status=0
+  is_running "$1" && [[ ${container[$1.health]} =~ ^(healthy|none)$ ]] && ! has_two_containers || return 1
+  run_drift_check || status=$?
+  ((status == 1))
 }
 
 # find_definition_changes ID: lists everything that a replacement changes.

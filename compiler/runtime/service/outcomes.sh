@@ -5,6 +5,9 @@ import service/containers service/mounts service/secrets service/settings servic
 
 readonly max_check_message_bytes=500
 
+drift_status=''  # is set only during run_drift_check, and makes run_check skip the other checks
+drift_message='' # why the check `drift` has failed
+
 # Runs all checks of the service. Its container, if it has one, must have been inspected.
 check_service_outcomes() {
   local id=${id_of[$service]-}
@@ -32,6 +35,7 @@ check_volume_space() {
 # this.
 run_check() {
   local name=$1 seconds=$2 id=${id_of[$service]} marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM line message='' status=0
+  [[ -z $drift_status || $name == drift ]] || return 0
   line=$(container_first_line "$seconds" exec "--env=$marker" "$id" "${@:3}") || status=$?
   if ((status == over_limit)); then
     kill_marked_processes "$id" "$marker"
@@ -39,7 +43,21 @@ run_check() {
   elif ((status != 0)); then
     message=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
   fi
-  report_check "$service" "$name" '' "${message::max_check_message_bytes}"
+  if [[ -n $drift_status ]]; then
+    drift_status=$status drift_message=${message::max_check_message_bytes}
+  else
+    report_check "$service" "$name" '' "${message::max_check_message_bytes}"
+  fi
+}
+
+# Runs the check `drift`, with which a program reports that it differs from its definition. Returns its status, or 0 if
+# there is none, and sets `drift_message`.
+run_drift_check() {
+  local status
+  drift_status=0
+  declared_checks
+  status=$drift_status drift_status=''
+  return "$status"
 }
 
 # kill_marked_processes ID VARIABLE=VALUE: kills the processes of a container that have this in their environment.
