@@ -30,6 +30,9 @@ cp "$data/postgresql.auto.conf" "$new_data/"
 # The libraries of the new release may sort strings differently, and pg_upgrade copies no statistics.
 recover
 reindexdb --host=/tmp --all --quiet
+query --host=/tmp <<'END'
+SELECT format('ALTER DATABASE %I REFRESH COLLATION VERSION', datname) FROM pg_database WHERE datallowconn \gexec
+END
 vacuumdb --host=/tmp --all --analyze-only --quiet
 stop_recovered
 

@@ -13,7 +13,8 @@ RUN install -d -o 5432 -g 5432 /data /run/postgresql
 COPY --chown=0:0 start.sh /usr/local/bin/postgres-start
 COPY --chown=0:0 health.sh /usr/local/bin/postgres-health
 COPY --chown=0:0 backup.sh /usr/local/bin/postgres-backup
-COPY --chown=0:0 lib.sh pgbackrest.sh /usr/local/lib/postgres/
+COPY --chown=0:0 check.sh /usr/local/bin/postgres-check
+COPY --chown=0:0 lib.sh pgbackrest.sh settings.sh /usr/local/lib/postgres/
 RUN chmod 0755 /usr/local/bin/postgres-* && chmod 0644 /usr/local/lib/postgres/* \
     && ln -sf /run/postgresql/pgbackrest.conf /etc/pgbackrest.conf
 ENV PATH=/opt/postgresql/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin

@@ -3,34 +3,34 @@
 #
 #   CA_KEY_FILE        Private key of the certificate authority of the members and of etcd
 #   CERTIFICATE_NAMES  Host names and addresses of this member, separated by spaces
+#   MEMBER_OPTIONS     JSON object with the inputs `synchronous` and `overrides`
 #
-# postgres.herd writes /etc/patroni-member.json. Patroni never creates a database: it takes over the one that it finds,
-# or copies that of the primary.
+# Patroni never creates a database: it takes over the one that it finds, or copies that of the primary.
 # Source of the settings: https://patroni.readthedocs.io/en/latest/yaml_configuration.html
 # shellcheck disable=SC2016 # jq expands the variables in its programs
 # shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
 set -euo pipefail
 # shellcheck source=/dev/null # lib.sh
-source /usr/local/lib/postgres/lib.sh
-readonly member=/etc/patroni-member.json config=$PATRONICTL_CONFIG_FILE
+source /usr/local/lib/postgres/patroni.sh
 
-log() { printf 'postgres: %s\n' "$*" >&2; }
-api() { curl --silent --max-time 5 --cacert "$tls/ca.pem" "https://$1"; } # ADDRESS:PORT/PATH
+# Patroni takes these only from the configuration of the whole cluster.
+readonly shared_settings=(
+  max_{connections,locks_per_transaction,worker_processes,prepared_transactions,wal_senders,replication_slots}
+  wal_{level,keep_size,log_hints} track_commit_timestamp
+)
 
 # `bootstrap` would let a member without data run initdb, so only one with data gets it.
 write_config() {
   local access
   access=$(write_access hostssl)
-  jq --arg tls "$tls" --arg data "$data" --arg user "$certificate_user" --arg access "$access" '
+  print_settings always 'patroni-pgbackrest %p' | jq --arg tls "$tls" --arg data "$data" \
+    --arg user "$certificate_user" --arg access "$access" --arg shared_names "${shared_settings[*]}" '
     { certfile: "\($tls)/certificate.pem", keyfile: "\($tls)/key.pem" } as $certificate
     | { username: $user, sslmode: "verify-ca", sslrootcert: "\($tls)/ca.pem",
         sslcert: $certificate.certfile, sslkey: $certificate.keyfile } as $login
-    | ({ shared_buffers: env.SHARED_BUFFERS, max_connections: env.MAX_CONNECTIONS } | with_entries(select(.value))
-        + (env | with_entries(select(.key | startswith("SETTING_")) | .key |= ltrimstr("SETTING_")))) as $settings
-    # Patroni takes these only from the configuration of the whole cluster.
-    | ($settings | with_entries(select(.key | test(
-        "^(max_(connections|locks_per_transaction|worker_processes|prepared_transactions"
-        + "|wal_senders|replication_slots)|wal_(level|keep_size)|track_commit_timestamp)$")))) as $shared
+    | (env.MEMBER_OPTIONS | fromjson) as $options
+    | ({ max_slot_wal_keep_size: "8GB" } + input) as $settings
+    | ($settings | with_entries(select(.key | IN($shared_names | splits(" "))))) as $shared
     | {
         scope, name,
         restapi: ($certificate
@@ -44,13 +44,14 @@ write_config() {
         log: { level: "INFO", deduplicate_heartbeat_logs: true },
         bootstrap: {
           dcs: {
-            synchronous_mode: .synchronous, failsafe_mode: true,
+            synchronous_mode: $options.synchronous, failsafe_mode: true,
             postgresql: { use_pg_rewind: true, parameters: $shared }
           }
         },
         postgresql: {
           listen: "0.0.0.0:5432", connect_address: .sql, data_dir: $data, bin_dir: "/opt/postgresql/bin",
           pgpass: "/run/postgresql/pgpass", use_unix_socket: true, basebackup: { checkpoint: "fast" },
+          remove_data_directory_on_rewind_failure: true,
           authentication: { superuser: { username: "postgres" }, replication: $login, rewind: $login },
           pg_hba: (["hostssl replication,postgres \($user) all cert"] + ($access | split("\n"))),
           parameters: ({
@@ -60,13 +61,8 @@ write_config() {
           } + $settings)
         }
       }
-      * (if env.BACKUP_TYPE then {
-          postgresql: {
-            parameters: ({ archive_mode: "on", archive_timeout: 60, archive_command: "pgbackrest archive-push %p" }
-              + $settings)
-          }
-        } else {} end)
-      * .overrides' "$member" >"$config.all"
+      * $options.overrides' "$member" - >"$config.all"
+  jq '.bootstrap.dcs.postgresql.parameters + .postgresql.parameters' "$config.all" >"$settings_file"
   jq "$([[ -e $data/PG_VERSION ]] && echo . || echo 'del(.bootstrap)')" "$config.all" >"$config"
 }
 
@@ -113,21 +109,21 @@ END
 switch_over() {
   local deadline=$((SECONDS + 30))
   while ((SECONDS < deadline)) &&
-    api 127.0.0.1:8008/patroni | jq --exit-status '.replication | length > 0' >/dev/null &&
+    api "$own_api/patroni" | jq --exit-status '.replication | length > 0' >/dev/null &&
     [[ ! -e $data/standby.signal ]]; do
-    log "switching over: $(curl --silent --max-time 60 --cacert "$tls/ca.pem" \
-      --cert "$tls/certificate.pem" --key "$tls/key.pem" \
-      --data "$(jq --compact-output '{ leader: .name }' "$member")" https://127.0.0.1:8008/switchover)"
+    log "switching over: $(post "$own_api/switchover" "$(jq --compact-output '{ leader: .name }' "$member")")"
     sleep 1
   done
 }
 
 # Runs Patroni until it exits. The passwords are set again whenever this member becomes the primary.
 serve() {
-  local patroni backup_server='' role prepared_role='' signal=''
+  local patroni repair backup_server='' role prepared_role='' signal=''
   rm -f "$ready_file"
   env --default-signal patroni "$config" &
   patroni=$!
+  patroni-repair &
+  repair=$!
   trap 'signal=stop' INT TERM
   trap 'signal=${signal:-reload}' HUP
   while kill -0 "$patroni" 2>/dev/null && [[ $signal != stop ]]; do
@@ -146,6 +142,7 @@ serve() {
     sleep 1
   done
   trap '' INT TERM HUP
+  kill "$repair" 2>/dev/null || true
   switch_over
   kill "$patroni" 2>/dev/null || true
   wait "$patroni"
@@ -170,6 +167,7 @@ if must_create_data; then
 fi
 if [[ -e $data/PG_VERSION ]]; then
   claim_data
+  reset_overridden_settings "${shared_settings[@]}"
 fi
 publish_config
 serve
