@@ -1,14 +1,21 @@
 # Light hosts, and the workstation that deploys to them. The helpers of the deployment scenarios work on both.
 
-# start_light_hosts HOST…: starts ops100 and any further hosts, and the workstation with a copy of the project.
+# start_light_hosts HOST…: starts ops100 and any further hosts, and the workstation. That gets a copy of the project,
+# unless the test has written its own. All of them have the images of `cached_images`, if the test has called that.
 start_light_hosts() {
   local host
   machines=("$@")
-  cp -r "$light/project" "$source"
-  cp /usr/bin/busybox "$source/web/"
-  change cluster.herd 100..100 "100..${machines[-1]#ops}"
+  if [[ ! -e $source ]]; then
+    cp -r "$light/project" "$source"
+    cp /usr/bin/busybox "$source/web/"
+    change cluster.herd 100..100 "100..${machines[-1]#ops}"
+  fi
   mkdir -p "$disks" "$home"/{bin,hosts}
   mount -t tmpfs tmpfs "$disks"
+  if [[ -n ${images-} ]]; then
+    mkdir "$disks/workstation"
+    for host in workstation/docker "${machines[@]}"; do cp -a "$images/docker" "$disks/$host"; done
+  fi
 
   start_switch
   start_light_workstation

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: run.sh NAME|PATH
+# Usage: run.sh NAME|PATH [SECTION…]
 # Runs the test cases/NAME.sh, or the one in PATH, on light hosts. See tests/README.md for how to write one.
 set -euo pipefail
 light=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -10,6 +10,7 @@ case_file=$light/cases/$1.sh
 if [[ $1 == */* ]]; then
   case_file=$1
 fi
+selected_sections=("${@:2}")
 require_herdc
 require "$docker" dockerd busybox curl git ip iptables jq
 isolate "$@"
@@ -18,6 +19,10 @@ scenarios=$root/tests/scenarios
 source=$WORK/cluster
 tree=$source/generated/e2e
 disks=$WORK/disks
+# shellcheck source=tests/integration/engine/lib.sh
+source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$scenarios/fixtures.sh"
 # shellcheck source=tests/scenarios/machines.sh
 source "$scenarios/machines.sh"
 # shellcheck source=tests/scenarios/lib.sh

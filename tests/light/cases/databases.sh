@@ -1,0 +1,66 @@
+# The real PostgreSQL, Patroni, pgBackRest, etcd and Valkey of the standard library. `db` is a cluster that has its
+# backups on the SFTP server ops130, and `solo` is a single server that has them in a directory.
+[[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
+require docker-registry skopeo debootstrap openssl ssh-keygen
+mkdir -p "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
+openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
+echo hunter2 | tee "$source/secrets/db" >"$source/secrets/backup"
+ssh-keygen -q -t ed25519 -N '' -f "$source/secrets/ssh"
+ssh-keygen -q -t ed25519 -N '' -f "$WORK/host_key"
+echo "$(address_of ops130) $(<"$WORK/host_key.pub")" >"$source/known_hosts"
+cp "$light/cases/databases/cluster.herd" "$source/"
+pin_to_mirror "$source"
+compile
+cached_images "$source"
+start_light_hosts ops100 ops110 ops120
+on workstation git init --quiet
+
+prepare_server
+backups=$WORK/ops130/backups
+mkdir -p "$backups"
+cp "$WORK/host_key" "$source/secrets/ssh.pub" "$WORK/ops130/"
+# shellcheck disable=SC2016 # the inner shell expands these
+start ops130 "$here/machine.sh" --name ops130 --address "$(address_of ops130)/24" --switch "$switch" \
+  --work "$WORK/ops130" --tree "$server/root" --disk "$disks/ops130" --bind "$backups:/backups" -- sh -ec '
+    mkdir /run/sshd
+    chown admin /backups
+    exec /usr/sbin/sshd -De -h "$0/host_key" -o "AuthorizedKeysFile $0/ssh.pub" -o "StrictModes no"' "$WORK/ops130"
+
+slow=(--wait 300)
+# sql HOST SERVICE STATEMENT…
+sql() { printf '%s;\n' "${@:3}" | on "$1" docker exec --interactive "$2" psql -Atq --set=ON_ERROR_STOP=1; }
+prints() { [[ $("${@:2}") == "$1" ]]; } # OUTPUT COMMAND…
+primary() {
+  local host
+  for host in "${machines[@]}"; do
+    if prints f sql "$host" db 'SELECT pg_is_in_recovery()' 2>/dev/null; then
+      echo "$host"
+    fi
+  done
+}
+a_replica() { printf '%s\n' "${machines[@]}" | grep -vxF "$(primary)" | head -n 1; }
+on_primary() { sql "$(primary)" db "$@"; } # STATEMENT…
+# add_segments HOST SERVICE NUMBER…: commits each row in a WAL segment of its own.
+add_segments() {
+  local number
+  for number in "${@:3}"; do
+    sql "$1" "$2" "INSERT INTO notes VALUES ($number)" 'SELECT pg_switch_wal()' >/dev/null
+  done
+}
+rows() { sql "$1" "$2" 'TABLE notes ORDER BY 1' | xargs; } # HOST SERVICE
+has_archived() { prints 0 sql "$1" "$2" "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"; }
+
+# await_status STATUS [MESSAGE]: waits until `herdc status` exits with STATUS and prints MESSAGE.
+await_status() {
+  local deadline=$((SECONDS + 180))
+  until run workstation herdc status && [[ $code == "$1" && $output == *"${2-}"* ]]; do
+    ((SECONDS < deadline)) || fail "the status is $code, and not $1 with '${2-}': $output"
+    sleep 5
+  done
+}
+
+deploy "${slow[@]}"
+on_primary 'CREATE TABLE notes (number int)'
+sql ops100 solo 'CREATE TABLE notes (number int)'
+await_status 0
+sections settings replica failover single stores
