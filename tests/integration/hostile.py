@@ -213,7 +213,7 @@ def same(table, directory):
     known = [name for name in env if name == "HOSTNAME" or name.startswith("PORT_")]  # variables that the image reads
     if ours or len(env) - len(known) != len(expected):
         problems.append(f"undeclared values: {ours} {sorted(env)}")
-    declared = [m for m in body["HostConfig"]["Mounts"] if m["Target"] != "/etc/hosts"]
+    declared = [m for m in body["HostConfig"]["Mounts"] if not m["Target"].startswith(("/etc/hosts", "/.herd-disks/"))]
     found = [(m["Source"], m["Target"]) for m in declared]
     if len(found) != len(mounts) or set(found) != mounts:
         problems.append(f"mounts: {sorted(found)}, expected {sorted(mounts)}")

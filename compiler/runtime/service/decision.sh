@@ -3,7 +3,7 @@
 import common/messages docker/containers host/inventory
 import service/adoptable service/changes service/containers service/data_guards service/description service/gate
 import service/inputs service/limits service/names service/network service/options service/phase service/secrets
-import service/settings
+import service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -50,6 +50,7 @@ needs_no_replacement() {
   local id=$1
   [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
     has_secret_values "$id" &&
+    ! find_unguarded_path "$id" &&
     can_update_in_place "$id"
 }
 
@@ -67,6 +68,9 @@ find_definition_changes() {
   present=$REPLY
   without_updatable_flags "$desired_description"
   compare_descriptions "$present" "$REPLY"
+  if find_unguarded_path "$id"; then
+    add_change "disk of $REPLY: unguarded -> guarded"
+  fi
   find_limit_changes "$id"
   find_firewall_drift
   find_input_changes || true

@@ -51,6 +51,7 @@ for loss in 'DELETE FROM visits' 'DROP TABLE visits'; do
   assert_equal "the visits after a restore" "$visits" "$(sql 'SELECT count(*) FROM visits')"
 done
 on ops110 umount /srv/shop
+on ops110 rm -r /var/lib/herd/volumes/.guards # otherwise the jobs would require that disk from now on
 assert_site_works
 
 log "a new password"

@@ -14,6 +14,7 @@ cp -a "$disks/ops120/data" "$disks/wrong"
 boot ops110 "$disks/wrong"
 expect 2 ops110 core/zookeeper.sh
 assert_output "contains data of service zookeeper on ops120"
+expect 1 ops110 docker start zookeeper
 
 power_off ops110
 rm -r "$disks/wrong"
