@@ -441,7 +441,8 @@ inspect_container() {
     finished "${db[$id.finished]:-$never}" exit_reason "${db[$id.exit_reason]:-exit code ${db[$id.exit_code]:-0}}" \
     image "${db[$id.image]}" created_from "$REPLY" memory "${db[$id.memory]}" memory-swap "${db["$id.memory-swap"]}" \
     cpus "${db[$id.cpus]}" restart "${db[$id.restart]}" auto_remove "${db[$id.auto_remove]}" \
-    check_timing "${db[$id.check_timing]-}" arguments "${db[$id.arguments]}"
+    check_timing "${db[$id.check_timing]-}" arguments "${db[$id.arguments]}" \
+    has_start_error "${db[$id.has_start_error]-}"
   for network in ${db[$id.networks]}; do
     ip=''
     if is_up "$id" && [[ $network != host && $network != none ]]; then

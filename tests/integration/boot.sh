@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Boots a real systemd. The generated boot unit must start the services after Docker is up and their disks are mounted,
-# and must not start them without a disk. Docker and the service scripts are stubs that log their calls.
+# Boots a real systemd. The generated boot unit must start the services after Docker is up, and must not wait for a
+# missing disk. Docker and the service scripts are stubs that log their calls. scenarios/deploy-reboot has real ones.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -23,8 +23,7 @@ install_stubs() {
   local machine=$1 tree=$1/var/lib/herd/tree service
   mkdir -p "$tree"
   cp -r "$WORK/generated/factual-mesosphere" "$tree/"
-  # Installs the unit as prepare.sh does.
-  cat "$tree/factual-mesosphere/machines/ops"/{"$unit",boot.d/*.conf} >"$machine/etc/systemd/system/$unit"
+  cp "$tree/factual-mesosphere/machines/ops/$unit" "$machine/etc/systemd/system/"
   for service in "$tree/factual-mesosphere/core/ops-up.d"/*.conf; do
     echo '#!/bin/sh' >"$tree/factual-mesosphere/core/$(basename "$service" .conf).sh"
   done
@@ -109,12 +108,12 @@ boot=${boot/ && ip address add 10.0.0.110\/24 dev lo/} boots "$machine" 'tmpfs /
 cp "$WORK/last.service" "$machine/etc/systemd/system/last.service"
 log "the unit retries until the address is there"
 
+# Use a broken mount option instead of a missing device, because systemd ignores devices in a container.
+boots "$machine" 'tmpfs /disk/ssd tmpfs size=broken,nofail'
+assert_equal "the scripts that ran without the disk" "${expected// with its disk/}" "$(<"$machine/var/log/order")"
+log "each script decides whether it needs the disk"
+
 printf '#!/bin/sh\necho failed >>/var/log/order\nexit 1\n' >"$machine$up"
 boots "$machine" 'tmpfs /disk/ssd tmpfs defaults'
 grep -qx SubState=failed "$machine/var/log/state" || fail "a failed deployment is retried: $(<"$machine/var/log/state")"
 log "a failed deployment is not retried"
-
-# Use a broken mount option instead of a missing device, because systemd ignores devices in a container.
-boots "$machine" 'tmpfs /disk/ssd tmpfs size=broken,nofail'
-[[ ! -s $machine/var/log/order ]] || fail "started without a disk: $(<"$machine/var/log/order")"
-log "nothing is started without the disk"

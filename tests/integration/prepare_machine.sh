@@ -174,7 +174,7 @@ esac
 STUB
 chmod +x /usr/local/bin/systemctl
 expect "0 3" "$script"
-cat "$unit" "${unit%/*}"/boot.d/*.conf | cmp - "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"
+cmp "$unit" "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"
 grep -qx "enable --quiet ${unit##*/}" /tmp/systemctl || fail "the unit was not enabled: $(cat /tmp/systemctl)"
 rm /tmp/systemctl && echo enabled >/tmp/systemctl && sed -i s/enabled/enable/ /tmp/systemctl
 expect "0 3" "$script"

@@ -144,3 +144,89 @@ END
   assert_equal "$(echo "$units"/herd-* "$rules"/*.rules)" \
     "$units/herd-shop-qa-ops.service $rules/shop-qa.agent.rules"
 }
+
+@test "a retry at boot runs only the scripts that could not run" {
+  restore_host group
+  write_member db ops1 2
+  HERD_BOOT=yes run_script core/ops-up.sh
+  assert_status 2
+  write_member db ops1 0
+  HERD_BOOT=yes run_script core/ops-up.sh
+  assert_equal "$stdout" db
+  HERD_BOOT=yes run_script core/ops-up.sh
+  assert_equal "$stdout" $'db\nweb'
+}
+
+# --- The watcher ---
+
+# add_services: `db` starts after `web`, `old` is no longer declared, `idle` is stopped, and the job `sweep` runs.
+add_services() {
+  restore_host group
+  write_member db ops1 0
+  echo 'comes_after[db]=web' >>"$GENERATED/core/ops-up.d/db.conf"
+  write_member sweep ops1 0
+  mkdir -p "$state/jobs/sweep"
+  deploy db --restart=unless-stopped
+  deploy old --restart=always
+  deploy idle --restart=unless-stopped
+  deploy sweep
+  docker stop idle
+  write_file "$HERD_ROOT/proc/self/mountinfo" mounts
+}
+
+shut_down() {
+  stub systemctl 'echo stopping'
+  run_script core/ops-up.sh --shutdown
+  assert_status 0
+}
+
+# watch: runs the watcher until it waits, and sets `started` to the containers that it has started.
+watch() {
+  stub systemctl "[[ \$1 != is-active ]] || return ${docker_status:-0}"
+  stub systemd-escape 'echo mnt-db.mount'
+  stub sleep 'exit 0'
+  run_script core/ops-up.sh --watch=watcher.service
+  assert_status 0
+  started=$(sed -n 's/^ops1: starting //p' <<<"$stdout" | paste -s -d ' ')
+}
+
+@test "only a shutdown stops the containers, in reverse start order, and the next boot starts them" {
+  add_services
+  run_script core/ops-up.sh --shutdown
+  refute_called 'docker *'
+
+  fail_docker 'stop web'
+  shut_down
+  assert_equal "$(calls 'docker stop *')" "$(printf 'docker stop %s\n' old db web sweep)"
+  assert_file "$state/jobs/sweep/interrupted" "$(docker fake get sweep id)"
+
+  fail_docker "start $(docker fake get db id)"
+  watch
+  assert_equal "$started" 'db old'
+  clear_docker_rules
+  watch
+  assert_equal "$started" db
+  assert_file "$HERD_ROOT/run/systemd/system/watcher.service.d/disks.conf" $'[Unit]\nAfter=mnt-db.mount'
+  docker stop db
+  watch
+  assert_equal "$started" ''
+}
+
+check_watcher() { # PREPARATION STARTED
+  add_services
+  docker fake set db state=exited has_start_error=yes
+  eval "$1"
+  watch
+  assert_equal "$started" "${2-}"
+}
+
+lock_db() { mkdir -p "$HERD_ROOT/run/herd" && exec 6>"$HERD_ROOT/run/herd/shop-db.lock" && flock 6; }
+
+@test "the watcher starts only the containers that Docker has failed to start" {
+  each_row check_watcher <<'END'
+    :                             | db
+    docker update --restart=no db |
+    docker_status=3               |
+    lock_db                       |
+END
+}

@@ -187,3 +187,12 @@ check_usage() { # OPTIONS STATUS MESSAGE
     -- more   | 2 | unexpected words after --
 END
 }
+
+@test "a run that a shutdown has stopped has failed, whatever its exit status" {
+  restore_host succeeded
+  rm "$files"/{last,succeeded}
+  docker fake get migrate id >"$files/interrupted"
+  job --status
+  assert_status 1
+  assert_output 'stopped by a shutdown'
+}

@@ -50,7 +50,6 @@ start_dockerd() {
   write_prepare 'directories=("$HERD_ROOT/disk/two words") boot_unit=herd-shop-ops.service
     agent_clients=(10.9.0.0/16 cluster) agent_units=agent@ agent_port=5051; agent_port_of[ops1]=5052'
   write_file "$GENERATED/machines/ops/herd-shop-ops.service" '[Unit]'
-  write_file "$GENERATED/machines/ops/boot.d/db.conf" 'RequiresMountsFor=/db'
   mkdir -p "$HERD_ROOT/run/systemd/system"
   stub systemctl '[[ $1 != enable ]] || : >"$FAKE/enabled"; [[ $1 != is-enabled || -e $FAKE/enabled ]]'
 
@@ -65,7 +64,8 @@ start_dockerd() {
   assert_status 0
   assert_file "$HERD_ROOT/var/lib/herd/owners/shop/history" 'shop ops1 shop::ID'
   [[ -d "$HERD_ROOT/disk/two words" && $HERD_ROOT/var/lib/herd/tree/shop -ef $GENERATED ]]
-  assert_file "$units/herd-shop-ops.service" $'[Unit]\nRequiresMountsFor=/db'
+  assert_file "$units/herd-shop-ops.service" '[Unit]'
+  assert_called 'systemctl restart herd-shop.watcher.service'
   assert_called 'systemctl enable --quiet herd-shop-ops.service'
   grep -q -- '--dport 5052 -s 10.9.0.0/16 -j RETURN' "$rules"
   grep -q -- '--dport 5052 .*10\.0\.0\.' "$FAKE/iptables"

@@ -209,18 +209,6 @@ TEST_CASE("only one service can publish a host port") {
   CHECK(farm.codes().empty());
 }
 
-TEST_CASE("the boot unit names each directory once, as systemd reads it") {
-  Services farm;
-  const auto data = farm.volume("data", "/disk/a b%c\"d\\e");
-  farm.service("db",
-               {{field::service::mounts, map({{"/a", mount(data, false)}, {"/b", mount(data, true)}})}});
-  const auto tree = farm.tree();
-  const auto& unit = tree.artifacts.at("machines/cows/boot.d/db.conf").bytes;
-  const std::string line = "RequiresMountsFor=\"/disk/a b%%c\\\"d\\\\e\"\n";
-  CHECK(unit.find(line) != std::string::npos);
-  CHECK(unit.find("RequiresMountsFor", unit.find(line) + 1) == std::string::npos);
-}
-
 TEST_CASE("two scripts cannot have one name") {
   Services farm;
   farm.service("cows-up", {});

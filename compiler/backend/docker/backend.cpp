@@ -203,9 +203,6 @@ class Emitter {
     for (const auto& service : group.services) {
       put(group_entry(service), fmt::format("core/{}-up.d/{}.conf", machines.name, service.name),
           service.owner, false);
-      if (!service.disks.empty()) {
-        put(boot_unit_entry(service), directory + "boot.d/" + service.name + ".conf", service.owner, false);
-      }
     }
     put(prepare_script(script), directory + "prepare.sh", owner);
     import_module("prepare/main");
@@ -243,7 +240,6 @@ class Emitter {
       }
       if (row.hosts.empty()) continue;
       row.origins.insert(row.origins.end(), {group.span, view.config().span()});
-      row.disks = disks_of(id, view);
       row.after = dependencies_in(id, service, row.origins);
       group.services.push_back(std::move(row));
     }
@@ -272,23 +268,6 @@ class Emitter {
       }
     }
     return names;
-  }
-
-  /// Returns the directories that `service` mounts on the hosts of a group, without duplicates.
-  std::vector<GroupServices::Disk> disks_of(DeclId machines, model::ServiceView service) const {
-    std::vector<GroupServices::Disk> disks;
-    for (const auto& [target, mount] : service.mounts()) {
-      const auto path = model::as<model::VolumeView>(model_, mount.volume()).host_path();
-      for (const auto host : model_.hosts_of(machines)) {
-        if (const auto own = path.at(host);
-            own && std::ranges::count(disks, *own, &GroupServices::Disk::path) == 0) {
-          disks.push_back({*own,
-                           {path.span(), mount.span(), service.on().span(), service->span,
-                            service.name().span(), model_[machines].span}});
-        }
-      }
-    }
-    return disks;
   }
 
   const model::Model& model_;

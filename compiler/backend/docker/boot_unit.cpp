@@ -3,19 +3,8 @@
 #include <fmt/format.h>
 
 #include "compiler/backend/docker/scripts.h"
-#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
-namespace {
-
-/// Quotes a path for a space-separated list in a unit file. Source: systemd.syntax(7) and systemd.unit(5).
-std::string unit_word(const std::string& path) {
-  if (path.find_first_of(" \"'\\%;") == std::string::npos) return path;
-  const auto escaped = replace_all(replace_all(replace_all(path, "\\", "\\\\"), "\"", "\\\""), "%", "%%");
-  return "\"" + escaped + "\"";
-}
-
-}  // namespace
 
 std::string boot_unit_name(const GroupServices& group) {
   return fmt::format("herd-{}-{}.service", group.deployment, group.group);
@@ -41,23 +30,12 @@ artifact::Lines boot_unit(const GroupServices& group) {
   lines.add("# Status 3 means that the services are running but waiting for other hosts.")
       .add("SuccessExitStatus=3");
   // systemd accepts `Restart` in a oneshot unit since version 244.
-  lines.add(
-      "# Retry while a precondition is missing (2), such as the host's address, but not a failed deployment "
-      "(1).");
+  lines.add("# Retry while a precondition is missing (2), such as a disk, but not a failed deployment (1).");
   lines.add("Restart=on-failure").add("RestartSec=10").add("RestartPreventExitStatus=1");
   lines.add("").add("[Install]").add("WantedBy=multi-user.target");
   auto spans = origins_of_only_service(group);
   spans.insert(spans.begin(), group.cluster_span);
   return artifact::Lines(group.span).append(lines, spans);
-}
-
-artifact::Lines boot_unit_entry(const GroupServices::Service& service) {
-  artifact::Lines lines(service.origins.front());
-  lines.add(image::banner, service.disks.front().origins).add("[Unit]", service.disks.front().origins);
-  for (const auto& [path, origins] : service.disks) {
-    lines.add("RequiresMountsFor=" + unit_word(path), origins);
-  }
-  return lines;
 }
 
 }  // namespace herdc::docker

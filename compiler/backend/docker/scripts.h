@@ -50,11 +50,6 @@ artifact::Lines entry_head(Span span, std::string_view about);
 
 /// The services that run on one group of machines.
 struct GroupServices {
-  /// A path whose file system must be mounted before a service starts.
-  struct Disk {
-    std::string path;
-    std::vector<Span> origins;
-  };
   struct Service {
     std::string name;
     std::string owner;  ///< See `Artifact::owner`.
@@ -62,7 +57,6 @@ struct GroupServices {
     Span on;                 ///< The service's `on` field.
     bool runs_once = false;  ///< It is a job that a deployment runs.
     std::vector<std::string> hosts = {};
-    std::vector<Disk> disks = {};
     std::set<std::string> after = {};  ///< Its nearest dependencies in the group.
   };
   std::string cluster;
@@ -82,8 +76,6 @@ artifact::Lines retirement_script(const std::vector<HostAddress>& hosts, const I
 
 /// Renders the systemd unit that runs core/GROUP-up.sh at boot.
 artifact::Lines boot_unit(const GroupServices& group);
-/// Renders machines/GROUP/boot.d/SERVICE.conf, which prepare.sh appends to that unit.
-artifact::Lines boot_unit_entry(const GroupServices::Service& service);
 /// Returns the file name of that unit: herd-DEPLOYMENT-GROUP.service.
 std::string boot_unit_name(const GroupServices& group);
 /// Returns the origins of the group's only service, without which there would be no boot unit.

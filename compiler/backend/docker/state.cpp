@@ -460,9 +460,7 @@ std::optional<Property> boot_unit_property(const model::Declaration& machines, c
     exists = true;
     const auto all = split(file->second.bytes, "\n");
     for (std::size_t i = 0; i < all.size(); ++i) {
-      if (all[i].starts_with("RequiresMountsFor=") || all[i].starts_with("WantedBy=")) {
-        lines.add(all[i], file->second.origins[i]);
-      }
+      if (all[i].starts_with("WantedBy=")) lines.add(all[i], file->second.origins[i]);
     }
   }
   if (!exists) return std::nullopt;
