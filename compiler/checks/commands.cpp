@@ -21,11 +21,12 @@ using model::HealthView;
 using model::StepView;
 using StringView = model::Typed<std::string>;
 
-/// Returns the commands of the health check and of the `checks` that a service or an image declares.
+/// Returns the commands of all checks that a service or an image declares.
 template <class View>
 std::vector<model::ListView<StringView>> check_commands(View owner) {
   std::vector commands{owner.health().command()};
   for (const auto& [name, check] : owner.checks()) commands.push_back(check.command());
+  if constexpr (std::is_same_v<View, ServiceView>) commands.push_back(owner.drift_check().command());
   return commands;
 }
 

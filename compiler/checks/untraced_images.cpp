@@ -175,6 +175,7 @@ void check_docker_commands(const Model& model, DiagnosticSink& sink) {
   check_instances<ServiceView>(model, sink, [&](ServiceView service) {
     check_command_line({service.entrypoint().raw(), service.args().raw()}, sink);
     check_command_line({service.health().command().raw()}, sink);
+    check_command_line({service.drift_check().command().raw()}, sink);
     for (const auto& [name, check] : service.checks()) check_command_line({check.command().raw()}, sink);
   });
   check_instances<model::JobView>(model, sink, [&](model::JobView job) {

@@ -100,15 +100,13 @@ void validate_check_command(model::ListView<model::Typed<std::string>> command, 
   }
 }
 
-void validate_checks(model::MapView<model::CheckView> checks, DiagnosticSink& sink) {
-  for (const auto& [name, check] : checks) {
-    validate_check_command(check.command(), sink);
-    const auto timeout = check.timeout();
-    if (timeout && (timeout->milliseconds < 1000 || timeout->milliseconds > 60'000)) {
-      sink.report(catalog::out_of_range, timeout.span(), "timeout", "from 1s to 1min",
-                  fmt::format("{} ms", timeout->milliseconds))
-          .with_hint("do slow work in a scheduled job, and let the check read its result");
-    }
+void validate_check(model::CheckView check, DiagnosticSink& sink) {
+  validate_check_command(check.command(), sink);
+  const auto timeout = check.timeout();
+  if (timeout && (timeout->milliseconds < 1000 || timeout->milliseconds > 60'000)) {
+    sink.report(catalog::out_of_range, timeout.span(), "timeout", "from 1s to 1min",
+                fmt::format("{} ms", timeout->milliseconds))
+        .with_hint("do slow work in a scheduled job, and let the check read its result");
   }
 }
 
@@ -142,7 +140,7 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
   }
   for (const auto step : image.steps()) validate_step(step, sink);
   validate_health_type(image.health(), true, sink);
-  validate_checks(image.checks(), sink);
+  for (const auto& [name, check] : image.checks()) validate_check(check, sink);
 }
 
 bool is_mounted_writable(const Model& model, VolumeView volume) {
@@ -363,7 +361,8 @@ void validate_service(ServiceView service, DiagnosticSink& sink) {
   validate_batch_size(service.upgrade().batch_size(), sink);
   validate_health_type(service.health(), false, sink);
   validate_check_command(service.health().command(), sink);
-  validate_checks(service.checks(), sink);
+  for (const auto& [name, check] : service.checks()) validate_check(check, sink);
+  validate_check(service.drift_check(), sink);
   validate_hosts("on", service.on(), sink);
 }
 

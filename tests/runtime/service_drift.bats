@@ -1,9 +1,9 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
-# The check `drift`, with which a program asks for a new container.
+# The `drift_check`, with which a program asks for a new container.
 load service
 
-checks='declared_checks() { run_check drift 5 compare; run_check other 5 unrelated; }'
+checks='drift_check=(5 compare); declared_checks() { run_check other 5 unrelated; }'
 
 setup_file() {
   new_host
@@ -48,5 +48,5 @@ END
   on_docker 'exec * compare' 'echo A has no effect; exit 1'
   web --wait=3
   assert_status 1
-  assert_output 'container web fails its check `drift`: A has no effect' 'the previous container is running again'
+  assert_output 'container web fails its `drift_check`: A has no effect' 'the previous container is running again'
 }

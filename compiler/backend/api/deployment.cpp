@@ -177,6 +177,8 @@ class DeploymentBuilder {
     for (const auto& [name, check] : model::checks_of(model_, *view)) {
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     }
+    if (const auto check = view.drift_check())
+      service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = model::batch_size_of(view.upgrade().batch_size(), std::ssize(service.hosts));

@@ -90,7 +90,7 @@ struct Deployment {
     bool keeps_data = false;        ///< it writes data that exists nowhere else
     std::vector<Span> origins = {};
     bool adopts = false;                ///< it names an unmanaged container that it replaces
-    std::int64_t check_seconds = 0;     ///< the sum of the timeouts of its `checks`
+    std::int64_t check_seconds = 0;     ///< the sum of the timeouts of its checks
     std::string overlap_obstacle = {};  ///< see `topology::overlap_obstacle`
     std::string replica_of = {};        ///< the declared service, if this is one of its further replicas
     std::string virtual_address = {};   ///< of a proxy, whose service NAME-address holds it

@@ -77,6 +77,7 @@ inline constexpr std::array fields = {
     field::service::workdir,
     field::service::health,
     field::service::checks,
+    field::service::drift_check,
     field::service::log,
     field::service::pids,
     field::service::stop_timeout,

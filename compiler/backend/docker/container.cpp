@@ -298,15 +298,21 @@ void add_health_check(ContainerBuilder& builder, const image::Contexts& images) 
   builder.flag("health-retries", std::to_string(*health.retries()), {health.span()});
 }
 
+Check describe_check(ContainerBuilder& builder, const std::string& name, model::CheckView check) {
+  for (const auto word : check.command()) builder.check_argument(*word, "this argument", word.span(), 0);
+  return {.name = name,
+          .timeout_seconds = (check.timeout()->milliseconds + 999) / 1000,
+          .command = check.command().to_vector(),
+          .origins = {check.span(), check.key_span(), builder.container.image_span}};
+}
+
 void add_checks(ContainerBuilder& builder) {
   if (builder.container.is_job) return;
   for (const auto& [name, check] : model::checks_of(builder.model(), *builder.service())) {
-    for (const auto word : check.command()) builder.check_argument(*word, "this argument", word.span(), 0);
-    builder.container.checks.push_back(
-        {.name = name,
-         .timeout_seconds = (check.timeout()->milliseconds + 999) / 1000,
-         .command = check.command().to_vector(),
-         .origins = {check.span(), check.key_span(), builder.container.image_span}});
+    builder.container.checks.push_back(describe_check(builder, name, check));
+  }
+  if (const auto check = builder.service().drift_check()) {
+    builder.container.drift_check = describe_check(builder, "", check);
   }
 }
 

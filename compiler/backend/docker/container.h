@@ -105,7 +105,7 @@ struct Gate {
   Span image_span;
 };
 
-/// An entry of `checks`. It is no part of the container's definition.
+/// An entry of `checks`, or the `drift_check`. It is no part of the container's definition.
 struct Check {
   std::string name;
   std::int64_t timeout_seconds;
@@ -173,6 +173,7 @@ struct Container {
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
   std::vector<Check> checks;
+  std::optional<Check> drift_check;
   /// The flags that follow from the fields. `run_command` turns them into those that Docker receives.
   std::vector<Flag> flags;
   /// The flag `health-cmd` as a command for /bin/sh; empty unless the image is known to have that shell.

@@ -259,6 +259,13 @@ void add_restrictions(artifact::Lines& lines, const std::vector<Restriction>& re
   lines.add("}", of_all);
 }
 
+/// Returns the timeout and the command of a check as shell words.
+std::string check_words(const Check& check) {
+  auto text = std::to_string(check.timeout_seconds);
+  for (const auto& word : check.command) text += " " + literal(word);
+  return text;
+}
+
 void add_checks(artifact::Lines& lines, const std::vector<Check>& checks) {
   std::vector<Span> of_all;
   for (const auto& check : checks) std::ranges::copy(check.origins, std::back_inserter(of_all));
@@ -266,9 +273,7 @@ void add_checks(artifact::Lines& lines, const std::vector<Check>& checks) {
   lines.add("# Checks of outcomes: the name, the timeout in seconds, and the command.", of_all);
   lines.add("declared_checks() {", of_all);
   for (const auto& check : checks) {
-    auto text = fmt::format("  run_check {} {}", literal(check.name), check.timeout_seconds);
-    for (const auto& word : check.command) text += " " + literal(word);
-    lines.add(text, check.origins);
+    lines.add(fmt::format("  run_check {} {}", literal(check.name), check_words(check)), check.origins);
   }
   lines.add("}", of_all);
 }
@@ -286,6 +291,9 @@ void add_container(artifact::Lines& lines, const Container& container, const art
   if (container.gate && !container.gate->words.empty()) add_gate(lines, *container.gate);
   if (const auto& check = container.leader_check; !check.empty()) {
     add_program(lines, "leader_check", check, check.front().origins.front());
+  }
+  if (const auto& check = container.drift_check) {
+    lines.add(fmt::format("drift_check=({})", check_words(*check)), check->origins);
   }
   add_directories(lines, container);
   if (!container.restrictions.empty()) add_restrictions(lines, container.restrictions);

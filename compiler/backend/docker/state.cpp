@@ -275,11 +275,12 @@ void add_script_settings(const Container& container, std::vector<Property>& prop
   if (const auto& check = container.leader_check; !check.empty()) {
     add("leader_check", joined(check), check.front().origins.front());
   }
-  for (const auto& check : container.checks) {
-    add("checks." + check.name,
-        fmt::format("{} (timeout {} s)", join(check.command, " "), check.timeout_seconds),
+  const auto add_check = [&](const std::string& name, const Check& check) {
+    add(name, fmt::format("{} (timeout {} s)", join(check.command, " "), check.timeout_seconds),
         check.origins.front());
-  }
+  };
+  for (const auto& check : container.checks) add_check("checks." + check.name, check);
+  if (container.drift_check) add_check("drift_check", *container.drift_check);
   add("ready", std::to_string(container.settle_seconds) + " s", container.ready_span);
   for (const auto& directory : container.directories) {
     auto text = directory.owner + " " + directory.mode;

@@ -42,7 +42,7 @@ decide() {
     add_change "a restart was requested"
   elif has_drifted "$id"; then
     action=replace
-    add_change "$drift_message"
+    add_change "$check_message"
   else
     decide_for_current "$id"
   fi
@@ -64,7 +64,7 @@ is_restart_pending() {
   ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
 }
 
-# has_drifted ID: tests whether the check `drift` exits with status 1. Any other failure is no reason to stop a
+# has_drifted ID: tests whether the `drift_check` exits with status 1. Any other failure is no reason to stop a
 # container, and neither is the answer of a program that is still starting.
 has_drifted() {
   local status=0

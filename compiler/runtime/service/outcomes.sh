@@ -5,8 +5,7 @@ import service/containers service/mounts service/secrets service/settings servic
 
 readonly max_check_message_bytes=500
 
-drift_status=''  # is set only during run_drift_check, and makes run_check skip the other checks
-drift_message='' # why the check `drift` has failed
+check_message='' # why the last command of execute_check has failed
 
 # Runs all checks of the service. Its container, if it has one, must have been inspected.
 check_service_outcomes() {
@@ -31,32 +30,27 @@ check_volume_space() {
   done
 }
 
-# run_check NAME SECONDS COMMAND...: runs an entry of `checks` in the container. The script's `declared_checks` calls
-# this.
+# run_check NAME SECONDS COMMAND...: reports an entry of `checks`. The script's `declared_checks` calls this.
 run_check() {
-  local name=$1 seconds=$2 id=${id_of[$service]} marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM line message='' status=0
-  [[ -z $drift_status || $name == drift ]] || return 0
-  line=$(container_first_line "$seconds" exec "--env=$marker" "$id" "${@:3}") || status=$?
-  if ((status == over_limit)); then
-    kill_marked_processes "$id" "$marker"
-    message="it was killed, or has not finished within $seconds s"
-  elif ((status != 0)); then
-    message=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
-  fi
-  if [[ -n $drift_status ]]; then
-    drift_status=$status drift_message=${message::max_check_message_bytes}
-  else
-    report_check "$service" "$name" '' "${message::max_check_message_bytes}"
-  fi
+  execute_check "${@:2}" || true
+  report_check "$service" "$1" '' "$check_message"
 }
 
-# Runs the check `drift`, with which a program reports that it differs from its definition. Returns its status, or 0 if
-# there is none, and sets `drift_message`.
-run_drift_check() {
-  local status
-  drift_status=0
-  declared_checks
-  status=$drift_status drift_status=''
+# Works like execute_check for the `drift_check`, and succeeds if there is none.
+run_drift_check() { ((${#drift_check[@]} == 0)) || execute_check "${drift_check[@]}"; }
+
+# execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
+execute_check() {
+  local seconds=$1 id=${id_of[$service]} marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM line status=0
+  check_message=''
+  line=$(container_first_line "$seconds" exec "--env=$marker" "$id" "${@:2}") || status=$?
+  if ((status == over_limit)); then
+    kill_marked_processes "$id" "$marker"
+    check_message="it was killed, or has not finished within $seconds s"
+  elif ((status != 0)); then
+    line=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
+    check_message=${line::max_check_message_bytes}
+  fi
   return "$status"
 }
 

@@ -61,6 +61,8 @@ directories() { :; }
 # Calls `restrict` for each port with `allow_from`; see network.sh.
 restrictions() { :; }
 
+drift_check=() # its timeout in seconds, and then its command
+
 # Calls `run_check` for each entry of `checks`; see outcomes.sh.
 declared_checks() { :; }
 

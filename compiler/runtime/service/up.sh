@@ -187,7 +187,7 @@ confirm_action() {
   if ((status == failed)); then
     abort "container $service is unhealthy (state: $(describe_state "$id" "$health"))"
   elif ((status != waiting)) && [[ $treatment != untouched ]] && ! wait_until "${options[wait]}" run_drift_check; then
-    abort "container $service fails its check \`drift\`: $drift_message"
+    abort "container $service fails its \`drift_check\`: $check_message"
   fi
 
   trap - EXIT
