@@ -41,7 +41,7 @@ herdc_layer(diff INCLUDES pipeline)
 herdc_layer(deploy/planner INCLUDES diff)
 herdc_layer(deploy/secrets INCLUDES api platform FENCE ${NETTLE} yaml-cpp)
 herdc_layer(deploy/transport INCLUDES api platform FENCE libarchive)
-herdc_layer(deploy/executor INCLUDES planner secrets transport)
+herdc_layer(deploy/executor FOLDERS display rollout INCLUDES planner secrets transport)
 
 herdc_layer(tools/diagram INCLUDES topology)
 herdc_layer(tools/local INCLUDES backend)

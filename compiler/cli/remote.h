@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "compiler/cli/project.h"
-#include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/session.h"
 #include "compiler/deploy/transport/ssh.h"
 #include "compiler/tools/pin/registry_logins.h"

@@ -3,8 +3,8 @@
 #include <csignal>
 
 #include "compiler/deploy/executor/queries.h"
-#include "compiler/deploy/executor/rollout.h"
-#include "compiler/deploy/executor/traffic.h"
+#include "compiler/deploy/executor/rollout/rollout.h"
+#include "compiler/deploy/executor/rollout/traffic.h"
 #include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"

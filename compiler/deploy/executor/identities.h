@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/progress.h"
+#include "compiler/deploy/executor/rollout/progress.h"
 
 /// Finds out who the hosts are, before anything is sent to them.
 namespace herdc::deploy {

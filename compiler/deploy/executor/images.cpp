@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <ranges>
 
-#include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"

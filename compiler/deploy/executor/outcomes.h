@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/rollout.h"
+#include "compiler/deploy/executor/rollout/rollout.h"
 
 namespace herdc::deploy {
 

@@ -2,10 +2,10 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/display/summary.h"
 #include "compiler/deploy/executor/images.h"
 #include "compiler/deploy/executor/outcomes.h"
 #include "compiler/deploy/executor/record_store.h"
-#include "compiler/deploy/executor/summary.h"
 #include "compiler/deploy/executor/survey.h"
 #include "compiler/support/base/hash.h"
 

@@ -4,8 +4,8 @@
 
 #include "compiler/deploy/planner/scope.h"
 
-/// The steps of a plan, with one type for each kind of work. executor/steps.h runs them. Their pointers refer
-/// to the cluster of the plan's scope, and are not null unless a comment says so.
+/// The steps of a plan, with one type for each kind of work. executor/rollout/steps.h runs them. Their
+/// pointers refer to the cluster of the plan's scope, and are not null unless a comment says so.
 namespace herdc::deploy {
 
 /// Whether a host receives requests and tasks.

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/display/renderer.h"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 #include <csignal>
 #include <ostream>
 
-#include "compiler/deploy/executor/status_details.h"
-#include "compiler/deploy/executor/table.h"
+#include "compiler/deploy/executor/display/status_details.h"
+#include "compiler/deploy/executor/display/table.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/base/utf8.h"

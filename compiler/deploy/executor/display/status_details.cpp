@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/status_details.h"
+#include "compiler/deploy/executor/display/status_details.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/table.h"
+#include "compiler/deploy/executor/display/table.h"
 
 #include <algorithm>
 #include <numeric>

@@ -1,6 +1,6 @@
 // The steps that prepare a host for its services, and that clean up after them.
 
-#include "compiler/deploy/executor/steps.h"
+#include "compiler/deploy/executor/rollout/steps.h"
 
 namespace herdc::deploy {
 

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/traffic.h"
+#include "compiler/deploy/executor/rollout/traffic.h"
 
 #include <ranges>
 

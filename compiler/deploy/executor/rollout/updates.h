@@ -1,7 +1,7 @@
 #pragma once
 
-#include "compiler/deploy/executor/routes.h"
-#include "compiler/deploy/executor/traffic.h"
+#include "compiler/deploy/executor/rollout/routes.h"
+#include "compiler/deploy/executor/rollout/traffic.h"
 
 namespace herdc::deploy {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/table.h"
+#include "compiler/deploy/executor/display/table.h"
 #include "compiler/deploy/planner/status.h"
 #include "compiler/support/base/json.h"
 

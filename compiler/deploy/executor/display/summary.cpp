@@ -1,11 +1,11 @@
-#include "compiler/deploy/executor/summary.h"
+#include "compiler/deploy/executor/display/summary.h"
 
 #include <fmt/format.h>
 
 #include <ranges>
 
-#include "compiler/deploy/executor/progress.h"
-#include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/display/renderer.h"
+#include "compiler/deploy/executor/rollout/progress.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {

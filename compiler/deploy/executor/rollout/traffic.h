@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/executor/progress.h"
+#include "compiler/deploy/executor/rollout/progress.h"
 
 namespace herdc::deploy {
 

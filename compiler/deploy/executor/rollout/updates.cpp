@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/updates.h"
+#include "compiler/deploy/executor/rollout/updates.h"
 
 #include <fmt/format.h>
 

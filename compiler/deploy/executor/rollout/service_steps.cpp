@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/deploy/executor/steps.h"
+#include "compiler/deploy/executor/rollout/steps.h"
 
 namespace herdc::deploy {
 namespace {

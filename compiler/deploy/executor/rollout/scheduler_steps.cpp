@@ -1,6 +1,6 @@
 // The steps for schedulers, their agents, and their apps and jobs.
 
-#include "compiler/deploy/executor/steps.h"
+#include "compiler/deploy/executor/rollout/steps.h"
 
 namespace herdc::deploy {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "compiler/deploy/executor/failed_launches.h"
-#include "compiler/deploy/executor/rollout.h"
-#include "compiler/deploy/executor/updates.h"
+#include "compiler/deploy/executor/rollout/failed_launches.h"
+#include "compiler/deploy/executor/rollout/rollout.h"
+#include "compiler/deploy/executor/rollout/updates.h"
 
 /// Carries out the steps of a plan. The functions of each type of work decide what it calls, which answers
 /// let it be repeated, and when it is rolled back.

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/steps.h"
+#include "compiler/deploy/executor/rollout/steps.h"
 
 #include "compiler/support/base/assert.h"
 

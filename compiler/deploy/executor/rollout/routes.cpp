@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/routes.h"
+#include "compiler/deploy/executor/rollout/routes.h"
 
 #include <fmt/format.h>
 

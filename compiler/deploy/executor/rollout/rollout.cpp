@@ -1,7 +1,7 @@
-#include "compiler/deploy/executor/rollout.h"
+#include "compiler/deploy/executor/rollout/rollout.h"
 
-#include "compiler/deploy/executor/gate.h"
-#include "compiler/deploy/executor/steps.h"
+#include "compiler/deploy/executor/rollout/gate.h"
+#include "compiler/deploy/executor/rollout/steps.h"
 #include "compiler/support/base/assert.h"
 
 namespace herdc::deploy {

@@ -1,8 +1,8 @@
-#include "compiler/deploy/executor/progress.h"
+#include "compiler/deploy/executor/rollout/progress.h"
 
 #include <fmt/format.h>
 
-#include "compiler/deploy/executor/renderer.h"
+#include "compiler/deploy/executor/display/renderer.h"
 
 namespace herdc::deploy {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <ranges>
 
-#include "compiler/deploy/executor/steps.h"
+#include "compiler/deploy/executor/rollout/steps.h"
 #include "compiler/support/base/assert.h"
 
 namespace herdc::deploy {

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/gate.h"
+#include "compiler/deploy/executor/rollout/gate.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "compiler/deploy/executor/failed_launches.h"
+#include "compiler/deploy/executor/rollout/failed_launches.h"
 
 #include <algorithm>
 
