@@ -165,4 +165,15 @@ void check_secret_paths(const Model& model, DiagnosticSink& sink) {
   }
 }
 
+void check_reloaded_secrets(const Model& model, DiagnosticSink& sink) {
+  for (const auto service : all<ServiceView>(model)) {
+    const auto mounted = service.secrets().to_vector();
+    for (const auto secret : service.config().reloaded_secrets()) {
+      if (contains(mounted, *secret)) continue;
+      sink.report(catalog::absent_secret, secret.span(), model[*secret].name, service->path)
+          .with_hint("add it to `secrets`, or remove it from `reloaded_secrets`");
+    }
+  }
+}
+
 }  // namespace herdc::checks

@@ -10,6 +10,7 @@ std::span<const topology::Rule> rules() {
       {"setting-values", check_setting_values},
       {"config-directory", check_config_directory},
       {"reload-signal", check_reload_signal},
+      {"reloaded-secret", check_reloaded_secrets},
       {"secret-path", check_secret_paths},
       {"program-name", check_program_names},
       {"shell-syntax", check_shell_syntax},

@@ -20,6 +20,7 @@ RuleFunction check_unread_env;
 RuleFunction check_setting_values;
 RuleFunction check_config_directory;
 RuleFunction check_reload_signal;
+RuleFunction check_reloaded_secrets;
 RuleFunction check_secret_paths;
 
 // app_data.cpp

@@ -116,10 +116,11 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
   namespace field = schema::field::image;
   constexpr schema::FieldId need_dockerfile[] = {field::context, field::target, field::build_args};
   constexpr schema::FieldId allowed_with_dockerfile[] = {
-      field::dockerfile, field::name,        field::base,         field::reads,    field::keeps,
-      field::ensemble,   field::replication, field::context,      field::target,   field::build_args,
-      field::platform,   field::hermetic,    field::settings_env, field::init_env, field::unauthenticated,
-      field::safeguards, field::database,    field::checks};
+      field::dockerfile,        field::name,         field::base,       field::reads,
+      field::external_init_env, field::keeps,        field::ensemble,   field::replication,
+      field::context,           field::target,       field::build_args, field::platform,
+      field::hermetic,          field::settings_env, field::init_env,   field::unauthenticated,
+      field::safeguards,        field::database,     field::checks};
   validate_exactly_one(*image, image.dockerfile(), image.base(), catalog::image_form,
                        "add `base = NAME`, such as `std.debian.base`, or `dockerfile = \"…/Dockerfile\"`",
                        sink);

@@ -170,6 +170,16 @@ std::set<std::string> values_of(const model::Model& model, model::AnyView variab
   return values;
 }
 
+/// Returns whether a variable has other values than in the `old` revision of a workload, or is set in only
+/// one.
+bool has_changed(const PlanContext& context, const model::Declaration& old, model::Workload workload,
+                 const std::string& name) {
+  const model::AnyView was(topology::effective_env_value(context.before.model, old, name));
+  const model::AnyView now(topology::effective_env_value(context.after.model, *workload, name));
+  if (!was || !now) return was.exists() != now.exists();
+  return values_of(context.before.model, was) != values_of(context.after.model, now);
+}
+
 /// Reports changed variables that the image of a workload with data reads only at initialization.
 void check_init_variables(const PlanContext& context, model::Workload workload) {
   const auto* old = topology::find_by_name(context.before.model, workload->kind, workload->name);
@@ -178,17 +188,34 @@ void check_init_variables(const PlanContext& context, model::Workload workload) 
     return;
   }
   for (const auto& [name, declared] : model::init_variables(context.after.model, *workload)) {
-    const model::AnyView was(topology::effective_env_value(context.before.model, *old, name)),
-        now(topology::effective_env_value(context.after.model, *workload, name));
-    if (!now || (was && values_of(context.before.model, was) == values_of(context.after.model, now))) {
-      continue;
-    }
+    const model::AnyView now(topology::effective_env_value(context.after.model, *workload, name));
+    if (!now || !has_changed(context, *old, workload, name)) continue;
     context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)
         .with_note(declared, "the image reads it only when it initializes its data")
         .with_hint(topology::env_value(*workload, name) != nullptr
                        ? "undo the change, or first make the same change with the program's own tools"
                        : "the image sets it, as after a change of `debian_tag`; undo that, or move the data "
                          "to a new volume");
+  }
+}
+
+/// Reports the variables of `external_init_env` that change while the location of their data stays the same.
+/// Several workloads may share a location, so those in `reported` are skipped.
+void check_external_init_variables(const PlanContext& context, model::Workload workload,
+                                   std::set<std::set<std::string>>& reported) {
+  const auto* old = topology::find_by_name(context.before.model, workload->kind, workload->name);
+  if (old == nullptr) return;
+  const auto& after = context.after.model;
+  for (const auto& [name, variable] : model::external_init_variables(after, *workload)) {
+    const model::AnyView now(topology::effective_env_value(after, *workload, name));
+    const model::AnyView location(topology::effective_env_value(after, *workload, variable.location));
+    if (!now || !location || !has_changed(context, *old, workload, name)) continue;
+    if (has_changed(context, *old, workload, variable.location)) continue;
+    if (!reported.insert(values_of(after, location)).second) continue;
+    context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)
+        .with_note(variable.span, fmt::format("the data at `{}` can be used only with the previous value",
+                                              variable.location))
+        .with_hint("undo the change, or use the new value with a new destination");
   }
 }
 
@@ -245,8 +272,11 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
     }
     check_health_ports(context, service);
   }
+  std::set<std::set<std::string>> reported_locations;
   for (const auto workload : model::all<model::Workload>(after.model)) {
-    if (scope.includes(workload->name)) check_init_variables(context, workload);
+    if (!scope.includes(workload->name)) continue;
+    check_init_variables(context, workload);
+    check_external_init_variables(context, workload, reported_locations);
   }
   for (const auto& backend : backend::all()) {
     for (const auto backend_check : backend.plan_checks) backend_check(context);

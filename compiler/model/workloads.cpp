@@ -178,6 +178,19 @@ std::map<std::string, Span> init_variables(const Model& model, const Declaration
   return names;
 }
 
+std::map<std::string, ExternalInitVariable> external_init_variables(const Model& model,
+                                                                    const Declaration& workload) {
+  std::map<std::string, ExternalInitVariable> variables;
+  for (const auto id : image_lineage(model, workload)) {
+    const auto image = as<ImageView>(model[id]);
+    const auto entries = image ? image.external_init_env() : as<BaseView>(model[id]).external_init_env();
+    for (const auto& [name, location] : entries) {
+      variables.emplace(name, ExternalInitVariable{*location, location.span()});
+    }
+  }
+  return variables;
+}
+
 std::map<std::string, CheckView> checks_of(const Model& model, const Declaration& workload) {
   std::map<std::string, CheckView> checks;
   for (const auto& [name, check] : as<ServiceView>(workload).checks()) checks.emplace(name, check);

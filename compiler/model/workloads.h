@@ -87,6 +87,16 @@ std::vector<DeclId> image_lineage(const Model& model, DeclId image);
 /// Returns the `init_env` entries of all images in that lineage, with their spans.
 std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);
 
+/// An entry of `external_init_env`.
+struct ExternalInitVariable {
+  std::string location;  ///< The variable that locates the data.
+  Span span;
+};
+
+/// Returns the `external_init_env` entries of all images in that lineage. The nearest image takes precedence.
+std::map<std::string, ExternalInitVariable> external_init_variables(const Model& model,
+                                                                    const Declaration& workload);
+
 /// Returns the `checks` of a service and of the images in that lineage, by name. The nearest entry of a name
 /// takes precedence. For an app or a job, the result has those of its images, which do not run.
 std::map<std::string, CheckView> checks_of(const Model& model, const Declaration& workload);

@@ -65,5 +65,32 @@ class Settings(Plan):
         self.assert_one(self.herdc("plan"), "HERD7053")
 
 
+class BackupKey(Plan):
+    def source(self):
+        return """\
+cluster demo { domain = "example.com" }
+machines ops { hosts = "ops1", address = "10.0.0.1" }
+secret key for name in ["db", "s3", "first", "second"] { from_env = upper(name) }
+volume data for name in ["db", "files"] { host_path = "/srv/\\(name)" }
+group to for name in ["db", "files"] from std.backup.destination {
+  url = "s3://s3.example.com/\\(name)", credentials = key["s3"], key = key["first"]
+}
+service db from std.postgres.server {
+  on = ops, memory = 1GiB, cpus = 1, password = key["db"], backup = to["db"], mounts { "/data" = data["db"] }
+}
+job copy from std.backup.files { on = ops, source = data["files"], to = to["files"] }
+"""
+
+    def test_HERD7053_another_key_is_reported_once_for_each_destination(self):
+        self.edit(('key["first"]', 'key["second"]'), ('(name)", credentials', '(name)/", credentials'))
+        result = self.herdc("plan")
+        self.assert_code(result, 1)
+        self.assertEqual(result.err.count("error[HERD7053]"), 2, str(result))
+
+    def test_a_new_destination_can_have_another_key(self):
+        self.edit(('key["first"]', 'key["second"], folder = "new"'))
+        self.assert_code(self.herdc("plan"), 0)
+
+
 if __name__ == "__main__":
     main()

@@ -348,10 +348,11 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
         self.assertEqual((changes["env EMPTY"]["before"], changes["env EMPTY"]["after"]), ("", "''"))
 
     def test_secrets(self):
-        """A process rereads its secrets on a reload or a restart."""
+        """Only a secret in `reloaded_secrets` can change without a restart."""
         source = self.source()
         secrets = 'secret one { file = "/etc/one" }\nsecret two { file = "/etc/two" }\n'
-        for reload, action in ((', reload = "SIGHUP"', "reload"), ("", "restart")):
+        for reload, action in ((', reload = "SIGHUP", reloaded_secrets = self.secrets', "reload"),
+                               (', reload = "SIGHUP"', "restart"), (", reloaded_secrets = self.secrets", "restart")):
             text = (source + secrets).replace(', reload = "SIGHUP"', reload).replace("ready  = 5s", "secrets = [one]")
             self.write("cluster.herd", text)
             self.commit()

@@ -187,3 +187,38 @@ check_usage() { # OPTIONS STATUS MESSAGE
     -- more   | 2 | unexpected words after --
 END
 }
+
+check_key_change() { # FLAGS OPTIONS EDIT STATUS
+  local settings="external_init_env=('KEY PLACE' 'PASSWORD PLACE') secret_names=(key) secret_files=('$FAKE/key')
+    secret_env=(PASSWORD=password) secret_env_files=('$FAKE/password')"
+  restore_host empty
+  write_file "$FAKE/key" old
+  write_file "$FAKE/password" old
+  write_job manual '--env=PLACE=a --env=KEY=/run/secrets/key app:1' "$settings"
+  job
+  write_job manual "$1 app:1" "$settings"
+  eval "$3"
+  job ${2:+"$2"}
+  assert_status "$4"
+}
+
+@test "the key of external data can change only with its location" {
+  local same='--env=PLACE=a --env=KEY=/run/secrets/key' edit="echo new >$FAKE"
+  each_row check_key_change <<END
+    $same --env=OTHER=1           |                     | :              | 0
+    --env=PLACE=a --env=KEY=other |                     | :              | 2
+    $same                         |                     | $edit/key      | 2
+    $same                         | --run               | $edit/key      | 2
+    $same                         |                     | $edit/password | 2
+    $same                         | --allow-init-change | $edit/key      | 0
+    ${same/=a/=b}                 |                     | $edit/key      | 0
+END
+}
+
+@test "--init-volume updates an unchanged job that has a volume" {
+  restore_host empty
+  write_job manual app:1 "directories() { directory '$HERD_ROOT/srv/files' 0:0 0755 volume=files; }"
+  job
+  job --dry-run --init-volume
+  assert_output "its volumes are initialized"
+}

@@ -45,7 +45,32 @@ assert_copy() {
   assert_log reload "a previous run was interrupted, or the copies in $state were modified"
 }
 
-@test "otherwise the container is stopped before it gets the file" {
+check_secret_action() { # DEPLOYED SETTINGS EDIT ACTION
+  local secrets="secret_names=(a b) secret_files=('$FAKE/a' '$FAKE/b')"
+  restore_host edited
+  write_file "$FAKE/a" old
+  write_file "$FAKE/b" old
+  deploy "$configured" "$reloadable $secrets $1"
+  write_service web "$configured" "$reloadable $secrets $2"
+  eval "$3"
+  web --dry-run --json
+  assert_output "\"action\":\"$4\""
+}
+
+@test "a secret that the service does not reload restarts it" {
+  each_row check_secret_action <<'END'
+    startup_secrets=(b) | startup_secrets=(b) | echo new >"$FAKE/a"                | reload
+    startup_secrets=(b) | startup_secrets=(b) | echo new >"$FAKE/b"                | restart
+    startup_secrets=(b) | startup_secrets=(b) | echo new >"$state/secrets/web/b"   | restart
+    startup_secrets=(b) |                     | echo new >"$FAKE/b"                | reload
+    startup_secrets=(b) | secret_names=(a)    | :                                  | restart
+    startup_secrets=(a) | secret_names=(a) startup_secrets=(a) | :                 | reload
+    secret_names=(a)    | startup_secrets=(b) | :                                  | restart
+                        | startup_secrets=(b) | :                                  | keep
+END
+}
+
+@test "a container that cannot reload is stopped before it gets the file" {
   on_docker 'stop web' "cp '$copy' '$FAKE/at-stop'"
   web
   assert_log restart 'config app.conf: changed' healthy

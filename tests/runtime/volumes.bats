@@ -225,7 +225,7 @@ END
 }
 
 check_init_env() { # PREPARATION SETTINGS [MESSAGE]
-  check_guard "$1" "image_id_of db:1; image_id=\$REPLY; steps() { require_same_init_env; }; $2" '' "${3-}"
+  check_guard "$1" "image_id_of db:1; image_id=\$REPLY; steps() { list_inputs; require_same_init_env; }; $2" '' "${3-}"
 }
 
 mount_old_secret() {

@@ -126,6 +126,10 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   if (!container.is_job) {
     container.init_variables = model::init_variables(builder.model(), service);
   }
+  for (const auto& [name, variable] : model::external_init_variables(builder.model(), service)) {
+    container.external_init_variables.push_back(
+        {ShellWord::literal(name + " " + variable.location), {variable.span, container.image_span}});
+  }
   container.former_hosts = former_hosts_of(builder.model(), container);
 }
 

@@ -83,6 +83,7 @@ struct Secret {
   ShellWord path;      ///< The file on the host; the empty word for a delivered secret.
   std::string source;  ///< For a delivered secret, a description such as "from_env TOKEN".
   std::vector<Span> origins;
+  bool is_reloaded = false;  ///< Whether the process reads its file again on a reload.
 };
 
 /// An environment variable whose value is a secret.
@@ -170,6 +171,7 @@ struct Container {
   /// The variables, the positions of the arguments and the configuration files that contain secrets.
   std::vector<Word> assembled_env, assembled_args, assembled_files;
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
+  std::vector<Word> external_init_variables;   ///< "VARIABLE LOCATION" for each of `external_init_env`.
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
   std::vector<Check> checks;

@@ -90,6 +90,9 @@ void add_names(artifact::Lines& lines, const Container& container) {
   for (const auto& [name, span] : container.init_variables) {
     lines.add("init_env+=" + literals({name}), {span, container.image_span});
   }
+  for (const auto& word : container.external_init_variables) {
+    lines.add(fmt::format("external_init_env+=({})", word.text.text()), word.origins);
+  }
   if (!container.missing_pins.empty()) {
     image::add_missing_pins(lines, {{container.service, container.missing_pins, container.image_span}});
   }
@@ -133,6 +136,17 @@ void add_secrets(artifact::Lines& lines, const std::vector<Secret>& secrets) {
     lines.add("  " + secret.path.text() + source_comment(secret), secret.origins);
   }
   lines.add(")", origins);
+}
+
+/// Adds the secrets that a container with a reload signal reads only when it starts.
+void add_startup_secrets(artifact::Lines& lines, const Container& container) {
+  if (!container.configuration || container.configuration->signal.empty()) return;
+  for (const auto& secret : container.secrets) {
+    if (secret.is_reloaded) continue;
+    auto origins = secret.origins;
+    origins.push_back(container.configuration->span);
+    lines.add("startup_secrets+=" + literals({secret.name}), origins);
+  }
 }
 
 /// Adds the statements of `definition` for a secret variable: one, or one per host if the secrets differ.
@@ -282,6 +296,7 @@ void add_container(artifact::Lines& lines, const Container& container, const art
   lines.append(settings);
   if (container.configuration) add_configuration(lines, *container.configuration);
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
+  add_startup_secrets(lines, container);
   add_templates(lines, container);
   if (container.gate && !container.gate->words.empty()) add_gate(lines, *container.gate);
   if (const auto& check = container.leader_check; !check.empty()) {

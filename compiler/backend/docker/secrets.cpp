@@ -58,6 +58,15 @@ bool has_inline_vault(std::string_view text, const std::string& key) {
   });
 }
 
+/// Returns whether a reload applies a new value of a mounted secret. A proxy reloads all of its secrets.
+bool is_reloaded(const ContainerBuilder& builder, model::DeclId secret) {
+  if (builder.model().configurations.contains(builder.id())) return true;
+  const auto config = builder.service().config();
+  const auto listed = config.reloaded_secrets();
+  return config.reload().exists() &&
+         std::any_of(listed.begin(), listed.end(), [&](auto other) { return *other == secret; });
+}
+
 }  // namespace
 
 void add_secret_files(ContainerBuilder& builder) {
@@ -65,6 +74,7 @@ void add_secret_files(ContainerBuilder& builder) {
     const SecretView secret(builder.model()[*reference]);
     if (check_available(builder, secret, reference.span())) {
       builder.container.secrets.push_back(describe(builder, secret, reference.span()));
+      builder.container.secrets.back().is_reloaded = is_reloaded(builder, *reference);
     }
   }
 }

@@ -155,7 +155,7 @@ void add_image(const Container& container, const image::Context* image, std::vec
   add_if_known("image context", !ids.empty() || image == nullptr ? "" : image->checkout_digest.substr(0, 19));
 }
 
-/// Returns the effect of changing a configuration file or a secret; see runtime/service/decision.sh.
+/// Returns the effect of changing a configuration file; see runtime/service/decision.sh.
 Effect effect_of_files(const Container& container) {
   const bool can_reload = container.configuration && !container.configuration->signal.empty();
   return can_reload ? Effect::reload : Effect::restart;
@@ -168,8 +168,9 @@ std::string source_of(const Secret& secret) {
 /// The value of a secret is unknown until it is deployed, so a new source counts as a new value.
 void add_secrets(const Container& container, const Row& row, std::vector<Property>& properties) {
   for (const auto& secret : container.secrets) {
-    properties.push_back(backend::property("secret " + secret.name, source_of(secret),
-                                           effect_of_files(container), secret.origins));
+    const auto effect = secret.is_reloaded ? Effect::reload : Effect::restart;
+    properties.push_back(
+        backend::property("secret " + secret.name, source_of(secret), effect, secret.origins));
   }
   const bool is_in_definition = !container.assembled_env.empty() || !container.assembled_args.empty();
   for (const auto& secret : container.secret_parts) {

@@ -125,6 +125,7 @@ constexpr auto support = std::to_array<backend::FieldSupport>({
     {field::tmpfs::exec, approximate, "programs in the directory can always be executed"},
     {field::config::validate, unsupported, "validate the files in the job itself"},
     {field::config::reload, unsupported, "remove the field"},
+    {field::config::reloaded_secrets, unsupported, "remove the field"},
     {field::app_readiness::statuses, unsupported,
      "remove the field; every status from 200 to 399 means ready"},
 });

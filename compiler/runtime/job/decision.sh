@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
 import docker/containers host/inventory job/definition job/results job/timer
-import service/changes service/containers service/data_guards service/inputs service/settings service/volumes
+import service/changes service/containers service/data_guards service/inputs service/options service/settings
+import service/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 
@@ -23,6 +24,12 @@ has_deployed_mounts() {
 
 # Prints the mounts of the description on the standard input. `printf %q` starts some words with $'.
 print_mount_lines() { grep -E "^([$]')?--mount="; }
+
+# Exits if the job could no longer use its data outside the volumes.
+require_usable_external_data() {
+  [[ -r $job_directory/definition ]] || return 0
+  require_same_external_init_env "$(<"$job_directory/definition")"
+}
 
 # Sets `job_action`, and `changes` to its reasons.
 decide_job() {
@@ -49,6 +56,9 @@ find_job_changes() {
   compare_descriptions "$(<"$job_directory/definition")" "$job_description"
   find_input_changes || true
   find_timer_changes
+  if [[ -n ${options[init_volume]} ]] && ((${#volume_storage[@]} > 0)); then
+    add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
+  fi
   if [[ $run_state == service ]]; then
     add_change "the container of a service is replaced"
   fi

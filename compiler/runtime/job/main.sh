@@ -27,6 +27,8 @@ Options:
   --init-volume   Start with empty volumes after the data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
+  --allow-init-change
+                  Accept a new value of a variable that the image reads only when it initializes its data
   --help          Show this help and exit
 
 Environment:
@@ -109,6 +111,7 @@ begin_job_changes() {
   lock_and_inspect
   check_job_volumes
   require_kept_data
+  require_usable_external_data
   create_volumes
 }
 
@@ -194,6 +197,7 @@ plan_job() {
   look_at_containers
   check_job_volumes
   require_kept_data
+  require_usable_external_data
   log_missing_volumes
   decide_job
   log_action "$job_action"
@@ -216,6 +220,9 @@ show_job_status() {
 describe_job_state() {
   look_at_containers
   check_job_volumes
+  if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    require_usable_external_data
+  fi
   decide_job
   report_string health "$(print_job_health)"
   if [[ $run_state == running ]]; then

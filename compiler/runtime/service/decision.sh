@@ -86,7 +86,7 @@ decide_for_current() {
     find_input_changes || true
   elif find_input_changes; then
     action=restart
-    if [[ -n $config_reload && $state == running ]]; then
+    if [[ -n $config_reload && -z $needs_restart && $state == running ]]; then
       action=reload
     fi
   elif ((${#changes[@]} > 0)); then
@@ -100,6 +100,9 @@ decide_for_current() {
 require_safe_start() {
   [[ $action != keep && $action != 'update in place' ]] || return 0
   require_external_networks
+  if exists "$service"; then
+    require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
+  fi
   case $action in
     adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
     reload) require_same_init_env ;;
