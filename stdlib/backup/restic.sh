@@ -4,6 +4,8 @@
 #   restic-job backup [FLAG...]   Back up /data, and delete the expired backups
 #   restic-job test               Restore the latest backup to /scratch, and verify it
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
+#
+# The jobs of one volume share the directory /runs, which they lock, so they run one at a time.
 set -euo pipefail
 umask 077
 
@@ -30,26 +32,67 @@ case $BACKUP_TYPE in
 esac
 
 restic() { command restic "${options[@]}" "$@"; }
-is_empty() { [[ -z $(find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit) ]]; }
 
+# herdc's marker identifies a disk, and must not move to another one with the data.
+readonly marker='.herd-volume*' containers=/runs/containers
+
+# Directories do not count, because a program that has lost its data creates them again.
+is_empty() { # DIRECTORY
+  [[ -z $(find "$1" \( -path "$1/lost+found" -o -path "$1/$marker" \) -prune -o ! -type d -print -quit) ]]
+}
+
+# Waits for the other jobs of the volume. Afterwards, every other container in the file `containers` has ended.
+wait_for_turn() {
+  exec 9>>"$containers"
+  flock --nonblock 9 || { echo "waiting for another job of $BACKUP_NAME" && flock 9; }
+  echo "$HOSTNAME" >&9
+  sync "$containers"
+}
+
+# Removes the locks of killed runs. restic cannot tell that another container has ended, so it takes such a lock for
+# stale only when it has not been refreshed for 30 minutes. It cannot remove single locks either.
+# Source: `Stale` in internal/restic/lock.go of restic 0.14 and 0.18.
+remove_stale_locks() {
+  local locks lock owner
+  restic unlock
+  locks=$(restic list locks)
+  [[ -n $locks ]] || return 0
+  for lock in $locks; do
+    owner=$(restic --no-lock cat lock "$lock" | sed -n 's/^ *"hostname": "\(.*\)",$/\1/p') || return 0
+    grep -qxF -- "$owner" "$containers" || return 0
+  done
+  restic unlock --remove-all
+}
+
+restore_to() { # ID TARGET
+  restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify
+  ! is_empty "$2/data" || die "the backup $1 has no files"
+}
+
+wait_for_turn
 case ${1-} in
   backup)
-    restic cat config >/dev/null || restic init # which refuses an existing repository
-    restic unlock                               # only the locks of runs that were killed
-    # Otherwise, the backups of a volume that has lost its data would replace the good ones.
-    ! is_empty /data || [[ $(restic snapshots --json) == '[]' ]] ||
-      die "the volume is empty; restore it with \`herdc run $BACKUP_NAME-restore\`"
-    is_empty /data || restic backup --host="$BACKUP_NAME" "${@:2}" /data
-    restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
+    restic --no-lock cat config >/dev/null || restic init # which refuses an existing repository
+    remove_stale_locks
+    if is_empty /data; then
+      # Otherwise, the backups of a volume that has lost its data would replace the good ones.
+      [[ $(restic snapshots --json) == '[]' ]] ||
+        die "the volume is empty; restore it with \`herdc run $BACKUP_NAME-restore\`"
+    else
+      restic backup --host="$BACKUP_NAME" --exclude="/data/$marker" "${@:2}" /data
+      restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
+    fi
     ;;
   test)
     trap 'rm -rf /scratch/data' EXIT
-    restic restore latest --target=/scratch --verify
+    remove_stale_locks
+    restore_to latest /scratch
     ;;
   restore)
+    remove_stale_locks
     restic snapshots
     is_empty /data || die "the volume is not empty; stop its service, and move its files away"
-    restic restore "${2:-latest}" --target=/ --verify
+    restore_to "${2:-latest}" ''
     ;;
   *) die "expected backup, test or restore" ;;
 esac

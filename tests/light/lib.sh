@@ -1,12 +1,29 @@
 # Light hosts, and the workstation that deploys to them. The helpers of the deployment scenarios work on both.
 
+images='' # the cache entry with the images that each dockerd starts with; see use_library
+
+# Makes the standard input the source, instead of the usual project, and builds its images or takes them from the cache.
+# Call it before start_light_hosts. The source can use the standard library.
+use_library() {
+  require docker-registry skopeo debootstrap
+  mkdir -p "$source"
+  cat >"$source/cluster.herd"
+  pin_to_mirror "$source"
+  compile
+  cached_images "$source"
+  # The first deployment would otherwise audit each image, which takes minutes.
+  jq --slurpfile built "$images/built.json" '.images.e2e = $built[0].images' "$base/herd.lock" >"$source/herd.lock"
+}
+
 # start_light_hosts HOST…: starts ops100 and any further hosts, and the workstation with a copy of the project.
 start_light_hosts() {
   local host
   machines=("$@")
-  cp -r "$light/project" "$source"
-  cp /usr/bin/busybox "$source/web/"
-  change cluster.herd 100..100 "100..${machines[-1]#ops}"
+  if [[ -z $images ]]; then
+    cp -r "$light/project" "$source"
+    cp /usr/bin/busybox "$source/web/"
+    change cluster.herd 100..100 "100..${machines[-1]#ops}"
+  fi
   mkdir -p "$disks" "$home"/{bin,hosts}
   mount -t tmpfs tmpfs "$disks"
 
@@ -25,6 +42,7 @@ start_light_hosts() {
 boot_light_host() {
   local host=$1
   mkdir -p "$WORK/$host" "$disks/$host"
+  copy_images "$disks/$host"
   start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
     --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
@@ -47,6 +65,7 @@ start_light_workstation() {
   echo "export PATH=/root/bin:\$PATH" >"$home/environment"
   printf '[user]\nname = Test\nemail = test@example.com\n' >"$home/.gitconfig"
   mkdir -p "$WORK/workstation" "$disks"/workstation/{docker,etc,scratch}
+  copy_images "$disks/workstation/docker"
 
   # shellcheck disable=SC2016 # the inner shell expands these
   start workstation nsenter --net="$switch" unshare --mount --propagation private sh -ec '
@@ -62,6 +81,12 @@ start_light_workstation() {
   wait_for 20 "the workstation" test -e "$disks/workstation/booted"
   start workstation-dockerd on workstation dockerd --data-root "$disks/workstation/docker" --bridge=none \
     --iptables=false --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
+}
+
+copy_images() { # DATA_DIRECTORY
+  if [[ -n $images ]]; then
+    cp -aT "$images/docker" "$1"
+  fi
 }
 
 # write_file HOST PATH [MODE]: writes the standard input to a file.

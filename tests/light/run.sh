@@ -18,6 +18,10 @@ scenarios=$root/tests/scenarios
 source=$WORK/cluster
 tree=$source/generated/e2e
 disks=$WORK/disks
+# shellcheck source=tests/integration/engine/lib.sh
+source "$here/engine/lib.sh"
+# shellcheck source=tests/scenarios/fixtures.sh
+source "$scenarios/fixtures.sh"
 # shellcheck source=tests/scenarios/machines.sh
 source "$scenarios/machines.sh"
 # shellcheck source=tests/scenarios/lib.sh
