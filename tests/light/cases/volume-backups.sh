@@ -110,7 +110,6 @@ echo one >"$home/first"
 change cluster.herd 'key["first"]' 'key["second"]'
 refused HERD7053 herdc plan
 refused HERD7053 herdc deploy --yes
-run_job copy-test
 change cluster.herd /srv/backups /srv/backups2
 deploy --allow-data-change copy-directory
 run_job copy
