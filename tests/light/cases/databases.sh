@@ -1,17 +1,14 @@
 # The real PostgreSQL, Patroni, pgBackRest, etcd and Valkey of the standard library. `db` is a cluster that has its
 # backups on the SFTP server ops130, and `solo` is a single server that has them in a directory.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
-require docker-registry skopeo debootstrap openssl ssh-keygen
+require openssl ssh-keygen
 mkdir -p "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
 openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
 echo hunter2 | tee "$source/secrets/db" >"$source/secrets/backup"
 ssh-keygen -q -t ed25519 -N '' -f "$source/secrets/ssh"
 ssh-keygen -q -t ed25519 -N '' -f "$WORK/host_key"
 echo "$(address_of ops130) $(<"$WORK/host_key.pub")" >"$source/known_hosts"
-cp "$light/cases/databases/cluster.herd" "$source/"
-pin_to_mirror "$source"
-compile
-cached_images "$source"
+use_library <"$light/cases/databases/cluster.herd"
 start_light_hosts ops100 ops110 ops120
 on workstation git init --quiet
 
