@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
-    registry.example.com:5000/haproxy:c2407612f0b537af8384653b3309bd78
+    registry.example.com:5000/haproxy:f4bf03089ccd90484e775dfff489154d
   )
   host_names=(
     ops100:10.0.0.100

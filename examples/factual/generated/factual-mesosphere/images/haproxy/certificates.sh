@@ -91,6 +91,14 @@ renewal_time() { # FILE
   start=$(validity "$1" startdate) && end=$(validity "$1" enddate) && echo "$((end - (end - start) / 3))"
 }
 
+# Tests whether less than a sixth of a certificate's lifetime is left, and less than 30 days. That is well after the
+# time for its renewal.
+expires_soon() { # FILE
+  local start end
+  start=$(validity "$1" startdate) && end=$(validity "$1" enddate) &&
+    ((end - EPOCHSECONDS < (end - start) / 6 && end - EPOCHSECONDS < 30 * 86400))
+}
+
 show_time() { TZ=UTC printf '%(%Y-%m-%d %H:%M UTC)T' "$1"; }
 
 # --- prepare ---
@@ -290,7 +298,7 @@ report_automatic() { # NAME
     fi
   elif ((end <= EPOCHSECONDS)); then
     state="the certificate for $1 expired on $(show_time "$end")"
-  elif ((failures > 0)); then
+  elif ((failures > 0)) || expires_soon "$store/$1.pem"; then
     state="the certificate for $1 expires on $(show_time "$end")"
   elif ! is_loaded "$store/$1.pem"; then
     state="HAProxy has not loaded the certificate for $1"
@@ -308,6 +316,8 @@ report() { # [SECONDS]
   for secret in "${supplied[@]}"; do
     if end=$(validity "$secrets/$secret" enddate) && ((end <= EPOCHSECONDS)); then
       printf 'certificate %s expired on %s\n' "$secret" "$(show_time "$end")"
+    elif expires_soon "$secrets/$secret"; then
+      printf 'certificate %s expires on %s; replace it\n' "$secret" "$(show_time "$end")"
     fi
   done
   for name in "${names[@]}"; do

@@ -3,3 +3,4 @@ FROM docker.io/library/debian@sha256:8aa5a7bf5a1955bddbe7d74fcdd0b91ab30e74362a8
 RUN mkdir -p /usr/share/man/man1 /usr/share/man/man7
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends postgresql-client && rm -rf /var/lib/apt/lists/*
 ENV PG_DEBIAN_RELEASE=trixie
+ENV PG_LOCALE=C.UTF-8

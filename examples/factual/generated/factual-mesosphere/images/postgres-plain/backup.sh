@@ -38,16 +38,18 @@ back_up() {
   pgbackrest check --archive-timeout=120
   type=$(list_backups |
     jq --raw-output 'if any(.type == "full" and .timestamp.start > now - 6.5 * 86400) then "diff" else "full" end')
-  pgbackrest backup --type="$type" --log-level-console=info "$@" | grep -v ' command begin '
+  PGBACKREST_TYPE=$type pgbackrest backup --log-level-console=info "$@" | grep -v ' command begin '
   pgbackrest info
 }
 
 test_restore() {
-  local server=''
+  local server='' end
   configure_pgbackrest
+  end=$(archive_end) # first, because the archive keeps growing
   trap 'stop_recovered 2>/dev/null; rm -rf "$new_data"' EXIT
   pgbackrest restore --pg1-path="$new_data" --archive-mode=off
   recover
+  require_replayed "$end"
   pg_amcheck --host=/tmp --all --install-missing --heapallindexed
   psql --host=/tmp --no-psqlrc --tuples-only --no-align \
     --command="SELECT 'restored and checked the transactions up to '

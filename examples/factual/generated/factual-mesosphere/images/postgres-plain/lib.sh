@@ -15,6 +15,23 @@ die() {
 
 # shellcheck source=/dev/null # pgbackrest.sh
 source /usr/local/lib/postgres/pgbackrest.sh
+# shellcheck source=/dev/null # settings.sh
+source /usr/local/lib/postgres/settings.sh
+
+readonly script_options=(--no-psqlrc --quiet --tuples-only --no-align --set=ON_ERROR_STOP=1)
+
+# Runs the statements on the standard input in this container's server. Exits with status 2 if that fails.
+query() { psql "${script_options[@]}" "$@" || exit 2; } # [OPTION...]
+
+# Fails a check of an outcome.
+fail() { echo "$*" && exit 1; } # MESSAGE
+
+# Runs `query`, and fails a check with its result unless that is empty.
+report_rows() { # [OPTION...]
+  local rows
+  rows=$(query "$@")
+  [[ -z $rows ]] || fail "$rows"
+}
 
 password_in() { # FILE
   local value
@@ -87,9 +104,14 @@ set_passwords() {
 }
 
 initialize_database() {
-  local name
+  local name language=${PG_LOCALE%%.*}
+  local -a locale=(--locale="$PG_LOCALE")
   [[ -n $password ]] || die "PG_PASSWORD is required to initialize the database"
-  initdb --pgdata="$new_data" --username=postgres --encoding=UTF8 --locale=C.UTF-8 --auth-local=peer \
+  # The server includes all locales of ICU, whereas those of the C library would add 230 MB to the image.
+  if [[ $language != C && $language != POSIX ]]; then
+    locale=(--locale=C.UTF-8 --locale-provider=icu --icu-locale="${language//_/-}")
+  fi
+  initdb --pgdata="$new_data" --username=postgres --encoding=UTF8 "${locale[@]}" --auth-local=peer \
     --auth-host=scram-sha-256 >/dev/null
   if [[ -e /usr/share/postgresql/$version/extension/postgis.control ]]; then
     # New databases are copied from template1.

@@ -53,6 +53,7 @@ configure_pgbackrest() { # [LINE...]
         repo1-{retention-full-type=time,"retention-full=$BACKUP_KEEP_DAYS"}
       print_repository | sed 's/^/repo1-/'
       if [[ -d $tls ]]; then
+        echo archive-mode-check=n # see patroni/archive.sh
         printf 'tls-server-%s\n' 'address=*' "auth=$certificate_user=$BACKUP_NAME" \
           "ca-file=$tls/ca.pem" "cert-file=$tls/certificate.pem" "key-file=$tls/key.pem"
       fi
@@ -94,23 +95,61 @@ recover() { # [OPTION...]
 
 stop_recovered() { kill -s INT "$server" && wait "$server"; }
 
+# Reads a stanza of `pgbackrest info`, and prints the directory of its present WAL archive.
+archive_directory() { jq --raw-output '"archive/\(.name)/\(.db[-1].version)-\(.db[-1].id)"'; }
+
+find_archive() { pgbackrest info --output=json | jq '.[0]' | archive_directory; }
+
 # Prints the timeline that was current at a time. PostgreSQL would follow the latest one, which an earlier restore may
-# have forked off before that time. Each timeline after the first begins with the archiving of its history file.
+# have forked off before that time. A timeline has begun by the date of its history file. That of a failover may have
+# been archived long after, but it continues its parent, so it is always followed.
 timeline_at() { # TIME
-  local seconds name
+  local seconds archive files name date fork timeline=1
   seconds=$(date --date="$1" +%s) || return
-  name=$(pgbackrest repo-ls "archive/$BACKUP_NAME" --recurse --filter='\.history$' --output=json |
-    jq --raw-output --argjson seconds "$seconds" --arg version "$version-" \
-      '[to_entries[] | select((.key | startswith($version)) and .value.time <= $seconds) | .key[-16:-8]]
-        | max // "1"') || return
-  echo $((16#$name))
+  archive=$(find_archive) || return
+  files=$(pgbackrest repo-ls "$archive" --filter='\.history$' --output=json |
+    jq --raw-output 'del(.["."]) | to_entries[] | "\(.key) \(.value.time)"') || return
+  while read -r name date && [[ -n $name ]]; do
+    if ((date > seconds)); then
+      fork=$(pgbackrest repo-get "$archive/$name" | tail -n 1) || return
+      [[ $fork == "$timeline"$'\t'*$'\tno recovery target specified' ]] || continue
+    fi
+    timeline=$((16#${name:0:8}))
+  done <<<"$files"
+  echo "$timeline"
+}
+
+# Prints the last WAL segment in the archive, or the last one of a timeline.
+archive_end() { # [TIMELINE]
+  local archive prefix='[0-9A-F]{8}'
+  if [[ -n ${1-} ]]; then
+    printf -v prefix %08X "$1"
+  fi
+  archive=$(find_archive) || return
+  pgbackrest repo-ls "$archive" --recurse --filter="/${prefix}[0-9A-F]{16}-[0-9a-f]{40}(\.[a-z0-9]+)?\$" |
+    tail -n 1 | cut -c 18-41
+}
+
+# Exits unless the server of `recover` has replayed a segment. PostgreSQL takes the first file that is missing, or that
+# pgBackRest cannot read, for the end of the archive.
+require_replayed() { # SEGMENT
+  local last timeline
+  last=$(query --host=/tmp <<<'SELECT pg_walfile_name(pg_last_wal_replay_lsn() - 1)')
+  timeline=$(tail -n 1 "$new_data/pg_wal/${last:0:8}.history" | cut -f 1) # the server has begun a new one
+  printf -v last %08X%s "$timeline" "${last:8}"
+  [[ $last < $1 ]] || return 0
+  stop_recovered
+  die "the archive continues to $1, but the WAL after $last is missing or unreadable, so the latest transactions" \
+    "cannot be restored; make a new backup, or set \`restore = \"partial\"\` to restore without them"
 }
 
 # Restores the point in PG_RESTORE to `new_data`.
 restore_database() {
-  local server timeline=${PG_RESTORE_TIMELINE-}
+  local server end='' timeline=${PG_RESTORE_TIMELINE-}
   local -a target=()
-  if [[ $PG_RESTORE != latest ]]; then
+  if [[ $PG_RESTORE == latest ]]; then
+    end=$(archive_end "$timeline")
+  elif [[ $PG_RESTORE != partial ]]; then
     target=(--type=time --target="$PG_RESTORE" --target-action=promote)
     if [[ -z $timeline ]]; then
       timeline=$(timeline_at "$PG_RESTORE")
@@ -124,6 +163,9 @@ restore_database() {
   fi
   rm -f "$new_data/patroni.dynamic.json"
   recover -c archive_mode=on # without a command, so that the real server archives the new timeline
+  if [[ -n $end ]]; then
+    require_replayed "$end"
+  fi
   printf 'ALTER SYSTEM RESET %s;\n' restore_command recovery_target_{time,action,timeline} |
     psql --host=/tmp --no-psqlrc --quiet --set=ON_ERROR_STOP=1
   stop_recovered

@@ -4,13 +4,14 @@
 #
 #   PG_USER             User to create at initialization (default: the superuser postgres)
 #   PG_DATABASE         Database to create at initialization, owned by PG_USER (default: the name of the user)
+#   PG_LOCALE           Locale that sorts strings, set at initialization (default: C.UTF-8)
 #   PG_PASSWORD         Password of PG_USER
 #   PG_PASSWORD_FILE    File that contains the password, such as /run/secrets/NAME
 #   SHARED_BUFFERS      Size of the page cache, such as 2GB (default: 128MB)
 #   MAX_CONNECTIONS     Maximum number of concurrent clients (default: 100)
 #   WHITELIST_NETWORKS  Networks that may connect with a password, comma-separated (default: the private networks)
-#   PG_RESTORE          `latest` or a time, to which an empty volume is restored; pgbackrest.sh lists the other
-#                       variables
+#   PG_RESTORE          `latest`, `partial` or a time, to which an empty volume is restored; pgbackrest.sh lists the
+#                       other variables
 #   SETTING_NAME        The parameter NAME of postgresql.conf
 #
 # Each line of the optional roles file is "FILE ROLE". The role logs in with the password in FILE, and acts as PG_USER.
@@ -36,7 +37,7 @@ drop_privileges() {
 }
 
 # Prints postgresql.conf, where a later line overrides an earlier one. Settings may be secrets, so they are not passed
-# as arguments. Bash has no variables for names that contain a dot, such as those of extensions.
+# as arguments.
 write_config() {
   local entry value
   printf "include '%s'\n" "$data/postgresql.conf"
@@ -45,14 +46,12 @@ write_config() {
     'dynamic_shared_memory_type = mmap'
   # The backup job reaches the server through the socket in the volume.
   if [[ -n ${BACKUP_TYPE-} ]]; then
-    printf '%s\n' 'archive_mode = on' 'archive_timeout = 60' \
-      "archive_command = 'pgbackrest archive-push %p'" "unix_socket_directories = '/run/postgresql,/data'"
+    echo "unix_socket_directories = '/run/postgresql,/data'"
   fi
   while IFS= read -r -d '' entry; do
-    entry=${entry#SETTING_}
     value=${entry#*=} value=${value//\\/\\\\} value=${value//\'/\'\'}
     printf "%s = '%s'\n" "${entry%%=*}" "${value//$'\n'/\\n}"
-  done < <(env -0 | grep -z '^SETTING_' | sort -z)
+  done < <(jq --join-output 'to_entries[] | "\(.key)=\(.value)\u0000"' "$settings_file")
 }
 
 # Runs the server until it exits, and passes on the signals. The container is healthy only with the current passwords.
@@ -102,9 +101,10 @@ SHARED_BUFFERS=${SHARED_BUFFERS:-128MB} MAX_CONNECTIONS=${MAX_CONNECTIONS:-100}
   die "MAX_CONNECTIONS is $(printf %q "$MAX_CONNECTIONS"); it must be a number"
 access=$(write_access host)
 printf '%s\n' "$access" >/run/postgresql/pg_hba.conf
-(umask 077 && write_config >"$config")
+(umask 077 && print_settings on 'pgbackrest archive-push %p' >"$settings_file" && write_config >"$config")
 configure_pgbackrest
 claim_data
+reset_overridden_settings
 rm -f /data/.s.PGSQL.*
 unset PG_PASSWORD PG_PASSWORD_FILE
 serve

@@ -3,7 +3,7 @@
 # next result can be a whole `interval` away, and it knows only the checks of its running configuration.
 #
 # A CHECK is the line "NAME ADDRESS:PORT", which only opens a connection, or
-# "NAME ADDRESS:PORT SCHEME PATH HOST_HEADER STATUSES".
+# "NAME ADDRESS:PORT SCHEME PATH HOST_HEADER STATUSES". SCHEME is http, https or h2c.
 import deploy/haproxy_api deploy/routes docker/answers
 
 # passes_checks PROXY CHECK...: tests whether all of the checks succeed.
@@ -39,6 +39,8 @@ passes_route_check() {
   request=$(awk -f "$generated_directory/runtime/deploy/http_check.awk" <<<"$route")
   if [[ $route == *' check-ssl'* ]]; then
     scheme=https
+  elif [[ $route == *' check-proto h2'* ]]; then
+    scheme=h2c
   fi
   passes_checks "$proxy" "next $target${request:+ $scheme $request}"
 }

@@ -14,12 +14,14 @@ holder_token=''
 holder=''
 holder_identity=''
 
-# Waits for the running operation, which may belong to a deployment that has lost its connection. Descriptor 9 holds
-# that lock until this script exits, so commands that may start a daemon run with `9>&-`.
+# enter_operation [--shared]: waits for the running operations, which may belong to a deployment that has lost its
+# connection. Those with --shared do not wait for each other. Descriptor 9 holds that lock until this script exits, so
+# commands that may start a daemon run with `9>&-`.
 enter_operation() {
   mkdir -p -- "$run_root"
   exec 9>"$run_root/$deployment.deployment.busy"
-  flock --wait 900 9 || die "$could_not_run" "a step of another deployment has been running for more than 15 minutes"
+  flock "$@" --wait 900 9 ||
+    die "$could_not_run" "a step of another deployment has been running for more than 15 minutes"
 }
 
 # Tests whether the caller holds the lock, and sets the variables above.
@@ -60,9 +62,9 @@ take_lock() {
   printf '%s %s\n%s\n' "$token" "${owner//$'\n'/}" "$identity" >"$run_root/$deployment.deployment"
 }
 
-# Exits unless the caller holds the lock, and keeps it from expiring.
+# require_lock [--shared]: exits unless the caller holds the lock, and keeps it from expiring.
 require_lock() {
-  enter_operation
+  enter_operation "$@"
   holds_lock || die "$could_not_run" "$lost_lock"
   touch --no-create -- "$run_root/$deployment.deployment"
 }

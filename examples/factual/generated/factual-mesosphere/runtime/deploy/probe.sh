@@ -4,23 +4,30 @@
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/messages common/paths common/project common/report
+import common/capture common/cluster_hosts common/lists common/messages common/paths common/project common/report
 import common/this_host docker/client docker/containers docker/volumes
-import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/takeover
-import deploy/lock deploy/moving_routes deploy/proxy deploy/reinstall deploy/releases deploy/scripts deploy/session
+import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/space host/takeover
+import deploy/lock deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall deploy/releases deploy/scripts
+import deploy/session
 
 readonly concurrent_probes=8
 
 probed_services=()    # "PID SERVICE" for each fork whose output has not been printed yet, the oldest first
 probe_needs_docker='' # `yes` if Docker is not installed yet, so that no container can be examined
+probe_runs_checks=''  # `yes` with --checks
+probed_names=()       # all services whose scripts have run
 
-# probe OWNER BREAK RELEASE_ID KIND:RESOURCE=COMMAND...: takes the lock unless OWNER is empty, and runs each COMMAND,
-# which is a generated script with its options, quoted for a shell.
+# probe OWNER BREAK RELEASE_ID [--checks] KIND:RESOURCE=COMMAND...: takes the lock unless OWNER is empty, and runs each
+# COMMAND, which is a generated script with its options, quoted for a shell. --checks adds the checks of outcomes.
 probe() {
   local owner=$1 breakable=$2 entry
   local -a claims=()
   export HERD_RELEASE=$releases/$3
   shift 3
+  if [[ ${1-} == --checks ]]; then
+    probe_runs_checks=yes
+    shift
+  fi
   for entry in "${@%%=*}"; do
     if [[ $entry == service:* || $entry == agent:* ]]; then
       claims+=("${entry#service:}")
@@ -42,6 +49,9 @@ probe() {
     report_containers
     report_proxies
     report_route_tables
+    if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
+      for_each_docker_directory check_space ''
+    fi
   fi
 }
 
@@ -124,9 +134,10 @@ start_service_probe() {
     stop_reports
     set_script_name "${2##*/}"
     # shellcheck source=/dev/null # generated for each service
-    source "$2" --json "${@:3}"
+    source "$2" --json ${probe_runs_checks:+--checks} "${@:3}"
   ) </dev/null >"$work/probe.$1.reports" 2>"$work/probe.$1.log" 9>&- &
   probed_services+=("$! $1")
+  probed_names+=("$1")
 }
 
 # finish_service_probes COUNT: waits for the oldest forks and prints their reports, until at most COUNT are left.
@@ -227,26 +238,21 @@ report_volumes() {
 }
 
 report_proxies() {
-  local file
+  local file proxy
   for file in haproxy/*.cfg; do
+    proxy=${file#*/}
+    proxy=${proxy%.cfg}
     [[ -f $file ]] || continue
-    file=${file#*/}
-    probe_routes "${file%.cfg}"
+    was_proxy_running "$proxy" || continue
+    if [[ -z $probe_runs_checks ]]; then
+      report_routes "$proxy"
+    elif is_listed "$proxy" "${probed_names[@]}"; then
+      check_routes "$proxy"
+    else
+      continue
+    fi
+    if [[ -f haproxy/$proxy.settings ]]; then
+      check_certificates "$proxy" 0
+    fi
   done
-  for file in haproxy/*.settings; do
-    [[ -f $file ]] || continue
-    file=${file#*/}
-    report_certificates "${file%.settings}" 0 || true
-  done
-}
-
-# Reports what the running containers of this deployment use. Docker takes two samples, a second apart.
-report_usage() {
-  local name cpu memory
-  read_inventory && ((${#service_of[@]} > 0)) || return 0
-  while read -r name cpu memory _; do
-    [[ $memory != 0B ]] || continue
-    report_string summary "$memory, $cpu CPU"
-    print_report usage "$name"
-  done < <(timeout 60 docker stats --no-stream --format '{{.Name}} {{.CPUPerc}} {{.MemUsage}}' "${!service_of[@]}")
 }

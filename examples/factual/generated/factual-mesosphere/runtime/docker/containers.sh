@@ -20,9 +20,12 @@ declare -gA container_named=() # the ID of each name
 #   env.NAME            a variable
 #   label.NAME          a label
 #   mounts              the numbers of its writable mounts, such as "0 2", apart from those of type tmpfs
-#   all_mounts          the same with the read-only ones
+#   all_mounts          the same with the read-only ones, apart from the guards
+#   guards              those of the mounts below `guard_targets`; see service/disk_guards.sh
 #   mount.NUMBER.FIELD  the `type`, `source` and `target` of a mount, and the `volume` if it is a Docker volume
 declare -gA container=()
+
+readonly guard_targets=/.herd-disks
 
 # Fills the table anew. Fails if Docker does not respond, and then returns its error in REPLY.
 list_containers() {
@@ -110,7 +113,7 @@ read_container_details() {
 # begin_container_details ID: empties the fields that are collected from several lines.
 begin_container_details() {
   local id=$1 field
-  for field in networks ip mounts all_mounts; do
+  for field in networks ip mounts all_mounts guards; do
     container[$id.$field]=''
   done
   container[$id.is_inspected]=yes
@@ -130,14 +133,18 @@ read_container_mount() {
   local id=$1 type is_writable volume source target number
   local -a earlier
   IFS=, read -r type is_writable volume source target <<<"$2"
-  read -r -a earlier <<<"${container[$id.all_mounts]}"
+  read -r -a earlier <<<"${container[$id.all_mounts]}${container[$id.guards]}"
   number=${#earlier[@]}
 
   container[$id.mount.$number.type]=$type
   url_decode "$volume" && container[$id.mount.$number.volume]=$REPLY
   url_decode "$source" && container[$id.mount.$number.source]=$REPLY
   url_decode "$target" && container[$id.mount.$number.target]=$REPLY
-  container[$id.all_mounts]+=" $number"
+  if [[ $is_writable != true && $REPLY == "$guard_targets"/* ]]; then
+    container[$id.guards]+=" $number"
+  else
+    container[$id.all_mounts]+=" $number"
+  fi
   if [[ $is_writable == true ]]; then
     container[$id.mounts]+=" $number"
   fi

@@ -111,5 +111,5 @@ remove_job() {
     report_waiting "the job is still running" "$name"
     return "$waiting"
   fi
-  rm -f -- "$state_root/jobs/$name"/{definition,last,last-success}
+  rm -f -- "$state_root/jobs/$name"/{definition,last,last-success,interrupted}
 }

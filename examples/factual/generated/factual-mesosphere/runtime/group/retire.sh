@@ -92,8 +92,8 @@ remove_units() {
   mapfile -t files < <(grep -lsE -- "$command" "$unit_directory"/herd-*.service)
   for file in "${files[@]}"; do
     unit=${file##*/}
-    # The first form fails for the boot unit, which has no timer.
-    systemctl disable --quiet --now "$unit" "${unit%.service}.timer" 2>/dev/null || systemctl disable --quiet "$unit"
+    systemctl disable --quiet --now "${unit%.service}.timer" 2>/dev/null || true # only jobs have one
+    systemctl disable --quiet --now "$unit"
     rm -rf -- "$file" "$file.d" "${file%.service}.timer"
   done
   systemctl daemon-reload

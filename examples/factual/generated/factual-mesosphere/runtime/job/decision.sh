@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
-import docker/containers host/inventory job/definition job/results job/timer
-import service/changes service/containers service/data_guards service/inputs service/settings service/volumes
+import docker/containers docker/images host/inventory job/definition job/results job/timer
+import service/changes service/containers service/data_guards service/definition service/inputs
+import service/options service/settings service/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
 
@@ -23,6 +24,12 @@ has_deployed_mounts() {
 
 # Prints the mounts of the description on the standard input. `printf %q` starts some words with $'.
 print_mount_lines() { grep -E "^([$]')?--mount="; }
+
+# Exits if the job could no longer use its data outside the volumes.
+require_usable_external_data() {
+  [[ -r $job_directory/definition ]] || return 0
+  require_same_external_init_env "$(<"$job_directory/definition")"
+}
 
 # Sets `job_action`, and `changes` to its reasons.
 decide_job() {
@@ -47,8 +54,15 @@ decide_job() {
 
 find_job_changes() {
   compare_descriptions "$(<"$job_directory/definition")" "$job_description"
+  # `docker system prune --all` removes the image of a job that is not running. A new image is a change already.
+  if ((${#changes[@]} == 0)) && ! find_local_image "$image" "$recorded_id" "$recorded_digest"; then
+    add_change "image $image is missing"
+  fi
   find_input_changes || true
   find_timer_changes
+  if [[ -n ${options[init_volume]} ]] && ((${#volume_storage[@]} > 0)); then
+    add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
+  fi
   if [[ $run_state == service ]]; then
     add_change "the container of a service is replaced"
   fi

@@ -72,6 +72,10 @@ find_timer_changes() {
   if ! are_units_current; then
     add_change "the systemd units differ"
   fi
+  installed_script
+  if [[ ! -x $REPLY ]]; then
+    add_change "the timer's script $REPLY is missing"
+  fi
   if ! systemctl is-enabled --quiet "$timer" || ! systemctl is-active --quiet "$timer"; then
     add_change "the timer is stopped or disabled"
   fi

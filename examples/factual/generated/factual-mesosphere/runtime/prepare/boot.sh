@@ -1,27 +1,63 @@
 # shellcheck shell=bash
-# The boot unit.
+# The boot unit, and the unit of group/watcher.sh.
 #
-# dockerd starts the containers by itself. The unit then runs the group's up script, which recovers from operations that
-# a power failure interrupted and logs unhealthy services to the journal. The unit reaches the generated directory
-# through a symlink, so the directory can be moved. The files of boot.d complete it with the disks of each service.
-import common/files common/messages common/paths common/project common/this_host prepare/steps
+# dockerd starts the containers by itself. The boot unit then runs the group's up script, which recovers from
+# operations that a power failure interrupted and logs unhealthy services to the journal. The units reach the generated
+# directory through a symlink, so the directory can be moved.
+import common/files common/messages common/paths common/project common/this_host host/ownership prepare/steps
 
-# prepare_boot UNIT_FILE: installs and enables a generated unit.
+# prepare_boot GROUP BOOT_UNIT: installs and enables both units. BOOT_UNIT is the name of a generated file.
 prepare_boot() {
-  local unit_file=$1 unit=${1##*/}
+  local group_name=$1 unit=$2
   link_generated_directory
   if ! has_systemd; then
     log "systemd is not running, so the services will not be checked at boot; Docker still starts the containers"
     return 0
   fi
 
-  install_boot_unit "$unit_file"
+  install_unit "$unit" "$(<"$generated_directory/machines/$group_name/$unit")" || true
   configure_boot_host "$unit"
-  if systemctl is-enabled --quiet "$unit" 2>/dev/null; then
-    return 0
-  elif begin_change "update in place: enable $unit" && ! systemctl enable --quiet "$unit"; then
-    manual_step "enable $unit; systemctl enable failed"
+  enable_unit "$unit"
+  prepare_watcher "$group_name" "$unit"
+}
+
+# prepare_watcher GROUP BOOT_UNIT: the unit must be running, because systemd stops no other one at shutdown.
+prepare_watcher() {
+  local unit=herd-$first_name.watcher.service is_new=''
+  if install_unit "$unit" "$(print_watcher_unit "$@")"; then
+    is_new=yes
   fi
+  enable_unit "$unit"
+  if [[ -z $is_new ]] && systemctl is-active --quiet "$unit"; then
+    return 0
+  elif begin_change "update in place: start $unit" && ! systemctl restart "$unit"; then
+    manual_step "start $unit; systemctl restart failed"
+  fi
+}
+
+# print_watcher_unit GROUP BOOT_UNIT: systemd stops units in reverse order, so the boot unit has ended before this one
+# stops, and Docker and the network are still there. It does not require Docker, whose restart would then restart it.
+print_watcher_unit() {
+  local script=$state_root/tree/$deployment/core/$1-up.sh
+  cat <<END
+# Installed by machines/$1/prepare.sh. Do not edit.
+[Unit]
+Description=Containers of cluster $cluster: late disks and the shutdown
+After=docker.service network-online.target
+Before=$2
+StartLimitIntervalSec=0
+
+[Service]
+Environment=HERD_HOST=$host
+ExecStart=$script --watch=%n
+ExecStop=$script --shutdown
+TimeoutStopSec=infinity
+Restart=always
+RestartSec=10
+
+[Install]
+WantedBy=multi-user.target
+END
 }
 
 link_generated_directory() {
@@ -34,13 +70,23 @@ link_generated_directory() {
   replace_link "$generated_directory" "$link"
 }
 
-# install_boot_unit UNIT_FILE: installs the file, followed by those in the boot.d next to it.
-install_boot_unit() {
-  local unit_file=$1 unit=${1##*/} text
-  text=$(shopt -s nullglob && exec cat -- "$unit_file" "${unit_file%/*}"/boot.d/*.conf)
-  if ! has_contents "$unit_directory/$unit" "$text" && begin_change "add: the unit $unit"; then
-    write_durably "$unit_directory/$unit" 0644 "$text"
+# install_unit UNIT TEXT: fails if the unit is up to date.
+install_unit() {
+  local unit=$1 text=$2
+  ! has_contents "$unit_directory/$unit" "$text" || return 1
+  if begin_change "add: the unit $unit"; then
+    write_durably "$unit_directory/$unit" 0644 "$text" || die "$failed" "cannot write $unit_directory/$unit"
     reload_units
+  fi
+}
+
+# enable_unit UNIT
+enable_unit() {
+  local unit=$1
+  if systemctl is-enabled --quiet "$unit" 2>/dev/null; then
+    return 0
+  elif begin_change "update in place: enable $unit" && ! systemctl enable --quiet "$unit"; then
+    manual_step "enable $unit; systemctl enable failed"
   fi
 }
 

@@ -2,22 +2,23 @@
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
 import service/containers service/description service/image service/network service/options
-import service/secrets service/settings
+import service/secrets service/settings service/volumes
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {
   local name=$1 id
-  local -a labels
+  local -a added
   shift
-  bookkeeping_labels labels
+  bookkeeping_labels added
+  guard_flags added
   prepare_network
 
   # The name is recorded first, so that the container has an owner even if this script is killed before it has the ID.
   record_containers "$name"
   if [[ -z $health_command ]]; then
-    id=$(create_with_secrets --name="$name" "$@" "${labels[@]}" "$image_to_run" "${full_args[@]}") || return
+    id=$(create_with_secrets --name="$name" "$@" "${added[@]}" "$image_to_run" "${full_args[@]}") || return
   else
-    id=$(create_with_exec_check "$name" "$@" "${labels[@]}" "$image_to_run" "${full_args[@]}") || return
+    id=$(create_with_exec_check "$name" "$@" "${added[@]}" "$image_to_run" "${full_args[@]}") || return
   fi
   add_container "$id" "$name" created
   record_containers "$id"
@@ -74,8 +75,8 @@ create_with_exec_check() {
 
 # --- Starting ---
 
-# start_container NAME: returns 2 if the host lacks an address of the container, which the boot unit retries, and 1 for
-# any other failure.
+# start_container NAME: returns 2 if the host lacks an address of the container or cannot mount a Docker volume, which
+# the boot unit retries, and 1 for any other failure.
 start_container() {
   local name=$1 output port
   # Other errors quote the command or the user of the image, which must not be able to cause a restart of Docker.
@@ -88,6 +89,8 @@ start_container() {
   cat -v <<<"$output" >&2
   if [[ $output == *'cannot assign requested address'* ]]; then
     log_error "container $name publishes a port on an address that this host does not have"
+    return "$could_not_run"
+  elif [[ $output == 'Error response from daemon: error while mounting volume '* ]]; then
     return "$could_not_run"
   fi
   [[ $output =~ $network_error && $output =~ :([0-9]+)' failed: port is already allocated' ]] || return "$failed"

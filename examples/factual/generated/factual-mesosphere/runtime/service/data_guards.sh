@@ -3,7 +3,7 @@
 import common/lists common/messages common/paths common/project docker/containers docker/images
 import host/data host/inventory host/records
 import service/anonymous_volumes service/containers service/definition service/description service/image
-import service/options service/secrets service/settings service/volumes
+import service/inputs service/options service/secrets service/settings service/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -202,16 +202,11 @@ desired_variable() {
 }
 
 # has_new_secret PATH: tests whether PATH in the container is a mounted secret that is about to change.
-has_new_secret() {
-  local i installed
-  for i in "${!secret_names[@]}"; do
-    installed=$state_root/secrets/$service/${secret_names[i]}
-    if [[ $1 == "/run/secrets/${secret_names[i]}" && -f $installed ]]; then
-      secret_source "${secret_names[i]}" "${secret_files[i]}"
-      cmp --silent -- "$REPLY" "$installed" || return 0
-    fi
-  done
-  return 1
+has_new_secret() { [[ $1 == /run/secrets/* ]] && any_copy_differs is_installed_secret secrets "${1#/run/secrets/}"; }
+
+# is_installed_secret KIND NAME INDEX: tests whether an input is that secret, and the host has a copy of it.
+is_installed_secret() {
+  [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f $state_root/$1/$service/$2 ]]
 }
 
 # die_of_init_change SUBJECT
@@ -219,4 +214,34 @@ die_of_init_change() {
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
     "old value would stay in effect; nothing was changed. Undo the change, or first make it with the program's own" \
     "tools and then use \`herdc deploy --skip-check HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
+}
+
+# require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
+# deployed DESCRIPTION, unless its location does too.
+require_same_external_init_env() {
+  local deployed=$1 entry name location
+  [[ -z ${options[allow_init_change]} && -n $deployed ]] || return 0
+  for entry in "${external_init_env[@]}"; do
+    read -r name location <<<"$entry"
+    if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
+      die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
+        "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
+        "destination. If the data does accept it, use \`herdc deploy --skip-check HERD7053\`"
+    fi
+  done
+}
+
+# has_new_value NAME DESCRIPTION: tests whether a variable differs from that in a description, or the secret that it
+# holds or names is about to change.
+has_new_value() {
+  local pattern="^([$]')?--(secret-)?env=$1=" present wanted
+  present=$(grep -E "$pattern" <<<"$2") || true
+  wanted=$(grep -E "$pattern" <<<"$desired_description") || true
+  if [[ $wanted != "$present" ]]; then
+    return 0
+  elif [[ $wanted == --secret-env=* ]]; then
+    any_copy_differs is_installed_secret env-secrets "${wanted#*=*=}"
+  else
+    has_new_secret "${wanted#*=*=}"
+  fi
 }

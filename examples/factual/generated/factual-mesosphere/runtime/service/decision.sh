@@ -2,8 +2,8 @@
 # Deciding what to do with the service's container. Nothing here changes anything.
 import common/messages docker/containers host/inventory
 import service/adoptable service/changes service/containers service/data_guards service/description service/gate
-import service/inputs service/limits service/names service/network service/options service/phase service/secrets
-import service/settings
+import service/inputs service/limits service/names service/network service/options service/outcomes service/phase
+import service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -40,6 +40,9 @@ decide() {
   elif is_restart_pending "$id"; then
     action=replace
     add_change "a restart was requested"
+  elif has_drifted "$id"; then
+    action=replace
+    add_change "$check_message"
   else
     decide_for_current "$id"
   fi
@@ -50,6 +53,7 @@ needs_no_replacement() {
   local id=$1
   [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
     has_secret_values "$id" &&
+    ! find_unguarded_path "$id" &&
     can_update_in_place "$id"
 }
 
@@ -60,6 +64,15 @@ is_restart_pending() {
   ! { own_label "$1" restart && [[ $REPLY == "${options[restart]}" ]]; }
 }
 
+# has_drifted ID: tests whether the `drift_check` exits with status 1. Any other failure is no reason to stop a
+# container, and neither is the answer of a program that is still starting.
+has_drifted() {
+  local status=0
+  is_running "$1" && [[ ${container[$1.health]} =~ ^(healthy|none)$ ]] && ! has_two_containers || return 1
+  run_drift_check || status=$?
+  ((status == 1))
+}
+
 # find_definition_changes ID: lists everything that a replacement changes.
 find_definition_changes() {
   local id=$1 present
@@ -67,6 +80,9 @@ find_definition_changes() {
   present=$REPLY
   without_updatable_flags "$desired_description"
   compare_descriptions "$present" "$REPLY"
+  if find_unguarded_path "$id"; then
+    add_change "disk of $REPLY: unguarded -> guarded"
+  fi
   find_limit_changes "$id"
   find_firewall_drift
   find_input_changes || true
@@ -86,7 +102,7 @@ decide_for_current() {
     find_input_changes || true
   elif find_input_changes; then
     action=restart
-    if [[ -n $config_reload && $state == running ]]; then
+    if [[ -n $config_reload && -z $needs_restart && $state == running ]]; then
       action=reload
     fi
   elif ((${#changes[@]} > 0)); then
@@ -100,6 +116,9 @@ decide_for_current() {
 require_safe_start() {
   [[ $action != keep && $action != 'update in place' ]] || return 0
   require_external_networks
+  if exists "$service"; then
+    require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
+  fi
   case $action in
     adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
     reload) require_same_init_env ;;

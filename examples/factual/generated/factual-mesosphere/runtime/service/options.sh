@@ -9,6 +9,7 @@ declare -gA options=(
   [restart]='' # the ID of a requested restart
   [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
   [force]=''
+  [checks]=''
   [require_peers]=''
   [keep_surge]=''
   [init_volume]=''
@@ -71,6 +72,7 @@ parse_option() {
     --restart=?*) options[restart]=$value ;;
     --adopt) options[adopt]=yes ;;
     --adopt=any) options[adopt]=any ;;
+    --checks) options[checks]=yes ;;
     --force) options[force]=yes ;;
     --require-peers) options[require_peers]=yes ;;
     --keep-surge) options[keep_surge]=yes ;;

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths docker/containers host/adoptions host/timers
+import common/messages common/paths common/waiting docker/containers host/adoptions host/timers
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
-import service/names service/network service/options service/peers service/phase service/recovery service/reload
-import service/reports service/rollback service/settings service/surge service/volumes
+import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
+import service/reload service/reports service/rollback service/settings service/surge service/volumes
 
 up() {
   begin_changes
@@ -186,6 +186,8 @@ confirm_action() {
   await_health "$service" "$treatment" || status=$?
   if ((status == failed)); then
     abort "container $service is unhealthy (state: $(describe_state "$id" "$health"))"
+  elif ((status != waiting)) && [[ $treatment != untouched ]] && ! wait_until "${options[wait]}" run_drift_check; then
+    abort "container $service fails its \`drift_check\`: $check_message"
   fi
 
   trap - EXIT

@@ -29,6 +29,13 @@ accept_message() {
   fi
 }
 
+# Copies the first line that is not blank, which is only fit to be displayed. Reads the rest too, so that the command
+# keeps its exit status.
+accept_first_line() {
+  head -c "$max_message_bytes" | LC_ALL=C tr -d '\0\r' | LC_ALL=C awk 'NF && !printed++'
+  cat >/dev/null
+}
+
 # limit_download COMMAND...: runs a command that fails if it writes too much to a file. Before version 8.4, curl itself
 # can limit only a size that the server has announced.
 limit_download() (

@@ -2,7 +2,8 @@
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/messages host/adoptions
 import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
-import deploy/moving_routes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts deploy/session
+import deploy/moving_routes deploy/outcomes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts
+import deploy/session deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -12,6 +13,7 @@ import deploy/moving_routes deploy/proxy deploy/reboot deploy/reinstall deploy/r
 #   locked      The caller holds the lock. The function checks that it is admitted.
 #   exclusive   Both `locked` and `admitted`.
 #   release     The same, and the first argument is the ID of a release. The function receives its directory.
+#   concurrent  The same, but several such operations may run at once.
 declare -gA operations=(
   ['identify']='claiming identify'
   ['record']='claiming print_record'
@@ -23,7 +25,7 @@ declare -gA operations=(
 
   ['run']='release run_script'
   ['run_deployed']='release run_deployed'
-  ['update']='release update_service'
+  ['update']='concurrent update_service'
   ['revert']='release revert_service'
   ['stop']='release stop_service'
   ['withdraw']='exclusive withdraw_service'
@@ -40,7 +42,7 @@ declare -gA operations=(
   ['count_layers']='admitted count_layers'
 
   ['routes']='admitted report_routes'
-  ['certificates']='admitted report_certificates'
+  ['certificates']='admitted check_certificates'
   ['hand_over']='admitted hand_over'
   ['drain']='admitted drain_servers'
   ['resume']='admitted end_draining'
@@ -95,8 +97,9 @@ run_operation() {
   shift 2
   case $precondition in
     locked | exclusive | release) require_lock ;;&
-    admitted | exclusive | release) admit ;;&
-    release) set -- "$releases/$1" "${@:2}" ;;
+    concurrent) require_lock --shared ;;&
+    admitted | exclusive | release | concurrent) admit ;;&
+    release | concurrent) set -- "$releases/$1" "${@:2}" ;;
     claiming)
       if [[ ${1-} == --take-over ]]; then
         allow_take_over

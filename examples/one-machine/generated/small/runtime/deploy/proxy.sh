@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Checking the routes and the certificates of the proxies on this host, before and after a reload.
-import common/capture common/lists common/messages common/paths common/report common/untrusted common/waiting
+# Checking the routes of the proxies on this host, before and after a reload.
+import common/lists common/messages common/paths common/report common/waiting
 import deploy/checks deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
 
 readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
@@ -85,36 +85,17 @@ name_pending_routes() {
 # report_routes PROXY [SECONDS BACKEND...]: reports the routes that have no healthy server, after waiting up to SECONDS
 # for the BACKENDs to pass a new check. Reports nothing for a proxy that is stopped or does not respond.
 report_routes() {
-  local proxy=$1
+  local proxy=$1 list
+  local -a dead=() excluded=()
   was_proxy_running "$proxy" || return 0
   if (($# > 2)); then
     await_new_checks "$@"
   fi
-  report_dead_routes "$proxy" || true
-}
-
-# probe_routes PROXY: like report_routes, but reports a proxy that does not respond as unhealthy.
-probe_routes() {
-  local proxy=$1
-  if was_proxy_running "$proxy" && ! report_dead_routes "$proxy"; then
-    report_string health unhealthy
-    report_string summary "its runtime API does not respond, or exceeds the limits"
-    print_report routes "$proxy"
-  fi
-}
-
-# report_dead_routes PROXY: fails, and reports nothing, if the proxy does not respond.
-report_dead_routes() {
-  local proxy=$1 list
-  local -a dead=() excluded=()
-  wait_until 5 find_dead_routes "$proxy" || return 1
+  wait_until 5 find_dead_routes "$proxy" || return 0
   if [[ -n $REPLY ]]; then
     mapfile -t dead <<<"$REPLY"
   fi
-  if ! list=$(print_excluded_hosts "$proxy"); then
-    report_string health unhealthy
-    report_string summary "$state_root/data/$proxy/drained is not a list of hosts; delete it"
-  elif [[ -n $list ]]; then
+  if list=$(print_excluded_hosts "$proxy") && [[ -n $list ]]; then
     mapfile -t excluded <<<"$list"
   fi
   report_list notes "${dead[@]}"
@@ -163,26 +144,4 @@ find_dead_routes() {
   REPLY=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
     awk -v settled="$settled" -f "$generated_directory/runtime/deploy/dead_routes.awk" | sort) &&
     ((${#REPLY} <= max_route_list_bytes))
-}
-
-# --- Certificates ---
-
-# report_certificates PROXY SECONDS: reports the problems with the certificates of a proxy, after waiting up to SECONDS
-# for its first ACME orders. Fails if the proxy is not running, or if its image has no such check.
-report_certificates() {
-  local proxy=$1 seconds=$2
-  local -a problems=()
-  collect as_log print_certificate_problems "$proxy" "$seconds" || return
-  if [[ -n $captured_log ]]; then
-    mapfile -t problems <<<"${captured_log%$'\n'}"
-  fi
-  report_list notes "${problems[@]}"
-  print_report certificates "$proxy"
-}
-
-# print_certificate_problems PROXY SECONDS
-print_certificate_problems() {
-  local proxy=$1 seconds=$2
-  container_lines "$((seconds + 60))" '.+' exec "$proxy" /usr/local/bin/haproxy-certificates report "$seconds" |
-    accept_message
 }

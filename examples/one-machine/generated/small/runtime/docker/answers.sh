@@ -11,6 +11,9 @@ container_lines() { docker_within "$1" "${@:3}" 2>/dev/null | accept_lines "$2";
 # container_message SECONDS ARG...: runs docker without input, and prints the end of its output and its errors.
 container_message() { docker_within "$@" 2>&1 </dev/null | accept_message; }
 
+# container_first_line SECONDS ARG...: runs docker without input, and prints the first line of its output or its errors.
+container_first_line() { docker_within "$@" 2>&1 </dev/null | accept_first_line; }
+
 # docker_within SECONDS ARG...: `docker run` passes the first signal on to its container, which can ignore it. So that
 # gets a name, by which it is removed.
 docker_within() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # core/GROUP-up.sh, which runs the scripts of all services on this host.
-import common/entries common/lists common/messages common/paths common/project common/report common/this_host
-import docker/client group/orphans host/ownership service/options
+import common/entries common/files common/lists common/messages common/paths common/project common/report
+import common/this_host docker/client group/orphans group/watcher host/ownership service/options
 
 # Set by the script.
 group=''        # the name of the group of machines
@@ -31,6 +31,8 @@ Options:
   --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
   --force         Bypass the rolling-update gates, for example when the other members are permanently lost
+  --watch=UNIT    For systemd: keep running, and start each container as soon as its disk is mounted
+  --shutdown      For systemd: if the host is shutting down, stop the containers in reverse start order
   --help          Show this help and exit
 
 Environment:
@@ -47,6 +49,10 @@ group_main() {
   while (($# > 0)); do
     case $1 in
       --help | -h) group_usage && return ;;
+      --watch=?* | --shutdown)
+        run_watcher "$1"
+        return
+        ;;
       --prune) orphan_task=prune ;;
       --remove)
         [[ -n ${2-} ]] || die "$could_not_run" "--remove requires the name of a service"
@@ -81,6 +87,23 @@ group_main() {
   return "$REPLY"
 }
 
+# run_watcher --watch=UNIT|--shutdown: does not require the host's address, which may be missing at both times.
+run_watcher() {
+  local option=$1
+  load_project
+  use_hosts_of "$group"
+  identify_host
+  set_log_prefix "$host"
+  find_host_services
+  require_ownership
+  if [[ $option == --shutdown ]]; then
+    stop_at_shutdown "${host_services[@]}"
+  else
+    watch_mounts "${option#*=}" "${host_services[@]}"
+    exec "$BASH" "$0" "$option" # a deployment may have replaced the script in the meantime
+  fi
+}
+
 find_host_services() {
   local row
   source_entries "core/$group-up.d"
@@ -96,23 +119,35 @@ find_host_services() {
   done
 }
 
-# run_services OPTION...: runs all scripts, and returns the worst status in REPLY.
+# run_services OPTION...: runs all scripts, and returns the worst status in REPLY. When the boot unit retries, for
+# example for hours until a disk appears, this skips the services that it has already started.
 run_services() {
-  local name status worst=$converged
+  local name status worst=$converged progress=$run_root/$deployment.booted
+  local -a booted=()
+  if [[ -n ${HERD_BOOT-} ]]; then
+    mapfile -t booted < <(print_files "$progress")
+    rm -f -- "$progress"
+  fi
   if ((${#host_services[@]} == 0)); then
     log "no services are declared for this host"
   fi
   # The trap runs after the current script has rolled back.
   trap 'die "$failed" "interrupted; the remaining services were skipped"' INT
   for name in "${host_services[@]}"; do
+    ! is_listed "$name" "${booted[@]}" || continue
     status=0
     run_service "$name" "$@" || status=$?
     if [[ $status != 0 && ${options[mode]} == up ]] && is_listed "$name" "${blocking_jobs[@]}"; then
       die "$status" "job $name did not succeed; the remaining services were skipped"
+    elif ((status == converged || status == waiting)); then
+      booted+=("$name")
     fi
     worse_status "$worst" "$status"
     worst=$REPLY
   done
+  if [[ -n ${HERD_BOOT-} && $worst == "$could_not_run" ]]; then
+    mkdir -p -- "$run_root" && printf '%s\n' "${booted[@]}" >"$progress"
+  fi
   REPLY=$worst
 }
 

@@ -118,11 +118,11 @@ move_releases() {
   done
 }
 
-# move_units OLD_NAME: renames the boot unit, and points it and the units of jobs to the moved releases. A unit is
+# move_units OLD_NAME: renames the boot unit, and points it and the other units to the moved releases. A unit is
 # recognized by its command, because the name of one deployment can be a prefix of another's.
 move_units() {
   local old_name=$1 unit text
-  local command="^(ExecStart=$state_root/(tree|releases))/${old_name//./\\.}/"
+  local command="^(Exec(Start|Stop)=$state_root/(tree|releases))/${old_name//./\\.}/"
   for unit in "$unit_directory"/herd-*.service; do
     grep -qsE -- "$command" "$unit" || continue
     text=$(sed -E "s#$command#\\1/$deployment/#" "$unit")

@@ -5,6 +5,7 @@
 #   last          the result of the last run: CONTAINER_ID KEY RESULT DETAIL
 #   succeeded     KEY and time of each definition that has succeeded; never pruned
 #   last-success  the time at which the last successful run ended
+#   interrupted   the ID of the last container that a shutdown has stopped
 import common/files common/messages common/paths host/ownership
 import service/definition service/description service/image service/inputs service/settings
 

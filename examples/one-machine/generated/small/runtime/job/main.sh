@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
-import common/messages common/paths common/pins common/project common/report
-import job/decision job/definition job/results job/run job/timer
+import common/messages common/outcomes common/paths common/pins common/project common/report
+import job/decision job/definition job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/inputs service/network service/options service/print service/reports service/settings service/status
 import service/volumes
@@ -19,14 +19,17 @@ Options:
   --run           Run the job now and print its output, even if it has already succeeded; ARGUMENTs follow its own
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --dry-run       Show what would be done; --plan is an alias
-  --status        Print the result of the last run and the time of the next one
+  --status        Print the result of the last run and the time of the next one, and run the checks
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
+  --checks        With --status --json, run the checks too
   --images        List the job's image
   --pull          Only fetch that image
   --init-volume   Start with empty volumes after the data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
+  --allow-init-change
+                  Accept a new value of a variable that the image reads only when it initializes its data
   --help          Show this help and exit
 
 Environment:
@@ -109,6 +112,7 @@ begin_job_changes() {
   lock_and_inspect
   check_job_volumes
   require_kept_data
+  require_usable_external_data
   create_volumes
 }
 
@@ -194,6 +198,7 @@ plan_job() {
   look_at_containers
   check_job_volumes
   require_kept_data
+  require_usable_external_data
   log_missing_volumes
   decide_job
   log_action "$job_action"
@@ -209,13 +214,17 @@ show_job_status() {
   if [[ $job_action != keep ]]; then
     log_action "$job_action"
   fi
-  [[ $job_action == keep && $state != failed && $state != overdue ]]
+  check_job_outcomes
+  [[ $job_action == keep && $state != failed && $state != overdue && -z $has_failed_check ]]
 }
 
 # Implements --dry-run and --status with --json.
 describe_job_state() {
   look_at_containers
   check_job_volumes
+  if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    require_usable_external_data
+  fi
   decide_job
   report_string health "$(print_job_health)"
   if [[ $run_state == running ]]; then
@@ -229,4 +238,7 @@ describe_job_state() {
   report_string next_run "$(print_next_run)"
   report_missing_images
   print_service_report "$job_action"
+  if [[ -n ${options[checks]} ]]; then
+    check_job_outcomes
+  fi
 }

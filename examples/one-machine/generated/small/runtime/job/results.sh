@@ -3,7 +3,7 @@
 #
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
-import common/waiting docker/containers host/inventory job/definition
+import common/files common/waiting docker/containers host/inventory job/definition
 import service/containers service/description service/settings
 
 # The results of inspect_run.
@@ -65,6 +65,9 @@ is_job_container() {
 read_ended_run() {
   local id=$1 reason=${container[$1.exit_reason]} ended
   ended=$(format_time "${container[$id.finished]}")
+  if has_contents "$job_directory/interrupted" "$id"; then
+    reason='stopped by a shutdown' # it has not finished its work, even if it has exited with status 0
+  fi
   if [[ $reason == 'exit code 0' ]]; then
     set_last_run "$id" "$run_key" succeeded "$ended"
   else

@@ -18,9 +18,9 @@ Usage: $script_name [--dry-run] [--json] [--docker]
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
 It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, creates the declared
-directories, installs, holds and configures Docker, sets up time synchronization, installs a unit that starts the
-services at boot, and enables memory accounting in the kernel. It admits the cluster's hosts to the ports with
-allow_from = "cluster", and restricts the port of a Mesos agent.
+directories, installs, holds and configures Docker, sets up time synchronization, installs units that start the
+services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the cluster's hosts
+to the ports with allow_from = "cluster", and restricts the port of a Mesos agent.
 
 Options:
   --dry-run    Show what would be done; --plan is an alias
@@ -86,7 +86,7 @@ prepare_host() {
   apply_log_limits
   prepare_clock
   if [[ -n $boot_unit ]]; then
-    prepare_boot "$generated_directory/machines/$group/$boot_unit"
+    prepare_boot "$group" "$boot_unit"
   fi
   prepare_kernel
 }

@@ -2,7 +2,7 @@
 # Running a command in the service's container, or in a temporary one like it.
 import common/messages common/this_host
 import service/begin service/containers service/definition service/image service/network service/options
-import service/secrets service/settings
+import service/secrets service/settings service/volumes
 
 # Implements --exec. The command gets the standard streams of this script, and decides its exit status.
 execute() {
@@ -36,6 +36,7 @@ execute_in_new_container() {
       *) words+=("$flag") ;;
     esac
   done
+  guard_flags words
   words+=(--rm --interactive ${options[tty]:+--tty} --no-healthcheck --log-driver=none "--entrypoint=$1")
 
   create_with_secrets "${words[@]}" "$image_id" "${@:2}" </dev/null >/dev/null ||

@@ -16,12 +16,19 @@ input_names=()
 input_sources=()
 input_is_delivered=()
 
-desired_inputs='' # the contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input
+# The contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input. The line of one of the
+# `startup_secrets` ends with " startup", so that its removal is recognized too.
+desired_inputs=''
+
+needs_restart='' # a result of find_input_changes: whether a reload would leave the process with an old secret
 
 has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} + ${#secret_env[@]} > 0)); }
 
 # is_template INDEX: tests whether an input is a configuration file that contains secrets.
 is_template() { [[ ${input_kinds[$1]} == config ]] && is_listed "${input_names[$1]}" "${assembled_files[@]}"; }
+
+# is_startup_secret INDEX
+is_startup_secret() { [[ ${input_kinds[$1]} == secrets ]] && is_listed "${input_names[$1]}" "${startup_secrets[@]}"; }
 
 # add_input KIND NAME SOURCE [IS_DELIVERED]
 add_input() {
@@ -110,7 +117,11 @@ describe_inputs() {
   echo "salt $salt"
   for i in "${!input_sources[@]}"; do
     digest=$(print_salted_input "$i" "$salt" | sha256sum)
-    echo "${input_kinds[i]} ${input_names[i]} ${digest%% *}"
+    printf %s "${input_kinds[i]} ${input_names[i]} ${digest%% *}"
+    if is_startup_secret "$i"; then
+      printf ' startup'
+    fi
+    echo
   done
 }
 
@@ -145,44 +156,61 @@ record_inputs() {
 
 # --- Comparing ---
 
-# Adds the differences from the inputs that the service last loaded to `changes`. Fails if there are none.
+# Adds the differences from the inputs that the service last loaded to `changes`, and sets `needs_restart`. Fails if
+# there are none.
 find_input_changes() {
-  local -A loaded=() desired=()
-  local kind name digest key count=${#changes[@]}
+  local -A loaded=() desired=() startup_mark=()
+  local kind name digest mark key count=${#changes[@]}
+  needs_restart=''
   [[ -n $desired_inputs ]] || return 1
   if [[ -r $state_root/state/$service ]]; then
-    while read -r kind name digest; do
+    while read -r kind name digest mark; do
       [[ $kind != salt ]] || continue
-      loaded["${kind%s} $name"]=$digest
+      key="${kind%s} $name"
+      loaded[$key]=$digest
+      startup_mark[$key]=$mark
     done <"$state_root/state/$service"
   fi
 
-  while read -r kind name digest; do
+  while read -r kind name digest mark; do
     [[ $kind != salt ]] || continue
     key="${kind%s} $name"
     desired[$key]=$digest
     if [[ -z ${loaded[$key]+known} ]]; then
-      add_change "$key: new"
+      add_input_change "$key: new" "$mark"
     elif [[ ${loaded[$key]} != "$digest" ]]; then
-      add_change "$key: changed"
+      add_input_change "$key: changed" "$mark"
     fi
   done <<<"$desired_inputs"
   for key in "${!loaded[@]}"; do
     if [[ -z ${desired[$key]+known} ]]; then
-      add_change "$key: gone"
+      add_input_change "$key: gone" "${startup_mark[$key]}"
     fi
   done
 
-  if ((${#changes[@]} == count)) && { copies_differ || copies_are_unverified; }; then
+  if ((${#changes[@]} == count)) && { any_copy_differs true || copies_are_unverified; }; then
     add_change "a previous run was interrupted, or the copies in $state_root were modified"
+  fi
+  if any_copy_differs is_startup_secret; then # an interrupted run may have started the process with that copy
+    needs_restart=yes
   fi
   ((${#changes[@]} > count))
 }
 
-# Tests whether an installed copy differs from its source.
-copies_differ() {
+# add_input_change CHANGE MARK: MARK is `startup` or empty.
+add_input_change() {
+  add_change "$1"
+  if [[ -n $2 ]]; then
+    needs_restart=yes
+  fi
+}
+
+# any_copy_differs FILTER...: tests whether an installed copy differs from its source, among the inputs for which
+# `FILTER... INDEX` succeeds.
+any_copy_differs() {
   local i source copy
   for i in "${!input_sources[@]}"; do
+    "$@" "$i" || continue
     source=${input_sources[i]}
     copy=$state_root/${input_kinds[i]}/$service/${input_names[i]}
     if [[ $source == */ ]]; then

@@ -4,9 +4,13 @@ import common/messages common/paths host/ownership service/options service/setti
 
 service_lock='' # its file descriptor
 
+# lock_file_of SERVICE: returns its path in REPLY.
+lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
+
 # Takes the lock until the script exits.
 lock_service() {
-  local file=$run_root/$first_name-$service.lock
+  lock_file_of "$service"
+  local file=$REPLY
   mkdir -p -- "$run_root" || die "$could_not_run" "cannot create $run_root; run this script as root"
   exec {service_lock}>"$file" || die "$could_not_run" "cannot open $file"
   flock --wait "${options[wait]}" "$service_lock" ||

@@ -17,9 +17,10 @@ container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
   --dry-run       Show what would be done; --plan is an alias
-  --status        Print the status of the container
+  --status        Print the status of the container, and run its checks
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
+  --checks        With --status --json, run the checks too
   --images        List the images that the service needs
   --pull          Only fetch those images
   --restart[=ID]  Replace the container even if it is up to date, but only once for each ID

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Printing the script's command for this host, in a form that can be pasted into a shell.
 import common/messages common/this_host docker/images host/ownership
-import service/anonymous_volumes service/definition service/network service/settings
+import service/anonymous_volumes service/definition service/network service/settings service/volumes
 
 # Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
 print_command() {
@@ -13,11 +13,13 @@ print_command() {
     die "$could_not_run" "this script does not apply to host $host; set HERD_HOST to one of ${hosts[*]}"
   read_own_history
   load_definition
+  load_volumes
 
   find_secret_variables variables
   read_kept_volumes kept_volumes
   words=("--name=$service" "${plain_flags[@]}" "${variables[@]/#/--env=}")
   anonymous_mount_flags kept_volumes words
+  guard_flags words
   print_omissions "${variables[@]}"
   print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$(print_image_to_run)" "${args[@]}"
 

@@ -10,6 +10,9 @@ settle_seconds=3 # the uptime after which a container without a health check cou
 networks=()      # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
 init_env=()      # the variables that the image reads only when it initializes its data
 
+# "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
+external_init_env=()
+
 # "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
 # project. CONTAINER is a name or PROJECT/SERVICE.
 adopts=()
@@ -31,6 +34,7 @@ config_reload=''    # the signal that reloads the files
 # a deployment delivers it.
 secret_names=()
 secret_files=()
+startup_secrets=() # the names of those that `config_reload` does not reload
 
 # The strings that contain secrets; see common/templates.sh.
 assembled_env=()   # names of variables
@@ -60,6 +64,11 @@ directories() { :; }
 
 # Calls `restrict` for each port with `allow_from`; see network.sh.
 restrictions() { :; }
+
+drift_check=() # its timeout in seconds, and then its command
+
+# Calls `run_check` for each entry of `checks`; see outcomes.sh.
+declared_checks() { :; }
 
 has_gate() { ((${#gate[@]} > 0)); }
 

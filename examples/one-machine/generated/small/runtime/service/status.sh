@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
-import common/messages common/report common/untrusted docker/containers host/inventory
+import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
 import service/adoptable service/blockers service/containers service/data_guards service/decision service/gate
-import service/health service/recovery service/reports service/secrets service/settings service/volumes
+import service/health service/options service/outcomes service/recovery service/reports service/secrets
+import service/settings service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -27,7 +28,8 @@ plan_service() {
   log_decision
 }
 
-# Implements --status. Returns 0 if the service is up to date and healthy, 3 if it is only unhealthy, and otherwise 1.
+# Implements --status. Returns 0 if the service is up to date, is healthy and passes its checks, 3 if it is only
+# unhealthy, and otherwise 1.
 show_status() {
   local id definition_state='up to date'
   look_at_containers
@@ -49,8 +51,9 @@ show_status() {
   if [[ ${container[$id.restarts]} != 0 ]]; then
     log "Docker has restarted the container ${container[$id.restarts]} times"
   fi
+  check_service_outcomes
 
-  if [[ $action != keep ]] || ! is_running "$id" || is_crashing "$id"; then
+  if [[ $action != keep || -n $has_failed_check ]] || ! is_running "$id" || is_crashing "$id"; then
     return "$failed"
   elif [[ $health != healthy && $health != none ]]; then
     return "$waiting"
@@ -80,6 +83,9 @@ describe_service() {
   fi
   report_missing_images
   print_service_report "$action"
+  if [[ -n ${options[checks]} ]]; then
+    check_service_outcomes
+  fi
 }
 
 # Tests whether another run is needed even if nothing differs.

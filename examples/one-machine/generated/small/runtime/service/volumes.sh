@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/lists common/messages common/project docker/client docker/volumes host/data host/ownership host/records
-import host/volume_files service/adoptable service/image service/markers service/options service/settings
+import common/lists common/messages common/project docker/client docker/containers docker/volumes
+import host/data host/ownership host/records host/volume_files
+import service/adoptable service/disk_guards service/image service/markers service/options service/settings
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #
@@ -15,6 +16,7 @@ import host/volume_files service/adoptable service/image service/markers service
 #   giver         the other service that its marker names, if --allow-data-change hands it over
 #   mount_point   where its disk must be mounted; may be empty
 #   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
+#   data_path     the directory that gets a guard if it is on a data disk; may be empty
 volume_storage=()
 declare -gA volume=()
 
@@ -31,7 +33,7 @@ declare_volume() {
   local storage=$2 index=${#volume_storage[@]} note key
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
-    [giver]='' [mount_point]='' [driver]=local [options]=''
+    [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -45,6 +47,13 @@ declare_volume() {
       option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;
     esac
   done
+  # Without `requires_mount`, a read-only directory may belong to the system, such as /sys.
+  if [[ ${fields[type]} == directory && (${fields[name]} != - || -n ${fields[mount_point]}) ]]; then
+    fields[data_path]=$storage
+  elif [[ ${fields[name]} != - && ${fields[options]} =~ --opt=o=([^$'\n']*,)?r?bind ]] &&
+    [[ ${fields[options]} =~ --opt=device=(/[^$'\n']*) ]]; then
+    fields[data_path]=${BASH_REMATCH[1]}
+  fi
 
   volume_storage+=("$storage")
   for key in "${!fields[@]}"; do
@@ -78,6 +87,56 @@ exclusive_storage() {
   done
 }
 
+# --- Guards ---
+
+# data_paths ARRAY_NAME: fills an array with the `data_path` of the volumes, without duplicates.
+data_paths() {
+  local -n found_paths=$1
+  local i
+  found_paths=()
+  for i in "${!volume_storage[@]}"; do
+    is_listed "${volume[$i.data_path]}" '' "${found_paths[@]}" || found_paths+=("${volume[$i.data_path]}")
+  done
+}
+
+# guard_flags ARRAY_NAME: appends the mounts of the guards that have been written. The source is a quoted field of CSV.
+guard_flags() {
+  local -n guarded_flags=$1
+  local path target
+  local -a paths
+  local -A sources
+  data_paths paths
+  for path in "${paths[@]}"; do
+    was_guarded "$path" || continue
+    guard_mounts sources
+    for target in "${!sources[@]}"; do
+      guarded_flags+=("--mount=type=bind,\"source=${sources[$target]//\"/\"\"}\",target=$target,readonly")
+    done
+  done
+}
+
+# find_unguarded_path ID: returns in REPLY a directory whose guard an inspected container lacks. Fails if there is none.
+find_unguarded_path() {
+  local id=$1 path number target
+  local -a paths
+  local -A sources mounted=()
+  for number in ${container[$id.guards]}; do
+    mounted[${container[$id.mount.$number.target]}]=${container[$id.mount.$number.source]}
+  done
+  data_paths paths
+  for path in "${paths[@]}"; do
+    needs_guard "$path" || continue
+    guard_mounts sources
+    for target in "${!sources[@]}"; do
+      if [[ ${mounted[$target]-} != "${sources[$target]}" ]]; then
+        REPLY=$path
+        return 0
+      fi
+    done
+  done
+  return 1
+}
+
 # --- Checking ---
 
 # Exits unless each volume can be used or created. Changes nothing.
@@ -89,7 +148,18 @@ check_declared_volumes() {
     else
       check_host_path "$i"
     fi
+    check_data_path "$i"
   done
+}
+
+# check_data_path INDEX: the marker of a writable directory on a data disk has already identified that disk.
+check_data_path() {
+  local path=${volume[$1.data_path]}
+  if [[ ${volume[$1.type]} == directory && -n ${volume[$1.is_writable]} ]] && is_on_data_disk "$path"; then
+    return 0
+  elif [[ -n $path ]]; then
+    require_guard "$path"
+  fi
 }
 
 # check_host_path INDEX
@@ -224,9 +294,10 @@ log_missing_volumes() {
   done
 }
 
-# Claims the service, and then records, creates and marks its volumes. They must have been checked.
+# Claims the service, and then records, creates, marks and guards its volumes. They must have been checked.
 create_volumes() {
-  local i
+  local i path
+  local -a paths
   claim "$service"
   record_volumes keep_names
   for i in "${!volume_storage[@]}"; do
@@ -238,6 +309,10 @@ create_volumes() {
       named) remember_volume "${volume_storage[i]}" ;;
       directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" "${volume[$i.giver]}" ;;
     esac
+  done
+  data_paths paths
+  for path in "${paths[@]}"; do
+    write_guard "$path"
   done
 }
 

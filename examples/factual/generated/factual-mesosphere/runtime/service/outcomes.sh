@@ -1,0 +1,67 @@
+# shellcheck shell=bash
+# The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
+import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
+import service/containers service/mounts service/secrets service/settings service/volumes
+
+readonly max_check_message_bytes=500
+
+check_message='' # why the last command of execute_check has failed
+
+# Runs all checks of the service. Its container, if it has one, must have been inspected.
+check_service_outcomes() {
+  local id=${id_of[$service]-}
+  check_volume_space
+  [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
+  check_mounts "$id"
+  declared_checks
+}
+
+# Checks the space of each volume that the service or the job writes to.
+check_volume_space() {
+  local i storage
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    [[ -n ${volume[$i.is_writable]} ]] || continue
+    if [[ ${volume[$i.type]} != named ]]; then
+      check_space "$service" "$storage"
+    elif inspect_volumes "$storage"; then
+      check_space "$service" "${docker_volume[$storage.mountpoint]}"
+    fi
+  done
+}
+
+# run_check NAME SECONDS COMMAND...: reports an entry of `checks`. The script's `declared_checks` calls this.
+run_check() {
+  execute_check "${@:2}" || true
+  report_check "$service" "$1" '' "$check_message"
+}
+
+# Works like execute_check for the `drift_check`, and succeeds if there is none.
+run_drift_check() { ((${#drift_check[@]} == 0)) || execute_check "${drift_check[@]}"; }
+
+# execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
+execute_check() {
+  local seconds=$1 id=${id_of[$service]} marker=HERD_CHECK=$BASHPID-$RANDOM$RANDOM line status=0
+  check_message=''
+  line=$(container_first_line "$seconds" exec "--env=$marker" "$id" "${@:2}") || status=$?
+  if ((status == over_limit)); then
+    kill_marked_processes "$id" "$marker"
+    check_message="it was killed, or has not finished within $seconds s"
+  elif ((status != 0)); then
+    line=$(hide_secrets <<<"${line:-it exited with status $status, and printed nothing}")
+    check_message=${line::max_check_message_bytes}
+  fi
+  return "$status"
+}
+
+# kill_marked_processes ID VARIABLE=VALUE: kills the processes of a container that have this in their environment.
+# Docker leaves a command running when its client ends, so a check that hangs would pile up.
+kill_marked_processes() {
+  local namespace=$system_root/proc/${container[$1.pid]}/ns/pid marker=$2 file process
+  while read -r file; do
+    process=${file%/environ}
+    if [[ $process/ns/pid -ef $namespace ]]; then
+      kill -s KILL "${process##*/}" 2>/dev/null || true
+    fi
+  done < <(timeout --kill-after=1 5 grep -lzxF -- "$marker" "$system_root"/proc/[0-9]*/environ 2>/dev/null)
+}
