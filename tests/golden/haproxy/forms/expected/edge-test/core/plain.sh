@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/plain,target=/etc/hosts,readonly'
-    edge-test/haproxy:d4101c7c383c84656dba5583a92d977c
+    edge-test/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_names=(
     edge1:10.88.0.1

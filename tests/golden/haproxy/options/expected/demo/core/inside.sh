@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/inside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/inside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/inside,target=/etc/hosts,readonly'
-    demo/haproxy:d4101c7c383c84656dba5583a92d977c
+    demo/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_network_ports=(
     8000/tcp

@@ -31,7 +31,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/outside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/outside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/outside,target=/etc/hosts,readonly'
-    demo/haproxy:d4101c7c383c84656dba5583a92d977c
+    demo/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_names=(
     edge1:10.0.0.1

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
-    registry.example.com/haproxy:d4101c7c383c84656dba5583a92d977c
+    registry.example.com/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_names=(
     ops1:10.0.0.1

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/hosts/bills,target=/etc/hosts,readonly'
-    registry.example.com:5000/postgres:c80ccee8ec9307389d8fa229a85b9147
+    registry.example.com:5000/postgres:8b0250f06253e4b1fda23df424c10bd6
   )
   host_names=(
     ops1:10.0.0.1
@@ -51,7 +51,9 @@ ready_port=5432
 networks=(default)
 init_env+=(PG_DATABASE)
 init_env+=(PG_DEBIAN_RELEASE)
+init_env+=(PG_LOCALE)
 init_env+=(PG_USER)
+external_init_env+=('BACKUP_KEY_FILE BACKUP_LOCATION')
 
 # Secrets that the container reads as /run/secrets/NAME.
 secret_names=(bills-password)

@@ -3,3 +3,4 @@ FROM docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe85
 RUN mkdir -p /usr/share/man/man1 /usr/share/man/man7
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends postgresql-client && rm -rf /var/lib/apt/lists/*
 ENV PG_DEBIAN_RELEASE=bookworm
+ENV PG_LOCALE=C.UTF-8
