@@ -1,7 +1,10 @@
 #!/bin/bash
 # Entry point of the restic image. Its variables are the `env` of a `std.backup.destination`, and BACKUP_NAME.
 #
-#   restic-job backup [FLAG...]   Back up /data, and delete the expired backups
+#   restic-job backup [FLAG...] [--start-over]
+#                                 Back up /data, and delete the expired backups. --start-over accepts that the volume
+#                                 has become empty, or that the earlier backups are gone.
+#   restic-job first [FLAG...]    Back up /data, unless it has a backup
 #   restic-job test               Restore the latest backup to /scratch, and verify it
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
 #
@@ -35,6 +38,9 @@ restic() { command restic "${options[@]}" "$@"; }
 
 # herdc's marker identifies a disk, and must not move to another one with the data.
 readonly marker='.herd-volume*' containers=/runs/containers
+readonly locations=/runs/locations # those in which these jobs have used a repository
+readonly has_backed_up=/runs/has-backed-up
+readonly staging=/data/.herd-volume.restore
 
 # Directories do not count, because a program that has lost its data creates them again.
 is_empty() { # DIRECTORY
@@ -64,35 +70,99 @@ remove_stale_locks() {
   restic unlock --remove-all
 }
 
-restore_to() { # ID TARGET
-  restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify
-  ! is_empty "$2/data" || die "the backup $1 has no files"
+has_backup() {
+  local snapshots
+  snapshots=$(restic snapshots --json) || exit
+  [[ $snapshots != '[]' ]]
 }
 
+# An earlier version has backed up the marker too.
+latest_backup_has_files() {
+  local count
+  has_backup || return 1
+  count=$(restic ls --json latest |
+    awk '/"type":"(file|symlink)"/ && !/"path":"\/data\/\.herd-volume/ { ++count } END { print count + 0 }') || exit
+  ((count > 0))
+}
+
+open_repository() {
+  if ! restic --no-lock cat config >/dev/null; then
+    [[ -n $starts_over ]] || ! grep -qsxF -- "$BACKUP_LOCATION" "$locations" ||
+      die "the earlier backups in $BACKUP_LOCATION are unreachable or gone; if they are lost, run" \
+        "\`herdc run $BACKUP_NAME -- --start-over\`"
+    restic init # which refuses an existing repository
+  fi
+  grep -qsxF -- "$BACKUP_LOCATION" "$locations" || echo "$BACKUP_LOCATION" >>"$locations"
+  remove_stale_locks
+}
+
+back_up() { # FLAG...
+  # Otherwise, the backups of a volume that has lost its data would replace the good ones.
+  if is_empty /data && [[ -z $starts_over ]]; then
+    ! latest_backup_has_files ||
+      die "the volume is empty; stop its service and run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
+        "\`herdc run $BACKUP_NAME -- --start-over\`"
+    return 0
+  fi
+  restic backup --host="$BACKUP_NAME" --exclude="/data/$marker" "$@" /data
+  touch "$has_backed_up"
+  restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
+}
+
+restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify; } # ID TARGET
+
+require_empty_volume() { is_empty /data || die "the volume is not empty; stop its service, and move its files away"; }
+
+# The files get their places only when all are there, because a service may start as soon as its volume has any.
+restore_volume() { # ID
+  require_empty_volume
+  trap 'rm -rf "$staging"' EXIT
+  rm -rf "$staging"
+  restore_to "$1" "$staging"
+  ! is_empty "$staging/data" || die "the backup $1 has no files"
+  require_empty_volume
+  find /data -mindepth 1 -depth -type d -empty ! -path "/data/$marker" ! -path /data/lost+found -delete
+  chown --reference="$staging/data" /data
+  chmod --reference="$staging/data" /data
+  if [[ -e /data/lost+found ]]; then
+    rm -rf "$staging/data/lost+found"
+  fi
+  find "$staging/data" -mindepth 1 -maxdepth 1 -exec mv --target-directory=/data {} +
+  sync --file-system /data
+}
+
+action=${1-} starts_over=''
+shift || true
+if [[ ${*: -1} == --start-over ]]; then
+  starts_over=yes
+  set -- "${@:1:$#-1}"
+fi
+
 wait_for_turn
-case ${1-} in
+case $action in
   backup)
-    restic --no-lock cat config >/dev/null || restic init # which refuses an existing repository
-    remove_stale_locks
-    if is_empty /data; then
-      # Otherwise, the backups of a volume that has lost its data would replace the good ones.
-      [[ $(restic snapshots --json) == '[]' ]] ||
-        die "the volume is empty; restore it with \`herdc run $BACKUP_NAME-restore\`"
-    else
-      restic backup --host="$BACKUP_NAME" --exclude="/data/$marker" "${@:2}" /data
-      restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
+    open_repository
+    back_up "$@"
+    ;;
+  first)
+    open_repository
+    if ! has_backup; then
+      back_up "$@"
     fi
     ;;
   test)
     trap 'rm -rf /scratch/data' EXIT
     remove_stale_locks
-    restore_to latest /scratch
+    if has_backup; then
+      restore_to latest /scratch
+    elif [[ -e $has_backed_up ]]; then
+      die "the backups are gone; run \`herdc run $BACKUP_NAME\`"
+    fi
     ;;
   restore)
     remove_stale_locks
     restic snapshots
-    is_empty /data || die "the volume is not empty; stop its service, and move its files away"
-    restore_to "${2:-latest}" ''
+    restore_volume "${1:-latest}"
     ;;
-  *) die "expected backup, test or restore" ;;
+  *) die "expected backup, first, test or restore" ;;
 esac

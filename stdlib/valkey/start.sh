@@ -19,6 +19,15 @@ hash=$(printf %s "$password" | sha256sum)
   die "/data has only dump.rdb; start with the setting appendonly = \"no\"," \
     "run \`valkey-cli config set appendonly yes\`, and remove the setting"
 
+# Docker restarts a container without the checks of a deployment, and an empty server would replace the backups.
+if [[ ${SETTING_APPENDONLY:-yes} == yes ]]; then
+  log_directory=/data/${SETTING_APPENDDIRNAME:-appendonlydir}
+  [[ -d $log_directory || ! -e /run/valkey/has-started ]] ||
+    die "the data in /data is gone; restore it, or remove this container to start empty"
+  mkdir -p "$log_directory"
+  touch /run/valkey/has-started
+fi
+
 {
   printf '%s\n' 'dir /data' 'appendonly yes' "maxmemory ${MAX_MEMORY_MIB:-0}mb" \
     "user default on #${hash%% *} ~* &* +@all"

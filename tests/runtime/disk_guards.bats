@@ -103,6 +103,18 @@ check_lost_guard() { # VOLUME PREPARATION OPTION STATUS
 END
 }
 
+@test "a reader of a directory needs the guard of its writer" {
+  restore_host empty
+  mount_disk
+  write_volume directory "$disk/data" volume=v
+  web
+  write_volume directory "$disk/data" read-only
+  rm "$disk"/.herd-volume.*
+  web --allow-data-change=v
+  assert_status 2
+  assert_output 'so that disk is not mounted or is a different one'
+}
+
 @test "the boot unit retries a volume that Docker cannot mount" {
   restore_host empty
   write_service web web:1

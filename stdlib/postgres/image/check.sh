@@ -2,7 +2,8 @@
 # Checks of outcomes, which run in the container of a server. Each prints what is wrong and exits with status 1. Status
 # 2 means that the server did not respond.
 #
-#   postgres-check drift        The settings are in effect, and no restart is pending
+#   postgres-check drift        The settings of the source are in effect
+#   postgres-check settings     No other parameter is invalid or waits for a restart
 #   postgres-check archive      The WAL does not accumulate
 #   postgres-check backup DAYS  The destination has a backup of the last DAYS days, and the WAL since then
 # shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
@@ -27,16 +28,26 @@ WITH differing AS (
       WHEN name = 'wal_keep_size' AND setting <> value THEN setting = (pg_size_bytes(value) / 1048576)::text
       ELSE lower(setting) = lower(value) END
   ) OR lower(key) IN (SELECT lower(name) FROM pg_settings WHERE sourcefile LIKE '%.auto.conf')
-  UNION (
-    SELECT lower(name) FROM pg_file_settings WHERE error IS NOT NULL
-    UNION SELECT lower(name) FROM pg_settings WHERE pending_restart
-    -- A restart would not change these.
-    EXCEPT SELECT lower(name) FROM pg_settings WHERE source IN ('command line', 'override')
-  )
 )
 SELECT 'settings are not in effect, because they are overridden, invalid or wait for a restart: '
   || string_agg(name, ', ' ORDER BY name)
 FROM differing HAVING count(*) > 0
+END
+}
+
+# These are no drift, because a start does not undo them, and the server may fail to start with them.
+check_settings() {
+  report_rows --set=file="$settings_file" <<'END'
+WITH pending AS (
+  SELECT coalesce(lower(name), sourcefile) AS name FROM pg_file_settings WHERE error IS NOT NULL
+  UNION SELECT lower(name) FROM pg_settings WHERE pending_restart
+  EXCEPT SELECT lower(key) FROM json_each_text(pg_read_file(:'file')::json)
+  -- A restart would not change these.
+  EXCEPT SELECT lower(name) FROM pg_settings WHERE source IN ('command line', 'override')
+)
+SELECT 'manual changes are invalid or wait for a restart: ' || string_agg(name, ', ' ORDER BY name)
+  || '; undo them, and use `settings` instead'
+FROM pending HAVING count(*) > 0
 END
 }
 
@@ -70,6 +81,8 @@ check_backup() { # DAYS
   [[ -n $latest ]] || fail "the destination has no backup; $new_backup"
   jq --exit-status --argjson days "$1" '.timestamp.stop > now - $days * 86400' <<<"$latest" >/dev/null ||
     fail "the latest backup is more than $1 days old; $new_backup"
+  ! jq --exit-status .error <<<"$latest" >/dev/null ||
+    fail "the latest backup has found damaged pages; see \`pgbackrest info\`, and keep the earlier backups"
   check_backup_files "$info"
   check_wal "$(archive_directory <<<"$info")" "$latest"
 }
@@ -125,7 +138,8 @@ check_wal() { # ARCHIVE_DIRECTORY BACKUP
 
 case ${1-} in
   drift) check_drift ;;
+  settings) check_settings ;;
   archive) check_archive ;;
   backup) check_backup "$2" ;;
-  *) die "expected drift, archive or backup" ;;
+  *) die "expected drift, settings, archive or backup" ;;
 esac

@@ -13,7 +13,9 @@ read_cluster_config() { api "$own_api/config" --fail || { echo "Patroni cannot r
 check_drift() {
   local current
   postgres-check drift
-  ! is_restart_pending || fail "a setting waits for a restart; see \`patronictl list\`"
+  if is_restart_pending && postgres-check settings >/dev/null; then
+    fail "a setting waits for a restart; see \`patronictl list\`"
+  fi
   current=$(read_cluster_config)
   jq --exit-status --slurp 'map(del(.pause, .bootstrap.dcs.pause)) | .[0] == .[1].bootstrap.dcs' - "$config.all" \
     <<<"$current" >/dev/null || fail "the configuration in etcd differs; see \`patronictl show-config\`"

@@ -59,10 +59,13 @@ END
   log "the primary has deleted the WAL that this member needs: $(post "$own_api/reinitialize" '{}')"
 }
 
-previous_position='' has_started=''
+# Only a deployment creates a container, so a crash or a reboot of this member never restarts the primary.
+readonly has_started=/run/postgresql/has-started
+
+previous_position=''
 while sleep 5; do
-  if [[ -z $has_started ]] && await_health 0; then
-    has_started=yes
+  if [[ ! -e $has_started ]] && await_health 0; then
+    touch "$has_started"
     lower_limits
   fi
   [[ -e $data/standby.signal ]] || continue

@@ -26,7 +26,8 @@ service web from small {
   checks { archive = ["true"] }
 }
 
-proxy edge {
+# It starts after `web`, whose name it would otherwise look up in an unreachable DNS server.
+proxy www {
   on    = ops
   image = proxy-image
   route "*" { to = web.ports.http, check = "/", interval = 1s }
@@ -53,7 +54,7 @@ END
 assert_failed_checks() {
   expect 1 workstation sh -c 'herdc status --format json 2>/dev/null'
   assert_equal "the failed checks" "$*" \
-    "$(jq -r '.services[] | "\(.service) \(.failed_checks[]?.name)"' <<<"$output" | xargs)"
+    "$(jq -r '.services[] | "\(.service) \(.failed_checks[]?.name)"' <<<"$output" | sort | xargs)"
 }
 
 log "a failed check fails the deployment that has changed its service, and restarts nothing"
@@ -78,9 +79,9 @@ assert_matches '^ops100 +db +[0-9.]+ of 0.50 .* of 32MiB ' '/data: [0-9]+KiB of 
 log "a check that hangs is killed, and a proxy has marked a server down"
 on ops100 docker exec db touch /www/stuck
 on ops100 docker exec web-2 mv /www/index.html /www/away
-wait_for 60 "the proxy" on ops100 sh -c 'docker logs edge 2>&1 | grep "web-2.* is DOWN"'
-assert_failed_checks "edge server" "db queue"
-assert_output "web-2 on ops100 fails the health check of route * of proxy edge (L7STS)" "has not finished within 5 s"
+wait_for 60 "the proxy" on ops100 sh -c 'docker logs www 2>&1 | grep "web-2.* is DOWN"'
+assert_failed_checks "db queue" "www server"
+assert_output "web-2 on ops100 fails the health check of route * of proxy www (L7STS)" "has not finished within 5 s"
 [[ $(on ops100 docker exec db ps) != *sleep* ]] || fail "the check is still running"
 on ops100 docker exec db rm /www/stuck
 on ops100 docker exec web-2 mv /www/away /www/index.html

@@ -1,4 +1,4 @@
-# The repair of a damaged log of Valkey, with the commands of docs/how-to/databases.md.
+# The repair of a damaged log of Valkey, with the commands of docs/how-to/databases.md, and the loss of that log.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "Debian 12 has no Valkey"
 use_library <<END
 cluster e2e { debian_tag = "${base_tags[1]}" }
@@ -23,3 +23,18 @@ expect 0 workstation herdc exec --rm cache -- cp -a /data/appendonlydir /data/ap
 expect 0 workstation herdc exec --rm cache -- valkey-check-aof --fix /data/appendonlydir/appendonly.aof.manifest <<<y
 deploy
 assert_equal "the keys" before "$(valkey keys '*')"
+
+log "the log is deleted while the server runs"
+expect 0 workstation herdc status
+on ops100 rm -r /srv/cache/appendonlydir
+refused "writes to a deleted log" herdc status
+valkey bgrewriteaof
+wait_for 60 "the new log" on workstation herdc status
+on ops100 docker restart cache
+wait_for 60 "the server" valkey -e ping
+assert_equal "the keys" before "$(valkey keys '*')"
+
+log "Docker does not start the server without it"
+on ops100 sh -c 'docker stop cache && rm -r /srv/cache/* && docker start cache'
+wait_for 60 "the refusal" on ops100 sh -c 'docker logs cache 2>&1 | grep "the data in /data is gone"'
+assert_empty "the files" on ops100 find /srv/cache -mindepth 1

@@ -24,6 +24,7 @@ new_disk
 deploy
 commit first
 run_job copy # a volume that never had files is no error
+run_job copy-test
 write_file ops100 /srv/uploads/2026/note <<<precious
 run_job copy
 
@@ -112,5 +113,16 @@ refused HERD7053 herdc plan
 refused HERD7053 herdc deploy --yes
 change cluster.herd /srv/backups /srv/backups2
 deploy --allow-data-change copy-directory
+on ops100 rm /srv/uploads/2026/note
+run_job copy-restore # the deployment has made the first backup
+assert_restored
+
+log "the loss of the backups, or of all files, must be accepted"
+on ops100 sh -c 'rm -r /srv/backups2/copy/*'
+refused "unreachable or gone" herdc run copy
+run_job copy -- --start-over
+on ops100 rm /srv/uploads/2026/note
+refused "the volume is empty" herdc run copy
+run_job copy -- --start-over
 run_job copy
 run_job copy-test

@@ -16,14 +16,15 @@ assert_setting max_connections 50
 assert_setting work_mem 6MB
 await_status 0
 
-log "a pending restart is drift"
+log "a manual change that waits for a restart is reported, and restarts nothing"
 host=$(a_replica)
 sql "$host" db "ALTER SYSTEM SET shared_buffers = '32MB'" 'SELECT pg_reload_conf()'
 await_status 1 'wait for a restart: shared_buffers'
 deploy "${slow[@]}"
-assert_equal "shared_buffers" 32MB "$(sql "$host" db 'SHOW shared_buffers')"
+assert_output 'No changes'
+sql "$host" db 'ALTER SYSTEM RESET shared_buffers' 'SELECT pg_reload_conf()'
 
-log "so is a change of the configuration in etcd"
+log "a change of the configuration in etcd is drift"
 on ops100 docker exec db patronictl edit-config --force --quiet --set synchronous_mode=false
 await_status 1 'the configuration in etcd differs'
 deploy "${slow[@]}"

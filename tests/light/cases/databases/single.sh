@@ -1,4 +1,6 @@
 # A single server: its locale, its settings, and backups that cannot be restored completely.
+assert_equal "the checksums" on "$(sql ops100 solo 'SHOW data_checksums')"
+
 log "the locale"
 assert_equal "the order" 'a B z ä' "$(sql ops100 solo "SELECT unnest('{ä,z,B,a}'::text[]) ORDER BY 1" | xargs)"
 change cluster.herd '"sv_SE.UTF-8"' '"C.UTF-8"'
@@ -7,8 +9,8 @@ change cluster.herd '"C.UTF-8"' '"sv_SE.UTF-8"'
 
 log "ALTER SYSTEM is drift"
 sql ops100 solo "ALTER SYSTEM SET work_mem = '1MB'" "ALTER SYSTEM SET archive_command = 'true'" \
-  'SELECT pg_reload_conf()'
-await_status 1 'archive_command, work_mem'
+  "ALTER SYSTEM SET shared_buffers = '32MB'" 'SELECT pg_reload_conf()'
+await_status 1 'archive_command, shared_buffers'
 add_segments ops100 solo 1
 wait_for 120 "the archiver" has_archived ops100 solo
 refused 'Not all checks have passed' herdc deploy --yes "${slow[@]}"

@@ -111,8 +111,8 @@ initialize_database() {
   if [[ $language != C && $language != POSIX ]]; then
     locale=(--locale=C.UTF-8 --locale-provider=icu --icu-locale="${language//_/-}")
   fi
-  initdb --pgdata="$new_data" --username=postgres --encoding=UTF8 "${locale[@]}" --auth-local=peer \
-    --auth-host=scram-sha-256 >/dev/null
+  initdb --pgdata="$new_data" --username=postgres --encoding=UTF8 "${locale[@]}" --data-checksums \
+    --auth-local=peer --auth-host=scram-sha-256 >/dev/null
   if [[ -e /usr/share/postgresql/$version/extension/postgis.control ]]; then
     # New databases are copied from template1.
     for name in postgres template1; do

@@ -159,6 +159,8 @@ check_data_path() {
     return 0
   elif [[ -n $path ]]; then
     require_guard "$path"
+  elif [[ ${volume[$1.type]} == directory ]]; then
+    require_guard "${volume_storage[$1]}" # it has one if another service writes to it, as for a backup
   fi
 }
 
