@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/hosts/bills,target=/etc/hosts,readonly'
-    registry.example.com:5000/postgres:8b0250f06253e4b1fda23df424c10bd6
+    registry.example.com:5000/postgres:d0d04c11de63bc4d67b3ea53483cba33
   )
   host_names=(
     ops1:10.0.0.1
