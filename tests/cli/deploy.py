@@ -166,7 +166,7 @@ class Arguments(Remote):
     def test_options(self):
         self.deploy("--only", "site", "--break-lock", "--wait", "7", "--limit", "ops,edge1,!ops2", "cluster.herd",
                     "--service-option=--adopt", "--ssh-option", "User=me", "-i", "key", "--allow-data-change", "notes")
-        self.assertEqual(self.hosts("probe"), ["edge1.example.org", "ops1"])
+        self.assertEqual(set(self.hosts("probe")), {"edge1.example.org", "ops1"})
         self.assertEqual(self.calls("lock")[0]["arguments"][1], "any")
         [update] = self.calls("update")
         self.assertEqual(update["arguments"][1:],
@@ -176,7 +176,7 @@ class Arguments(Remote):
     def test_limit_from_a_file(self):
         self.write("hosts.txt", "ops2\nops1\n")
         self.deploy("--limit", "@hosts.txt")
-        self.assertEqual(self.hosts("probe"), ["ops1", "ops2"])
+        self.assertEqual(set(self.hosts("probe")), {"ops1", "ops2"})
         self.assertEqual(self.hosts("lock"), ["edge1.example.org"])
 
     def test_arguments_after_two_dashes_are_refused(self):

@@ -217,8 +217,9 @@ class Answers(Hostile):
         self.assertLess(len(self.run_command("status", code=1).out), 1_000_000)
 
     def test_a_proxy_that_does_not_respond_fails(self):
-        self.answer("probe", {"kind": "routes", "resource": "site", "health": "unhealthy", "summary": "no response"})
-        self.assertRegex(self.run_command("status", code=1).out, r"ops1 +site \(routes\) +unhealthy .* no response")
+        self.answer("probe", {"kind": "check", "resource": "site", "name": "route", "failed": True,
+                              "summary": "no response"})
+        self.assertRegex(self.run_command("status", code=1).out, r"ops1 +site +route +no response")
 
     def test_a_long_log_keeps_its_end(self):
         self.answer("update", shell="seq 2000000 >&2; exit 1")

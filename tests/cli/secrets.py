@@ -55,6 +55,7 @@ RECORDS = {
     "tmpfs": ("service", 'tmpfs {{ "/tmp" = {{ {field} }} }}'),
     "config": ("service", 'config {{ files = ["x"], to = "/etc/x", {field} }}'),
     "leader_check": ("service", 'leader_check {{ command = ["true"], {field} }}'),
+    "check": ("service", 'drift_check {{ command = ["true"], {field} }}'),
     "rolling_update": ("service", "rolling_update {{ {field} }}"),
     "ensemble": ("service", "ensemble {{ {field} }}"),
     "log": ("service", "log {{ {field} }}"),

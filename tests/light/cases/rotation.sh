@@ -1,7 +1,7 @@
 # Rotates each secret of the standard library's components. The new value must work, and the old one must not.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
 
-# A new secret needs a check below. Those of std.nomad are rotated by scenarios/deploy-nomad.
+# A new secret needs a check below. Those of Nomad are rotated by scenarios/deploy-nomad.
 covered=(
   backup:{ca,credentials,key} etcd:ca_key nginx:deploy_key postgres:{password,roles} prometheus:{password,password}
   valkey:password nomad:{ca,client-tls,gossip-key,reader-tls,server-tls,token}

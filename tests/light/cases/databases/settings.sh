@@ -36,4 +36,5 @@ log "Patroni ignores a parameter that it does not know"
 change cluster.herd 'work_mem = "6MB"' 'work_mem = "6MB", work_memory = "7MB"'
 refused 'work_memory' herdc deploy --yes --wait 30
 change cluster.herd ', work_memory = "7MB"' ''
+deploy "${slow[@]}"
 await_status 0

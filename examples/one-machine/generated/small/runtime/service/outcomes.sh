@@ -37,7 +37,10 @@ run_check() {
 }
 
 # Works like execute_check for the `drift_check`, and succeeds if there is none.
-run_drift_check() { ((${#drift_check[@]} == 0)) || execute_check "${drift_check[@]}"; }
+run_drift_check() {
+  ((${#drift_check[@]} > 0)) || return 0
+  execute_check "${drift_check[@]}"
+}
 
 # execute_check SECONDS COMMAND...: runs a command in the container, sets `check_message`, and returns its status.
 execute_check() {
