@@ -9,8 +9,8 @@ change cluster.herd '"C.UTF-8"' '"sv_SE.UTF-8"'
 
 log "ALTER SYSTEM is drift"
 sql ops100 solo "ALTER SYSTEM SET work_mem = '1MB'" "ALTER SYSTEM SET archive_command = 'true'" \
-  "ALTER SYSTEM SET shared_buffers = '32MB'" 'SELECT pg_reload_conf()'
-await_status 1 'archive_command, shared_buffers'
+  'SELECT pg_reload_conf()'
+await_status 1 'archive_command, work_mem'
 add_segments ops100 solo 1
 wait_for 120 "the archiver" has_archived ops100 solo
 refused 'Not all checks have passed' herdc deploy --yes "${slow[@]}"
