@@ -177,8 +177,9 @@ class DeploymentBuilder {
     for (const auto& [name, check] : model::checks_of(model_, *view)) {
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     }
-    if (const auto check = view.drift_check())
+    if (const auto check = view.drift_check()) {
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
+    }
     service.is_gated = bool(view.rolling_update());
     service.is_ensemble = bool(topology::ensemble_of(model_, view));
     service.batch_size = model::batch_size_of(view.upgrade().batch_size(), std::ssize(service.hosts));
@@ -196,8 +197,9 @@ class DeploymentBuilder {
     service.is_replicated = service.is_ensemble || replication == replicated;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
                          !writable_volumes(view).empty();
-    for (const auto& [path, mount] : view.mounts())
+    for (const auto& [path, mount] : view.mounts()) {
       service.mounted_volumes.insert(model_[*mount.volume()].name);
+    }
 
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);

@@ -252,8 +252,9 @@ std::string http2_options(const Route& route, const Target& target) {
   std::string text;
   if (target.http2) text += target.tls ? " proto h2 alpn h2" : " proto h2";
   if (!route.check.path) return text;
-  if (target.check_http2)
+  if (target.check_http2) {
     return text + (target.check_tls ? " check-proto h2 check-alpn h2" : " check-proto h2");
+  }
   // Otherwise, the check would use the protocol of the server.
   return target.http2 ? text + " check-proto h1" : text;
 }
