@@ -22,3 +22,6 @@ await_status 0
 assert_equal "the slot" reserved \
   "$(sql "$leader" db "SELECT wal_status FROM pg_replication_slots WHERE slot_name = '$host'")"
 on_primary 'TRUNCATE notes'
+
+# The disks are in memory, so a test restore that replayed all of this WAL would exceed its job's limit.
+expect 0 workstation herdc run db-backup
