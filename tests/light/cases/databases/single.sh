@@ -22,6 +22,7 @@ wait_for 120 "the archiver" has_archived ops100 solo
 await_status 1 'the archive lacks the WAL file'
 refused 'is missing or unreadable' herdc run solo-test-restore
 expect 0 workstation herdc run solo-backup
+expect 0 workstation herdc run solo-test-restore
 await_status 0
 
 log "an old backup, and one that has lost files"
