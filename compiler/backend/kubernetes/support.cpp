@@ -107,6 +107,7 @@ constexpr auto support = std::to_array<backend::FieldSupport>({
     {field::port::last, unsupported, "declare each port separately"},
     {field::port::service, approximate, "it is also the port of the app's Service"},
     {field::port::address, unsupported, "remove the field"},
+    {field::port::ipv6, unsupported, "remove the field"},
     {field::port::publish, unsupported,
      "remove the field; only ports that a proxy uses are open on the nodes"},
     {field::port::allow_from, unsupported, "restrict the route in the proxy, or use a NetworkPolicy"},

@@ -126,6 +126,7 @@ constexpr FieldSupport support[] = {
     {field::port::labels, approximate, "become tags of the port's Nomad service, as `NAME=VALUE`"},
     {field::port::last, unsupported, only_services},
     {field::port::address, unsupported, only_services},
+    {field::port::ipv6, unsupported, only_services},
     {field::port::publish, unsupported, only_services},
     {field::port::allow_from, unsupported, only_services},
     {field::app_health::command, unsupported,
