@@ -340,6 +340,10 @@ void add_import(CLI::App& app, Options& options) {
       ->allow_extra_args(false);
   app.add_flag("--traefik-routes", import.routes,
                "Turn Traefik's host and path labels into the routes of a proxy");
+  app.add_option("--variables", import.variables, "Variables of an inventory to import, in plain text")
+      ->type_name("NAME")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   app.add_flag("--accept-losses", import.accepts_losses, "Exit with status 0 even if settings are lost");
   add_ssh_options(app, options);
 }

@@ -69,6 +69,7 @@ struct RemoteOptions {
 struct ImportOptions {
   std::string kind;
   std::vector<std::string> inputs;
+  std::vector<std::string> variables;
   bool accepts_losses = false;
   bool routes = false;  ///< --traefik-routes
 };

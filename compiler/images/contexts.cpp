@@ -11,6 +11,7 @@
 #include "compiler/images/recipe.h"
 #include "compiler/images/steps.h"
 #include "compiler/images/user_dockerfile.h"
+#include "compiler/model/declared_images.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
@@ -158,7 +159,7 @@ class ContextBuilder {
     const auto dockerfile = model::ImageView(image).dockerfile();
     const auto resolve = [&](const dockerfile::Reference& reference, Span span) {
       const auto declared =
-          result_.references.find(declared_image(model_, model_.id_of(image), reference.text));
+          result_.references.find(model::declared_image(model_, model_.id_of(image), reference.text));
       return declared != result_.references.end() ? declared->second
                                                   : pin_reference(model_, reference.text, span, sink);
     };

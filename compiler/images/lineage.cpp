@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "compiler/model/build_options.h"
+#include "compiler/model/declared_images.h"
 #include "compiler/model/views.h"
 
 namespace herdc::image {
@@ -140,7 +141,7 @@ class LineageTracer {
   /// Returns `Parent::name`, or "" for a stage or an invalid reference.
   std::string parent_name(model::DeclId image, const dockerfile::Reference& reference) const {
     if (!dockerfile::is_image(reference)) return reference.is_stage ? "" : reference.text;
-    if (const auto declared = declared_image(model_, image, reference.text); declared.valid()) {
+    if (const auto declared = model::declared_image(model_, image, reference.text); declared.valid()) {
       return lineage_.names.at(declared);
     }
     const auto name = dockerfile::parse_image_name(reference.text);

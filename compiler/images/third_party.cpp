@@ -10,6 +10,7 @@
 #include "compiler/images/user_dockerfile.h"
 #include "compiler/images/users.h"
 #include "compiler/model/build_options.h"
+#include "compiler/model/declared_images.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/views.h"
@@ -99,7 +100,7 @@ class ThirdPartyFinder {
 
   void add_reference(DeclId image, const dockerfile::Reference& reference, Span span) {
     const auto count = found_.size();
-    if (const auto declared = declared_image(model_, image, reference.text); declared.valid()) {
+    if (const auto declared = model::declared_image(model_, image, reference.text); declared.valid()) {
       if (model_[declared].kind == schema::BlockType::base) {
         add_base(declared, image, span, reference.platform);
       }
@@ -283,18 +284,6 @@ void check_third_party(const Model& model, const std::vector<ThirdPartyImage>& i
 std::string base_digest(const Model& model, DeclId base) {
   const auto name = model::name_of_base(model[base]);
   return name ? digest_for(model, *name) : "";
-}
-
-DeclId declared_image(const Model& model, DeclId image, const std::string& name) {
-  DeclId found;
-  for (const auto kind : {schema::BlockType::base, schema::BlockType::image}) {
-    for (const auto id : model.of_kind(kind)) {
-      if (id == image || model[id].is_inline) continue;
-      if (model[id].path == name) return id;
-      if (model[id].name == name && !model[id].library) found = id;
-    }
-  }
-  return found;
 }
 
 std::string pin_reference(const Model& model, const std::string& text, Span span, DiagnosticSink& sink) {

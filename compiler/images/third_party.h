@@ -50,10 +50,6 @@ void check_third_party(const model::Model& model, const std::vector<ThirdPartyIm
 /// Returns the digest of `base`, or "" if it has none.
 std::string base_digest(const model::Model& model, model::DeclId base);
 
-/// Returns the `base` or `image` that `name` refers to in the Dockerfile of `image`, or an invalid id. An
-/// image never refers to itself, so that `image nginx` can start with `FROM nginx`.
-model::DeclId declared_image(const model::Model& model, model::DeclId image, const std::string& name);
-
 /// Returns what replaces the third-party reference `text` in a generated Dockerfile: its pinned reference,
 /// or `unpinned_reference`. Reports an invalid reference at `span`, and then returns `text`.
 std::string pin_reference(const model::Model& model, const std::string& text, Span span,

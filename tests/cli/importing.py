@@ -1,13 +1,15 @@
 """Tests `herdc import` without a Docker engine.
 
-The scenario deploy-import runs the real Compose and adopts its containers.
+import_compose.py runs the real Compose, and the scenario deploy-import adopts its containers.
 """
 import json
 import os
+import re
 import shutil
+import subprocess
 import unittest
 
-from herdc import ROOT, Case, main
+from herdc import Case, main
 
 # Answers like `skopeo inspect --raw [--config]`. The history of an image named `pet` ends with a commit.
 SKOPEO = r"""#!/bin/sh
@@ -156,6 +158,50 @@ class Compose(Import):
         self.assertNotIn("b.example.com", self.source())
         self.assert_code(self.herdc("build"), 0)
 
+    def test_the_condition_of_a_dependency_is_kept(self):
+        conditions = {"db": {"condition": "service_healthy"}, "peer": {"condition": "service_started"}}
+        self.assert_code(self.compose({"db": {"image": "nginx:1"}, "peer": {"image": "nginx:1"},
+                                       "web": {"image": "nginx:1", "depends_on": conditions}}), 0)
+        self.assertIn("after = [db] after_start = [peer]", self.source())
+
+    def test_ports_keep_their_addresses_or_are_lost(self):
+        ports = [{"target": 80, "published": "8080"}, {"target": 81, "published": "81", "host_ip": "0.0.0.0"},
+                 {"target": 82}, {"target": 83, "published": "83", "host_ip": "::1"}]
+        result = self.compose({"web": {"image": "nginx:1", "ports": ports}})
+        self.assertRegex(result.out, r"(?s)Lost:.*ports\[3\].*ports\[2\]")
+        self.assert_code(self.herdc("build"), 0)
+        script = next(self.directory.glob("generated/*/core/web.sh")).read_text()
+        self.assertEqual(re.findall(r"--publish=(\S+)", script), [":8080:80/tcp", "0.0.0.0:81:81/tcp"])
+
+    def test_former_names_are_kept_or_lost(self):
+        network = {"networks": {"back": None}}
+        services = {"db": {"image": "nginx:1", "container_name": "shop-db", **network},
+                    "cache": {"image": "nginx:1", "container_name": "Shop_Cache"},
+                    "web": {"image": "nginx:1", "labels": {"traefik.docker.network": "shop_back"}, **network}}
+        result = self.compose(services, networks={"back": {"name": "shop_back"}})
+        self.assertRegex(result.out, r"(?s)Lost:.*cache.container_name.*traefik.docker.network: the network shop_back")
+        for text in "service shop-db", 'aliases = ["db"]', 'aliases = ["Shop_Cache"]', 'aliases = ["shop-web-1"]':
+            self.assertIn(text, self.source())
+
+    def test_keys_with_special_values(self):
+        key = self.write("key.txt", "Ohs8eiTa\n")
+        key.chmod(0o644)
+        web = {"image": "nginx:1", "entrypoint": [], "command": ["serve", "all"], "pids_limit": -1,
+               "secrets": [{"source": "API_Key"}]}
+        self.assert_code(self.compose({"web": web}, secrets={"API_Key": {"file": str(key)}}), 0)
+        for text in 'entrypoint = ["serve"] args = ["all"]', "pids = 4194304", 'mode = "0444" mount_as = "API_Key"':
+            self.assertIn(text, self.source())
+
+    def test_an_image_that_is_never_pulled_is_not_trusted(self):
+        self.assert_code(self.compose({"web": {"image": "shop/web", "pull_policy": "never"}}), 1)
+        self.assertNotIn("trusted_publishers", self.source())
+
+    def test_a_suppressed_risk_has_no_second_warning(self):
+        self.write("compose.yaml", json.dumps({"name": "shop", "services": {"web": {
+            "image": "nginx:1", "mem_limit": 1 << 28, "cpus": 1, "ports": [{"target": 80, "published": "80"}]}}}))
+        self.assert_code(self.run_import("compose", "compose.yaml", "--hosts", "s1=203.0.113.1"), 0)
+        self.assertNotIn("warning", self.herdc("check").err)
+
     def test_nothing_is_overwritten(self):
         self.write("cluster.herd", "mine")
         self.assert_code(self.compose({"web": {"image": "nginx:1"}}), 2)
@@ -167,9 +213,7 @@ class Marathon(Import):
         self.write("apps.json", json.dumps(document))
         self.assert_code(self.run_import("marathon", "apps.json"), 0)
         self.source()
-        lock = json.loads((self.directory / "herd.lock").read_text())
-        self.write("herd.lock",
-                   json.dumps({**lock, "debs": json.loads((ROOT / "tests/support/herd.lock").read_text())["debs"]}))
+        self.assert_code(self.herdc("lock", PATH=f"{self.directory}/bin:{os.environ['PATH']}"), 0)
         self.assert_code(self.herdc("build"), 0)
         found = [json.loads(path.read_text()) for path in self.directory.glob("generated/*/marathon/**/*.json")]
         return {app["id"]: app for app in found if "id" in app}
@@ -194,6 +238,19 @@ class Marathon(Import):
                           web["healthChecks"][0]["portIndex"]),
                          (["/shop/db"], ["z", "a"], 1))
 
+    def test_volumes_and_strategies_stay_as_they_are(self):
+        def app(name, volume):
+            volumes = [{"containerPath": volume, "mode": "RW", "persistent": {"size": 100}},
+                       {"containerPath": "/var/lib/db", "hostPath": volume, "mode": "RW"}]
+            return {"id": name, "container": {"type": "DOCKER", "docker": {"image": "nginx:1"}, "volumes": volumes}}
+
+        originals = [app("/one", "pgdata"), app("/two", "pgdata"), app("/three", "PG_DATA")]
+        apps = self.definitions([*originals, {"id": "/web", "cmd": "serve", "instances": 4}])
+        for original in originals:
+            self.assertEqual(apps[original["id"]]["container"]["volumes"], original["container"]["volumes"])
+            self.assertNotIn("upgradeStrategy", apps[original["id"]])
+        self.assertEqual(apps["/web"]["upgradeStrategy"], {"minimumHealthCapacity": 1, "maximumOverCapacity": 1})
+
     def test_malformed_input_is_one_error(self):
         for text in "", "{", "[1]", '{"id": 1}', b"\xff", '{"id": "a", "id": "b"}', "[" * 1000:
             self.write("apps.json", text)
@@ -208,13 +265,24 @@ class Inventory(Import):
         self.write("hosts",
                    "[web]\nweb1 ansible_host=10.0.0.1 rack=a\nweb2 ansible_host=10.0.0.2 rack=b\n[db]\n10.0.0.3\n"
                    "[site:children]\nweb\ndb\n[all:vars]\nansible_user=admin\n[db:vars]\nansible_password=iePh4aen\n")
-        result = self.run_import("inventory", "hosts")
+        result = self.run_import("inventory", "hosts", "--variables", "rack")
         self.assert_code(result, 1)
         self.assertRegex(result.out, r"Lost:\n.*ansible_password")
         for text in ('"web2" = { address = "10.0.0.2", rack = "b" }', 'ssh { user = "admin" }', '"host-10-0-0-3"',
                      "let site = ["):
             self.assertIn(text, self.source())
         self.assert_code(self.herdc("check"), 0)
+
+    def test_what_vault_has_encrypted_is_not_imported(self):
+        self.write("hosts", "web1 ansible_host=10.0.0.1\n")
+        variables = self.write("group_vars/all.yml", "license: Thoo2eir\n")
+        password = self.write("password", "open\n")
+        subprocess.run(["ansible-vault", "encrypt", "--vault-password-file", password, variables], check=True,
+                       stdin=subprocess.DEVNULL, capture_output=True)
+        result = self.herdc("import", "inventory", "hosts", ANSIBLE_VAULT_PASSWORD_FILE=str(password))
+        self.assert_code(result, 0)
+        self.assertIn("Left out:\n  license", result.out)
+        self.assertNotIn("Thoo2eir", self.source() + result.out)
 
 
 if __name__ == "__main__":

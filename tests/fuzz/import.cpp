@@ -40,6 +40,8 @@ struct Intended {
       for (const auto& part : string->parts) std::visit([&](const auto& one) { add(at, one); }, part);
     } else if (const auto* items = std::get_if<importer::List>(&value.data)) {
       for (const auto& item : *items) add(at / "item", item);
+    } else if (const auto* call = std::get_if<importer::Merge>(&value.data)) {
+      for (const auto& map : call->maps) add(at / "merge", map);
     } else {
       for (const auto& entry : std::get<importer::Map>(value.data)) add_entry(at / entry.key, entry.value);
     }
@@ -72,7 +74,7 @@ struct Intended {
   std::set<Path> groups;
 };
 
-/// Collects what a source declares. Fails for anything that no importer writes, such as a call, a `use` or,
+/// Collects what a source declares. Fails for anything that no importer writes, such as another call, a `use` or,
 /// before `repair`, a suppression.
 struct Parsed {
   Facts facts;
@@ -118,6 +120,8 @@ struct Parsed {
       facts.insert(at / "reference" / text_of(only<ast::NameRef>(access->object->node).name, access->steps));
     } else if (const auto* list = std::get_if<ast::List>(&value.node)) {
       for (const auto& item : list->items) add(at / "item", item);
+    } else if (const auto* call = std::get_if<ast::Call>(&value.node)) {
+      for (const auto& argument : call->arguments) add(at / call->function.text, argument);
     } else {
       for (const auto& entry : only<ast::Map>(value.node).entries) {
         add_entry(at / text_of(entry.key), entry.value);
@@ -195,21 +199,19 @@ void check_secret_commands(const Draft& draft) {
 }  // namespace
 
 void import(std::string_view input) {
-  const importer::ComposeSettings settings{.directory = "/project/",
-                                           .type_of = [](const std::string&) { return "directory"; },
-                                           .read_public = [](const std::string&) { return "public"; },
-                                           .is_in_project =
-                                               [](const std::string& path) {
-                                                 return path.starts_with("/project/") &&
-                                                        path.find("..") == std::string::npos;
-                                               },
-                                           .converts_routes = true};
+  const auto inspect = [](const std::string& path) {
+    const bool is_in_project = path.starts_with("/project/") && path.find("..") == std::string::npos;
+    return importer::LocalFile{.type = "file", .mode = 0644, .is_in_project = is_in_project, .text = "public"};
+  };
+  const importer::ComposeSettings settings{.directory = "/project/", .inspect = inspect, .converts_routes = true};
   const auto convert = [](const auto& add) {
     Draft draft;
     draft.add("cluster", "shop");
     draft.add_machines({{"h1", "10.0.0.1"}, {"h2", "10.0.0.2"}}, false);
     add(draft);
     draft.drop_exposed_secrets();
+    check_source(draft);
+    importer::share_environments(draft);
     check_source(draft);
     check_secret_commands(draft);
   };
@@ -221,9 +223,13 @@ void import(std::string_view input) {
       check_census(draft);
     });
   }
-  convert([&](auto& draft) { importer::add_compose_projects(draft, {{*document, "servers"}}, settings); });
+  const importer::ComposeProject project{.model = *document,
+                                         .hosts = "servers",
+                                         .directory = "/project/",
+                                         .origins = {.templates = *document, .variables = {{"A", "s3cret-value"}}}};
+  convert([&](auto& draft) { importer::add_compose_projects(draft, {project}, settings); });
   convert([&](auto& draft) { (void)importer::add_marathon_apps(draft, {*document}); });
-  convert([&](auto& draft) { (void)importer::add_inventory(draft, *document); });
+  convert([&](auto& draft) { (void)importer::add_inventory(draft, *document, {"rack", "x"}); });
 }
 
 }  // namespace herdc::fuzz

@@ -217,6 +217,14 @@ bool check_port(const ContainerBuilder& builder, PortView port) {
     return report(port, "Docker publishes no port of a container whose networks are all internal",
                   "set `publish = false`, or add \"default\" to `networks`");
   }
+  if (port.ipv6().is_true() && port.address().uniform() != std::string(model::everywhere)) {
+    return report(port.ipv6(), "`ipv6` applies only to a port on all addresses of the host",
+                  "set `address = \"0.0.0.0\"`, or remove `ipv6`");
+  }
+  if (port.ipv6().is_true() && topology::is_restricted(port.allow_from())) {
+    return report(port.ipv6(), "`allow_from` cannot restrict the clients of IPv6",
+                  "remove `ipv6`, or put a proxy in front of the service");
+  }
   if (port.allow_from() && port.allow_from().empty()) {
     return report(port.allow_from(), "`allow_from` is an empty list",
                   "list the allowed networks, or set `publish = false` instead");
@@ -247,7 +255,10 @@ void publish(ContainerBuilder& builder, PortView port, std::size_t number) {
   std::vector origins{port.span()};
   if (port.address()) origins.push_back(port.address().span());
   origins.push_back(builder.container.network_span);
-  builder.flag("publish", address + ShellWord::literal(rest), std::move(origins));
+  if (port.ipv6()) origins.push_back(port.ipv6().span());
+  // Without an address, Docker uses IPv4, and IPv6 if the host has that.
+  const auto flag = port.ipv6().is_true() ? ShellWord::literal(rest) : address + ShellWord::literal(rest);
+  builder.flag("publish", flag, std::move(origins));
   add_restriction(builder, port, address);
 }
 

@@ -253,6 +253,7 @@ void check_service_only_fields(const AppBuilder& builder) {
     for (const auto& [what, field] :
          {std::pair<const char*, model::View>("a range", port.last()),
           std::pair<const char*, model::View>("`publish`", port.publish()),
+          std::pair<const char*, model::View>("`ipv6`", port.ipv6()),
           std::pair<const char*, model::View>("`allow_from`", port.allow_from())}) {
       if (field) {
         builder.sink()

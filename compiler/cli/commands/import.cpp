@@ -16,7 +16,7 @@ namespace {
 using importer::Remark;
 
 void show_remarks(const importer::Draft& draft, bool has_services, std::ostream& out) {
-  constexpr std::array titles = {"Pets", "Approximated", "Suppressed, because the input takes the same risk",
+  constexpr std::array titles = {"Pets", "Approximated", "Not from a committed file, but kept in the source", "Left out", "Suppressed, because the input takes the same risk",
                                  "Lost"};
   constexpr std::size_t most_listed = 6;
   std::optional<Remark::Kind> section;
@@ -27,8 +27,8 @@ void show_remarks(const importer::Draft& draft, bool has_services, std::ostream&
     // A line break in the input must not start a line of the summary.
     std::vector<std::string> listed;
     for (const auto& path : paths) listed.push_back(printable(path));
-    out << fmt::format("  {}: {}\n", join(listed, paths.size() > most_listed ? ",\n  " : ", "),
-                       printable(trim(remark.text)));
+    out << "  " << join(listed, paths.size() > most_listed ? ",\n  " : ", ");
+    out << (remark.text.empty() ? "" : ": " + printable(trim(remark.text))) << "\n";
   }
   std::vector<std::string> publishers;
   for (const auto& field : draft.blocks.front().fields) {
@@ -54,6 +54,7 @@ int run_import(const Options& options, Environment& environment) {
                                   .root = root,
                                   .entry = entry,
                                   .hosts = options.new_hosts,
+                                  .variables = given.variables,
                                   .converts_routes = given.routes,
                                   .limits = options.limits,
                                   .ssh = {options.remote.ssh_options}};

@@ -243,6 +243,9 @@ std::span<const Token> executed_arguments(const Command& command, std::size_t pr
   const bool is_other = is_other_interpreter(name);
   if (!is_other && !is_one_of(shells, name) && !is_one_of(evaluators, name)) return {};
   if (is_other && verifies(command, program, false)) return {};
+  // The program in `sh -c 'echo FILE'` is analyzed on its own, unless a variable hides it.
+  const auto inner = inner_program_at(command, program);
+  if (inner > program && inner < command.size() && !command[inner].text.starts_with('$')) return {};
   // In `python3 convert.py data.csv`, only the script runs.
   const bool starts_with_script = !arguments.empty() && arguments[0].text.find_first_of("-+<$") != 0;
   return starts_with_script ? arguments.first(1) : arguments;

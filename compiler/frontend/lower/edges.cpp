@@ -8,6 +8,7 @@
 
 #include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/build_options.h"
+#include "compiler/model/declared_images.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/views.h"
 
@@ -127,35 +128,27 @@ class EdgeBuilder {
 
   /// Adds an edge for each declared image or base that a Dockerfile names in `FROM` or `COPY --from`.
   void add_dockerfile_edges() {
-    std::map<std::string, DeclId> images;
-    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
-      const auto& declaration = model_[id];
-      if (declaration.kind != BlockType::base && declaration.kind != BlockType::image) continue;
-      images[declaration.path] = id;  // A path takes precedence over an emitted name.
-      if (!declaration.library) images.emplace(declaration.name, id);
-    }
     for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
       if (const auto context = model::as<model::ImageView>(model_[id]).dockerfile()) {
         for (const auto file : context->files) {
-          if (model_.files[file].path == context->path) add_image_references(id, model_.files[file], images);
+          if (model_.files[file].path == context->path) add_image_references(id, model_.files[file]);
         }
       }
     }
   }
 
-  void add_image_references(DeclId image, const model::InputFile& file,
-                            const std::map<std::string, DeclId>& images) {
+  void add_image_references(DeclId image, const model::InputFile& file) {
     const auto parsed = dockerfile::parse(file.bytes);
     const auto options = model::build_options(model::ImageView(model_[image]));
     const auto chain = dockerfile::stage_chain(parsed, options);
     for (const auto& reference : dockerfile::references(parsed, options)) {
-      const auto target = reference.is_stage ? images.end() : images.find(reference.text);
-      if (target == images.end() || target->second == image) continue;
+      const auto target = reference.is_stage ? DeclId{} : model::declared_image(model_, image, reference.text);
+      if (!target.valid()) continue;
       const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
                       static_cast<std::uint32_t>(reference.range.end)};
-      add({image, target->second, EdgeKind::builds, span});
+      add({image, target, EdgeKind::builds, span});
       if (!chain.empty() && span.begin >= chain.front().range.begin && span.end <= chain.front().range.end) {
-        model_.dockerfile_bases[image] = target->second;
+        model_.dockerfile_bases[image] = target;
       }
     }
   }

@@ -28,6 +28,7 @@ using Sections = std::map<std::string, Object>;
 /// A container as a service of Compose.
 struct Service {
   Object definition;   ///< only keys that `ContainerConverter` names, so that a host cannot add a `build`
+  Object written;      ///< the variables whose values are written out in its Compose files
   Object unconverted;  ///< the other members of `Config` and `HostConfig`
   RunningService running;
 };
@@ -103,6 +104,7 @@ struct Container {
   std::vector<Value> history = {};                ///< newest first
   std::vector<std::string> changes = {};          ///< the paths that `docker diff` lists
   std::map<std::string, std::string> types = {};  ///< of the mounted files and sockets
+  std::string compose_text = {};                  ///< the Compose files that have created it
 
   std::string name() const { return std::string(trim(inspection.text_at("Name"), "/")); }
   std::string label(const std::string& key) const {
@@ -120,7 +122,7 @@ Result<Census> parse_census(const std::string& output) {
   for (const auto& line : split(output, "\n")) {
     const auto tag = line.substr(0, line.find(' ')),
                text = line.substr(std::min(line.size(), tag.size() + 1));
-    const auto value = text.starts_with('{') ? json::parse(text) : Result<Value>(Value());
+    const auto value = tag != "compose" && text.starts_with('{') ? json::parse(text) : Result<Value>(Value());
     if (!value) return value.failure();
     if (tag == "network") census.networks[value->text_at("Name")] = *value;
     if (tag == "container") census.containers.push_back({*value});
@@ -129,6 +131,7 @@ Result<Census> parse_census(const std::string& output) {
     if (tag == "image") container.image = *value;
     if (tag == "history") container.history.push_back(*value);
     if (tag == "diff" && text.size() > 2) container.changes.push_back(text.substr(2));
+    if (tag == "compose") container.compose_text += text + "\n";
     if (tag == "file" || tag == "socket") container.types[text] = tag;
   }
   // Skip the containers that herdc already manages.
@@ -219,6 +222,9 @@ class ContainerConverter {
     for (const auto* section : {&config_, &host_}) {
       for (const auto& [key, value] : members_of(*section)) add_member(key, value);
     }
+    if (join(config_.texts_at("Entrypoint"), "").empty() && !inherited_.texts_at("Entrypoint").empty()) {
+      service_["entrypoint"] = Array{};
+    }
     // Setting the entrypoint discards the command of the image, so that is needed even if it is the same.
     if (service_.contains("entrypoint")) service_["command"] = at(config_, "Cmd");
     // By default, the hostname is the start of the container's ID, or that of the host on its network.
@@ -235,8 +241,9 @@ class ContainerConverter {
     add_mounts();
     return {
         std::move(service_),
+        std::move(written_),
         std::move(unconverted_),
-        {.name = name, .adopts = adopts, .digest = digest_of(container_), .mount_types = container_.types}};
+        {.name = name, .adopts = adopts, .container = container_.name(), .digest = digest_of(container_), .mount_types = container_.types}};
   }
 
  private:
@@ -300,7 +307,9 @@ class ContainerConverter {
     for (const auto& entry : config_.texts_at("Env")) {
       if (const auto equals = entry.find('=');
           equals != std::string::npos && std::ranges::count(inherited_.texts_at("Env"), entry) == 0) {
-        variables[entry.substr(0, equals)] = entry.substr(equals + 1);
+        const auto name = entry.substr(0, equals), value = entry.substr(equals + 1);
+        variables[name] = value;
+        if (container_.compose_text.find(value) != std::string::npos) written_[name] = replace_all(value, "$", "$$");
       }
     }
     for (const auto& [key, value] : members_of(at(config_, "Labels"))) {
@@ -310,7 +319,8 @@ class ContainerConverter {
       }
     }
     for (const auto& entry : split(container_.label("com.docker.compose.depends_on"), ",")) {
-      if (!entry.empty()) dependencies[split(entry, ":").front()] = Object{};
+      const auto parts = split(entry, ":");  // "db:service_healthy:false"
+      if (parts.size() > 1) dependencies[parts[0]] = Object{{"condition", parts[1]}};
     }
     Array links;  // "/db:/web/alias"
     for (const auto& link : host_.texts_at("Links")) {
@@ -418,7 +428,7 @@ class ContainerConverter {
   Sections& project_;
   const Value &config_, &host_;
   const Value& inherited_;  ///< the `Config` of the image, whose values need not be repeated
-  Object service_, unconverted_;
+  Object service_, written_, unconverted_;
 };
 
 /// Returns the running Compose projects of a host, by name. Other containers form the project "".
@@ -482,6 +492,7 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
   }
   if (services.empty()) return Failure{"no container is running that herdc does not manage"};
   std::map<std::string, std::map<std::string, RunningService>> running;  // by project and key
+  std::map<std::string, Object> templates;                               // the same
   for (auto& [identity, service] : services) {
     const auto& project = std::get<0>(identity);
     auto& known = merged[project]["services"];
@@ -490,6 +501,7 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
     while (known.contains(key)) key += "-" + service.running.hosts.front();
     if (service.running.hosts.size() == outputs.size()) service.running.hosts.clear();
     known[key] = service.definition;
+    templates[project][key] = Object{{"environment", service.written}};
     running[project].emplace(key, service.running);
     lose_members(draft, (project.empty() ? "" : project + ".") + "services." + key, service.unconverted);
   }
@@ -499,7 +511,13 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
     document["name"] = name;
     const auto input = Input::parse(json::write(document), name);
     if (!input) return input.failure();
-    projects.push_back({*input, all_hosts, running[name]});
+    const auto written = Input::parse(json::write(Object{{"services", templates[name]}}), name);
+    if (!written) return written.failure();
+    projects.push_back({.model = *input,
+                        .hosts = all_hosts,
+                        .running = running[name],
+                        .directory = name + "/",
+                        .origins = {.templates = *written}});
   }
   return projects;
 }

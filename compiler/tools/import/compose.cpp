@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/tools/import/compose_converter.h"
 #include "compiler/tools/import/traefik.h"
 
@@ -26,9 +25,17 @@ std::map<std::string, Block*> declare_services(ComposeContext& context, const In
       context.draft.lose(service.path(), "a proxy replaces Traefik; add its `tls` settings");
       continue;
     }
+    if (service["scale"].text(service["deploy"]["replicas"].text()) == "0") {
+      service.accept();
+      context.draft.approximate(service.path(), "it has no container, so it is left out");
+      continue;
+    }
     const auto prefix = all_names.count(service.key()) > 1 ? project["name"].text() + "-" : "";
+    // A container has the name of its block.
+    const auto container = service["container_name"].text();
+    const bool keeps_name = context.draft.is_available(container) && !all_names.contains(container);
     blocks[service.key()] = &context.draft.add(runs_to_completion(project, service.key()) ? "job" : "service",
-                                               prefix + service.key());
+                                               keeps_name ? container : prefix + service.key());
   }
   return blocks;
 }
@@ -50,6 +57,7 @@ void ServiceConverter::run() {
   add_limits();
   add_ulimits();
   add_networks();
+  add_container_name();
   add_dependencies();
   add_ports();
   for (const auto& mount : service_["volumes"].items()) add_mount(mount);
@@ -68,8 +76,8 @@ void ServiceConverter::copy(const Name& field, const Input& value, Expression co
   if (value) block_.set(field, std::move(converted), value.path());
 }
 
-std::string ServiceConverter::relative(const std::string& path) const {
-  return std::filesystem::path(path).lexically_proximate(context_.settings.directory).string();
+std::string relative_path(const ComposeSettings& settings, const std::string& path) {
+  return std::filesystem::path(path).lexically_proximate(settings.directory).string();
 }
 
 void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& projects,
@@ -88,20 +96,18 @@ void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& proje
     context.proxy = &draft.add("proxy", "edge");
     context.proxy->set("on", projects.front().hosts);
   }
-  // Whole secrets come first, so that they are recognized in the strings of every service.
+  // Secrets and builds come first, because any service may use those of another.
+  std::vector<ProjectSecrets> secrets;
   for (const auto& project : projects) {
-    for (const auto& service : project.model["services"].items()) {
-      for (const auto& variable : service["environment"].items()) {
-        if (dockerfile::looks_like_secret(variable.key(), variable.text())) {
-          draft.add_secret(variable.key(), variable.text());
-        }
-      }
-    }
+    secrets.emplace_back(draft, project);
+    draft.private_paths.insert(project.origins.private_files.begin(), project.origins.private_files.end());
+    for (const auto& service : project.model["services"].items()) declare_build(context, project, service);
   }
   for (std::size_t i = 0; i < projects.size(); ++i) {
     const auto& model = projects[i].model;
     for (const auto& service : model["services"].items()) {
-      if (blocks[i].contains(service.key())) ServiceConverter(context, projects[i], blocks[i], service).run();
+      if (!blocks[i].contains(service.key())) continue;
+      ServiceConverter(context, projects[i], secrets[i], blocks[i], service).run();
     }
     model["name"].accept();
     for (const auto* kind : {"networks", "volumes", "secrets", "configs"}) {
@@ -110,6 +116,7 @@ void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& proje
     draft.lose_unread(model);
   }
   drop_ambiguous_aliases(context);
+  lose_former_names(context);
   draft.drop_exposed_secrets();
 }
 

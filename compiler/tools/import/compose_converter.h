@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/tools/import/import.h"
+#include "compiler/tools/import/compose_origins.h"
 
 /// The parts of `add_compose_projects`.
 /// Source of the keys and their defaults: the Compose Specification, as compose-go 2 normalizes it.
@@ -19,6 +19,11 @@ struct ComposeContext {
   Draft& draft;
   const ComposeSettings& settings;
   std::map<std::string, Name> volumes = {};      ///< block names, by host path or by Docker's name
+  std::map<std::string, Block*> images = {};     ///< by the description of their builds
+  std::map<std::string, Name> directories = {};  ///< the variable for each `ComposeProject::directory`
+  std::map<std::string, Name> secret_files = {};  ///< by their names and fields
+  std::set<std::string> renamed_networks = {};   ///< Docker's former names
+  std::set<std::string> renamed_containers = {};  ///< the same
   std::set<std::string> external_networks = {};  ///< Docker's names
   std::map<const Block*, std::vector<std::string>> networks = {};  ///< those that each service joins
   std::vector<WidenedAlias> widened_aliases = {};
@@ -31,17 +36,30 @@ struct ComposeContext {
 /// services.
 void drop_ambiguous_aliases(ComposeContext& context);
 
+/// Reports each label, variable and argument that looks for a container or a network under its former name.
+void lose_former_names(ComposeContext& context);
+
+/// Declares the image that a service builds, unless another service has the same build. Returns null if it
+/// has no `build`, or if its Dockerfile is missing and it names an image instead.
+Block* declare_build(ComposeContext& context, const ComposeProject& project, const Input& service);
+
+/// Converts an absolute path to one that is relative to the new project.
+std::string relative_path(const ComposeSettings& settings, const std::string& path);
+
 /// Fills the block of one service. A key that no step reads is later reported as lost, so a step calls
 /// `Input::accept` for a key that needs no conversion.
 class ServiceConverter {
  public:
   ServiceConverter(ComposeContext& context, const ComposeProject& project,
-                   const std::map<std::string, Block*>& blocks, const Input& service)
+                   const ProjectSecrets& secrets, const std::map<std::string, Block*>& blocks,
+                   const Input& service)
       : context_(context),
         draft_(context.draft),
         project_(project),
+        secrets_(secrets),
         blocks_(blocks),
         service_(service),
+        templates_(project.origins.templates["services"][service.key()]),
         running_(project.running.contains(service.key()) ? &project.running.at(service.key()) : nullptr),
         block_(*blocks.at(service.key())) {}
 
@@ -52,20 +70,20 @@ class ServiceConverter {
     std::int64_t listen, last;  ///< a range in the container
     std::int64_t published;     ///< the host port for `listen`, or 0 for a private port
     std::string protocol, address, source;
+    bool has_ipv6 = false;
   };
 
   bool is_job() const { return block_.kind == "job"; }
   /// Sets `field` to `converted` if the input has `value`.
   void copy(const Name& field, const Input& value, Expression converted);
-  /// Converts an absolute path to one that is relative to the new project.
-  std::string relative(const std::string& path) const;
+  std::string relative(const std::string& path) const { return relative_path(context_.settings, path); }
 
   // compose_image.cpp
   void add_image();
-  Name add_build(const Input& build);
 
   // compose_process.cpp
-  void add_words(const Name& field, const Input& words);
+  List words_of(const std::string& key);
+  void add_command();
   void add_restart_policy();
   void add_process();
   void add_environment();
@@ -86,15 +104,19 @@ class ServiceConverter {
   std::string declare_network(const std::string& key);
   void add_networks();
   void add_alias(const std::string& name, const std::string& source);
+  void add_container_name();
   void add_dependencies();
   const Block* add_links(const std::string& variable, const std::string& value);
+  Port read_port(const Input& entry);
   std::vector<Port> read_ports();
   void add_ports();
 
   // compose_storage.cpp
   Name declare_named_volume(const std::string& key);
+  Expression host_path_of(const std::string& path);
   Name declare_host_path(const std::string& path, const std::string& type);
   std::string type_on_host(const std::string& path) const;
+  bool can_deliver(const std::string& path) const;
   void add_mount(const Input& mount);
   void add_tmpfs(const std::string& path, std::int64_t size, bool is_executable, const std::string& source);
   void add_tmpfs_entry(const Input& entry);
@@ -104,8 +126,10 @@ class ServiceConverter {
   ComposeContext& context_;
   Draft& draft_;
   const ComposeProject& project_;
+  const ProjectSecrets& secrets_;
   const std::map<std::string, Block*>& blocks_;  ///< by the name in the project
   const Input service_;
+  const Input templates_;  ///< the service before Compose has substituted its variables
   const RunningService* running_;  ///< null unless the service is from a census
   Block& block_;
   // `add_networks` sets these for `add_ports`, which sets `port_names_` for `add_labels`.

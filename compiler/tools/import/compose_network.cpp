@@ -26,6 +26,16 @@ std::int64_t port_number(const Input& value) {
   return std::clamp<std::int64_t>(integer_of(value.text()), 0, 1 << 30);
 }
 
+bool waits_for_health(const Input& dependency) {
+  return dependency["condition"].text("service_started") != "service_started";
+}
+
+/// Returns whether a string of `value` has `name` as a whole word.
+bool mentions(const Expression& value, const std::string& name) {
+  return value.has_text(name) &&
+         Regex(fmt::format(R"((?s).*[^\w-]\Q{}\E[^\w-].*)", replace_all(name, "\\", ""))).matches(to_source(value));
+}
+
 }  // namespace
 
 /// Declares a network of the project. Returns its name in the source.
@@ -49,6 +59,7 @@ std::string ServiceConverter::declare_network(const std::string& key) {
   const auto name = is_external || context_.has_several_projects ? docker_name
                     : key == "default" && is_internal            ? "internal"
                                                                  : key;
+  if (!is_external && docker_name != key) context_.renamed_networks.insert(docker_name);
   if (!is_external && name != "default") {
     draft_.approximate(network.path(), "the network has another name in Docker");
   }
@@ -94,22 +105,33 @@ void ServiceConverter::add_networks() {
     block_.set("networks", names, service_["networks"].path());
   }
   add_alias(running_ ? running_->name : service_.key(), service_.path());
-  add_alias(service_["container_name"].text(), service_["container_name"].path());
 }
 
 void ServiceConverter::add_alias(const std::string& name, const std::string& source) {
   if (!name.empty() && name != block_.name.text() && !is_job()) block_.append("aliases", name, source);
 }
 
-void ServiceConverter::add_dependencies() {
-  if (const auto name = service_["container_name"]; name && name.text() != block_.name.text()) {
-    draft_.approximate(name.path(),
-                       "the container is named after its service, and has this name as an alias");
+/// The former name of the container still resolves, but Docker's commands no longer know it.
+void ServiceConverter::add_container_name() {
+  const auto given = service_["container_name"];
+  const auto usual = fmt::format("{}-{}-1", project_.model["name"].text(), service_.key());
+  const auto name = running_ != nullptr ? running_->container : given.text(usual);
+  if (name == block_.name.text()) return;
+  context_.renamed_containers.insert(name);
+  if (context_.networks.contains(&block_)) add_alias(name, given.path());
+  if (given) {
+    draft_.lose(given.path(), "a container has the name of its block; this one remains only as an alias");
+  } else {
+    draft_.approximate(name, "the container has the name of its block, and this one as an alias");
   }
+}
+
+void ServiceConverter::add_dependencies() {
   for (const auto& dependency : service_["depends_on"].items()) {
-    dependency.accept();  // `after` waits for the health check or the job, which is the strictest condition
+    dependency.accept();
     if (const auto other = blocks_.find(dependency.key()); other != blocks_.end()) {
-      block_.append("after", other->second->name, dependency.path());
+      const bool waits = other->second->kind == "job" || waits_for_health(dependency);
+      block_.append(waits ? "after" : "after_start", other->second->name, dependency.path());
     }
   }
   for (const auto& link : service_["links"].items()) {
@@ -129,7 +151,8 @@ const Block* ServiceConverter::add_links(const std::string& variable, const std:
   for (const auto& [key, other] : blocks_) {
     if (other == &block_ || other->name.text() != key || other->kind != "service") continue;
     const bool is_whole = value == key && host_variable.matches(variable);
-    if (service_["depends_on"][key] && is_whole) return other;
+    // A reference also waits for the health check.
+    if (is_whole && waits_for_health(service_["depends_on"][key])) return other;
     if (!service_["depends_on"][key] &&
         (is_whole || Regex(fmt::format("(.*[/@ ,=])?{0}:[0-9].*|.*(//|@){0}(/.*)?", key)).matches(value))) {
       block_.append("links", other->name);
@@ -138,29 +161,40 @@ const Block* ServiceConverter::add_links(const std::string& variable, const std:
   return nullptr;
 }
 
+ServiceConverter::Port ServiceConverter::read_port(const Input& entry) {
+  const auto listen = port_number(entry["target"]);
+  const auto address = entry["host_ip"].text();
+  Port port{.listen = listen,
+            .last = listen,
+            .published = has_outside_network_ ? port_number(entry["published"]) : 0,
+            .protocol = entry["protocol"].text("tcp"),
+            .address = address.empty() ? "0.0.0.0" : address,
+            .source = entry.path(),
+            .has_ipv6 = address.empty()};
+  for (const auto* key : {"mode", "name", "app_protocol"}) entry[key].accept();
+  if (port_number(entry["published"]) == 0) {
+    draft_.lose(entry.path(), "a port on the host cannot be random, so it is private; set a `host_port`");
+  } else if (entry["published"].text().find('-') != std::string::npos) {
+    draft_.approximate(entry.path(), "it is published on the first port of the range");
+  }
+  return port;
+}
+
 std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
-  std::vector<Port> ports;
+  std::vector<Port> ports, only_ipv6;
   for (const auto& entry : service_["ports"].items()) {
-    const auto listen = port_number(entry["target"]);
-    Port port{listen,
-              listen,
-              port_number(entry["published"]),
-              entry["protocol"].text("tcp"),
-              entry["host_ip"].text("0.0.0.0"),
-              entry.path()};
-    for (const auto* key : {"mode", "name", "app_protocol"}) entry[key].accept();
-    if (port.published == 0) {
-      draft_.approximate(entry.path(), "it is published under its own number instead of a random one");
+    const auto port = read_port(entry);
+    if (port.address.find(':') != std::string::npos) {
+      only_ipv6.push_back(port);
+      continue;
     }
-    if (entry["published"].text().find('-') != std::string::npos) {
-      draft_.approximate(entry.path(), "it is published on the first port of the range");
-    }
-    port.published = !has_outside_network_ ? 0 : port.published == 0 ? listen : port.published;
+    const auto listen = port.listen;
     auto* previous = ports.empty() ? nullptr : &ports.back();
     // Compose has expanded the ranges. In a short list, adjacent ports are probably separate ones.
     if (previous != nullptr && previous->last + 1 == listen &&
         previous->published - previous->listen == port.published - listen &&
         previous->protocol == port.protocol && previous->address == port.address &&
+        previous->has_ipv6 == port.has_ipv6 &&
         service_["ports"].items().size() > 8) {
       previous->last = listen;
     } else {
@@ -181,6 +215,18 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
       ports.push_back(port);
     }
   };
+  for (const auto& port : only_ipv6) {
+    const auto twin = std::ranges::find_if(ports, [&](const Port& other) {
+      return port.address == "::" && other.address == "0.0.0.0" && other.published == port.published &&
+             other.listen == port.listen && other.last == port.last && other.protocol == port.protocol;
+    });
+    if (twin != ports.end()) {
+      twin->has_ipv6 = true;
+      continue;
+    }
+    draft_.lose(port.source, "a port can be on IPv6 only together with all other addresses of the host");
+    add_private(fmt::format("{}/{}", port.listen, port.protocol), port.source);
+  }
   for (const auto& entry : service_["expose"].items()) add_private(entry.text(), entry.path());
   if (context_.proxy != nullptr && has_routes(service_["labels"])) {
     for (const auto& route : traefik_routes(service_["labels"])) {
@@ -209,12 +255,38 @@ void ServiceConverter::add_ports() {
       entries.push_back({"host_port", port.published});
     }
     entries.push_back(port.published == 0 ? Entry{"publish", false} : Entry{"address", port.address});
-    if (port.published != 0 && port.address == "0.0.0.0") {
-      draft_.approximate(port.source, "it is published on all IPv4 addresses, but not on IPv6");
-    }
+    if (port.published != 0 && port.has_ipv6) entries.push_back({"ipv6", true});
     block_.put("ports", name, entries, port.source);
     if (const auto identifier = Name::parse(name); identifier && port.protocol == "tcp") {
       port_names_.emplace(std::to_string(port.listen), *identifier);
+    }
+  }
+}
+
+void lose_former_names(ComposeContext& context) {
+  auto& draft = context.draft;
+  const auto is_docker_socket = [&](const Field& field) {
+    return field.group == "mounts" && std::ranges::any_of(field.value.uses(), [&](const auto& volume) {
+             return draft.find(volume)->fields.size() > 0 &&
+                    draft.find(volume)->fields.front().value.has_text("docker.sock");
+           });
+  };
+  for (const auto& block : draft.blocks) {
+    // For any other service, the name of a container is a host name, which still resolves.
+    const bool uses_docker = std::ranges::any_of(block.fields, is_docker_socket);
+    for (const auto& field : block.fields) {
+      const bool is_label = field.group == "labels";
+      if (!is_label && field.group != "env" && !field.is("args") && !field.is("entrypoint")) continue;
+      for (const auto& name : context.renamed_networks) {
+        if (mentions(field.value, name)) {
+          draft.lose(field.source, fmt::format("the network {} has another name now", name));
+        }
+      }
+      for (const auto& name : context.renamed_containers) {
+        if ((is_label || uses_docker) && mentions(field.value, name)) {
+          draft.lose(field.source, fmt::format("the container {} has another name now", name));
+        }
+      }
     }
   }
 }

@@ -12,6 +12,8 @@
 namespace herdc::importer {
 namespace {
 
+constexpr int most_processes = 1 << 22;  ///< Linux's PID_MAX_LIMIT, which is the same as no limit
+
 /// Keys with the flag of `docker create` that takes each of their values.
 constexpr auto flag_keys = std::to_array<StringPair>({
     {"cgroup", "cgroupns"},
@@ -68,7 +70,7 @@ void ServiceConverter::add_limits() {
     if (value.text() != "0") copy("cpus", value, number_of(value.text()));
   }
   for (const auto& value : {service_["pids_limit"], limits["pids"]}) {
-    copy("pids", value, number_of(value.text()));
+    copy("pids", value, integer_of(value.text()) > 0 ? number_of(value.text()) : most_processes);
   }
   copy("shm_size", service_["shm_size"], model::Bytes{integer_of(service_["shm_size"].text())});
   add_flag("memory-reservation", resources["reservations"]["memory"]);

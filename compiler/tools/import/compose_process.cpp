@@ -35,17 +35,37 @@ model::Duration duration_of(std::string_view text) {
 
 }  // namespace
 
-void ServiceConverter::add_words(const Name& field, const Input& words) {
+List ServiceConverter::words_of(const std::string& key) {
+  const auto parts = secrets_.in(templates_[key]);
   List list;
   std::string option;  // the previous word, if it takes this one as its value
-  for (const auto& word : strings_of(words)) {
-    const auto item = draft_.hide_secrets(block_.name, option, word);
+  for (const auto& word : strings_of(service_[key])) {
+    const auto item = draft_.hide_secrets(block_.name, option, word, parts);
     option = dockerfile::pending_option(word);
     const auto* whole_secret = std::get_if<Name>(&item.data);
     list.push_back(whole_secret ? Interpolation{{*whole_secret}} : item);
   }
-  // An empty `entrypoint` removes that of the image, whereas an empty `command` has no effect.
-  if (!list.empty() || (words && words.key() == "entrypoint")) block_.set(field, list, words.path());
+  return list;
+}
+
+void ServiceConverter::add_command() {
+  const auto given = service_["entrypoint"];
+  auto entrypoint = words_of("entrypoint"), args = words_of("command");
+  // An empty `entrypoint` removes that of the image, so the command starts with the program.
+  if (given && join(strings_of(given), "").empty()) {
+    entrypoint.clear();
+    if (args.empty()) return draft_.lose(given.path(), "set `entrypoint` to the default command of the image");
+    entrypoint.push_back(args.front());
+    args.erase(args.begin());
+  }
+  // Only `args` can have a secret, and they follow the entrypoint.
+  const auto secret = std::ranges::find_if(entrypoint, [](const auto& word) { return !word.uses().empty(); });
+  if (secret != entrypoint.begin()) {
+    args.insert(args.begin(), secret, entrypoint.end());
+    entrypoint.erase(secret, entrypoint.end());
+  }
+  if (!entrypoint.empty()) block_.set("entrypoint", entrypoint, given.path());
+  if (!args.empty()) block_.set("args", args, service_["command"].path());
 }
 
 void ServiceConverter::add_restart_policy() {
@@ -68,8 +88,7 @@ void ServiceConverter::add_restart_policy() {
 }
 
 void ServiceConverter::add_process() {
-  add_words("entrypoint", service_["entrypoint"]);
-  add_words("args", service_["command"]);
+  add_command();
   for (const auto& [key, field] : string_fields) {
     if (const auto text = service_[key].text(); !text.empty()) {
       copy(field, service_[key], text);
@@ -93,9 +112,10 @@ void ServiceConverter::add_environment() {
   for (const auto& variable : service_["environment"].items()) {
     if (!variable) continue;  // it is not set
     const auto* other = add_links(variable.key(), variable.text());
+    const auto parts = secrets_.in_environment(service_, variable);
     block_.put("env", variable.key(),
                other != nullptr ? other->name.member("name")
-                                : draft_.hide_secrets(block_.name, variable.key(), variable.text()),
+                                : draft_.hide_secrets(block_.name, variable.key(), variable.text(), parts),
                variable.path());
   }
 }
@@ -116,10 +136,14 @@ void ServiceConverter::add_labels() {
 /// Replaces each secret in a shell command with a variable of the container that has it as its value.
 std::string ServiceConverter::with_variables(std::string command) const {
   if (command.find('\'') != std::string::npos) return command;  // single quotes would prevent the expansion
+  const auto parts = secrets_.in(templates_["healthcheck"]);
   for (const auto& variable : service_["environment"].items()) {
-    if (const auto value = variable.text();
-        draft_.secrets.contains(value) && draft_.has_secret("", command)) {
-      command = replace_all(command, value, "${" + variable.key() + "}");
+    for (const auto& secret : secrets_.in_environment(service_, variable)) {
+      const auto& value = secret.variable.value;
+      const auto is_same = [&](const Secret& part) { return part.variable.value == value; };
+      if (value == variable.text() && (draft_.has_secret("", command) || std::ranges::any_of(parts, is_same))) {
+        command = replace_all(command, value, "${" + variable.key() + "}");
+      }
     }
   }
   return command;

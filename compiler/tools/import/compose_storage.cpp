@@ -23,6 +23,20 @@ std::int64_t tmpfs_bytes(const std::string& size) {
   return std::min(integer_of(size), std::int64_t{1} << 32) << shift;
 }
 
+/// Lets the users read a secret who could read `file`. By default, only that of the container can.
+void set_permissions(Block& secret, const LocalFile& file) {
+  constexpr unsigned readable_by_group = 040, readable_by_others = 04;
+  if ((file.mode & readable_by_others) != 0) return secret.set("mode", "0444");
+  if (file.owner != "0:0") secret.set("owner", file.owner);
+  if ((file.mode & readable_by_group) != 0) secret.set("mode", "0440");
+}
+
+List values_of(const Block& block) {
+  List values;
+  for (const auto& field : block.fields) values.push_back(field.value);
+  return values;
+}
+
 }  // namespace
 
 /// Returns the name of the block. It keeps Docker's name of the volume, so that the service finds the data.
@@ -32,7 +46,14 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
   volume["external"].accept();
   Map entries{{"driver", driver}, {"name", docker_name}}, options;
   for (const auto& option : volume["driver_opts"].items()) options.push_back({option.key(), option.text()});
-  if (!options.empty()) entries.push_back({"options", options});
+  const auto has_secret = [&](const Entry& option) {
+    return draft_.has_secret(option.key, std::get<std::string>(option.value.data));
+  };
+  if (std::ranges::any_of(options, has_secret)) {
+    draft_.lose(volume["driver_opts"].path(), "they have a secret; create the volume on a host that lacks it");
+  } else if (!options.empty()) {
+    entries.push_back({"options", options});
+  }
   const auto identity = "volume " + docker_name;  // unlike any path, even if the name looks like one
   if (context_.volumes.contains(identity)) return context_.volumes.at(identity);
   auto& block = draft_.add("volume", context_.has_several_projects ? docker_name : key);
@@ -41,25 +62,59 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
   return block.name;
 }
 
+/// Writes the directory of the project only once. It stays the one on this machine if the data may be there.
+Expression ServiceConverter::host_path_of(const std::string& path) {
+  const auto& directory = project_.directory;
+  if (running_ != nullptr || directory.size() < 2 || !is_absolute_below(path, directory)) return path;
+  if (!context_.directories.contains(directory)) {
+    const auto is_data_here = [&](const Input& service) {
+      return std::ranges::any_of(service["volumes"].items(), [&](const Input& mount) {
+        const auto source = mount["source"].peek();
+        return is_absolute_below(source, directory) && !can_deliver(source) &&
+               !context_.settings.inspect(source).type.empty();
+      });
+    };
+    const auto name = project_.model["name"].text();
+    const bool stays =
+        context_.settings.is_local || std::ranges::any_of(project_.model["services"].items(), is_data_here);
+    auto& variable = draft_.add("variable", context_.has_several_projects ? name + "_directory" : "directory");
+    variable.comment = "The directory on each host to which the relative paths of Compose refer.";
+    variable.set("value", stays ? directory.substr(0, directory.size() - 1) : "/srv/" + name);
+    context_.directories.emplace(directory, variable.name);
+  }
+  const auto& variable = context_.directories.at(directory);
+  draft_.approximate(relative(path), fmt::format("the path is below `{}`, on each host", variable.text()));
+  return Interpolation{{variable, path.substr(directory.size() - 1)}};
+}
+
 Name ServiceConverter::declare_host_path(const std::string& path, const std::string& type) {
   if (context_.volumes.contains(path)) return context_.volumes.at(path);
   const auto& owner = block_.name.text();
   const auto last = path == "/" ? "host-root" : path.substr(path.rfind('/') + 1);
   const bool is_obvious = path.ends_with(".sock") || path == "/etc/localtime" || path == "/etc/timezone";
   auto& block = draft_.add("volume", is_obvious || last.starts_with(owner) ? last : owner + "-" + last);
-  block.set("host_path", path);
+  block.set("host_path", host_path_of(path));
   if (type != "directory" && !is_obvious) block.set("type", type);
-  if (is_absolute_below(path, context_.settings.directory)) {
-    draft_.approximate(path, "the relative path has become this absolute one, on each host");
-  }
   context_.volumes.emplace(path, block.name);
   return block.name;
 }
 
 /// Returns "file", "socket" or "directory".
 std::string ServiceConverter::type_on_host(const std::string& path) const {
-  if (running_ == nullptr) return context_.settings.type_of(path);
-  return running_->mount_types.contains(path) ? running_->mount_types.at(path) : "directory";
+  if (running_ != nullptr) {
+    return running_->mount_types.contains(path) ? running_->mount_types.at(path) : "directory";
+  }
+  const auto type = context_.settings.inspect(path).type;
+  return type.empty() ? "directory" : type;
+}
+
+/// `config.mounts` copies a file to the generated directory, so it must be public and have no secret.
+bool ServiceConverter::can_deliver(const std::string& path) const {
+  constexpr unsigned readable_by_others = 04;
+  if (running_ != nullptr || draft_.private_paths.contains(path)) return false;
+  const auto file = context_.settings.inspect(path);
+  return file.text && (file.mode & readable_by_others) != 0 && !file.is_ignored &&
+         !draft_.has_secret("", *file.text);
 }
 
 void ServiceConverter::add_mount(const Input& mount) {
@@ -81,13 +136,10 @@ void ServiceConverter::add_mount(const Input& mount) {
         source == "/"
             ? source
             : "/" + std::string(trim(std::filesystem::path(source).lexically_normal().string(), "/"));
-    // `config.mounts` copies the file to the generated directory, so it must be public and have no secret.
-    const bool is_local =
-        is_read_only && running_ == nullptr && is_absolute_below(path, context_.settings.directory);
-    if (const auto text = is_local ? context_.settings.read_public(path) : std::nullopt;
-        text && !draft_.has_secret("", *text)) {
+    if (is_read_only && is_absolute_below(path, context_.settings.directory) && can_deliver(path)) {
       return block_.put("config.mounts", target, relative(path), mount.path());
     }
+    if (running_ == nullptr && context_.settings.inspect(path).is_ignored) draft_.private_paths.insert(path);
     volume = declare_host_path(path, type_on_host(source));
   } else if (source.empty()) {
     volume = draft_.add("volume", block_.name.text() + "-" + target.substr(target.rfind('/') + 1)).name;
@@ -131,41 +183,54 @@ void ServiceConverter::add_config_file(const Input& use) {
   const auto config = project_.model["configs"][use["source"].text()];
   const auto target = use["target"].text("/" + config.key());
   config["name"].accept();
-  if (config["file"]) {
-    block_.put("config.mounts", target, relative(config["file"].text()), use.path());
+  if (const auto path = config["file"].text(); config["file"] && can_deliver(path)) {
+    block_.put("config.mounts", target, relative(path), use.path());
+  } else if (config["file"]) {
+    const Map mount{{"volume", declare_host_path(path, type_on_host(path))}, {"read_only", true}};
+    block_.put("mounts", target, mount, use.path());
   } else if (config["content"]) {
+    const auto parts = secrets_.in(project_.origins.templates["configs"][config.key()]);
     block_.put("config.content", target,
-               draft_.hide_secrets(block_.name, config.key(), config["content"].text()), use.path());
+               draft_.hide_secrets(block_.name, config.key(), config["content"].text(), parts), use.path());
   }
 }
 
-/// The name of a secret is that of its file in the container.
+/// Compose mounts the file of a secret with its owner and its mode. One from a variable is readable by all.
 void ServiceConverter::add_secret_file(const Input& use) {
   const auto secret = project_.model["secrets"][use["source"].text()];
-  const auto file = replace_all(use["target"].text(secret.key()), "/run/secrets/", "");
+  const auto name = replace_all(use["target"].text(secret.key()), "/run/secrets/", "");
   secret["name"].accept();
   if (secret["external"].is_true()) return draft_.lose(use.path(), "only Swarm has external secrets");
-  const auto path = secret["file"].text(), variable = secret["environment"].text();
-  if (secret["file"] && !context_.settings.is_in_project(path)) {
-    return draft_.lose(use.path(), fmt::format("{} is outside the project; declare a `secret` for it", path));
+  if (name.find('/') != std::string::npos) {
+    return draft_.lose(use.path(), "the file of a secret must be directly in /run/secrets");
   }
-  const auto argument = (relative(path).starts_with('-') ? "./" : "") + relative(path);  // not an option
-  const auto field = secret["file"] ? Field{.key = "command", .value = List{"cat", argument}}
-                                    : Field{.key = "from_env", .value = variable};
-  auto* block = draft_.find(file);
-  if (block == nullptr || block->kind != "secret" || block->fields.front().value != field.value) {
-    block = &draft_.add("secret", file);
-    block->fields = {field};
+  Block wanted{"secret", "secret"};
+  LocalFile file{.type = "file", .mode = 0444};
+  if (const auto path = secret["file"].text(); secret["file"]) {
+    file = context_.settings.inspect(path);
+    if (!file.is_in_project) {
+      return draft_.lose(use.path(), fmt::format("{} is outside the project; declare a `secret` for it", path));
+    }
+    draft_.private_paths.insert(path);
+    const auto argument = (relative(path).starts_with('-') ? "./" : "") + relative(path);  // not an option
+    wanted.set("command", List{"cat", argument});
+    draft_.approximate(use.path(), "the file has no final newline");
+    for (const auto* ignored_by_compose : {"uid", "gid", "mode"}) use[ignored_by_compose].accept();
+  } else {
+    const auto variable = secret["environment"].text();
+    wanted.set("from_env", variable);
+    draft_.approximate(use.path(), fmt::format("each deployment sends your variable {} to the hosts", variable));
   }
-  if (block->name.text() != file) {
-    draft_.lose(use.path(), fmt::format("its file is now /run/secrets/{}", block->name.text()));
+  set_permissions(wanted, file);
+
+  const auto key = name + " " + to_source(values_of(wanted));
+  if (!context_.secret_files.contains(key)) {
+    auto& block = draft_.add("secret", name);
+    block.fields = wanted.fields;
+    if (block.name.text() != name) block.set("mount_as", name);
+    context_.secret_files.emplace(key, block.name);
   }
-  if (!secret["file"]) {
-    draft_.approximate(use.path(),
-                       fmt::format("each deployment sends your variable {} to the hosts", variable));
-  }
-  draft_.approximate(use.path(), "the file has no final newline, and only the container's user can read it");
-  block_.append("secrets", block->name, use.path());
+  block_.append("secrets", context_.secret_files.at(key), use.path());
 }
 
 }  // namespace herdc::importer

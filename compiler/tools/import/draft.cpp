@@ -100,7 +100,9 @@ Block& Draft::add(Name kind, std::string_view wanted) {
   const auto is_usable = [&](const std::string& name) {
     return name.size() > 1 && Name::parse(name) && !sema::is_root(name) && find(name) == nullptr;
   };
-  auto name = is_usable(base) ? base : base + separator + suffix;
+  // A suffix helps only against a block of another kind.
+  const bool is_repeated = find(base) != nullptr && find(base)->kind == kind;
+  auto name = is_usable(base) || is_repeated ? base : base + separator + suffix;
   for (int number = 2; !is_usable(name); ++number) name = fmt::format("{}{}{}", base, separator, number);
   return blocks.emplace_back(Block{std::move(kind), *Name::parse(name)});
 }
@@ -109,6 +111,12 @@ Block* Draft::find(std::string_view name) {
   const auto found =
       std::ranges::find_if(blocks, [&](const Block& block) { return block.name.text() == name; });
   return found == blocks.end() ? nullptr : &*found;
+}
+
+bool Draft::is_available(const std::string& name) {
+  const bool is_unchanged = add("volume", name).name.text() == name;
+  blocks.pop_back();
+  return is_unchanged;
 }
 
 Block& Draft::add_machines(const std::vector<tools::NewHost>& hosts, bool is_local) {
@@ -153,32 +161,31 @@ Name Draft::add_skeleton(const Name& owner, const std::string& path, const std::
   return image.name;
 }
 
-Name Draft::add_secret(const std::string& name, const std::string& value) {
-  if (const auto known = secrets.find(value); known != secrets.end()) return known->second;
-  auto& block = add("secret", replace_all(name, "_", "-"));
+Secret Draft::add_secret(const SecretVariable& variable) {
+  if (const auto known = std::ranges::find(secrets, variable, &Secret::variable); known != secrets.end()) {
+    return *known;
+  }
+  auto& block = add("secret", replace_all(variable.name, "_", "-"));
   const auto path = secrets_directory + "/" + block.name.text();
   block.set("command", List{"cat", path});
   // A final newline is removed from the output of the command, and another one from a variable.
-  block.files = {{path, value + "\n"}, {secrets_directory + "/.gitignore", "*\n"}};
-  secrets.emplace(value, block.name);
-  return block.name;
+  block.files = {{path, variable.value + "\n"}, {secrets_directory + "/.gitignore", "*\n"}};
+  return secrets.emplace_back(variable, block.name);
 }
 
 bool Draft::has_secret(std::string_view name, const std::string& text) const {
   // A secret that is not distinctive counts only in the `-pPASSWORD` of the MySQL client.
-  const auto has = [&](const std::string& part) { return text.find(part) != std::string::npos; };
-  return looks_secret(name, text) || std::ranges::any_of(secrets, [&](const auto& entry) {
-           return has(is_distinctive(entry.first) ? entry.first : " -p" + entry.first);
+  return looks_secret(name, text) || std::ranges::any_of(secrets, [&](const Secret& secret) {
+           const auto& value = secret.variable.value;
+           return text.find(is_distinctive(value) ? value : " -p" + value) != std::string::npos;
          });
 }
 
 void Draft::drop_exposed_secrets() {
   const auto is_exposed = [&](const Field& field) {
-    const auto text = to_source(field.value);
-    return !field.source.empty() && text.find('"') != std::string::npos &&
-           std::ranges::any_of(secrets, [&](const auto& entry) {
-             return is_distinctive(entry.first) && text.find(escaped_text(entry.first)) != std::string::npos;
-           });
+    return !field.source.empty() && std::ranges::any_of(secrets, [&](const Secret& secret) {
+      return is_distinctive(secret.variable.value) && field.value.has_text(secret.variable.value);
+    });
   };
   for (auto& block : blocks) {
     std::erase_if(block.fields, [&](const Field& field) {
@@ -189,27 +196,68 @@ void Draft::drop_exposed_secrets() {
   }
 }
 
-Expression Draft::hide_secrets(const Name& owner, const std::string& name, const std::string& text) {
-  if (!has_secret(name, text)) return text;
+void Draft::report_kept_values() {
+  const auto written = render(*this).blocks;
+  for (const auto& [name, value] : private_values) {
+    const auto has_value = [&](const Field& field) {
+      return field.value.has_text(value) || to_source(field.value) == value;
+    };
+    const bool is_secret = std::ranges::any_of(secrets, [&](const Secret& secret) {
+      return secret.variable.name == name && secret.variable.value == value;
+    });
+    // A harmless value may have become a number with another unit.
+    if (!is_secret || std::ranges::any_of(written, [&](const Block* block) {
+          return std::ranges::any_of(block->fields, has_value);
+        })) {
+      remarks[{Remark::Kind::kept, ""}].insert(name + "=" + value);
+    }
+  }
+}
+
+Expression Draft::hide_secrets(const Name& owner, const std::string& name, const std::string& text,
+                               const std::vector<Secret>& parts) {
+  // Returns the longest secret at a position. Any but `parts` counts only inside a longer string, and only
+  // if no other secret has the same value.
+  const auto secret_at = [&](std::size_t at) {
+    const Secret* found = nullptr;
+    const auto consider = [&](const Secret& secret) {
+      if (found == nullptr || secret.variable.value.size() > found->variable.value.size()) found = &secret;
+    };
+    for (const auto& part : parts) {
+      if (std::string_view(text).substr(at).starts_with(part.variable.value)) consider(part);
+    }
+    for (const auto& secret : secrets) {
+      const auto& value = secret.variable.value;
+      const auto is_equal = [&](const Secret& other) { return other.variable.value == value; };
+      if (has_secret_at(text, at, value) && value != text && std::ranges::count_if(secrets, is_equal) == 1) {
+        consider(secret);
+      }
+    }
+    return found;
+  };
+  if (parts.empty() && !has_secret(name, text)) return text;
   Interpolation result;
   std::string literal;  // the text since the last secret
   std::string rest;     // the text with a variable in place of each secret
   for (std::size_t at = 0; at < text.size();) {
-    const auto is_here = [&](const auto& entry) { return has_secret_at(text, at, entry.first); };
-    const auto secret = std::find_if(secrets.rbegin(), secrets.rend(), is_here);  // the longest one
-    if (secret == secrets.rend()) {
+    const auto* secret = secret_at(at);
+    if (secret == nullptr) {
       literal += text[at];
       rest += text[at++];
       continue;
     }
+    if (secret->variable.value == text) return secret->block;
     result.parts.emplace_back(std::exchange(literal, ""));
-    result.parts.emplace_back(secret->second);
+    result.parts.emplace_back(secret->block);
     rest += "${SECRET}";
-    at += secret->first.size();
+    at += secret->variable.value.size();
   }
   result.parts.emplace_back(literal);
-  if (rest != "${SECRET}" && !looks_secret(name, rest)) return result;
-  return add_secret(owner.text() + "-" + (name.empty() ? "argument" : name), text);
+  if (has_secret(name, rest)) {
+    const auto wanted = owner.text() + "-" + (name.empty() ? "argument" : name);
+    return add_secret({.name = wanted, .value = text, .origin = ""}).block;
+  }
+  return result.parts.size() == 1 ? Expression(text) : result;
 }
 
 }  // namespace herdc::importer

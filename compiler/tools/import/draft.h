@@ -31,7 +31,6 @@ struct Field {
   std::optional<std::string> label = {};  ///< makes it the sub-block `KEY "LABEL" { … }`; its value is a map
   Expression value;
   std::string source = {};            ///< the path in the input; if empty, dropping the field is not a loss
-  std::optional<Name> fallback = {};  ///< the block that replaces an image that cannot be used
   std::string comment = {};           ///< follows a field that has its own line
 
   /// Returns whether this is the field `name` of the block itself.
@@ -45,11 +44,13 @@ struct Block {
   std::optional<Name> component = {};
   std::string comment = {};
   bool is_from_arguments = false;  ///< the user has given its fields, so `repair` drops none
+  bool is_needed = false;          ///< it is written even if it is auxiliary and no field uses it
   std::vector<Field> fields = {};
   std::set<int> allowed = {};                     ///< the codes that it suppresses
   std::map<std::string, std::string> files = {};  ///< to create with it, by relative path
 
   std::string dockerfile = {}, context = {};  ///< the relative paths of an image that the input builds
+  std::set<std::string> tags = {};  ///< the normalized references under which the input knows such an image
 
   /// Sets a field of the block itself, and replaces an earlier value. `from` is the `Field::source`.
   void set(const Name& key, Expression value, std::string from = "");
@@ -59,14 +60,28 @@ struct Block {
   void append(Name list, Expression value, std::string from = "");
   bool has_item(const Name& list, const Expression& value) const;
   /// Returns whether the block is written only if a field uses it.
-  bool is_auxiliary() const { return kind == "volume" || kind == "secret" || kind == "image"; }
+  bool is_auxiliary() const {
+    return kind == "volume" || kind == "secret" || kind == "image" || kind == "variable";
+  }
 };
 
 /// An entry in the summary of the import. docs/how-to/import.md explains the kinds; `census` is "Pets".
 struct Remark {
-  enum class Kind { census, approximated, suppressed, lost } kind;
+  enum class Kind { census, approximated, kept, skipped, suppressed, lost } kind;
   std::string text;
   auto operator<=>(const Remark&) const = default;
+};
+
+/// A variable of the input whose value must not be in the source.
+struct SecretVariable {
+  std::string name, value;
+  std::string origin;  ///< tells it from other variables of that name, for example by its file
+  bool operator==(const SecretVariable&) const = default;
+};
+
+struct Secret {
+  SecretVariable variable;
+  Name block;
 };
 
 struct Draft {
@@ -74,10 +89,16 @@ struct Draft {
   std::map<Remark, std::set<std::string>> remarks = {};  ///< with the paths in the input that each concerns
   std::map<std::string, std::string> pins = {};          ///< the digests that are running, by image reference
   std::string secrets_directory = "secrets";
+  std::vector<Secret> secrets = {};
+  /// The names and values of the variables that were not public, whether or not they are secrets.
+  std::set<std::pair<std::string, std::string>> private_values = {};
+  std::set<std::string> private_paths = {};  ///< of this machine, with secrets or data that no image may get
 
   /// Adds a block whose name is valid, unused, and as close to `wanted` as possible.
   Block& add(Name kind, std::string_view wanted);
   Block* find(std::string_view name);
+  /// Returns whether `add` would give a service or a volume exactly this name.
+  bool is_available(const std::string& name);
   /// Adds the `machines` block of `hosts`. `is_local` means that the only host is this machine.
   Block& add_machines(const std::vector<tools::NewHost>& hosts, bool is_local);
   /// Each adds a remark about the value at `path` in the input.
@@ -90,19 +111,21 @@ struct Draft {
   /// Returns its name.
   Name add_skeleton(const Name& owner, const std::string& path, const std::string& why);
 
-  /// Declares a secret with this value, unless one exists. Returns its name.
-  Name add_secret(const std::string& name, const std::string& value);
+  /// Declares a secret, unless this variable has one.
+  Secret add_secret(const SecretVariable& variable);
   /// Returns whether `text` contains a secret that `add_secret` has seen, or looks like a secret. `name` is
   /// the variable or the option that has it as its value, or "".
   bool has_secret(std::string_view name, const std::string& text) const;
-  /// Returns `text` as an expression in which each known secret is a reference. If it has an unknown one, all
-  /// of `text` becomes a new secret, which is named after `owner` and `name`.
-  Expression hide_secrets(const Name& owner, const std::string& name, const std::string& text);
+  /// Returns `text` as an expression in which each secret is a reference. `parts` are those from which it
+  /// is known to be made. If it has one of unknown origin, all of `text` becomes a new secret, which is named
+  /// after `owner` and `name`.
+  Expression hide_secrets(const Name& owner, const std::string& name, const std::string& text,
+                          const std::vector<Secret>& parts = {});
 
   /// Drops each field that still has the value of a secret, as a loss.
   void drop_exposed_secrets();
-
-  std::map<std::string, Name> secrets = {};  ///< their names by value
+  /// Reports each of `private_values` that is in a string of a written block.
+  void report_kept_values();
 };
 
 }  // namespace herdc::importer

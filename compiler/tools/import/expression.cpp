@@ -82,7 +82,9 @@ Expression::Expression(Interpolation text) : data(std::move(text)) {}
 Expression::Expression(List items) : data(std::move(items)) {}
 Expression::Expression(const std::vector<std::string>& items) : data(List(items.begin(), items.end())) {}
 Expression::Expression(Map entries) : data(std::move(entries)) {}
+Expression::Expression(Merge call) : data(std::move(call)) {}
 
+bool Merge::operator==(const Merge&) const = default;
 bool Expression::operator==(const Expression&) const = default;
 
 std::vector<std::string> Expression::uses() const {
@@ -96,8 +98,23 @@ std::vector<std::string> Expression::uses() const {
     for (const auto& item : *items) add(item);
   } else if (const auto* entries = std::get_if<Map>(&data)) {
     for (const auto& entry : *entries) add(entry.value);
+  } else if (const auto* call = std::get_if<Merge>(&data)) {
+    for (const auto& map : call->maps) add(map);
   }
   return names;
+}
+
+bool Expression::has_text(const std::string& part) const {
+  const auto has = [&](const Expression& inner) { return inner.has_text(part); };
+  if (const auto* text = std::get_if<std::string>(&data)) return text->find(part) != std::string::npos;
+  if (const auto* text = std::get_if<Interpolation>(&data)) {
+    return std::ranges::any_of(text->parts, [&](const auto& one) { return std::visit(has, one); });
+  }
+  if (const auto* items = std::get_if<List>(&data)) return std::ranges::any_of(*items, has);
+  if (const auto* call = std::get_if<Merge>(&data)) return std::ranges::any_of(call->maps, has);
+  const auto* entries = std::get_if<Map>(&data);
+  return entries != nullptr &&
+         std::ranges::any_of(*entries, [&](const Entry& entry) { return has(entry.key) || has(entry.value); });
 }
 
 Expression number_of(const std::string& digits, std::string_view unit) {

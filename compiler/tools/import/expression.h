@@ -62,9 +62,15 @@ struct Entry;
 using List = std::vector<Expression>;
 using Map = std::vector<Entry>;  ///< in the order of the source
 
+/// A call of `merge`.
+struct Merge {
+  List maps;
+  bool operator==(const Merge&) const;
+};
+
 /// A value. A `Name` is a reference.
 struct Expression {
-  std::variant<bool, Number, std::string, Name, Interpolation, List, Map> data;
+  std::variant<bool, Number, std::string, Name, Interpolation, List, Map, Merge> data;
 
   Expression(bool value);
   Expression(int integer);
@@ -79,9 +85,12 @@ struct Expression {
   Expression(List items);
   Expression(const std::vector<std::string>& items);
   Expression(Map entries);
+  Expression(Merge call);
 
   /// Returns the first word of each reference, at any depth.
   std::vector<std::string> uses() const;
+  /// Returns whether a string or a key at any depth contains `part`.
+  bool has_text(const std::string& part) const;
   bool operator==(const Expression&) const;
 };
 

@@ -11,6 +11,7 @@ namespace herdc::importer {
 struct RunningService {
   std::string name;    ///< the original name; the key of a variant has a host as a suffix
   std::string adopts;  ///< the value of `adopts`
+  std::string container;  ///< the name of its container
   std::string digest;  ///< of the running image, or "" if that is in no registry
   std::map<std::string, std::string> mount_types = {};  ///< "file" or "socket", by path on the host
   std::vector<std::string> hosts = {};                  ///< empty if it runs on all hosts
@@ -18,20 +19,38 @@ struct RunningService {
   auto operator<=>(const RunningService&) const = default;
 };
 
+/// Where the values of a Compose project come from.
+struct Origins {
+  Input templates = {};  ///< the project before Compose substitutes variables and reads each `env_file`
+  std::map<std::string, std::string> variables = {};   ///< those that `templates` refers to, if they are set
+  std::map<std::string, std::string> expansions = {};  ///< what the texts in each `environment` give with them
+  std::string committed_text = {};  ///< `.env` and each `env_file`, as git has committed them
+  std::string private_text = {};    ///< the Compose files that git ignores or encrypts
+  std::vector<std::string> private_files = {};  ///< the absolute paths of all those that git lacks
+};
+
 struct ComposeProject {
   Input model;  ///< in the format of `docker compose config --format json`, with `$` no longer escaped
   Name hosts;   ///< the `machines` block
   std::map<std::string, RunningService> running = {};  ///< by the key of the service; empty for a file
+  std::string directory = {};  ///< the absolute path of its files, with a final slash; its name in a census
+  Origins origins = {};
+};
+
+/// What an import needs to know about a path on this machine.
+struct LocalFile {
+  std::string type;             ///< "file", "socket", "directory", or "" if it does not exist
+  std::string owner = "0:0";    ///< "UID:GID"
+  unsigned mode = 0;            ///< the permissions
+  bool is_ignored = false;      ///< git ignores or encrypts it
+  bool is_in_project = false;   ///< it belongs to the imported projects or the new one
+  std::optional<std::string> text = {};  ///< the contents of a small regular file in the new project
 };
 
 struct ComposeSettings {
   std::string directory;  ///< the absolute path of the new project, with a final slash
-  /// Returns "file" or "socket" for such a path on this machine, and otherwise "directory".
-  std::function<std::string(const std::string& path)> type_of;
-  /// Returns the contents of a small regular file that all users may read.
-  std::function<std::optional<std::string>(const std::string& path)> read_public;
-  /// Returns whether a file of this machine belongs to the imported projects or the new one.
-  std::function<bool(const std::string& path)> is_in_project;
+  std::function<LocalFile(const std::string& path)> inspect;
+  bool is_local = true;          ///< whether the only host is this machine
   bool converts_routes = false;  ///< whether a proxy replaces Traefik
 };
 
@@ -49,11 +68,15 @@ Result<std::vector<ComposeProject>> read_census(Draft& draft,
                                                 const Name& all_hosts);
 
 /// Adds the apps of each input, which is an app, a group, a list of apps or a response of Marathon's API, and
-/// a placeholder for the Mesos cluster. Fails if an input has no app.
+/// a placeholder for Marathon. Fails if an input has no app.
 Status add_marathon_apps(Draft& draft, const std::vector<Input>& inputs);
 
-/// Adds the hosts in the output of `ansible-inventory --list`. Fails if it has none.
-Status add_inventory(Draft& draft, const Input& inventory);
+/// Adds the hosts in the output of `ansible-inventory --list`, with the `wanted` variables as further
+/// columns. Fails if it has no host.
+Status add_inventory(Draft& draft, const Input& inventory, const std::vector<std::string>& wanted);
+
+/// Moves the variables that several blocks have in common into maps, which these blocks then merge.
+void share_environments(Draft& draft);
 
 /// Compiles a source file as the entry file of the new project.
 using Compiler = std::function<pipeline::Compilation(const Rendering& source, DiagnosticSink& sink)>;
@@ -61,7 +84,7 @@ using Compiler = std::function<pipeline::Compilation(const Rendering& source, Di
 /// Returns whether `herdc lock` resolves an error.
 bool is_resolved_by_lock(const diagnostics::Diagnostic& diagnostic);
 
-/// Changes `draft` until it compiles: declares its publishers, suppresses the risks that the input has taken,
+/// Changes `draft` until it compiles: declares its publishers and the aliases of its images, suppresses the risks that the input has taken,
 /// and drops each field that the compiler rejects, as a loss. A rejected image gets a skeleton of a
 /// Dockerfile. Errors that belong to no field remain.
 ///

@@ -8,12 +8,11 @@
 #include <sstream>
 
 #include "compiler/support/base/overlay_file_system.h"
-#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/repository.h"
-#include "compiler/tools/import/import.h"
+#include "compiler/tools/import/local_files.h"
 #include "compiler/tools/pin/pin_images.h"
 #include "compiler/tools/pin/update_lock.h"
 #include "compiler/tools/project/new_project.h"
@@ -22,26 +21,6 @@ namespace herdc::importer {
 namespace {
 
 using platform::Environment;
-
-/// Returns the output of a program that has succeeded, or else its last error.
-Result<std::string> output_of(const platform::ProgramResult& result) {
-  if (result.exit_code == 0) return result.output;
-  return Failure{split(trim(result.errors, " \n"), "\n").back()};
-}
-
-/// Runs a program on this machine, and returns its output or its last error.
-Result<std::string> output_of(const std::vector<std::string>& words, Environment& environment) {
-  const auto result = environment.run(words);
-  if (result.exit_code == 127) return Failure{fmt::format("`{}` is required", words.front())};
-  return output_of(result);
-}
-
-Result<Input> parse_input(const std::string& name, const Result<std::string>& text,
-                          const std::string& prefix) {
-  const auto input = text ? Input::parse(*text, prefix) : Result<Input>(text.failure());
-  if (!input) return Failure{fmt::format("cannot read `{}`: {}", name, input.failure().message)};
-  return input;
-}
 
 class ProjectImporter {
  public:
@@ -55,12 +34,21 @@ class ProjectImporter {
       return compile_files(sink);
     };
     repair(draft_, compile, tried_);
-    // An image without a pin may fall back to a Dockerfile, whose base images need pins in turn.
-    for (int round = 0; round < 2 && has_images(); ++round) {
+    if (has_images()) {
       DiagnosticSink ignored;
       pin(compile(render(draft_), ignored));
       repair(draft_, compile, tried_);
     }
+    draft_.report_kept_values();
+    // A suppression in a block does not cover a variable that has moved out of it.
+    const auto count_findings = [&](const Draft& draft) {
+      DiagnosticSink sink;
+      compile(render(draft), sink);
+      return sink.sorted().size();
+    };
+    auto shared = draft_;
+    share_environments(shared);
+    if (count_findings(shared) <= count_findings(draft_)) draft_ = std::move(shared);
     return finish();
   }
 
@@ -94,106 +82,25 @@ class ProjectImporter {
     const auto name = draft_.add("cluster", tools::directory_name(project_.root)).name;
     draft_.blocks.pop_back();
     draft_.blocks.front().name = name;
-    keep_secrets_out_of_images();
+    keep_secrets_out_of_images(draft_, project_);
     lock_ = pin::with_project_id({.bases = draft_.pins});
     return read;
   }
 
-  /// Gives each image whose build context contains the project an ignore file that also excludes the secrets.
-  void keep_secrets_out_of_images() {
-    namespace fs = std::filesystem;
-    if (draft_.secrets.empty()) return;
-    const auto root = fs::weakly_canonical(fs::absolute(project_.root));
-    for (auto& block : draft_.blocks) {
-      if (block.dockerfile.empty()) continue;
-      const auto context = normalize_path(block.context);
-      const auto secrets =
-          (root / draft_.secrets_directory).lexically_relative((root / context).lexically_normal()).string();
-      if (levels_up(secrets) > 0) continue;
-      const auto common = project_.files->read(join_path(context, ".dockerignore"), 1 << 20);
-      block.files[block.dockerfile + ".dockerignore"] =
-          fmt::format("{}\n/{}\n", common ? *common : "", secrets);
-    }
-  }
-
-  /// Returns whether the file at `path`, with all links resolved, is in the repository of the new project or
-  /// in the directory of a Compose project, and not in `.git`.
-  bool is_in_project(const std::string& path) const {
-    namespace fs = std::filesystem;
-    std::error_code error;
-    const auto file = fs::weakly_canonical(path, error);
-    if (error || std::ranges::count(split(to_lower(file.string()), "/"), ".git") > 0) return false;
-    auto directories = compose_directories_;
-    directories.insert(join_path(project_.root, path_to_top(project_.files->location())));
-    return std::ranges::any_of(directories, [&](const std::string& directory) {
-      const auto top = fs::canonical(directory, error);
-      return !error && is_within(file.string(), top.string());
-    });
-  }
-
-  ComposeSettings compose_settings() const {
-    namespace fs = std::filesystem;
-    const auto type_of = [](const std::string& path) {
-      std::error_code ignored;
-      return fs::is_regular_file(path, ignored) ? "file"
-             : fs::is_socket(path, ignored)     ? "socket"
-                                                : "directory";
-    };
-    const auto directory = (fs::absolute(project_.root) / "").lexically_normal();
-    const auto read_public = [this, directory](const std::string& path) -> std::optional<std::string> {
-      std::error_code ignored;
-      const auto text = project_.files->read(fs::path(path).lexically_relative(directory), 1 << 20);
-      if (!text || (fs::status(path, ignored).permissions() & fs::perms::others_read) == fs::perms::none) {
-        return {};
-      }
-      return *text;
-    };
-    return {.directory = directory,
-            .type_of = type_of,
-            .read_public = read_public,
-            .is_in_project = [this](const std::string& path) { return is_in_project(path); },
+  ComposeSettings compose_settings(const std::vector<ComposeProject>& inputs) const {
+    return {.directory = (std::filesystem::absolute(project_.root) / "").lexically_normal(),
+            .inspect = [&](const auto& path) { return inspect_file(path, project_, inputs, environment_); },
+            .is_local = request_.hosts.empty(),
             .converts_routes = request_.converts_routes};
   }
 
-  /// Compose merges the files of a project in order. A file starts another project if it has a default name
-  /// in another directory, or is outside the directory of the previous one.
   Status read_compose() {
-    std::vector<std::string> compose{"docker", "compose"};
-    if (!output_of({"docker", "compose", "version"}, environment_)) compose = {"docker-compose"};
-    auto version = compose;
-    version.insert(version.end(), {"version", "--short"});
-    if (const auto text = output_of(version, environment_); !text || text->starts_with("1.")) {
-      return Failure{"Docker Compose 2 or later is required; see https://docs.docker.com/compose/install/"};
-    }
-    auto hosts = tools::parse_new_hosts(request_.hosts, environment_);
+    const auto hosts = tools::parse_new_hosts(request_.hosts, environment_);
     if (!hosts) return hosts.failure();
     const auto machines = draft_.add_machines(*hosts, request_.hosts.empty()).name;
-    std::map<std::string, std::vector<std::string>> commands;
-    std::string current;
-    for (const auto& file : request_.inputs) {
-      static const Regex main_file("(docker-)?compose\\.ya?ml");
-      const auto path = std::filesystem::absolute(file).lexically_normal();
-      if (current.empty() || main_file.matches(path.filename().string()) ||
-          !path.string().starts_with(current + "/")) {
-        current = path.parent_path();
-      }
-      compose_directories_.insert(current);
-      commands.try_emplace(current, compose).first->second.push_back("--file=" + file);
-    }
-    std::vector<ComposeProject> projects;
-    for (auto& [directory, words] : commands) {
-      const auto file = words.back().substr(words.back().find('=') + 1);
-      words.insert(words.end(), {"config", "--format", "json"});
-      auto text = output_of(words, environment_);
-      if (text) text = replace_all(*text, "$$", "$");  // `config` escapes each `$` again
-      const auto model = parse_input(file, text, commands.size() > 1 ? tools::directory_name(directory) : "");
-      if (!model) return model.failure();
-      if ((*model)["services"].items().empty()) {
-        return Failure{fmt::format("`{}` has no active service", file)};
-      }
-      projects.push_back({*model, machines});
-    }
-    add_compose_projects(draft_, projects, compose_settings());
+    const auto projects = read_compose_files(request_.inputs, machines, environment_);
+    if (!projects) return projects.failure();
+    add_compose_projects(draft_, *projects, compose_settings(*projects));
     return success();
   }
 
@@ -231,7 +138,7 @@ class ProjectImporter {
     }
     const auto projects = read_census(draft_, outputs, draft_.add_machines(*hosts, is_local).name);
     if (!projects) return projects.failure();
-    add_compose_projects(draft_, *projects, compose_settings());
+    add_compose_projects(draft_, *projects, compose_settings(*projects));
     return success();
   }
 
@@ -252,7 +159,7 @@ class ProjectImporter {
           parse_input(name, text, is_inventory || name.find("://") != std::string::npos ? "" : name);
       if (!document) return document.failure();
       documents.push_back(*document);
-      if (const auto added = is_inventory ? add_inventory(draft_, *document) : success(); !added) {
+      if (const auto added = is_inventory ? add_inventory(draft_, *document, request_.variables) : success(); !added) {
         return Failure{fmt::format("cannot read `{}`: {}", name, added.failure().message)};
       }
     }
@@ -312,7 +219,6 @@ class ProjectImporter {
   const Request& request_;
   Environment& environment_;
   tools::Project project_{request_.root, request_.entry, nullptr};
-  std::set<std::string> compose_directories_;
   Draft draft_;
   sema::Lock lock_;
   std::set<std::string> tried_;  ///< the images whose registries have been asked

@@ -14,6 +14,8 @@ namespace herdc::importer {
 /// missing value behaves like null.
 class Input {
  public:
+  /// Creates a missing value.
+  Input() : Input(std::make_shared<Document>(), nullptr, "", "") {}
   /// Parses `text`. `name` starts the path of each value, and may be empty.
   static Result<Input> parse(std::string_view text, std::string name);
 
@@ -33,6 +35,8 @@ class Input {
 
   /// Returns a scalar as a string, and marks it as read. Any other value gives `fallback`, and stays unread.
   std::string text(std::string_view fallback = "") const;
+  /// Returns a string without marking it as read, and "" for any other value.
+  std::string peek() const { return is_string() ? *get<std::string>() : ""; }
   bool is_true() const { return text() == "true"; }
   /// Marks the value and all its parts as read.
   void accept() const;

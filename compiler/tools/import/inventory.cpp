@@ -56,8 +56,10 @@ bool is_setting(const std::string& column) {
   return schema::find_field(schema::BlockType::machines, column) && !facts.matches(column);
 }
 
-/// Returns the address of a host, and its own scalar variables as further columns.
-Map facts_of(Draft& draft, const std::string& host, const Input& variables) {
+/// Returns the address of a host, and the `wanted` variables as further columns. `ansible-inventory` prints
+/// the variables of an encrypted file like any other, so none is imported unasked.
+Map facts_of(Draft& draft, const std::string& host, const Input& variables,
+             const std::vector<std::string>& wanted) {
   Map facts{{"address", variables["ansible_host"].text(variables["ansible_ssh_host"].text(host))}};
   if (variables["ansible_connection"].text() == "local") {
     facts.push_back({"connection", "local"});
@@ -65,9 +67,14 @@ Map facts_of(Draft& draft, const std::string& host, const Input& variables) {
     draft.lose(variables["ansible_connection"].path(), "herdc connects with SSH");
   }
   for (const auto& variable : variables.items()) {
-    if (variable.key().starts_with("ansible_") || variable.is_map() || variable.is_list() || !variable) {
+    if (variable.key().starts_with("ansible_")) continue;
+    if (std::ranges::count(wanted, variable.key()) == 0) {
+      variable.accept();
+      draft.remarks[{Remark::Kind::skipped, "import those that are no secrets with `--variables`"}].insert(
+          variable.key());
       continue;
     }
+    if (variable.is_map() || variable.is_list() || !variable) continue;
     const auto text = variable.text();
     if (text.find("{{") != std::string::npos || draft.has_secret(variable.key(), text)) {
       draft.lose(variable.path(), "a column cannot be a template or a secret");
@@ -85,7 +92,7 @@ Map facts_of(Draft& draft, const std::string& host, const Input& variables) {
 
 }  // namespace
 
-Status add_inventory(Draft& draft, const Input& inventory) {
+Status add_inventory(Draft& draft, const Input& inventory, const std::vector<std::string>& wanted) {
   const auto groups = groups_of(inventory);
   if (!groups.contains("all")) return Failure{"it has no hosts"};
   std::map<std::vector<std::string>, Block*> blocks;     // by group, user and port
@@ -104,13 +111,19 @@ Status add_inventory(Draft& draft, const Input& inventory) {
       }
     }
     if (host_name(host) != host) draft.approximate(host, "the host is named " + host_name(host));
-    const auto facts = facts_of(draft, host, variables);
+    const auto facts = facts_of(draft, host, variables, wanted);
     const auto before_ssh =
         block->fields.end() - std::ranges::count(block->fields, Name("ssh"), &Field::group);
     block->fields.insert(before_ssh,
                          {.group = "hosts", .key = host_name(host), .value = facts, .source = host});
     members[block->name.text()].insert(host);
     draft.lose_unread(variables);
+  }
+  for (const auto& name : wanted) {
+    const auto has_it = [&](const Input& variables) { return bool(variables[name]); };
+    if (std::ranges::none_of(inventory["_meta"]["hostvars"].items(), has_it)) {
+      draft.lose(name, "no host has this variable");
+    }
   }
   for (const auto& [name, hosts] : groups) {
     const std::set<std::string> set(hosts.begin(), hosts.end());
@@ -119,7 +132,9 @@ Status add_inventory(Draft& draft, const Input& inventory) {
     }
     std::vector<std::string> names;
     for (const auto& host : hosts) names.push_back(host_name(host));
-    draft.add("variable", name).set("value", names);
+    auto& list = draft.add("variable", name);
+    list.set("value", names);
+    list.is_needed = true;
     draft.approximate(name,
                       "the group is a list of hosts, because each host belongs to one `machines` block");
   }

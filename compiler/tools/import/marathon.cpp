@@ -246,7 +246,9 @@ class AppConverter {
         return other["hostPath"].text() == volume["containerPath"].text();
       };
       if (volume["persistent"]) {
+        // Marathon finds the data by the name of the volume, which is that of its block.
         return volume["persistent"]["constraints"].items().empty() &&
+               draft_.is_available(volume["containerPath"].text()) &&
                std::ranges::any_of(volumes, is_mounted);
       }
       const auto is_source = [&](const Input& other) {
@@ -276,8 +278,11 @@ class AppConverter {
     const auto origin = path.starts_with('/') || find("containerPath", path) == siblings.end()
                             ? volume
                             : *find("containerPath", path);
-    auto& block = draft_.add("volume", block_.name.text() + "-" + target.substr(target.rfind('/') + 1));
-    if (const auto persistent = origin["persistent"]) {
+    const auto persistent = origin["persistent"];
+    const auto name = persistent ? path : block_.name.text() + "-" + target.substr(target.rfind('/') + 1);
+    auto& block = draft_.add("volume", name);
+    if (persistent) {
+      if (block.name.text() != name) draft_.lose(origin.path(), "the volume is now named " + block.name.text());
       block.set("size", mebibytes(persistent["size"].text()));
       if (persistent["type"].text("root") != "root") block.set("disk", persistent["type"].text());
       if (persistent["maxSize"]) block.set("max_size", mebibytes(persistent["maxSize"].text()));
@@ -356,14 +361,30 @@ class AppConverter {
     }
   }
 
+  /// Writes Marathon's defaults too, because herdc would choose others.
+  void add_strategies() {
+    const auto volumes = container_["volumes"].items();
+    const auto is_persistent = [](const Input& volume) { return bool(volume["persistent"]); };
+    const bool is_resident = std::ranges::any_of(volumes, is_persistent);
+    const auto upgrade = app_["upgradeStrategy"];
+    if (upgrade || !is_resident) {  // herdc leaves the default for such an app to Marathon
+      for (const auto* key : {"minimumHealthCapacity", "maximumOverCapacity"}) {
+        block_.put("upgrade", schema::snake_case(key), number_of(upgrade[key].text("1")), upgrade[key].path());
+      }
+    }
+    if (!volumes.empty() && !is_resident && !app_["unreachableStrategy"]) {
+      draft_.approximate(app_["unreachableStrategy"].path(),
+                         "a task that is the only writer of a volume is not replaced while its agent is "
+                         "unreachable");
+    }
+  }
+
   void add_scheduling() {
     for (const auto& constraint : app_["constraints"].items()) {
       block_.append("constraints", strings_of(constraint), constraint.path());
     }
     copy("accepted_roles", app_["acceptedResourceRoles"], strings_of(app_["acceptedResourceRoles"]), List{});
-    for (const auto& share : app_["upgradeStrategy"].items()) {
-      block_.put("upgrade", schema::snake_case(share.key()), number_of(share.text()), share.path());
-    }
+    add_strategies();
     for (const auto& dependency : app_["dependencies"].items()) {
       const auto other = blocks_.find(absolute_id(id_.substr(0, id_.rfind('/')), dependency.text()));
       if (other == blocks_.end()) {
@@ -383,39 +404,20 @@ class AppConverter {
   std::vector<std::string> port_names_;
 };
 
-/// An app needs a scheduler and agents, of which its definition says nothing. The addresses are reserved for
-/// documentation (RFC 5737).
-void add_placeholder_cluster(Draft& draft) {
-  const auto numbered = [](std::string prefix) { return Interpolation{{prefix, Name("host.number")}}; };
-  auto& machines = draft.add("machines", "mesos-hosts");
-  machines.comment =
-      "Replace the following hosts and services with those of your cluster, or with another scheduler.";
-  machines.set("hosts", "master[1..3]");
-  machines.set("address", numbered("192.0.2."));
-  const auto add_service = [&](const char* name, const char* component,
-                               std::vector<const char*> directories) -> Block& {
-    auto& service = draft.add("service", name);
-    service.component = component;
-    service.set("on", machines.name);
-    service.set("memory", model::Bytes{1 << 30});
-    service.set("cpus", 1);
-    for (const auto* directory : directories) {
-      auto& volume = draft.add("volume", service.name.text() + directory);
-      volume.set("host_path", "/srv/" + service.name.text() + directory);
-      service.put("mounts", directory, volume.name);
-    }
-    return service;
-  };
-  const auto& zookeeper = add_service("zookeeper", "std.zookeeper.server", {"/data", "/data-log"});
-  auto& masters = add_service("masters", "std.mesos.master", {"/workdir"});
-  masters.set("zookeeper", zookeeper.name);
-  auto& scheduler = add_service("marathon", "std.marathon.server", {});
-  scheduler.set("zookeeper", zookeeper.name);
-  scheduler.set("masters", masters.name);
-  auto& agents = draft.add("slaves", "agents-pool");
-  agents.set("hosts", "agent[1..3]");
-  agents.set("address", numbered("198.51.100."));
-  agents.set("masters", masters.name);
+/// An app needs a scheduler, of which its definition says nothing. The placeholder needs no package that
+/// `herdc lock` cannot verify, and its address is reserved for documentation (RFC 5737).
+void add_placeholder_scheduler(Draft& draft) {
+  auto& machines = draft.add("machines", "masters");
+  machines.comment = "Replace this host and its service with your Mesos cluster, or with another scheduler.";
+  machines.set("hosts", "master1");
+  machines.set("address", "192.0.2.1");
+  auto& scheduler = draft.add("service", "marathon");
+  scheduler.set("image", Name("std.marathon.base"));
+  scheduler.set("provides", "marathon");
+  scheduler.set("on", machines.name);
+  scheduler.set("memory", model::Bytes{1 << 30});
+  scheduler.set("cpus", 1);
+  scheduler.put("ports", "http", Map{{"listen", 8080}, {"allow_from", "cluster"}});
 }
 
 }  // namespace
@@ -430,7 +432,7 @@ Status add_marathon_apps(Draft& draft, const std::vector<Input>& inputs) {
                                  input.path())};
     }
   }
-  add_placeholder_cluster(draft);
+  add_placeholder_scheduler(draft);
   std::map<std::string, Block*> blocks;
   for (const auto& app : apps) {
     if (!blocks.emplace(app.id, &draft.add("app", app.id.substr(app.id.rfind('/') + 1))).second) {

@@ -29,6 +29,8 @@ std::string comment_line(std::string_view text) {
 }
 
 struct ExpressionPrinter {
+  bool may_break = false;  ///< whether a long map gets a line for each entry
+
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(const Number& number) const { return number.text(); }
   std::string operator()(const std::string& text) const { return string_literal(text); }
@@ -52,7 +54,15 @@ struct ExpressionPrinter {
   std::string operator()(const Map& entries) const {
     std::vector<std::string> parts;
     for (const auto& [key, value] : entries) parts.push_back(key_literal(key) + " = " + to_source(value));
-    return parts.empty() ? "{}" : "{ " + join(parts, ", ") + " }";
+    if (parts.empty()) return "{}";
+    const auto line = "{ " + join(parts, ", ") + " }";
+    return may_break && line.size() > longest_inline_group ? "{\n" + join(parts, "\n") + "\n}" : line;
+  }
+
+  std::string operator()(const Merge& call) const {
+    std::vector<std::string> parts;
+    for (const auto& map : call.maps) parts.push_back(std::visit(ExpressionPrinter{.may_break = true}, map.data));
+    return "merge(" + join(parts, ", ") + ")";
   }
 };
 
@@ -68,7 +78,7 @@ class Renderer {
 
   Rendering run() && {
     for (const auto& block : draft_.blocks) {
-      if (!block.is_auxiliary()) add_with_uses(block);
+      if (!block.is_auxiliary() || block.is_needed) add_with_uses(block);
     }
     return std::move(result_);
   }
@@ -93,13 +103,15 @@ class Renderer {
   void add_block(const Block& block) {
     index_ = static_cast<std::size_t>(std::ranges::find(draft_.blocks, block.name, &Block::name) -
                                       draft_.blocks.begin());
-    const bool is_one_line = block.fields.size() <= 1 && block.allowed.empty() && !block.is_from_arguments;
+    const bool is_one_line = block.fields.size() <= 1 && block.allowed.empty() && !block.is_from_arguments &&
+                             block.kind != "variable";
     if (!(is_one_line && follows_one_line_) && !text_.empty()) text_ += "\n";
     follows_one_line_ = is_one_line && block.is_auxiliary();
     if (!block.comment.empty()) text_ += comment_line(block.comment) + "\n";
     const auto begin = text_.size();
     if (block.kind == "variable") {
-      text_ += fmt::format("let {} = {}\n", block.name.text(), to_source(block.fields.front().value));
+      const auto value = std::visit(ExpressionPrinter{.may_break = true}, block.fields.front().value.data);
+      text_ += fmt::format("let {} = {}\n", block.name.text(), value);
       return;
     }
     text_ += fmt::format("{} {}{} {{", block.kind.text(), block.name.text(),

@@ -5,7 +5,7 @@
 /// The only code that turns values into source text.
 namespace herdc::importer {
 
-/// Returns the source of `value`, on one line.
+/// Returns the source of `value`. Only a `Merge` can have several lines.
 std::string to_source(const Expression& value);
 
 /// The unformatted text of a draft.

@@ -18,11 +18,29 @@ constexpr int max_rounds = 30;
 /// puts a secret into the source.
 constexpr auto accepted_risks = std::to_array<std::string_view>(
     {"dangerous_path", "docker_client_variable", "exposes_agent", "host_networking",
-     "multiline_haproxy_label", "nested_volume", "overlapping_upgrade", "privileged_container",
+     "multiline_haproxy_label", "nested_volume", "overlapping_upgrade", "privileged_container", "public_port",
      "secret_in_arguments", "several_writers", "shared_data", "weakened_isolation", "wildcard_address",
      // These depend on the agents, of which an app definition says nothing.
      "agent_lacks_setting", "marathon_lacks_setting", "port_not_offered", "unknown_attribute",
      "volume_of_root"});
+
+/// Makes each Dockerfile that names an image of the input use that image. Returns whether an alias was new.
+bool declare_aliases(Draft& draft, const pipeline::Compilation& compilation) {
+  bool has_changed = false;
+  for (const auto& one : compilation.clusters) {
+    for (const auto& use : image::third_party_images(one.model)) {
+      for (auto& block : draft.blocks) {
+        const auto name = use.name.text();
+        // An image that starts from its own tag means the one in the registry.
+        const bool is_own = use.user.valid() && one.model[use.user].path == block.name.text();
+        if (!block.tags.contains(name) || is_own || block.has_item("aliases", name)) continue;
+        block.append("aliases", name);
+        block.is_needed = has_changed = true;
+      }
+    }
+  }
+  return has_changed;
+}
 
 /// Adds the namespace of each third-party image, or its repository if it has no namespace, to
 /// `trusted_publishers`. Returns whether any was new.
@@ -65,6 +83,7 @@ class Round {
       return;
     }
     // Drop the whole block through its users, because a volume without its path would be another volume.
+    has_changed_ |= std::exchange(block.is_needed, false);
     for (auto& user : draft_.blocks) {
       for (auto& field : user.fields) {
         if (std::ranges::count(field.value.uses(), block.name.text()) > 0) rejected_.emplace(&field, why);
@@ -74,14 +93,16 @@ class Round {
 
   /// Drops or replaces the rejected fields. Returns whether the draft has changed.
   bool finish() {
-    // `replace_image` may add blocks, which invalidates iterators.
+    // A skeleton adds a block, which invalidates iterators.
     for (std::size_t i = 0; i < draft_.blocks.size(); ++i) {
       auto& block = draft_.blocks[i];
       std::vector<Field> kept;
       for (auto& field : block.fields) {
         const auto rejection = rejected_.find(&field);
         const bool is_image = field.is("image");
-        if (rejection != rejected_.end() && is_image) replace_image(block, field, rejection->second);
+        if (rejection != rejected_.end() && is_image) {
+          field.value = draft_.add_skeleton(block.name, field.source, rejection->second);
+        }
         if (rejection == rejected_.end() || is_image) {
           kept.push_back(field);
         } else if (!field.source.empty()) {
@@ -120,11 +141,6 @@ class Round {
     return region_at(diagnostic.block);
   }
 
-  void replace_image(const Block& owner, Field& field, const std::string& why) {
-    field.value = field.fallback ? *field.fallback : draft_.add_skeleton(owner.name, field.source, why);
-    field.fallback.reset();
-  }
-
   Draft& draft_;
   const Rendering& source_;
   const SourceMap& sources_;
@@ -144,7 +160,7 @@ void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& 
     const auto source = render(draft);
     DiagnosticSink sink;
     const auto compilation = compile(source, sink);
-    if (declare_publishers(draft, compilation)) continue;
+    if (declare_aliases(draft, compilation) || declare_publishers(draft, compilation)) continue;
     Round round(draft, source, compilation);
     for (const auto& diagnostic : sink.sorted()) {
       const auto is_named = [&](const auto& reference) {

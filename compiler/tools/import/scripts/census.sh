@@ -18,6 +18,13 @@ for id in $ids; do
   $docker image inspect --format 'image {{json .}}' "$image"
   $docker image history --no-trunc --human=false --format 'history {{json .}}' "$image"
   $docker container diff "$id" | sed 's/^/diff /'
+  # A value that these files have is no secret by its origin. Only regular files with the name of a YAML file are read.
+  $docker container inspect --format '{{index .Config.Labels "com.docker.compose.project.config_files"}}' "$id" |
+    tr , '\n' | while IFS= read -r path; do
+    case $path in
+      /*.yml | /*.yaml) if [ -f "$path" ] && [ -r "$path" ]; then awk 'NR <= 5000 { print "compose " $0 }' "$path"; fi ;;
+    esac
+  done
   $docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$id" | while IFS= read -r path; do
     if [ -f "$path" ]; then
       printf 'file %s\n' "$path"

@@ -1,0 +1,194 @@
+#include "compiler/tools/import/compose_origins.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "compiler/formats/dockerfile/secrets.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::importer {
+namespace {
+
+/// The keys of a service whose values name or locate something.
+constexpr std::array structural_keys = {"container_name", "domainname", "env_file", "hostname", "image",
+                                        "ports",          "restart",    "user",     "volumes"};
+
+/// Services with this many equal variables probably have one environment, such as a YAML anchor.
+constexpr std::ptrdiff_t shared_environment_size = 4;
+
+/// Returns whether a value has a form that a generated key or a password does not have.
+bool is_plainly_harmless(const std::string& name, const std::string& value) {
+  static const Regex switches("(?i)|true|false|yes|no|on|off|none|null|enabled|disabled|[01]");
+  static const Regex sensitive_name("(?i)(.*_)?(key|salt|pepper|pin|seed|secret|pass|hash|signature)s?");
+  static const Regex quantity(R"(-?\d{1,7}(\.\d{1,3})? ?[A-Za-z]{0,3})");
+  static const Regex version_or_address(R"(v?\d{1,4}(\.\d{1,4}){1,3}([:/]\d{1,5})?)");
+  static const Regex common_word(
+      "(?i)trace|debug|info|notice|warn(ing)?|error|critical|fatal|prod(uction)?|staging|dev(elopment)?|test|"
+      "latest|stable|release|default|auto|local(host)?|https?|tcp|udp|tls|ssl|starttls|smtp|json|text|file|"
+      "stdout|stderr|sqlite3?|mysql|mariadb|pgsql|postgres(ql)?|redis|utf-?8|utc");
+  static const Regex zone_or_locale(
+      "(Africa|America|Asia|Atlantic|Australia|Etc|Europe|Indian|Pacific|US)(/[A-Za-z_]{2,15}){1,2}|"
+      R"([a-z]{2}([_-][A-Z]{2}(\.UTF-8)?)?)");
+  static const Regex domain_or_site(
+      R"((https?://)?(([a-z]{1,15}\d?[.-]){1,5}[a-z]{2,6}|localhost)(:\d{1,5})?/?)");
+  static const Regex path(R"(\.{0,2}/([a-z]{1,15}\d?[/._-]){0,8}([a-z]{1,15}\d?)?)");
+  if (switches.matches(value)) return true;
+  if (sensitive_name.matches(name)) return false;
+  // A hyphen alone does not make a domain, and passphrases have several.
+  const bool is_site = domain_or_site.matches(value) && value.find_first_of("./:") != std::string::npos;
+  return is_site || quantity.matches(value) || version_or_address.matches(value) ||
+         common_word.matches(value) || zone_or_locale.matches(value) || path.matches(value);
+}
+
+/// Removes the scheme and the port from an address such as "redis://cache:6379/0".
+std::string host_of(const std::string& address) {
+  static const Regex form(R"(([a-z+]{2,12}://)?[\w.-]+(:\d{1,5})?(/\d{0,2})?)");
+  if (!form.matches(address)) return address;
+  const auto rest = split(address, "://").back();
+  return rest.substr(0, rest.find_first_of(":/"));
+}
+
+void add_references(std::string_view text, std::set<std::string>& names) {
+  for (auto at = text.find('$'); at != std::string_view::npos; at = text.find('$', at)) {
+    if (text.substr(at).starts_with("$$")) {
+      at += 2;
+      continue;
+    }
+    at += text.substr(at).starts_with("${") ? 2 : 1;
+    const auto begin = at;
+    while (at < text.size() && (is_letter(text[at]) || is_digit(text[at]) || text[at] == '_')) ++at;
+    if (at > begin && !is_digit(text[begin])) names.emplace(text.substr(begin, at - begin));
+  }
+}
+
+}  // namespace
+
+std::map<std::string, std::optional<std::string>> environment_templates(const Input& service) {
+  std::map<std::string, std::optional<std::string>> texts;
+  for (const auto& item : service["environment"].items()) {
+    const auto text = item.text();
+    if (service["environment"].is_map()) {
+      texts[item.key()] = item ? std::optional(text) : std::nullopt;
+    } else if (const auto equals = text.find('='); equals != std::string::npos) {
+      texts[text.substr(0, equals)] = text.substr(equals + 1);
+    } else {
+      texts[text] = std::nullopt;
+    }
+  }
+  return texts;
+}
+
+std::set<std::string> referenced_variables(const Input& templates) {
+  std::set<std::string> names;
+  if (templates.is_string()) add_references(templates.text(), names);
+  if (templates.is_map() || templates.is_list()) {
+    for (const auto& item : templates.items()) names.merge(referenced_variables(item));
+  }
+  return names;
+}
+
+ProjectSecrets::ProjectSecrets(Draft& draft, const ComposeProject& project)
+    : draft_(draft), project_(project), origins_(project.origins) {
+  const auto& model = project.model;
+  names_.insert(model["name"].text());
+  for (const auto* section : {"services", "volumes", "networks"}) {
+    for (const auto& item : model[section].items()) names_.insert(item.key());
+  }
+  for (const auto& service : origins_.templates["services"].items()) {
+    for (const auto* key : structural_keys) structural_.merge(referenced_variables(service[key]));
+  }
+  in(origins_.templates);
+  for (const auto& service : model["services"].items()) {
+    for (const auto& variable : service["environment"].items()) in_environment(service, variable);
+  }
+}
+
+std::vector<Secret> ProjectSecrets::in(const Input& templates) const {
+  std::vector<Secret> secrets;
+  for (const auto& name : referenced_variables(templates)) {
+    if (const auto secret = secret_of_variable(name)) secrets.push_back(*secret);
+  }
+  return secrets;
+}
+
+std::vector<Secret> ProjectSecrets::in_environment(const Input& service, const Input& variable) const {
+  const auto& name = variable.key();
+  const auto value = variable.text();
+  const bool looks_secret = dockerfile::looks_like_secret(name, value);
+  const auto definition = origins_.templates["services"][service.key()];
+  const auto text = environment_templates(definition)[name];
+  if (!text) {
+    const bool is_secret = (!is_committed(name, value) && note_private(name, value)) || looks_secret;
+    if (!is_secret) return {};
+    // Services that read the same variable from different files have different secrets.
+    const bool is_passed_on = origins_.variables.contains(name) && origins_.variables.at(name) == value;
+    const auto files = definition["env_file"].items();
+    const auto origin = is_passed_on    ? ""
+                        : files.empty() ? first_user_of(service, variable)
+                                        : files.back()["path"].text(files.back().text());
+    return {draft_.add_secret({.name = name, .value = value, .origin = project_.directory + origin})};
+  }
+
+  std::set<std::string> references;
+  add_references(*text, references);
+  std::vector<Secret> secrets;
+  bool is_explained = true;
+  for (const auto& reference : references) {
+    const auto known = origins_.variables.find(reference);
+    if (known == origins_.variables.end()) {
+      // It is not set, or it comes from the `.env` of an included project.
+      is_explained &= origins_.expansions.contains(*text) && origins_.expansions.at(*text) == value;
+    } else if (looks_secret && known->second == value) {
+      return {draft_.add_secret({.name = reference, .value = value, .origin = project_.directory})};
+    } else if (const auto secret = secret_of_variable(reference)) {
+      secrets.push_back(*secret);
+    }
+  }
+  const bool is_private = !is_explained || origins_.private_text.find(value) != std::string::npos;
+  if ((is_private && note_private(name, value)) || (looks_secret && secrets.empty())) {
+    const auto origin = project_.directory + first_user_of(service, variable);
+    return {draft_.add_secret({.name = name, .value = value, .origin = origin})};
+  }
+  return secrets;
+}
+
+std::optional<Secret> ProjectSecrets::secret_of_variable(const std::string& name) const {
+  const auto known = origins_.variables.find(name);
+  if (known == origins_.variables.end()) return std::nullopt;
+  const auto& value = known->second;
+  const bool must_hide = !is_committed(name, value) && note_private(name, value) && !structural_.contains(name);
+  if (!must_hide && !dockerfile::looks_like_secret(name, value)) return std::nullopt;
+  return draft_.add_secret({.name = name, .value = value, .origin = project_.directory});
+}
+
+bool ProjectSecrets::is_committed(const std::string& name, const std::string& value) const {
+  return std::ranges::any_of(split(origins_.committed_text, "\n"), [&](const std::string& line) {
+    const auto start = line.find(name + "=");
+    return start != std::string::npos && trim(line.substr(start + name.size() + 1), " \r\"'") == value;
+  });
+}
+
+bool ProjectSecrets::note_private(const std::string& name, const std::string& value) const {
+  if (value.empty()) return false;
+  draft_.private_values.emplace(name, value);
+  return !names_.contains(host_of(value)) && !is_plainly_harmless(name, value);
+}
+
+/// Returns the first service that has the same `variable` as a part of the same environment.
+std::string ProjectSecrets::first_user_of(const Input& service, const Input& variable) const {
+  for (const auto& other : project_.model["services"].items()) {
+    const auto is_in_other = [&](const Input& one) {
+      return other["environment"][one.key()] && other["environment"][one.key()].text() == one.text();
+    };
+    if (is_in_other(variable) &&
+        std::ranges::count_if(service["environment"].items(), is_in_other) >= shared_environment_size) {
+      return other.key();
+    }
+  }
+  return service.key();
+}
+
+}  // namespace herdc::importer

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "compiler/tools/import/import.h"
+
+/// Decides which values of a Compose project are secrets, by their origins as well as by their names.
+namespace herdc::importer {
+
+/// Returns the names in each `$NAME` and `${NAME…}` of the strings in `templates`, at any depth.
+std::set<std::string> referenced_variables(const Input& templates);
+
+/// Returns the `environment` of a service in `Origins::templates`. A variable has no text if it takes its
+/// value from Compose's own environment.
+std::map<std::string, std::optional<std::string>> environment_templates(const Input& service);
+
+/// The functions that return secrets also declare them, once for each variable. Equal values from different
+/// variables are different secrets.
+class ProjectSecrets {
+ public:
+  /// Declares all secrets of `project`, so that they are recognized in every string. Adds each value that
+  /// was not public to `Draft::private_values`.
+  ProjectSecrets(Draft& draft, const ComposeProject& project);
+
+  /// Returns the secrets that Compose has substituted into `templates`, a part of `Origins::templates`.
+  std::vector<Secret> in(const Input& templates) const;
+  /// Returns the secrets that are in the value of a `variable` in the environment of `service`.
+  std::vector<Secret> in_environment(const Input& service, const Input& variable) const;
+
+ private:
+  /// Returns the secret of a variable that Compose substitutes, if it is one.
+  std::optional<Secret> secret_of_variable(const std::string& name) const;
+  bool is_committed(const std::string& name, const std::string& value) const;
+  /// Notes a value that was not public, and returns whether it must be a secret.
+  bool note_private(const std::string& name, const std::string& value) const;
+  std::string first_user_of(const Input& service, const Input& variable) const;
+
+  Draft& draft_;
+  const ComposeProject& project_;
+  const Origins& origins_;
+  std::set<std::string> names_;       ///< of the project, and of its services, volumes and networks
+  std::set<std::string> structural_;  ///< the variables in keys that no secret can replace, such as `image`
+};
+
+}  // namespace herdc::importer
