@@ -87,7 +87,7 @@ class Compose(Import):
         services = {f"{name}{n}": {"image": "nginx:1", **more} for n in (1, 2)
                     for name, more in [("db", {}), ("web", {"links": [f"db{n}:sql"]})]}
         self.assert_code(self.compose(services), 1)
-        self.assertNotIn("aliases", self.source())
+        self.assertNotIn('"sql"', self.source())
 
     def test_a_network_with_its_own_name_keeps_it(self):
         self.assert_code(self.compose({"web": {"image": "nginx:1", "networks": {"edge": None}}},
@@ -144,7 +144,7 @@ class Compose(Import):
             self.write(name + "/compose.yaml", json.dumps({"name": name, "services": services, "networks": networks}))
         self.assert_code(
             self.run_import("compose", "blog/compose.yaml", "shop/compose.yaml", "--hosts", "s1=10.0.0.1"), 0)
-        self.assertRegex(self.source(), r'service shop-db {[^}]*networks = \["shop_default"\] aliases = \["db"\]')
+        self.assertRegex(self.source(), r'service shop-db {[^}]*networks = \["shop_default"\] aliases = \["db", ')
         self.assertIn("web = { external = true }", self.source())
 
     def test_a_router_with_middlewares_does_not_become_an_open_route(self):
@@ -200,7 +200,7 @@ class Compose(Import):
         self.write("compose.yaml", json.dumps({"name": "shop", "services": {"web": {
             "image": "nginx:1", "mem_limit": 1 << 28, "cpus": 1, "ports": [{"target": 80, "published": "80"}]}}}))
         self.assert_code(self.run_import("compose", "compose.yaml", "--hosts", "s1=203.0.113.1"), 0)
-        self.assertNotIn("warning", self.herdc("check").err)
+        self.assertNotIn("warning[", self.herdc("check").err)
 
     def test_nothing_is_overwritten(self):
         self.write("cluster.herd", "mine")

@@ -74,8 +74,8 @@ struct Intended {
   std::set<Path> groups;
 };
 
-/// Collects what a source declares. Fails for anything that no importer writes, such as another call, a `use` or,
-/// before `repair`, a suppression.
+/// Collects what a source declares. Fails for anything that no importer writes, such as another call, a `use`
+/// or, before `repair`, a suppression.
 struct Parsed {
   Facts facts;
 
@@ -201,9 +201,11 @@ void check_secret_commands(const Draft& draft) {
 void import(std::string_view input) {
   const auto inspect = [](const std::string& path) {
     const bool is_in_project = path.starts_with("/project/") && path.find("..") == std::string::npos;
-    return importer::LocalFile{.type = "file", .mode = 0644, .is_in_project = is_in_project, .text = "public"};
+    return importer::LocalFile{
+        .type = "file", .mode = 0644, .is_in_project = is_in_project, .text = "public"};
   };
-  const importer::ComposeSettings settings{.directory = "/project/", .inspect = inspect, .converts_routes = true};
+  const importer::ComposeSettings settings{
+      .directory = "/project/", .inspect = inspect, .converts_routes = true};
   const auto convert = [](const auto& add) {
     Draft draft;
     draft.add("cluster", "shop");
@@ -223,10 +225,11 @@ void import(std::string_view input) {
       check_census(draft);
     });
   }
-  const importer::ComposeProject project{.model = *document,
-                                         .hosts = "servers",
-                                         .directory = "/project/",
-                                         .origins = {.templates = *document, .variables = {{"A", "s3cret-value"}}}};
+  const importer::ComposeProject project{
+      .model = *document,
+      .hosts = "servers",
+      .directory = "/project/",
+      .origins = {.templates = *document, .variables = {{"A", "s3cret-value"}}}};
   convert([&](auto& draft) { importer::add_compose_projects(draft, {project}, settings); });
   convert([&](auto& draft) { (void)importer::add_marathon_apps(draft, {*document}); });
   convert([&](auto& draft) { (void)importer::add_inventory(draft, *document, {"rack", "x"}); });

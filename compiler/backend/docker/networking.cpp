@@ -255,7 +255,7 @@ void publish(ContainerBuilder& builder, PortView port, std::size_t number) {
   std::vector origins{port.span()};
   if (port.address()) origins.push_back(port.address().span());
   origins.push_back(builder.container.network_span);
-  if (port.ipv6()) origins.push_back(port.ipv6().span());
+  if (port.ipv6().is_true()) origins.push_back(port.ipv6().span());
   // Without an address, Docker uses IPv4, and IPv6 if the host has that.
   const auto flag = port.ipv6().is_true() ? ShellWord::literal(rest) : address + ShellWord::literal(rest);
   builder.flag("publish", flag, std::move(origins));

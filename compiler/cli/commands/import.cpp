@@ -16,7 +16,11 @@ namespace {
 using importer::Remark;
 
 void show_remarks(const importer::Draft& draft, bool has_services, std::ostream& out) {
-  constexpr std::array titles = {"Pets", "Approximated", "Not from a committed file, but kept in the source", "Left out", "Suppressed, because the input takes the same risk",
+  constexpr std::array titles = {"Pets",
+                                 "Approximated",
+                                 "Not from a committed file, but kept in the source",
+                                 "Left out",
+                                 "Suppressed, because the input takes the same risk",
                                  "Lost"};
   constexpr std::size_t most_listed = 6;
   std::optional<Remark::Kind> section;

@@ -142,7 +142,8 @@ class EdgeBuilder {
     const auto options = model::build_options(model::ImageView(model_[image]));
     const auto chain = dockerfile::stage_chain(parsed, options);
     for (const auto& reference : dockerfile::references(parsed, options)) {
-      const auto target = reference.is_stage ? DeclId{} : model::declared_image(model_, image, reference.text);
+      const auto target =
+          reference.is_stage ? DeclId{} : model::declared_image(model_, image, reference.text);
       if (!target.valid()) continue;
       const Span span{file.source, static_cast<std::uint32_t>(reference.range.begin),
                       static_cast<std::uint32_t>(reference.range.end)};

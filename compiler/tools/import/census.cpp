@@ -239,11 +239,14 @@ class ContainerConverter {
     add_networks(name);
     add_ports();
     add_mounts();
-    return {
-        std::move(service_),
-        std::move(written_),
-        std::move(unconverted_),
-        {.name = name, .adopts = adopts, .container = container_.name(), .digest = digest_of(container_), .mount_types = container_.types}};
+    return {std::move(service_),
+            std::move(written_),
+            std::move(unconverted_),
+            {.name = name,
+             .adopts = adopts,
+             .container = container_.name(),
+             .digest = digest_of(container_),
+             .mount_types = container_.types}};
   }
 
  private:
@@ -309,7 +312,9 @@ class ContainerConverter {
           equals != std::string::npos && std::ranges::count(inherited_.texts_at("Env"), entry) == 0) {
         const auto name = entry.substr(0, equals), value = entry.substr(equals + 1);
         variables[name] = value;
-        if (container_.compose_text.find(value) != std::string::npos) written_[name] = replace_all(value, "$", "$$");
+        if (container_.compose_text.find(value) != std::string::npos) {
+          written_[name] = replace_all(value, "$", "$$");
+        }
       }
     }
     for (const auto& [key, value] : members_of(at(config_, "Labels"))) {

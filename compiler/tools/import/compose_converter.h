@@ -18,13 +18,13 @@ struct WidenedAlias {
 struct ComposeContext {
   Draft& draft;
   const ComposeSettings& settings;
-  std::map<std::string, Name> volumes = {};      ///< block names, by host path or by Docker's name
-  std::map<std::string, Block*> images = {};     ///< by the description of their builds
-  std::map<std::string, Name> directories = {};  ///< the variable for each `ComposeProject::directory`
+  std::map<std::string, Name> volumes = {};       ///< block names, by host path or by Docker's name
+  std::map<std::string, Block*> images = {};      ///< by the description of their builds
+  std::map<std::string, Name> directories = {};   ///< the variable for each `ComposeProject::directory`
   std::map<std::string, Name> secret_files = {};  ///< by their names and fields
-  std::set<std::string> renamed_networks = {};   ///< Docker's former names
+  std::set<std::string> renamed_networks = {};    ///< Docker's former names
   std::set<std::string> renamed_containers = {};  ///< the same
-  std::set<std::string> external_networks = {};  ///< Docker's names
+  std::set<std::string> external_networks = {};   ///< Docker's names
   std::map<const Block*, std::vector<std::string>> networks = {};  ///< those that each service joins
   std::vector<WidenedAlias> widened_aliases = {};
   std::set<std::string> declared_networks = {};
@@ -50,9 +50,8 @@ std::string relative_path(const ComposeSettings& settings, const std::string& pa
 /// `Input::accept` for a key that needs no conversion.
 class ServiceConverter {
  public:
-  ServiceConverter(ComposeContext& context, const ComposeProject& project,
-                   const ProjectSecrets& secrets, const std::map<std::string, Block*>& blocks,
-                   const Input& service)
+  ServiceConverter(ComposeContext& context, const ComposeProject& project, const ProjectSecrets& secrets,
+                   const std::map<std::string, Block*>& blocks, const Input& service)
       : context_(context),
         draft_(context.draft),
         project_(project),
@@ -129,7 +128,7 @@ class ServiceConverter {
   const ProjectSecrets& secrets_;
   const std::map<std::string, Block*>& blocks_;  ///< by the name in the project
   const Input service_;
-  const Input templates_;  ///< the service before Compose has substituted its variables
+  const Input templates_;          ///< the service before Compose has substituted its variables
   const RunningService* running_;  ///< null unless the service is from a census
   Block& block_;
   // `add_networks` sets these for `add_ports`, which sets `port_names_` for `add_labels`.

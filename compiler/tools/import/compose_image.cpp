@@ -38,7 +38,8 @@ Block& add_build(ComposeContext& context, const std::string& service, const Inpu
     image.files[relative(dockerfile)] = text;
     if (context.draft.has_secret("", text)) {
       image.files[relative(dockerfile)] = "FROM scratch\nRUN [\"/unfinished\"]\n";
-      context.draft.lose(build["dockerfile_inline"].path(), "it has a secret; complete " + relative(dockerfile));
+      context.draft.lose(build["dockerfile_inline"].path(),
+                         "it has a secret; complete " + relative(dockerfile));
     }
   }
   image.dockerfile = relative(dockerfile);
@@ -124,7 +125,8 @@ void ServiceConverter::add_image() {
   if (reference.empty()) return set_skeleton("the service has neither an `image` nor a `build`");
   const auto name = dockerfile::parse_image_name(reference);
   if (is_never_pulled && name && !name->repository.starts_with("docker.io/library/")) {
-    return set_skeleton(fmt::format("Compose never pulls {}, so a registry may have another image", reference));
+    return set_skeleton(
+        fmt::format("Compose never pulls {}, so a registry may have another image", reference));
   }
   if (running_ != nullptr) {
     const auto& digest = running_->digest;

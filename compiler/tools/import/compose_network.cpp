@@ -33,7 +33,8 @@ bool waits_for_health(const Input& dependency) {
 /// Returns whether a string of `value` has `name` as a whole word.
 bool mentions(const Expression& value, const std::string& name) {
   return value.has_text(name) &&
-         Regex(fmt::format(R"((?s).*[^\w-]\Q{}\E[^\w-].*)", replace_all(name, "\\", ""))).matches(to_source(value));
+         Regex(fmt::format(R"((?s).*[^\w-]\Q{}\E[^\w-].*)", replace_all(name, "\\", "")))
+             .matches(to_source(value));
 }
 
 }  // namespace
@@ -194,8 +195,7 @@ std::vector<ServiceConverter::Port> ServiceConverter::read_ports() {
     if (previous != nullptr && previous->last + 1 == listen &&
         previous->published - previous->listen == port.published - listen &&
         previous->protocol == port.protocol && previous->address == port.address &&
-        previous->has_ipv6 == port.has_ipv6 &&
-        service_["ports"].items().size() > 8) {
+        previous->has_ipv6 == port.has_ipv6 && service_["ports"].items().size() > 8) {
       previous->last = listen;
     } else {
       ports.push_back(port);

@@ -21,7 +21,7 @@ constexpr std::ptrdiff_t shared_environment_size = 4;
 
 /// Returns whether a value has a form that a generated key or a password does not have.
 bool is_plainly_harmless(const std::string& name, const std::string& value) {
-  static const Regex switches("(?i)|true|false|yes|no|on|off|none|null|enabled|disabled|[01]");
+  static const Regex switches("(?i)|true|false|yes|no|on|off|none|null|enabled|disabled|[01*]");
   static const Regex sensitive_name("(?i)(.*_)?(key|salt|pepper|pin|seed|secret|pass|hash|signature)s?");
   static const Regex quantity(R"(-?\d{1,7}(\.\d{1,3})? ?[A-Za-z]{0,3})");
   static const Regex version_or_address(R"(v?\d{1,4}(\.\d{1,4}){1,3}([:/]\d{1,5})?)");
@@ -159,7 +159,8 @@ std::optional<Secret> ProjectSecrets::secret_of_variable(const std::string& name
   const auto known = origins_.variables.find(name);
   if (known == origins_.variables.end()) return std::nullopt;
   const auto& value = known->second;
-  const bool must_hide = !is_committed(name, value) && note_private(name, value) && !structural_.contains(name);
+  const bool must_hide =
+      !is_committed(name, value) && note_private(name, value) && !structural_.contains(name);
   if (!must_hide && !dockerfile::looks_like_secret(name, value)) return std::nullopt;
   return draft_.add_secret({.name = name, .value = value, .origin = project_.directory});
 }
@@ -177,7 +178,6 @@ bool ProjectSecrets::note_private(const std::string& name, const std::string& va
   return !names_.contains(host_of(value)) && !is_plainly_harmless(name, value);
 }
 
-/// Returns the first service that has the same `variable` as a part of the same environment.
 std::string ProjectSecrets::first_user_of(const Input& service, const Input& variable) const {
   for (const auto& other : project_.model["services"].items()) {
     const auto is_in_other = [&](const Input& one) {

@@ -24,6 +24,8 @@ class ProjectSecrets {
   std::vector<Secret> in(const Input& templates) const;
   /// Returns the secrets that are in the value of a `variable` in the environment of `service`.
   std::vector<Secret> in_environment(const Input& service, const Input& variable) const;
+  /// Returns the key of the first service that has the same `variable` as a part of the same environment.
+  std::string first_user_of(const Input& service, const Input& variable) const;
 
  private:
   /// Returns the secret of a variable that Compose substitutes, if it is one.
@@ -31,7 +33,6 @@ class ProjectSecrets {
   bool is_committed(const std::string& name, const std::string& value) const;
   /// Notes a value that was not public, and returns whether it must be a secret.
   bool note_private(const std::string& name, const std::string& value) const;
-  std::string first_user_of(const Input& service, const Input& variable) const;
 
   Draft& draft_;
   const ComposeProject& project_;

@@ -54,7 +54,9 @@ void ServiceConverter::add_command() {
   // An empty `entrypoint` removes that of the image, so the command starts with the program.
   if (given && join(strings_of(given), "").empty()) {
     entrypoint.clear();
-    if (args.empty()) return draft_.lose(given.path(), "set `entrypoint` to the default command of the image");
+    if (args.empty()) {
+      return draft_.lose(given.path(), "set `entrypoint` to the default command of the image");
+    }
     entrypoint.push_back(args.front());
     args.erase(args.begin());
   }
@@ -113,9 +115,11 @@ void ServiceConverter::add_environment() {
     if (!variable) continue;  // it is not set
     const auto* other = add_links(variable.key(), variable.text());
     const auto parts = secrets_.in_environment(service_, variable);
+    const auto first_user = blocks_.find(secrets_.first_user_of(service_, variable));
+    const auto& owner = first_user == blocks_.end() ? block_.name : first_user->second->name;
     block_.put("env", variable.key(),
                other != nullptr ? other->name.member("name")
-                                : draft_.hide_secrets(block_.name, variable.key(), variable.text(), parts),
+                                : draft_.hide_secrets(owner, variable.key(), variable.text(), parts),
                variable.path());
   }
 }
@@ -141,7 +145,8 @@ std::string ServiceConverter::with_variables(std::string command) const {
     for (const auto& secret : secrets_.in_environment(service_, variable)) {
       const auto& value = secret.variable.value;
       const auto is_same = [&](const Secret& part) { return part.variable.value == value; };
-      if (value == variable.text() && (draft_.has_secret("", command) || std::ranges::any_of(parts, is_same))) {
+      if (value == variable.text() &&
+          (draft_.has_secret("", command) || std::ranges::any_of(parts, is_same))) {
         command = replace_all(command, value, "${" + variable.key() + "}");
       }
     }

@@ -50,7 +50,8 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
     return draft_.has_secret(option.key, std::get<std::string>(option.value.data));
   };
   if (std::ranges::any_of(options, has_secret)) {
-    draft_.lose(volume["driver_opts"].path(), "they have a secret; create the volume on a host that lacks it");
+    draft_.lose(volume["driver_opts"].path(),
+                "they have a secret; create the volume on a host that lacks it");
   } else if (!options.empty()) {
     entries.push_back({"options", options});
   }
@@ -70,20 +71,22 @@ Expression ServiceConverter::host_path_of(const std::string& path) {
     const auto is_data_here = [&](const Input& service) {
       return std::ranges::any_of(service["volumes"].items(), [&](const Input& mount) {
         const auto source = mount["source"].peek();
-        return is_absolute_below(source, directory) && !can_deliver(source) &&
+        const bool is_delivered = mount["read_only"].is_true() && can_deliver(source);
+        return is_absolute_below(source, directory) && !is_delivered &&
                !context_.settings.inspect(source).type.empty();
       });
     };
     const auto name = project_.model["name"].text();
     const bool stays =
         context_.settings.is_local || std::ranges::any_of(project_.model["services"].items(), is_data_here);
-    auto& variable = draft_.add("variable", context_.has_several_projects ? name + "_directory" : "directory");
+    auto& variable =
+        draft_.add("variable", context_.has_several_projects ? name + "_directory" : "directory");
     variable.comment = "The directory on each host to which the relative paths of Compose refer.";
     variable.set("value", stays ? directory.substr(0, directory.size() - 1) : "/srv/" + name);
     context_.directories.emplace(directory, variable.name);
   }
   const auto& variable = context_.directories.at(directory);
-  draft_.approximate(relative(path), fmt::format("the path is below `{}`, on each host", variable.text()));
+  draft_.approximate(relative(path), fmt::format("it must be in `{}` on each host", variable.text()));
   return Interpolation{{variable, path.substr(directory.size() - 1)}};
 }
 
@@ -209,7 +212,8 @@ void ServiceConverter::add_secret_file(const Input& use) {
   if (const auto path = secret["file"].text(); secret["file"]) {
     file = context_.settings.inspect(path);
     if (!file.is_in_project) {
-      return draft_.lose(use.path(), fmt::format("{} is outside the project; declare a `secret` for it", path));
+      return draft_.lose(use.path(),
+                         fmt::format("{} is outside the project; declare a `secret` for it", path));
     }
     draft_.private_paths.insert(path);
     const auto argument = (relative(path).starts_with('-') ? "./" : "") + relative(path);  // not an option
@@ -219,7 +223,8 @@ void ServiceConverter::add_secret_file(const Input& use) {
   } else {
     const auto variable = secret["environment"].text();
     wanted.set("from_env", variable);
-    draft_.approximate(use.path(), fmt::format("each deployment sends your variable {} to the hosts", variable));
+    draft_.approximate(use.path(),
+                       fmt::format("each deployment sends your variable {} to the hosts", variable));
   }
   set_permissions(wanted, file);
 

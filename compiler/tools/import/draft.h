@@ -30,8 +30,8 @@ struct Field {
   std::optional<std::string> key = {};    ///< absent for an item of a list
   std::optional<std::string> label = {};  ///< makes it the sub-block `KEY "LABEL" { … }`; its value is a map
   Expression value;
-  std::string source = {};            ///< the path in the input; if empty, dropping the field is not a loss
-  std::string comment = {};           ///< follows a field that has its own line
+  std::string source = {};   ///< the path in the input; if empty, dropping the field is not a loss
+  std::string comment = {};  ///< follows a field that has its own line
 
   /// Returns whether this is the field `name` of the block itself.
   bool is(const Name& name) const { return !group && key == name.text(); }

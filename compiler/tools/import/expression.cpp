@@ -113,8 +113,9 @@ bool Expression::has_text(const std::string& part) const {
   if (const auto* items = std::get_if<List>(&data)) return std::ranges::any_of(*items, has);
   if (const auto* call = std::get_if<Merge>(&data)) return std::ranges::any_of(call->maps, has);
   const auto* entries = std::get_if<Map>(&data);
-  return entries != nullptr &&
-         std::ranges::any_of(*entries, [&](const Entry& entry) { return has(entry.key) || has(entry.value); });
+  return entries != nullptr && std::ranges::any_of(*entries, [&](const Entry& entry) {
+           return has(entry.key) || has(entry.value);
+         });
 }
 
 Expression number_of(const std::string& digits, std::string_view unit) {

@@ -9,10 +9,10 @@ namespace herdc::importer {
 
 /// What `read_census` knows about a running service, beyond its definition in the format of Compose.
 struct RunningService {
-  std::string name;    ///< the original name; the key of a variant has a host as a suffix
-  std::string adopts;  ///< the value of `adopts`
+  std::string name;       ///< the original name; the key of a variant has a host as a suffix
+  std::string adopts;     ///< the value of `adopts`
   std::string container;  ///< the name of its container
-  std::string digest;  ///< of the running image, or "" if that is in no registry
+  std::string digest;     ///< of the running image, or "" if that is in no registry
   std::map<std::string, std::string> mount_types = {};  ///< "file" or "socket", by path on the host
   std::vector<std::string> hosts = {};                  ///< empty if it runs on all hosts
 
@@ -22,10 +22,11 @@ struct RunningService {
 /// Where the values of a Compose project come from.
 struct Origins {
   Input templates = {};  ///< the project before Compose substitutes variables and reads each `env_file`
-  std::map<std::string, std::string> variables = {};   ///< those that `templates` refers to, if they are set
-  std::map<std::string, std::string> expansions = {};  ///< what the texts in each `environment` give with them
-  std::string committed_text = {};  ///< `.env` and each `env_file`, as git has committed them
-  std::string private_text = {};    ///< the Compose files that git ignores or encrypts
+  std::map<std::string, std::string> variables = {};  ///< those that `templates` refers to, if they are set
+  std::map<std::string, std::string> expansions =
+      {};                                       ///< what the texts in each `environment` give with them
+  std::string committed_text = {};              ///< `.env` and each `env_file`, as git has committed them
+  std::string private_text = {};                ///< the Compose files that git ignores or encrypts
   std::vector<std::string> private_files = {};  ///< the absolute paths of all those that git lacks
 };
 
@@ -39,11 +40,11 @@ struct ComposeProject {
 
 /// What an import needs to know about a path on this machine.
 struct LocalFile {
-  std::string type;             ///< "file", "socket", "directory", or "" if it does not exist
-  std::string owner = "0:0";    ///< "UID:GID"
-  unsigned mode = 0;            ///< the permissions
-  bool is_ignored = false;      ///< git ignores or encrypts it
-  bool is_in_project = false;   ///< it belongs to the imported projects or the new one
+  std::string type;                      ///< "file", "socket", "directory", or "" if it does not exist
+  std::string owner = "0:0";             ///< "UID:GID"
+  unsigned mode = 0;                     ///< the permissions
+  bool is_ignored = false;               ///< git ignores or encrypts it
+  bool is_in_project = false;            ///< it belongs to the imported projects or the new one
   std::optional<std::string> text = {};  ///< the contents of a small regular file in the new project
 };
 
@@ -84,9 +85,9 @@ using Compiler = std::function<pipeline::Compilation(const Rendering& source, Di
 /// Returns whether `herdc lock` resolves an error.
 bool is_resolved_by_lock(const diagnostics::Diagnostic& diagnostic);
 
-/// Changes `draft` until it compiles: declares its publishers and the aliases of its images, suppresses the risks that the input has taken,
-/// and drops each field that the compiler rejects, as a loss. A rejected image gets a skeleton of a
-/// Dockerfile. Errors that belong to no field remain.
+/// Changes `draft` until it compiles: declares its publishers and the aliases of its images, suppresses the
+/// risks that the input has taken, and drops each field that the compiler rejects, as a loss. A rejected
+/// image gets a skeleton of a Dockerfile. Errors that belong to no field remain.
 ///
 /// `tried` has the image references that were already looked up in their registries. The missing pin of any
 /// other image is ignored.

@@ -159,7 +159,8 @@ class ProjectImporter {
           parse_input(name, text, is_inventory || name.find("://") != std::string::npos ? "" : name);
       if (!document) return document.failure();
       documents.push_back(*document);
-      if (const auto added = is_inventory ? add_inventory(draft_, *document, request_.variables) : success(); !added) {
+      if (const auto added = is_inventory ? add_inventory(draft_, *document, request_.variables) : success();
+          !added) {
         return Failure{fmt::format("cannot read `{}`: {}", name, added.failure().message)};
       }
     }

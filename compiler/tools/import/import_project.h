@@ -14,7 +14,7 @@ struct Request {
   std::string root, entry;          ///< the directory of the new project, and the name of its entry file
   std::vector<std::string> hosts;   ///< those that run a Compose project; see `tools::parse_new_hosts`
   std::vector<std::string> variables = {};  ///< those of an inventory that become columns
-  bool converts_routes = false;     ///< whether a proxy replaces Traefik
+  bool converts_routes = false;             ///< whether a proxy replaces Traefik
   Limits limits = {};
   deploy::SshSettings ssh = {};
 };

@@ -219,7 +219,8 @@ std::set<std::string> private_entries(const Draft& draft, const Block& image, co
   const auto listing = sema::scan_context(*project.files, context, ignore_file);
   for (const auto& entry : listing ? listing->entries : std::vector<model::ContextEntry>{}) {
     const auto path = join_path(context, entry.path);
-    if (dockerfile::secret_file_kind(path, entry.head) && std::ranges::count(listing->git_ignored, path) > 0) {
+    if (dockerfile::secret_file_kind(path, entry.head) &&
+        std::ranges::count(listing->git_ignored, path) > 0) {
       paths.insert(root / path);
     }
   }
@@ -313,16 +314,20 @@ void keep_secrets_out_of_images(Draft& draft, const tools::Project& project) {
     if (entries.empty()) continue;
     const auto own = image.dockerfile + ".dockerignore";
     if (project.files->status(own).kind != FileKind::missing) {
-      for (const auto& entry : entries) draft.lose(entry, fmt::format("exclude it from the image in {}", own));
+      for (const auto& entry : entries) {
+        draft.lose(entry, fmt::format("exclude it from the image in {}", own));
+      }
       continue;
     }
-    const auto common = project.files->read(join_path(normalize_path(image.context), ".dockerignore"), largest_file);
+    const auto common =
+        project.files->read(join_path(normalize_path(image.context), ".dockerignore"), largest_file);
     auto& text = image.files[own];
     if (common) text = std::string(trim(*common, "\n")) + "\n";
     for (const auto& entry : entries) {
       text += ignore_pattern(entry) + "\n";
       if (base_name(entry) == draft.secrets_directory) continue;  // it is new
-      draft.approximate(entry, fmt::format("{} keeps it out of the image; mount it if the program reads it", own));
+      draft.approximate(entry,
+                        fmt::format("{} keeps it out of the image; mount it if the program reads it", own));
     }
   }
 }

@@ -13,7 +13,8 @@ Result<std::string> output_of(const platform::ProgramResult& result);
 Result<std::string> output_of(const std::vector<std::string>& words, platform::Environment& environment);
 
 /// Parses the JSON `text` of the input `name`. `prefix` starts the path of each value.
-Result<Input> parse_input(const std::string& name, const Result<std::string>& text, const std::string& prefix);
+Result<Input> parse_input(const std::string& name, const Result<std::string>& text,
+                          const std::string& prefix);
 
 /// Lets Docker Compose read `files`, which may belong to several projects, and finds the origins of their
 /// values. Fails if Compose 2 is missing, if it rejects a file, or if a project has no active service.

@@ -282,7 +282,9 @@ class AppConverter {
     const auto name = persistent ? path : block_.name.text() + "-" + target.substr(target.rfind('/') + 1);
     auto& block = draft_.add("volume", name);
     if (persistent) {
-      if (block.name.text() != name) draft_.lose(origin.path(), "the volume is now named " + block.name.text());
+      if (block.name.text() != name) {
+        draft_.lose(origin.path(), "the volume is now named " + block.name.text());
+      }
       block.set("size", mebibytes(persistent["size"].text()));
       if (persistent["type"].text("root") != "root") block.set("disk", persistent["type"].text());
       if (persistent["maxSize"]) block.set("max_size", mebibytes(persistent["maxSize"].text()));
@@ -369,7 +371,8 @@ class AppConverter {
     const auto upgrade = app_["upgradeStrategy"];
     if (upgrade || !is_resident) {  // herdc leaves the default for such an app to Marathon
       for (const auto* key : {"minimumHealthCapacity", "maximumOverCapacity"}) {
-        block_.put("upgrade", schema::snake_case(key), number_of(upgrade[key].text("1")), upgrade[key].path());
+        block_.put("upgrade", schema::snake_case(key), number_of(upgrade[key].text("1")),
+                   upgrade[key].path());
       }
     }
     if (!volumes.empty() && !is_resident && !app_["unreachableStrategy"]) {

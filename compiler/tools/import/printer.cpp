@@ -61,7 +61,9 @@ struct ExpressionPrinter {
 
   std::string operator()(const Merge& call) const {
     std::vector<std::string> parts;
-    for (const auto& map : call.maps) parts.push_back(std::visit(ExpressionPrinter{.may_break = true}, map.data));
+    for (const auto& map : call.maps) {
+      parts.push_back(std::visit(ExpressionPrinter{.may_break = true}, map.data));
+    }
     return "merge(" + join(parts, ", ") + ")";
   }
 };

@@ -83,7 +83,6 @@ class Round {
       return;
     }
     // Drop the whole block through its users, because a volume without its path would be another volume.
-    has_changed_ |= std::exchange(block.is_needed, false);
     for (auto& user : draft_.blocks) {
       for (auto& field : user.fields) {
         if (std::ranges::count(field.value.uses(), block.name.text()) > 0) rejected_.emplace(&field, why);
