@@ -62,6 +62,7 @@ file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/
   ${CMAKE_SOURCE_DIR}/stdlib/*Dockerfile ${CMAKE_SOURCE_DIR}/stdlib/*.pl
   ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk ${CMAKE_SOURCE_DIR}/stdlib/*.xml)
 herdc_embed(herdc_pipeline standard_library ${CMAKE_SOURCE_DIR}/stdlib ${standard_library})
+herdc_embed(herdc_model official_images ${CMAKE_SOURCE_DIR}/stdlib ${CMAKE_SOURCE_DIR}/stdlib/official_images.yaml)
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
 herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
 file(GLOB_RECURSE runtime_files CONFIGURE_DEPENDS runtime/*)

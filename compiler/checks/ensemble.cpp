@@ -12,6 +12,7 @@
 #include "compiler/checks/rules.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/official_images.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/workloads.h"
 
@@ -321,10 +322,13 @@ void check_single_instance(const Model& model, DiagnosticSink& sink) {
     const auto span =
         workload.is_app() ? AppView(*workload).instances().span() : ServiceView(*workload).on().span();
     const auto mark = sink.mark();
-    sink.report(catalog::scaled_single_instance, span, workload->path, count)
-        .about(workload->span)
-        .with_note(replication.span, "its instances do not share their state")
-        .with_hint(workload.is_app() ? "set `instances = 1`" : "list one host in `on`");
+    auto& error = sink.report(catalog::scaled_single_instance, span, workload->path, count)
+                      .about(workload->span)
+                      .with_note(replication.span, "its instances do not share their state")
+                      .with_hint(workload.is_app() ? "set `instances = 1`" : "list one host in `on`");
+    if (model::official_database(model, *workload)) {
+      error.with_hint("if you have set up replication, set `replication = \"replicated\"`");
+    }
     model::attach_owner(*workload, mark, sink);
   }
 }

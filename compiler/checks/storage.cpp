@@ -10,6 +10,7 @@
 #include "compiler/formats/dockerfile/parse.h"
 #include "compiler/model/build_options.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/official_images.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 
@@ -276,19 +277,16 @@ void check_backups(const Model& model, DiagnosticSink& sink) {
   }
   for (const auto service : all<ServiceView>(model)) {
     if (backed_up.contains(model.id_of(service)) || model::job_of(model, service) ||
-        service.mounts().empty()) {
+        service.mounts().empty() || !model::is_database(model, *service)) {
       continue;
     }
-    for (const auto id : model::image_lineage(model, *service)) {
-      const auto database = model::as<ImageView>(model[id]).database();
-      if (database.is_true()) {
-        sink.report(catalog::no_backup, service->span, service->path)
-            .with_hint(
-                "set the `backup` of its component, or list the service in the `backs_up` of a scheduled "
-                "job");
-      }
-      if (database.exists()) break;
-    }
+    sink.report(catalog::no_backup, service->span, service->path)
+        .with_hint(
+            model::official_database(model, *service)
+                ? "for PostgreSQL, MySQL and MariaDB, add a job from `std.backup.dump`; otherwise, list "
+                  "the service in the `backs_up` of a scheduled job"
+                : "set the `backup` of its component, or list the service in the `backs_up` of a "
+                  "scheduled job");
   }
 }
 

@@ -7,10 +7,13 @@
 
 #include "compiler/diff/moves.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/official_images.h"
+#include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
+#include "compiler/support/base/regex.h"
 
 namespace herdc::diff {
 namespace {
@@ -180,6 +183,44 @@ bool has_changed(const PlanContext& context, const model::Declaration& old, mode
   return values_of(context.before.model, was) != values_of(context.after.model, now);
 }
 
+/// Returns the longest start of `tag` that matches `pattern`, such as "17" of "17.2-alpine", or else "".
+std::string version_in_tag(std::string tag, const Regex& pattern) {
+  while (!tag.empty() && !pattern.matches(tag)) tag.pop_back();
+  return tag;
+}
+
+/// Reports a tag of an official image that names another major version. Only the scripts can see the version
+/// behind a tag such as `latest`.
+void check_major_version(const PlanContext& context, const model::Declaration& old,
+                         model::Workload workload) {
+  const auto was = model::official_database(context.before.model, old);
+  const auto now = model::official_database(context.after.model, *workload);
+  if (!was || !now || was->facts != now->facts) return;
+  for (const auto& version : now->facts->versions) {
+    const Regex pattern(version.pattern);
+    const auto from = version_in_tag(was->tag, pattern), to = version_in_tag(now->tag, pattern);
+    if (from.empty() || to.empty() || from == to) continue;
+    context.sink.report(catalog::init_variable_changed, now->span, version.variable, workload->name)
+        .with_label(fmt::format("the {} changes from {} to {}", version.subject, from, to))
+        .with_hint(
+            "keep the previous tag, or make a backup and upgrade the data; see `herdc explain HERD7053`");
+  }
+}
+
+/// Returns how to make a change of the variable `name` take effect.
+std::string init_change_hint(const model::Model& model, model::Workload workload, const std::string& name) {
+  if (topology::env_value(*workload, name) == nullptr) {
+    return "the image sets it, as after a change of `debian_tag`; undo that, or move the data to a new "
+           "volume";
+  }
+  const auto official = model::official_database(model, *workload);
+  if (official && !official->facts->password_change.empty() && name.find("PASSWORD") != std::string::npos) {
+    return fmt::format("undo the change, or first run `herdc exec {} -- {}`", workload->name,
+                       official->facts->password_change);
+  }
+  return "undo the change, or first make the same change with the program's own tools";
+}
+
 /// Reports changed variables that the image of a workload with data reads only at initialization.
 void check_init_variables(const PlanContext& context, model::Workload workload) {
   const auto* old = topology::find_by_name(context.before.model, workload->kind, workload->name);
@@ -187,15 +228,15 @@ void check_init_variables(const PlanContext& context, model::Workload workload) 
       model::job_of(context.after.model, *workload)) {
     return;
   }
+  check_major_version(context, *old, workload);
   for (const auto& [name, declared] : model::init_variables(context.after.model, *workload)) {
     const model::AnyView now(topology::effective_env_value(context.after.model, *workload, name));
     if (!now || !has_changed(context, *old, workload, name)) continue;
+    // The value may only have moved into a secret, which the script of a service can tell.
+    if (!workload.is_app() && !model::secrets_in(context.after.model, now).empty()) continue;
     context.sink.report(catalog::init_variable_changed, now.span(), name, workload->name)
         .with_note(declared, "the image reads it only when it initializes its data")
-        .with_hint(topology::env_value(*workload, name) != nullptr
-                       ? "undo the change, or first make the same change with the program's own tools"
-                       : "the image sets it, as after a change of `debian_tag`; undo that, or move the data "
-                         "to a new volume");
+        .with_hint(init_change_hint(context.after.model, workload, name));
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include "compiler/model/build_options.h"
 #include "compiler/model/host_paths.h"
+#include "compiler/model/official_images.h"
 #include "compiler/support/base/decimal.h"
 
 namespace herdc::model {
@@ -175,6 +176,11 @@ std::map<std::string, Span> init_variables(const Model& model, const Declaration
       names.emplace(*name, name.span());
     }
   }
+  // A `base` with its own list replaces that of the table.
+  const auto official = official_database(model, workload);
+  if (official && !as<BaseView>(model[image_lineage(model, workload).back()]).init_env().exists()) {
+    for (const auto& name : official->facts->init_env) names.emplace(name, official->span);
+  }
   return names;
 }
 
@@ -242,8 +248,12 @@ Replication replication_of(const Model& model, const Declaration& workload) {
     const auto image = as<ImageView>(model[id]);
     declared = image ? image.replication() : as<BaseView>(model[id]).replication();
   }
-  if (!declared) return {};
   using enum Replication::Mode;
+  if (!declared) {
+    const auto official = official_database(model, workload);
+    if (!official || has_configured_replicas(workload, *official->facts)) return {};
+    return {single, official->span};
+  }
   return {declared == "stateless"    ? stateless
           : declared == "replicated" ? replicated
                                      : single,

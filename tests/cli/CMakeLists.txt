@@ -61,6 +61,7 @@ herdc_cli_tests(
   networking
   nomad_clients
   nomad_jobs
+  official_images
   operations
   output
   packages

@@ -138,6 +138,21 @@ END
   assert_equal "$output" $'{"error":"********"}\nyes ********'
 }
 
+@test "the version of a database is compared as soon as its image is there" {
+  docker fake image db:1 env.MAJOR=1
+  docker fake registry registry.test/db@sha256:2 env.MAJOR=2
+  docker run --detach --name=db --mount=target=/data db:1 >"$OWNER/services/db"
+  write_file "$HERD_ROOT/var/lib/docker/volumes/$(docker fake get db mount./data)/_data/table" rows
+  write_service db registry.test/db@sha256:2 "data_versions+=('MAJOR [0-9]+ major version')"
+  cp -a "$GENERATED" "$RELEASES/$B"
+  mkdir "$WORK/secrets"
+  deploy pull $B db
+  assert_status 2
+  assert_output "has another major version"
+  deploy pull $B db --allow-init-change
+  assert_status 0
+}
+
 @test "services that share an image cause one attempt to pull it" {
   write_service web registry.test/app@sha256:1
   write_service api registry.test/app@sha256:1

@@ -233,7 +233,16 @@ mount_old_secret() {
   write_file "$state/secrets/db/pw" old
 }
 
+mount_old_file() {
+  docker fake set db env.FILE=/etc/pw
+  write_file "$state/config/db/etc/pw" old
+  write_file "$GENERATED/core/db/etc/pw" "$1"
+}
+
+disown_container() { write_file "$owners/shop/services/db"; }
+
 @test "a variable that only initialization reads must not change" {
+  local file='init_env=(FILE) flags=(--env=FILE=/etc/pw) config_files=(core/db/etc/pw)'
   local new_secret='flags=(--env=FILE=/run/secrets/pw) secret_names=(pw) secret_files=("$data/table")'
   from=deployed
   each_row check_init_env <<END
@@ -241,6 +250,39 @@ mount_old_secret() {
     :                                 | init_env=(USER) flags=(--env=USER=you) | USER has changed, but the image of db
     docker fake set db env.AUTH=trust | init_env=(AUTH)                        | AUTH has changed
     mount_old_secret                  | init_env=(FILE) $new_secret            | the secret in FILE has changed
+    mount_old_file old                | $file
+    mount_old_file new                | $file                                  | the file in FILE has changed
+    disown_container                  | init_env=(USER) flags=(--env=USER=you) | USER has changed
+    disown_container                  | init_env=(NEW) flags=(--env=NEW=1)
+    rm "$data/table" "$docker_volumes"/*/_data/file | init_env=(USER) flags=(--env=USER=you)
+END
+}
+
+# The patterns are those of the table, and the values are those of the official images.
+check_data_version() { # VARIABLE PRESENT WANTED [MESSAGE]
+  local table=$BATS_TEST_DIRNAME/../../stdlib/official_images.yaml pattern
+  pattern=$(sed -n "s/.*variable: $1, pattern: '\(.*\)'.*/\1/p" "$table" | head -n 1)
+  check_guard "docker fake set db env.$1=$2; docker fake image db:2 env.$1=$3" \
+    "image_id_of db:2; image_id=\$REPLY data_versions=('$1 $pattern format'); steps() { require_same_data_version; }" \
+    '' "${4-}"
+}
+
+@test "the image of a database must keep its major version and its base system" {
+  from=deployed
+  each_row check_data_version <<'END'
+    PG_MAJOR        | 17                     | 17
+    PG_MAJOR        | 17                     | 18                     | has another format
+    PG_VERSION      | 17.5-1.pgdg120+1       | 17.9-1.pgdg12+1
+    PG_VERSION      | 17.5-1.pgdg120+1       | 17.9-1.pgdg13+1        | '17.5-1.pgdg120+1' -> '17.9-1.pgdg13+1'
+    PG_VERSION      | 17.9-1.pgdg13+1        | 17.9                   | has another format
+    PG_VERSION      | 17.5                   | 17.9
+    MYSQL_VERSION   | 8.4.9-1.el8            | 8.4.10-1.el9
+    MYSQL_VERSION   | 8.0.40-1.el9           | 8.4.10-1.el9           | has another format
+    MARIADB_VERSION | 1:11.8.8+maria~ubu2404 | 11.8.9
+    MARIADB_VERSION | 1:11.4.8+maria~ubu2404 | 1:11.8.8+maria~ubu2404 | has another format
+    MONGO_VERSION   | 8.0.4                  | 8.2.1                  | has another format
+    REDIS_VERSION   | 7.2.6                  | 7.4.1
+    VALKEY_VERSION  |                        | 8.0.2                  | has another format
 END
 }
 

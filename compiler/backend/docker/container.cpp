@@ -10,6 +10,7 @@
 #include "compiler/images/quoting.h"
 #include "compiler/images/run_options.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/official_images.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/workloads.h"
 #include "compiler/support/base/assert.h"
@@ -129,6 +130,17 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   for (const auto& [name, variable] : model::external_init_variables(builder.model(), service)) {
     container.external_init_variables.push_back(
         {ShellWord::literal(name + " " + variable.location), {variable.span, container.image_span}});
+  }
+  if (const auto official = model::official_database(builder.model(), service)) {
+    const auto word = [&](const std::string& text) {
+      return Word{ShellWord::literal(text), {official->span, container.image_span}};
+    };
+    for (const auto& [variable, pattern, subject] : official->facts->versions) {
+      container.data_versions.push_back(word(fmt::format("{} {} {}", variable, pattern, subject)));
+    }
+    if (const auto& command = official->facts->password_change; !command.empty()) {
+      container.password_change = word(command);
+    }
   }
   container.former_hosts = former_hosts_of(builder.model(), container);
 }

@@ -172,6 +172,8 @@ struct Container {
   std::vector<Word> assembled_env, assembled_args, assembled_files;
   std::map<std::string, Span> init_variables;  ///< Those that the image reads only at initialization.
   std::vector<Word> external_init_variables;   ///< "VARIABLE LOCATION" for each of `external_init_env`.
+  std::vector<Word> data_versions;             ///< "VARIABLE PATTERN SUBJECT" for an official image.
+  std::optional<Word> password_change;         ///< The command that changes a password in that image.
   std::optional<Gate> gate;
   std::vector<Word> leader_check;
   std::vector<Check> checks;

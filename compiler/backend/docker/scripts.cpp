@@ -93,6 +93,12 @@ void add_names(artifact::Lines& lines, const Container& container) {
   for (const auto& word : container.external_init_variables) {
     lines.add(fmt::format("external_init_env+=({})", word.text.text()), word.origins);
   }
+  for (const auto& word : container.data_versions) {
+    lines.add(fmt::format("data_versions+=({})", word.text.text()), word.origins);
+  }
+  if (const auto& word = container.password_change) {
+    lines.add("password_change=" + word->text.text(), word->origins);
+  }
   if (!container.missing_pins.empty()) {
     image::add_missing_pins(lines, {{container.service, container.missing_pins, container.image_span}});
   }

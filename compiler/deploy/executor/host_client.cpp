@@ -344,7 +344,8 @@ PullAnswer HostClient::pull(const std::vector<const Service*>& services) const {
     names.push_back(service->name);
     secrets.insert(service->secrets.begin(), service->secrets.end());
   }
-  const auto answer = in_release("pull", names, hosts_.secret_files(secrets));
+  const auto answer =
+      in_release("pull", concat({names, hosts_.service_options()}), hosts_.secret_files(secrets));
   PullAnswer pulled{answer};
   for (const auto* image : answer.report.all<ImageReport>()) pulled.missing[image->resource] = image->summary;
   return pulled;

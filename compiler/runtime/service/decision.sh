@@ -119,13 +119,12 @@ require_safe_start() {
   if exists "$service"; then
     require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
   fi
+  require_same_data_version
+  require_same_init_env
   case $action in
     adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
-    reload) require_same_init_env ;;
-    *)
-      require_same_init_env
-      require_only_writer
-      ;;
+    reload) ;;
+    *) require_only_writer ;;
   esac
 }
 

@@ -44,7 +44,8 @@ Options:
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment
   --allow-init-change
-                  Accept a new value of a variable that the image reads only when it initializes its data
+                  Accept a new value of a variable that the image reads only when it initializes its data, or
+                  another major version or base system of a database
   --help          Show this help and exit
 
 Environment:

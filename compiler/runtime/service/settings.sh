@@ -13,6 +13,10 @@ init_env=()      # the variables that the image reads only when it initializes i
 # "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
 external_init_env=()
 
+# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
+data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
+password_change='' # the command in the container that changes a password
+
 # "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
 # project. CONTAINER is a name or PROJECT/SERVICE.
 adopts=()

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "compiler/model/views.h"
+
+/// The official images of databases. stdlib/official_images.yaml has the facts, and explains each member.
+namespace herdc::model {
+
+struct DatabaseFacts {
+  struct Version {
+    std::string variable, pattern, subject;
+  };
+  std::string repository;
+  std::vector<std::string> init_env;  ///< Includes the names with `_FILE`.
+  std::vector<Version> versions;
+  std::string password_change;  ///< May be empty.
+  std::vector<std::string> replica_words;
+  bool may_be_cache = false;
+};
+
+/// The official image that a service or an app runs.
+struct OfficialDatabase {
+  const DatabaseFacts* facts;
+  std::string tag;  ///< Empty if the reference has only a digest.
+  Span span;        ///< The `base`, the string or the `FROM` that names the image.
+};
+
+/// Returns the official image that the image of `workload` is, or is built on. Returns std::nullopt for any
+/// other image, and if the workload keeps no data in it: it is a job or a cache, or has `database = false`.
+std::optional<OfficialDatabase> official_database(const Model& model, const Declaration& workload);
+
+/// Returns whether `workload` contains one of the `replica_words`.
+bool has_configured_replicas(const Declaration& workload, const DatabaseFacts& facts);
+
+/// Returns whether an image of `workload` declares a database, or else whether it has an `official_database`.
+bool is_database(const Model& model, const Declaration& workload);
+
+}  // namespace herdc::model
