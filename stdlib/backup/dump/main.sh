@@ -1,0 +1,116 @@
+#!/bin/bash
+# Entry point of the jobs of `std.backup.dump`, which run the image of the database. The variables are those of the
+# database and of repository.sh, and BACKUP_SERVER, which is the name of the server.
+#
+#   main.sh backup [--start-over]     Back up a dump, and delete the expired backups. --start-over accepts that the
+#                                     server has lost its tables, or that the earlier backups are gone.
+#   main.sh first                     Do that unless there is a backup
+#   main.sh test [SERVER_FLAG...]     Load the latest backup into a temporary server
+#   main.sh restore [ID] [--replace]  Load a backup into the server, which must have no tables without --replace
+#
+# postgres.sh and mysql.sh each define these functions:
+#
+#   log_in HOST            Select the server for the other functions
+#   is_ready               Test whether it accepts connections
+#   count_tables           Print the number of tables in its databases
+#   write_dump             Write its databases to files in the working directory
+#   load_dump              Replace its databases with those in these files, and fail at the first error
+#   run_scratch FLAG...    Run an empty server in /scratch that listens on 127.0.0.1, and accepts `log_in_scratch`
+# shellcheck disable=SC2154 # variables are shared with repository.sh
+# shellcheck source=/dev/null
+set -euo pipefail
+export PATH=/tools/bin:$PATH SSL_CERT_FILE=/tools/ca-certificates.crt
+source /tools/dump/repository.sh
+
+readonly start_seconds=300
+
+# setting NAME...: prints the first of these variables that is not empty, or the file in its variant NAME_FILE.
+setting() {
+  local name file
+  for name; do
+    file=${name}_FILE
+    if [[ -n ${!name-} ]]; then
+      printf %s "${!name}"
+      return
+    elif [[ -n ${!file-} ]]; then
+      cat -- "${!file}" || die "cannot read $file; make that file a secret of the service"
+      return
+    fi
+  done
+}
+
+# await_server [PID]: waits until the server is ready, which takes long after its first start. Exits if PID ends.
+await_server() {
+  local deadline=$((SECONDS + start_seconds))
+  until is_ready &>/dev/null; do
+    ((SECONDS < deadline)) || die "the server has not accepted a connection within $start_seconds s"
+    kill -0 "${1:-$$}" 2>/dev/null || die "the temporary server has not started: $(tail /tmp/scratch.log)"
+    sleep 1
+  done
+}
+
+back_up() {
+  local previous
+  log_in "$BACKUP_SERVER"
+  await_server
+  count_tables >table-count
+  # Otherwise, the backups of a server that has lost its data would replace the good ones.
+  if [[ $(<table-count) == 0 && -z $starts_over ]] && has_backup; then
+    previous=$(restic dump latest /dump/table-count)
+    [[ $previous == 0 ]] ||
+      die "$BACKUP_SERVER has no tables; run \`herdc run $BACKUP_NAME-restore\`, or accept that with" \
+        "\`herdc run $BACKUP_NAME -- --start-over\`"
+  fi
+  write_dump # to files, because restic would also save the start of a stream whose writer fails
+  save /dump
+}
+
+# load ID: loads a backup into the selected server.
+load() {
+  local count
+  restic restore "$1" --target=/ --verify
+  load_dump
+  count=$(count_tables)
+  echo "the server has $count tables, and the backup was made of $(<table-count)"
+}
+
+test_latest() { # SERVER_FLAG...
+  # The dump has the results of these scripts.
+  rm -rf /docker-entrypoint-initdb.d/*
+  install -d -m 0755 /scratch
+  (umask 022 && cd / && run_scratch "$@") &>/tmp/scratch.log 9>&- &
+  log_in_scratch
+  await_server "$!"
+  load latest
+}
+
+restore() { # [ID] [--replace]
+  local word id=latest replaces='' count
+  for word; do
+    case $word in
+      --replace) replaces=yes ;;
+      *) id=$word ;;
+    esac
+  done
+  log_in "$BACKUP_SERVER"
+  await_server
+  count=$(count_tables)
+  [[ $count == 0 || -n $replaces ]] ||
+    die "$BACKUP_SERVER has tables; to replace its databases, stop its clients and run" \
+      "\`herdc run $BACKUP_NAME-restore -- $id --replace\`"
+  load "$id"
+}
+
+if command -v pg_dump >/dev/null; then
+  source /tools/dump/postgres.sh
+elif command -v mariadb-dump >/dev/null || command -v mysqldump >/dev/null; then
+  source /tools/dump/mysql.sh
+else
+  die "the image of $BACKUP_SERVER is not one of PostgreSQL, MySQL or MariaDB"
+fi
+
+mkdir /dump
+cd /dump
+# The container is kept after the run, and these files are not encrypted.
+trap 'rm -rf /dump /scratch/data 2>/dev/null || true' EXIT
+run_job "$@"

@@ -1,0 +1,122 @@
+# shellcheck shell=bash
+# The restic repository of a backup, and the four jobs that use it. The variables are the `env` of a
+# `std.backup.destination`, and BACKUP_NAME.
+#
+# The jobs of one backup share the directory /runs, which they lock, so they run one at a time.
+umask 077
+
+die() { printf 'restic: %s\n' "$*" >&2 && exit 1; }
+
+options=(--no-cache)
+export RESTIC_PASSWORD_FILE=$BACKUP_KEY_FILE
+case $BACKUP_TYPE in
+  local) export RESTIC_REPOSITORY=/backups ;;
+  sftp)
+    export RESTIC_REPOSITORY=sftp://$BACKUP_USER@$BACKUP_HOST:$BACKUP_PORT/$BACKUP_PATH/$BACKUP_NAME
+    printf '%s\n' "$(<"$BACKUP_CREDENTIALS_FILE")" >/tmp/ssh_key
+    tr ';' '\n' <<<"$BACKUP_KNOWN_HOSTS" >/tmp/known_hosts
+    mkdir -p /root/.ssh
+    printf '%s\n' 'IdentityFile /tmp/ssh_key' 'UserKnownHostsFile /tmp/known_hosts' \
+      'StrictHostKeyChecking yes' 'BatchMode yes' 'ServerAliveInterval 30' >/root/.ssh/config
+    ;;
+  s3)
+    export RESTIC_REPOSITORY=s3:https://$BACKUP_HOST:$BACKUP_PORT$BACKUP_PATH/$BACKUP_NAME \
+      AWS_DEFAULT_REGION=$BACKUP_REGION
+    IFS=: read -r AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY <<<"$(<"$BACKUP_CREDENTIALS_FILE")"
+    export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
+    options+=(${BACKUP_CA_FILE:+"--cacert=$BACKUP_CA_FILE"})
+    ;;
+esac
+
+restic() { command restic "${options[@]}" "$@"; }
+
+readonly containers=/runs/containers
+readonly locations=/runs/locations # those in which these jobs have used a repository
+readonly has_backed_up=/runs/has-backed-up
+starts_over=''
+
+# Waits for the other jobs of the backup. Afterwards, every other container in the file `containers` has ended.
+wait_for_turn() {
+  exec 9>>"$containers"
+  flock --nonblock 9 || { echo "waiting for another job of $BACKUP_NAME" && flock 9; }
+  echo "$HOSTNAME" >&9
+  sync "$containers"
+}
+
+# Removes the locks of killed runs. restic cannot tell that another container has ended, so it takes such a lock for
+# stale only when it has not been refreshed for 30 minutes. It cannot remove single locks either.
+# Source: `Stale` in internal/restic/lock.go of restic 0.14 and 0.18.
+remove_stale_locks() {
+  local locks lock owner
+  restic unlock
+  locks=$(restic list locks)
+  [[ -n $locks ]] || return 0
+  for lock in $locks; do
+    owner=$(restic --no-lock cat lock "$lock" | sed -n 's/^ *"hostname": "\(.*\)",$/\1/p') || return 0
+    grep -qxF -- "$owner" "$containers" || return 0
+  done
+  restic unlock --remove-all
+}
+
+has_backup() {
+  local snapshots
+  snapshots=$(restic snapshots --json) || exit
+  [[ $snapshots != '[]' ]]
+}
+
+open_repository() {
+  if ! restic --no-lock cat config >/dev/null; then
+    [[ -n $starts_over ]] || ! grep -qsxF -- "$BACKUP_LOCATION" "$locations" ||
+      die "the earlier backups in $BACKUP_LOCATION are unreachable or gone; if they are lost, run" \
+        "\`herdc run $BACKUP_NAME -- --start-over\`"
+    restic init # which refuses an existing repository
+  fi
+  grep -qsxF -- "$BACKUP_LOCATION" "$locations" || echo "$BACKUP_LOCATION" >>"$locations"
+  remove_stale_locks
+}
+
+# Makes a snapshot, and deletes the expired ones.
+save() { # ARGUMENT...
+  restic backup --host="$BACKUP_NAME" "$@"
+  touch "$has_backed_up"
+  restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
+}
+
+# run_job backup|first|test|restore [ARGUMENT...] [--start-over]: calls the function `back_up`, `test_latest` or
+# `restore` of the entry point.
+run_job() {
+  local action=${1-}
+  shift || true
+  if [[ ${*: -1} == --start-over ]]; then
+    starts_over=yes
+    set -- "${@:1:$#-1}"
+  fi
+
+  wait_for_turn
+  case $action in
+    backup)
+      open_repository
+      back_up "$@"
+      ;;
+    first)
+      open_repository
+      if ! has_backup; then
+        back_up "$@"
+      fi
+      ;;
+    test)
+      remove_stale_locks
+      if has_backup; then
+        test_latest "$@"
+      elif [[ -e $has_backed_up ]]; then
+        die "the backups are gone; run \`herdc run $BACKUP_NAME\`"
+      fi
+      ;;
+    restore)
+      remove_stale_locks
+      restic snapshots
+      restore "$@"
+      ;;
+    *) die "expected backup, first, test or restore" ;;
+  esac
+}
