@@ -9,10 +9,16 @@ use_library() {
   mkdir -p "$source"
   cat >"$source/cluster.herd"
   pin_to_mirror "$source"
+  use_cached_project
+}
+
+# Does the same for a project that is already in $source, and pinned.
+use_cached_project() {
   compile
   cached_images "$source"
   # The first deployment would otherwise audit each image, which takes minutes.
-  jq --slurpfile built "$images/built.json" '.images.e2e = $built[0].images' "$base/herd.lock" >"$source/herd.lock"
+  jq --slurpfile built "$images/built.json" '.images.e2e = $built[0].images' "$source/herd.lock" >"$WORK/herd.lock"
+  mv "$WORK/herd.lock" "$source/"
 }
 
 # start_light_hosts HOST…: starts ops100 and any further hosts, and the workstation with a copy of the project.
