@@ -151,6 +151,8 @@ void check_secret_paths(const Model& model, DiagnosticSink& sink) {
       std::vector<std::string> listed;
       for (const auto secret : service.secrets()) listed.push_back(model[*secret].name);
       if (name.empty() || name.find_first_of("$*") != name.npos || contains(listed, name)) continue;
+      const auto has_name = [&](auto secret) { return model::SecretView(model[*secret]).mount_as() == name; };
+      if (std::ranges::any_of(service.secrets(), has_name)) continue;
       const bool is_declared = std::ranges::any_of(all<model::SecretView>(model),
                                                    [&](auto secret) { return secret->name == name; });
       auto hint = is_declared ? Suggestion("") : did_you_mean(name, listed);

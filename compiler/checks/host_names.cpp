@@ -9,6 +9,7 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/start_order.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
@@ -69,7 +70,7 @@ class HostNameCheck {
         if (!link.required) check_partial_link(service, link.target, link.span, settings);
       }
       // For a service, an `after` without a common host has a diagnostic of its own.
-      for (const auto entry : service.after()) {
+      for (const auto entry : model::order_entries(service)) {
         if (model_.jobs.contains(model_.id_of(*service)) && !model_.jobs.contains(*entry) &&
             !linked.contains(model_[*entry].name) && mentions(settings, model_[*entry].name)) {
           check_partial_link(service, ServiceView(model_[*entry]), entry.span(), settings);

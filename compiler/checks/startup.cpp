@@ -10,6 +10,7 @@
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/start_order.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/routes.h"
@@ -204,7 +205,7 @@ struct AfterEntry {
 std::vector<AfterEntry> after_entries(const Model& model) {
   std::vector<AfterEntry> entries;
   for (const auto& declaration : model.declarations) {
-    for (const auto entry : model::as<ServiceView>(declaration).after()) {
+    for (const auto entry : model::order_entries(model::as<ServiceView>(declaration))) {
       // A deployment enforces the order of jobs across hosts.
       if (!model.jobs.contains(model.id_of(declaration)) && !model.jobs.contains(*entry)) {
         entries.push_back({model.id_of(declaration), *entry, entry.span()});

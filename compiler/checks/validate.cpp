@@ -56,6 +56,10 @@ void validate_step(model::StepView step, DiagnosticSink& sink) {
   } else if (!step.copy() && (step.to() || step.mode())) {
     sink.report(catalog::step_form, step.span(),
                 "`to` and `mode` apply only to `copy`, not to " + actions.front());
+  } else if (const auto mode = step.mode(); mode && mode != "0644" && mode != "0755") {
+    sink.report(catalog::bad_text, mode.span(), *mode, "a file mode",
+                "only \"0644\" and \"0755\" are supported, because a build context preserves only the "
+                "executable bit");
   }
 }
 
@@ -461,8 +465,10 @@ void validate_addresses(const Model& model, DiagnosticSink& sink) {
 void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
   if (!secret->valid) return;  // A field may be missing as the result of another error.
   std::vector<std::string> sources;
-  for (const auto& field : secret->fields) {
-    sources.push_back(fmt::format("`{}`", schema::info(field.field).name));
+  for (const auto& entry : secret->fields) {
+    namespace field = schema::field::secret;
+    if (entry.field == field::mount_as || entry.field == field::owner || entry.field == field::mode) continue;
+    sources.push_back(fmt::format("`{}`", schema::info(entry.field).name));
   }
   if (sources.empty()) {
     sink.report(catalog::secret_form, secret->span, std::string_view("none"))

@@ -11,7 +11,7 @@ cluster demo {
 machines ops { hosts = "ops[1..2]", address = "10.0.0.\\(host.number)" }
 component service small { image = std.debian.base, on = ops, memory = 64MiB, cpus = 1 }
 """
-NAMES_FILE = "--mount=type=bind,source=/var/lib/herd/hosts/box,target=/etc/hosts,readonly"
+NAMES_FILE = "--mount=type=bind,source=/var/lib/herd/mounted-hosts/box,target=/etc/hosts"
 
 
 class Script(Case):

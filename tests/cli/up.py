@@ -179,6 +179,23 @@ ports { redis = { listen = 6379, service = 10001 } } }
         self.assert_code(self.without_docker("down"), 0)
         self.assertFalse(copy.exists())
 
+    def test_the_life_cycle_of_compose(self):
+        self.cluster(more="".join([
+            'secret key { command = ["printf", "a\\nb\\n"], mount_as = "KEY.pem" }',
+            service("init", 'restart = "no", secrets = [key]'),
+            service("one", 'health { command = ["true"] }'),
+            service("client", "after = [one]"),
+            service("two", "after_start = [one]")]))
+        services = self.printed()
+        self.assertEqual(services["two"]["depends_on"], {"one": {"condition": "service_started"}})
+        self.assertEqual(services["init"]["secrets"], ["key", {"source": "key", "target": "KEY.pem"}])
+        self.without_docker("up")
+        script = next(self.directory.glob("state/**/run.sh")).read_text()
+        self.assertEqual(re.findall(r"^  (\w+ (?:init|one|two|client))$", script, re.MULTILINE),
+                         ["start_or_complete init", "launch one", "start two", "start one", "start client"])
+        [copy] = self.directory.glob("state/**/secrets/key")
+        self.assertEqual(copy.read_text(), "a\nb\n")
+
     def test_checks_do_not_run(self):
         self.cluster(more=service("api", 'checks { queue = ["true"] }') + """
             image checked { base = std.debian.base, checks { queue = ["true"] } }

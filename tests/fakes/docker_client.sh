@@ -356,7 +356,8 @@ create_container() {
   now
   put "$id.name" "$name" "name.$name" "$id" containers " $id${db[containers]-}" "$id.state" created \
     "$id.created" "$REPLY" "$id.image" "$image" "$id.reference" "${operands[0]}" "$id.arguments" "$arguments" \
-    "$id.auto_remove" "${flag[--rm]:-false}" "$id.networks" " $network" "$id.ports" "$ports" "$id.flags" "$value"
+    "$id.auto_remove" "${flag[--rm]:-false}" "$id.networks" " $network" "$id.ports" "$ports" "$id.flags" "$value" \
+    "$id.user" "${flag[--user]-${db[$image.user]-}}"
 }
 
 # --- Changing containers ---
@@ -442,7 +443,7 @@ inspect_container() {
     image "${db[$id.image]}" created_from "$REPLY" memory "${db[$id.memory]}" memory-swap "${db["$id.memory-swap"]}" \
     cpus "${db[$id.cpus]}" restart "${db[$id.restart]}" auto_remove "${db[$id.auto_remove]}" \
     check_timing "${db[$id.check_timing]-}" arguments "${db[$id.arguments]}" \
-    has_start_error "${db[$id.has_start_error]-}"
+    has_start_error "${db[$id.has_start_error]-}" user "${db[$id.user]-}"
   for network in ${db[$id.networks]}; do
     ip=''
     if is_up "$id" && [[ $network != host && $network != none ]]; then

@@ -165,8 +165,8 @@ def expected(blocks, addresses, service, host):
         path = blocks["volume", mount["volume"]]["host_path"]
         entry = {"Type": "bind", "Source": path[host] if isinstance(path, PerHost) else path, "Target": target}
         want["HostConfig.Mounts"].append({**entry, "ReadOnly": True} if mount["read_only"] else entry)
-    want["HostConfig.Mounts"].append(
-        {"Type": "bind", "Source": f"/var/lib/herd/hosts/{service}", "Target": "/etc/hosts", "ReadOnly": True})
+    names = {"Type": "bind", "Source": f"/var/lib/herd/mounted-hosts/{service}", "Target": "/etc/hosts"}
+    want["HostConfig.Mounts"].append({**names, "ReadOnly": True} if want.get("HostConfig.ReadonlyRootfs") else names)
     for name in "ready", "on", "extra_hosts":  # used only by the script
         take(name, None)
     if fields:

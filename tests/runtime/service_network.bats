@@ -4,9 +4,10 @@
 load service
 
 names=$HERD_ROOT/var/lib/herd/hosts/web
+mounted=$HERD_ROOT/var/lib/herd/mounted-hosts/web
 rules=$HERD_ROOT/etc/herd/firewall/shop.web.rules
 run_flags="--restart=always --network=herd-shop --network-alias=www --publish=10.0.0.1:80:8080/tcp
-  --mount=type=bind,source=$names,target=/etc/hosts,readonly"
+  --mount=type=bind,source=$mounted,target=/etc/hosts"
 settings='networks=(default)
   more() { host_names=(db:host-gateway) host_name_groups=(ops); }
   restrictions() { restrict "$address" tcp 80 8080 cluster; }'
@@ -50,6 +51,31 @@ setup() { restore_host deployed; }
   refute_called 'docker @(create|stop) *'
   refute_file "$rules.old"
   [[ $(<"$names") == *$'ops1\n10.0.0.4 ops4' ]]
+}
+
+@test "the container's own lines in /etc/hosts are no drift, and last until its next start" {
+  assert_equal "$(stat --format=%a "${mounted%/*}")" 700
+  echo '10.9.9.9 own' >>"$mounted"
+  web --status
+  assert_status 0
+
+  echo 'hosts_of ops ops1 ops4 at 10.0.0.1 10.0.0.4' >"$GENERATED/hosts.conf"
+  web
+  assert_file "$mounted" "$(<"$names")"$'\n10.9.9.9 own'
+  [[ $(<"$names") == *$'ops1\n10.0.0.4 ops4' ]]
+
+  docker stop web
+  web
+  assert_file "$mounted" "$(<"$names")"
+}
+
+@test "an /etc/hosts that the container has filled is reported and reset" {
+  truncate --size=1T "$mounted"
+  web --status
+  assert_status 1
+  web
+  assert_output 'update in place' 'the container has added more than 65536 bytes'
+  assert_file "$mounted" "$(<"$names")"
 }
 
 @test "rules that are not loaded are a difference" {

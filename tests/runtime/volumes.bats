@@ -149,11 +149,32 @@ give_parent_away() {
     :                  | notes=(mounted=/disk)      |  | no disk is mounted at /disk
     :                  | notes=(file)               |  | srv/db does not exist on this host
     write_file "$data" |                            |  | exists and is not a directory
-    mkdir -p "$data"   | may_adopt=yes            |  | but db runs as user 70; nothing was changed. Run chown -R 70:70
+    mkdir -p "$data"   | may_adopt=yes            |  | who cannot write to it; nothing was changed. Run chown -R 70:70
     give_parent_away   |                            |  | overlaps with the data of service wiki of blog
     plant_link ../etc  | notes=(read-only)          |  | is a link that leads out of the volume
     plant_link own     | notes=(read-only)          |
     plant_link ..; ln -s srv/db "$HERD_ROOT/via" | at "$HERD_ROOT/via/etc" | | is a link that leads out of the volume
+END
+}
+
+check_access() { # OWNER_GROUP_MODE FLAG PREDECESSOR_USER STATUS
+  restore_host empty
+  mkdir -p "$data"
+  stub stat "[[ \$3 != '%u %g %a' ]] || { echo $1; return; }; real stat \"\$@\""
+  docker run --detach --name=db "--user=$3" "--mount=type=bind,source=$data,target=/data" db:1
+  guard "may_adopt=yes flag_value[user]=70:70 flags+=($2); steps() { check_declared_volumes; }"
+  assert_status "$4"
+}
+
+@test "an adoption refuses only a directory that the service's user cannot write to" {
+  each_row check_access <<'END'
+    71 70 755  |                | root  | 2
+    71 70 2775 |                | root  | 0
+    71 71 775  |                | root  | 2
+    71 71 770  | --group-add=71 | root  | 0
+    71 71 1777 |                | root  | 0
+    71 70 707  |                | root  | 2
+    71 71 700  |                | 70:70 | 0
 END
 }
 

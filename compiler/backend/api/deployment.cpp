@@ -7,6 +7,7 @@
 
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/model/start_order.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/model/topology/engines/marathons.h"
@@ -96,7 +97,7 @@ class DeploymentBuilder {
     }
     for (const auto host : model_.retired_hosts) add_host(host);
     for (const auto id : input_.graph.start_order) add_service(id);
-    for (const auto& edge : model_.edges) add_dependency(edge);
+    for (auto& service : result_.services) add_dependencies(service);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
@@ -224,10 +225,15 @@ class DeploymentBuilder {
     return table;
   }
 
-  void add_dependency(const model::Edge& edge) {
-    if (edge.kind != model::EdgeKind::starts) return;
-    const auto service = std::ranges::find(result_.services, edge.from, &Deployment::Service::id);
-    if (service != result_.services.end()) service->after.insert(model_[edge.to].name);
+  void add_dependencies(Deployment::Service& service) const {
+    const auto direct = input_.graph.starts_after.find(service.id);
+    if (direct == input_.graph.starts_after.end()) return;
+    for (const auto id : direct->second) {
+      service.after.insert(model_[id].name);
+      if (!model::awaits_health(model::ServiceView(model_[service.id]), id)) {
+        service.after_start.insert(model_[id].name);
+      }
+    }
   }
 
   /// Returns the origins of a service's position, hosts, files and flags.
@@ -236,6 +242,7 @@ class DeploymentBuilder {
                            view.name().span(),
                            view.on().span(),
                            view.after().span(),
+                           view.after_start().span(),
                            view.provides().span(),
                            view.ensemble().span(),
                            view.leader_check().span(),

@@ -95,6 +95,7 @@ struct Deployment {
     std::string replica_of = {};        ///< the declared service, if this is one of its further replicas
     std::string virtual_address = {};   ///< of a proxy, whose service NAME-address holds it
     Names after = {};                   ///< the services and jobs that start before it
+    Names after_start = {};             ///< those of them that need not be healthy by then
     Names mounted_volumes = {};         ///< including those that it only reads
     std::vector<std::string> route_table = {};  ///< of a proxy; see `route_table_prefix`
 

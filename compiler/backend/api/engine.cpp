@@ -12,6 +12,11 @@ namespace {
 
 using schema::BlockType;
 
+/// The fields that no engine supports, although its table need not list them.
+constexpr schema::FieldId host_only_fields[] = {schema::field::job::after_start,
+                                                schema::field::secret::mount_as, schema::field::secret::owner,
+                                                schema::field::secret::mode};
+
 /// Searches apps and jobs for the fields that one engine does not support.
 class SupportCheck {
  public:
@@ -85,6 +90,9 @@ FieldSupport support_of(const Engine& engine, schema::FieldId id) {
   if (const auto found = std::ranges::find(engine.support, id, &FieldSupport::field);
       found != engine.support.end()) {
     return *found;
+  }
+  if (std::ranges::count(host_only_fields, id) > 0) {
+    return {id, Fidelity::unsupported, "remove the field; only services and jobs on hosts support it"};
   }
   const auto& field = schema::info(id);
   const bool must_be_listed = (field.owner == BlockType::app || field.owner == BlockType::job) &&

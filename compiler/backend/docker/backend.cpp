@@ -9,6 +9,7 @@
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
 #include "compiler/images/users.h"
+#include "compiler/model/start_order.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
@@ -241,6 +242,10 @@ class Emitter {
       if (row.hosts.empty()) continue;
       row.origins.insert(row.origins.end(), {group.span, view.config().span()});
       row.after = dependencies_in(id, service, row.origins);
+      for (const auto entry : view.after_start()) {
+        row.origins.push_back(entry.span());
+        if (!model::awaits_health(view, *entry)) row.after_start.insert(model_[*entry].name);
+      }
       group.services.push_back(std::move(row));
     }
     return group;

@@ -83,7 +83,8 @@ struct Secret {
   ShellWord path;      ///< The file on the host; the empty word for a delivered secret.
   std::string source;  ///< For a delivered secret, a description such as "from_env TOKEN".
   std::vector<Span> origins;
-  bool is_reloaded = false;  ///< Whether the process reads its file again on a reload.
+  bool is_reloaded = false;                     ///< Whether the process reads its file again on a reload.
+  std::vector<std::string> file_settings = {};  ///< "mount_as=KEY.pem", "owner=999:999", "mode=0440"
 };
 
 /// An environment variable whose value is a secret.

@@ -11,13 +11,15 @@ namespace herdc::docker {
 namespace {
 
 /// Returns whether the container's /etc/hosts is a file that its script writes, so that a new name needs no
-/// new container. A job has a new container for each run anyway. See runtime/service/names.sh.
+/// new container. A job has a new container for each run anyway. With a domain name, the file needs the
+/// container's own address, which only Docker knows at each start. See runtime/service/names.sh.
 bool has_names_file(const Container& container) {
   const auto rules_it_out = [](const Flag& flag) {
     const auto value = flag.value.expand([](const std::string&) { return ""; }) + ",";
     const bool covers_file =
         value.find(",target=/etc/hosts,") != value.npos || value.find(",target=/etc,") != value.npos;
-    return (flag.name == "network" && value == "none,") || (flag.name == "mount" && covers_file);
+    return flag.name == "domainname" || (flag.name == "network" && value == "none,") ||
+           (flag.name == "mount" && covers_file);
   };
   return !container.is_job && std::ranges::none_of(container.flags, rules_it_out);
 }
@@ -97,9 +99,16 @@ class CommandBuilder {
   }
 
   void add_names_file() {
-    const auto mount =
-        fmt::format("type=bind,source=/var/lib/herd/hosts/{},target=/etc/hosts,readonly", container_.service);
-    add({"mount", ShellWord::literal(mount), {container_.span, container_.network_span}});
+    auto mount =
+        fmt::format("type=bind,source=/var/lib/herd/mounted-hosts/{},target=/etc/hosts", container_.service);
+    std::vector origins = {container_.span, container_.network_span};
+    // Docker's own file is read-only together with the root directory.
+    if (const auto flag = std::ranges::find(container_.flags, "read-only", &Flag::name);
+        flag != container_.flags.end()) {
+      mount += ",readonly";
+      std::ranges::copy(flag->origins, std::back_inserter(origins));
+    }
+    add({"mount", ShellWord::literal(mount), origins});
     for (const auto& pool : container_.agent_pools) {
       result_.host_groups.push_back({pool.text.text(), pool.origins});
     }

@@ -136,6 +136,11 @@ void add_secrets(artifact::Lines& lines, const std::vector<Secret>& secrets) {
     lines.add("  " + secret.path.text() + source_comment(secret), secret.origins);
   }
   lines.add(")", origins);
+  for (const auto& secret : secrets) {
+    if (secret.file_settings.empty()) continue;
+    lines.add(fmt::format("secret_file {} {}", literal(secret.name), join(secret.file_settings, " ")),
+              secret.origins);
+  }
 }
 
 /// Adds the secrets that a container with a reload signal reads only when it starts.
@@ -410,6 +415,10 @@ artifact::Lines group_entry(const GroupServices::Service& service) {
   if (!service.after.empty()) {
     lines.add(fmt::format("comes_after[{}]={}", literal(service.name),
                           literal(fmt::format("{}", fmt::join(service.after, " ")))));
+  }
+  if (!service.after_start.empty()) {
+    lines.add(fmt::format("comes_after_start[{}]={}", literal(service.name),
+                          literal(fmt::format("{}", fmt::join(service.after_start, " ")))));
   }
   if (service.runs_once) lines.add("blocking_jobs+=(" + literal(service.name) + ")");
   return artifact::Lines(service.origins.front()).append(lines, service.origins);

@@ -57,7 +57,8 @@ struct GroupServices {
     Span on;                 ///< The service's `on` field.
     bool runs_once = false;  ///< It is a job that a deployment runs.
     std::vector<std::string> hosts = {};
-    std::set<std::string> after = {};  ///< Its nearest dependencies in the group.
+    std::set<std::string> after = {};        ///< Its nearest dependencies in the group.
+    std::set<std::string> after_start = {};  ///< Those of them that need not be healthy when it starts.
   };
   std::string cluster;
   Span cluster_span;

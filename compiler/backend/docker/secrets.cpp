@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::docker {
@@ -67,14 +69,53 @@ bool is_reloaded(const ContainerBuilder& builder, model::DeclId secret) {
          std::any_of(listed.begin(), listed.end(), [&](auto other) { return *other == secret; });
 }
 
+/// Adds the fields about the secret's file in /run/secrets.
+void add_file_settings(SecretView view, Secret& secret) {
+  const auto add = [&](const std::string& name, model::Typed<std::string> value) {
+    if (!value) return;
+    secret.file_settings.push_back(name + "=" + *value);
+    secret.origins.push_back(value.span());
+  };
+  if (view.mount_as() != view->name) add("mount_as", view.mount_as());
+  add("owner", view.owner());
+  add("mode", view.mode());
+}
+
+/// Reports each `mount_as` that is no file name, or that another secret of the container has too.
+void check_file_names(const ContainerBuilder& builder) {
+  static const Regex grammar("[.]?[A-Za-z0-9_][A-Za-z0-9_.@+-]*");
+  constexpr std::size_t max_length = 200;  // the temporary name of a copy is longer
+  std::map<std::string, SecretView> by_name;
+  for (const auto reference : builder.service().secrets()) {
+    by_name.emplace(builder.model()[*reference].name, SecretView(builder.model()[*reference]));
+  }
+  for (const auto reference : builder.service().secrets()) {
+    const SecretView secret(builder.model()[*reference]);
+    const auto name = secret.mount_as();
+    if (!name) continue;
+    const auto other = by_name.emplace(*name, secret).first->second;
+    if (name->size() > max_length || !grammar.matches(*name)) {
+      builder.sink().report(catalog::bad_text, name.span(), *name, "a file name",
+                            "use at most 200 letters, digits and `_.@+-`, as in \"TLS_KEY.pem\"");
+    } else if (&*other != &*secret) {
+      builder.sink()
+          .report(catalog::duplicate_name, name.span(), "/run/secrets/" + *name)
+          .with_note(other->span, fmt::format("`{}` also mounts this secret there", builder.service()->path))
+          .with_hint("change `mount_as`, or rename the other secret");
+    }
+  }
+}
+
 }  // namespace
 
 void add_secret_files(ContainerBuilder& builder) {
+  check_file_names(builder);
   for (const auto reference : builder.service().secrets()) {
     const SecretView secret(builder.model()[*reference]);
     if (check_available(builder, secret, reference.span())) {
       builder.container.secrets.push_back(describe(builder, secret, reference.span()));
       builder.container.secrets.back().is_reloaded = is_reloaded(builder, *reference);
+      add_file_settings(secret, builder.container.secrets.back());
     }
   }
 }

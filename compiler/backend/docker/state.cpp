@@ -162,7 +162,9 @@ Effect effect_of_files(const Container& container) {
 }
 
 std::string source_of(const Secret& secret) {
-  return secret.source.empty() ? secret.path.text() : printable(secret.source);
+  auto text = secret.source.empty() ? secret.path.text() : printable(secret.source);
+  for (const auto& setting : secret.file_settings) text += ", " + setting;
+  return text;
 }
 
 /// The value of a secret is unknown until it is deployed, so a new source counts as a new value.

@@ -382,9 +382,12 @@ ServiceAnswer HostClient::run_script(const Script& script, const Words& options,
   return service_answer(in_release(operation, concat({{target}, options}), std::move(secrets)));
 }
 
-ServiceAnswer HostClient::update(const Script& script, Surge surge) const {
+ServiceAnswer HostClient::update(const Script& script, Surge surge, HealthWait wait) const {
   const auto& service = script.service;
-  const auto options = concat({update_options(service), word_if(surge.is_kept, "--keep-surge")});
+  const auto options = concat({update_options(service), word_if(surge.is_kept, "--keep-surge"),
+                               word_if(wait == HealthWait::brief, "--trial=brief"),
+                               word_if(wait == HealthWait::none, "--trial=start"),
+                               word_if(wait == HealthWait::resumed, "--trial=judge")});
   if (script.is_deployed) return run_script(script, options);
   return service_answer(
       call(service.job ? Duration::job : Duration::change,

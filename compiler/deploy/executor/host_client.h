@@ -3,6 +3,7 @@
 #include "compiler/deploy/executor/answers.h"
 #include "compiler/deploy/executor/hosts.h"
 #include "compiler/deploy/planner/history.h"
+#include "compiler/deploy/planner/steps.h"
 
 namespace herdc::deploy {
 
@@ -95,7 +96,7 @@ class HostClient {
     bool is_kept = false;  ///< the surge container continues to run after the update
   };
   /// Brings a service up to date with a script, and waits until it is healthy.
-  ServiceAnswer update(const Script& script, Surge surge) const;
+  ServiceAnswer update(const Script& script, Surge surge, HealthWait wait = HealthWait::full) const;
   /// Deploys the version that the last `update` has replaced.
   Answer revert(const Service& service) const;
   ServiceAnswer start_surge(const Script& script) const;

@@ -140,6 +140,7 @@ class HostPlanner {
     UpdateService update{&service};
     update.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
     update.is_last = line->leader;
+    update.adopts = line->adopts;
     update.is_urgent = line->unfinished || !is_healthy;
     update.is_parallel = !line->unfinished && (action == keep || !is_running);
     // A new host would take the address, unless the present holder already sends its advertisements there.

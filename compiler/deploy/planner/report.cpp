@@ -93,6 +93,7 @@ void read_members(MemberReader& read, ServiceReport& line) {
   read("needs_image", line.needs_image);
   read("unfinished", line.unfinished);
   read("leader", line.leader);
+  read("adopts", line.adopts);
   read("image", line.image);
   read("restart_count", line.restart_count);
   read("last_run", line.last_run);
@@ -205,7 +206,7 @@ std::optional<ReportLine> parse_line(std::string_view text, std::size_t& items) 
 }  // namespace
 
 bool Report::is_healthy() const {
-  constexpr std::array good = {"healthy", "running", "succeeded", "scheduled", "manual"};
+  constexpr std::array good = {"healthy", "running", "completed", "succeeded", "scheduled", "manual"};
   return std::ranges::find(good, health) != good.end();
 }
 

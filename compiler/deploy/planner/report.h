@@ -68,7 +68,7 @@ struct SetupReport : Report {
 };
 
 struct ServiceReport : Report {
-  bool running = false, needs_image = false, unfinished = false, leader = false;
+  bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
   std::string image, restart_count;
   std::string last_run, last_success, next_run;
   Strings abandons, endpoints, blockers, missing_images;

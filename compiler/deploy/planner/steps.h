@@ -33,6 +33,14 @@ struct Retire {};
 
 // --- Services ---
 
+/// How long an update waits for its container to become healthy; see trials.h.
+enum class HealthWait {
+  full,     ///< until the time limit, and then it rolls back
+  brief,    ///< for a few seconds, and then it leaves the container on trial
+  none,     ///< it leaves the container on trial at once
+  resumed,  ///< like `full`, for a container that is on trial
+};
+
 /// Runs the script of a service, a proxy or a job, and waits until it is healthy.
 struct UpdateService {
   const Deployment::Service* service;
@@ -44,7 +52,9 @@ struct UpdateService {
   bool is_last = false;        ///< it follows the other hosts, as the replacement of a leader does
   bool was_running =
       false;  ///< in a handover: undoing it restores the previous version instead of stopping it
-  bool precedes_targets = false;  ///< of a proxy: some routes cannot work until a later step
+  bool precedes_targets = false;       ///< of a proxy: some routes cannot work until a later step
+  bool adopts = false;                 ///< it replaces one of several containers of a Compose project
+  HealthWait wait = HealthWait::full;  ///< set by the executor
 };
 
 /// Waits until the deployed version of a service is healthy.

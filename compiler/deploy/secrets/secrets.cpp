@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "compiler/deploy/secrets/vault.h"
@@ -14,14 +15,15 @@
 namespace herdc::deploy {
 namespace {
 
-/// Returns the output of a program, without one final newline.
+/// Returns the output of a program, without the final newline of a single line. A file of several lines, such
+/// as an SSH key, is invalid without it.
 Result<std::string> output_of(const std::vector<std::string>& words, const std::string& directory) {
   auto [status, output, errors] = platform::run({.words = words, .directory = directory});
   if (status != 0) {
     return Failure{fmt::format("{} exited with status {}{}{}", words.front(), status,
                                errors.empty() ? "" : ": ", trim(errors, "\n"))};
   }
-  if (output.ends_with('\n')) output.pop_back();
+  if (output.ends_with('\n') && std::ranges::count(output, '\n') == 1) output.pop_back();
   return output;
 }
 

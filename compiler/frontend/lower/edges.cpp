@@ -92,7 +92,9 @@ class EdgeBuilder {
     for_each_field_read(ev_.instance(from), [&](schema::FieldId field, Read read) {
       if (field == schema::field::job::before || field == schema::field::job::backs_up) return;
       const bool in_after = field == schema::field::service::after || field == schema::field::job::after ||
-                            field == schema::field::app::after;
+                            field == schema::field::app::after ||
+                            field == schema::field::service::after_start ||
+                            field == schema::field::job::after_start;
       // A migration typically takes its image and variables from the service that waits for it.
       read.unordered |= !in_after && waits_.contains({read.target, from});
       const auto kind = edge_kind(from, read, field);

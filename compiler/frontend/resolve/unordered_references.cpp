@@ -57,9 +57,10 @@ bool has_misplaced_unordered(const ast::Expr& value, const Type& type) {
 
 void check_unordered(const ast::Expr& value, const Type& type, std::string_view field, DiagnosticSink& sink) {
   for (const auto span : unordered_in(value, type)) {
-    if (field == "after") {
+    if (field == "after" || field == "after_start") {
       sink.report(catalog::unordered_reference, span, field, "which defines the start order")
-          .with_hint("remove `unordered` to start after it, or omit it from `after` to start independently")
+          .with_hint("remove `unordered` to start after it, or omit it from `" + std::string(field) +
+                     "` to start independently")
           .with_hint(
               "reading a value also creates a dependency; write `unordered(x.value)` where it is read");
     } else {

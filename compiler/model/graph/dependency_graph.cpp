@@ -8,7 +8,9 @@
 #include <boost/graph/topological_sort.hpp>
 #include <deque>
 #include <map>
+#include <set>
 
+#include "compiler/model/start_order.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::graph {
@@ -33,14 +35,14 @@ struct Subgraph {
       : vertices(std::move(sorted)), graph(vertices.size()) {
     for (std::size_t i = 0; i < vertices.size(); ++i) index.emplace_hint(index.end(), vertices[i], i);
     for (const auto& edge : edges) {
-      if (edge.kind == kind) add(edge);
+      if (edge.kind == kind) add(edge.from, edge.to, edge);
     }
   }
 
-  void add(const Edge& edge) {
-    const auto from = index.find(edge.from), to = index.find(edge.to);
+  void add(DeclId dependent, DeclId dependency, const Edge& cause) {
+    const auto from = index.find(dependent), to = index.find(dependency);
     if (from == index.end() || to == index.end()) return;
-    if (arcs.emplace(std::pair{from->second, to->second}, &edge).second) {
+    if (arcs.emplace(std::pair{from->second, to->second}, &cause).second) {
       add_edge(from->second, to->second, graph);
     }
   }
@@ -130,15 +132,46 @@ bool report_cycles(const Model& model, const Subgraph& subgraph, DiagnosticSink&
   return found;
 }
 
+/// Returns a declaration with its direct and indirect dependencies.
+std::set<DeclId> with_dependencies(const Subgraph& subgraph, DeclId id) {
+  std::set found{id};
+  for (std::vector pending{subgraph.index.at(id)}; !pending.empty();) {
+    const auto direct = adjacent_vertices(pending.back(), subgraph.graph);
+    pending.pop_back();
+    for (const auto vertex : boost::make_iterator_range(direct)) {
+      if (found.insert(subgraph.vertices[vertex]).second) pending.push_back(vertex);
+    }
+  }
+  return found;
+}
+
+/// Makes the services that await the health of another one follow those that have it in `after_start`, unless
+/// that creates a cycle. It may become healthy only once the latter have joined it.
+void start_joiners_first(const Model& model, Subgraph& subgraph) {
+  for (const auto joiner : subgraph.vertices) {
+    const auto joined = model::as<model::ServiceView>(model[joiner]).after_start().to_vector();
+    if (joined.empty()) continue;
+    const auto earlier = with_dependencies(subgraph, joiner);
+    for (const auto& edge : model.edges) {
+      if (edge.kind == EdgeKind::starts && std::ranges::count(joined, edge.to) > 0 &&
+          subgraph.index.contains(edge.from) && !earlier.contains(edge.from) &&
+          model::awaits_health(model::ServiceView(model[edge.from]), edge.to)) {
+        subgraph.add(edge.from, joiner, edge);
+      }
+    }
+  }
+}
+
 /// Returns `vertices` sorted by depth. Records their direct dependencies in `direct`, unless that is null.
 std::vector<DeclId> order(const Model& model, std::vector<DeclId> vertices, EdgeKind kind,
                           std::map<DeclId, std::vector<DeclId>>* direct, DiagnosticSink& sink) {
-  const Subgraph subgraph(vertices, model.edges, kind);
+  Subgraph subgraph(vertices, model.edges, kind);
   if (!subgraph.arcs.empty() && report_cycles(model, subgraph, sink)) return {};
+  start_joiners_first(model, subgraph);
   std::vector<std::size_t> sorted;
   boost::topological_sort(subgraph.graph, std::back_inserter(sorted));  // Dependencies come first.
   if (direct != nullptr) {
-    for (const auto& [arc, edge] : subgraph.arcs) (*direct)[edge->from].push_back(edge->to);
+    for (const auto& [arc, edge] : subgraph.arcs) (*direct)[edge->from].push_back(vertices[arc.second]);
   }
   std::map<DeclId, std::size_t> depths;
   for (const auto vertex : sorted) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "compiler/model/start_order.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/mentions.h"
 #include "compiler/model/topology/ports.h"
@@ -47,7 +48,7 @@ std::optional<Link> link_of(const Model& model, const model::Edge& edge,
     if (is_named_like_host(model, target) && !has_private_port(target)) return std::nullopt;
     return Link{target, use, true};
   }
-  for (const auto entry : client.after()) {
+  for (const auto entry : model::order_entries(client)) {
     if (*entry == edge.to && shares_network(model, client, target)) return Link{target, entry.span(), false};
   }
   return std::nullopt;

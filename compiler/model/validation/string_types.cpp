@@ -239,9 +239,8 @@ std::string validate_package(std::string_view text) {
 }
 
 std::string validate_mode(std::string_view text) {
-  return text == "0644" || text == "0755" ? ""
-                                          : "only \"0644\" and \"0755\" are supported, because a build "
-                                            "context preserves only the executable bit";
+  const bool valid = text.size() == 4 && text[0] == '0' && text.find_first_not_of("01234567") == text.npos;
+  return valid ? "" : "write a zero and three octal digits, such as \"0644\"";
 }
 
 /// Accepts the Linux signal names that Docker supports. Source: signal(7).

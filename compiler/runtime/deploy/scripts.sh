@@ -63,7 +63,7 @@ has_new_secrets() {
 # run_earlier_version RELEASE SERVICE [OPTION...]: prints only the log, because the report describes another version.
 run_earlier_version() {
   local release=$1 name=$2 copy status=0
-  for copy in "$state_root"/{secrets,env-secrets}/"$name"/*; do # the source may no longer have each of its secrets
+  for copy in "$state_root"/{env-secrets,secrets}/"$name"/*; do # the source may no longer have each of its secrets
     if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]]; then
       cp -- "$copy" "$work/secrets/"
     fi

@@ -36,6 +36,16 @@ secret_names=()
 secret_files=()
 startup_secrets=() # the names of those that `config_reload` does not reload
 
+declare -gA secret_setting=() # ${secret_setting[NAME.FIELD]} for the fields `mount_as`, `owner` and `mode`
+
+# secret_file NAME FIELD=VALUE...: sets those for a mounted secret.
+secret_file() {
+  local setting
+  for setting in "${@:2}"; do
+    secret_setting[$1.${setting%%=*}]=${setting#*=}
+  done
+}
+
 # The strings that contain secrets; see common/templates.sh.
 assembled_env=()   # names of variables
 assembled_args=()  # indices of arguments

@@ -230,7 +230,7 @@ test_data_moved_away() {
 test_member_that_has_to_stay() {
   description="another member has moved and the gate refuses: the running container receives the new addresses"
   run_variant old keeper --wait 1
-  local names=/var/lib/herd/hosts/keeper # mounted as its /etc/hosts
+  local names=/var/lib/herd/hosts/keeper # the source of its /etc/hosts
   sed -i 's/^10.81.0.2 /10.81.0.9 /; / ops3/d' "$names"
   inject "$gate_refuses"
   run_variant new keeper

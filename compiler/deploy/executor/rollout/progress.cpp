@@ -47,8 +47,13 @@ static_assert(std::size(wordings) == std::variant_size_v<Work>);
 
 constexpr Wording job_wording = {nullptr, "Run {}", "waiting until it has finished"};
 constexpr Wording restart_wording = {nullptr, "Restart {}", "restarting, and waiting until it is healthy"};
+constexpr Wording trial_wording = {nullptr, "Check {}", "waiting until it is healthy"};
 
 const Wording& wording_of(const Step& step) {
+  if (const auto* update = step.as<UpdateService>();
+      update != nullptr && update->wait == HealthWait::resumed) {
+    return trial_wording;
+  }
   if (step.is<UpdateService>() && step.action == to_text(Report::Action::run)) return job_wording;
   if (step.is<UpdateService>() && step.action == to_text(Report::Action::restart)) return restart_wording;
   return wordings[step.work.index()];

@@ -1,7 +1,10 @@
 #include "compiler/deploy/executor/rollout/rollout.h"
 
+#include <ranges>
+
 #include "compiler/deploy/executor/rollout/gate.h"
 #include "compiler/deploy/executor/rollout/steps.h"
+#include "compiler/deploy/planner/trials.h"
 #include "compiler/support/base/assert.h"
 
 namespace herdc::deploy {
@@ -49,6 +52,34 @@ void run_stage(Stage& stage, Rollout& rollout) {
   }
 }
 
+/// Runs the steps that are on trial and `selected` again, which commits or rolls back each.
+void judge_trials(Rollout& rollout, const std::function<bool(const Step&)>& selected) {
+  for (auto& step : rollout.plan.stages | std::views::join) {
+    if (!is_on_trial(step) || was_interrupted() || !selected(step)) continue;
+    rollout.hooks.between_batches();
+    rollout.progress.begin(Batch{&step});
+    step.is_done = false;
+    run_step(step, rollout);
+    step.as<UpdateService>()->wait = HealthWait::full;
+  }
+}
+
+/// Ends the trials after a failure. A new container has nothing to roll back to, and the session restores a
+/// project that was being adopted.
+void abandon_trials(Rollout& rollout) {
+  judge_trials(rollout, [&](const Step& step) {
+    return !update_of(step).adopts && step.action != to_text(Report::Action::add) &&
+           !rollout.progress.abandoned_hosts().contains(step.host);
+  });
+  for (auto& step : rollout.plan.stages | std::views::join) {
+    if (is_on_trial(step)) step.is_done = false;
+    if (follows_failed_trial(rollout.plan, step) && update_of(step).stops && !update_of(step).adopts &&
+        !was_interrupted()) {
+      rollout.updates.roll_back(step);
+    }
+  }
+}
+
 /// Checks that each updated container has kept running, and that the routes work.
 bool verify_result(const Rollout& rollout) {
   if (rollout.progress.must_stop()) return false;
@@ -60,6 +91,7 @@ bool verify_result(const Rollout& rollout) {
 
 void roll_back(Rollout& rollout) {
   undo_handovers(rollout);  // first, because that ends an outage
+  abandon_trials(rollout);
   if (const auto parties = rollout.updates.roll_back_unreachable(); !parties.empty()) {
     undo_handovers(rollout, parties);
   }
@@ -72,7 +104,12 @@ RolloutResult execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, c
                       const Hooks& hooks) {
   HERDC_ASSERT(plan.refusals.empty(), "a plan that is refused must not run");
   Rollout rollout{hosts, plan, archives, hooks, emit};
-  for (auto& stage : plan.stages) run_stage(stage, rollout);
+  const auto may_continue = [&] { return !rollout.progress.must_stop(); };
+  for (auto& stage : plan.stages) {
+    judge_trials(rollout, [&](const Step& trial) { return may_continue() && needs_health(stage, trial); });
+    run_stage(stage, rollout);
+  }
+  judge_trials(rollout, [&](const Step&) { return may_continue(); });
 
   const bool has_succeeded = verify_result(rollout);
   if (!has_succeeded) roll_back(rollout);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/deploy/executor/rollout/steps.h"
+#include "compiler/deploy/planner/trials.h"
 
 namespace herdc::deploy {
 namespace {
@@ -68,6 +69,7 @@ void await_certificates(const Deployment::Service& service, const Attempt& attem
 // --- Updating ---
 
 void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
+  for (auto* step : batch) step->as<UpdateService>()->wait = choose_health_wait(rollout.plan, *step);
   const auto surges = start_surges(batch, rollout);
   const auto drained = rollout.traffic.drain(batch, surges);
   if (drained.may_stop) run_steps(batch, rollout, drained.tolerated_interrupts());
@@ -80,7 +82,12 @@ void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
 
 /// The script itself restores the previous container if the new one does not become healthy.
 Outcome run(const UpdateService& update, const Attempt& attempt) {
-  const auto answer = attempt.host.update(script_of(update), {.is_kept = update.surges});
+  const auto answer = attempt.host.update(script_of(update), {.is_kept = update.surges}, update.wait);
+  if (answer.is_waiting() && update.wait == HealthWait::resumed) return Outcome::of(answer);
+  if (answer.is_waiting() && update.wait != HealthWait::full && answer.service &&
+      answer.service->unfinished) {
+    return {Outcome::State::on_trial, answer};
+  }
   if (!answer.ok()) return Outcome::repeating_if_waiting(answer);
   if (!update.keeps_version) await_certificates(*update.service, attempt);
   if (answer.service && answer.service->running) attempt.rollout.updates.add(attempt.step, *answer.service);

@@ -13,6 +13,11 @@ void conclude(Step& step, const Outcome& outcome, Progress& progress) {
       for (const auto& text : answer.notes) progress.note(step.host, text);
       progress.tell(step, Event::log(answer.log));
       return progress.tell(step, Event::done(step.action));
+    case Outcome::State::on_trial:
+      step.is_done = true;
+      std::get<UpdateService>(step.work).wait = HealthWait::resumed;
+      progress.tell(step, Event::log(answer.log));
+      return progress.tell(step, Event::waiting(answer.reason()));
     case Outcome::State::postponed:
       progress.tell(step, Event::log(answer.log));
       return progress.postpone(step, answer.reason());
@@ -45,15 +50,18 @@ void for_each_step(const Batch& batch, const Rollout& rollout, const std::functi
                                   [&](std::size_t i) { body(*batch[i]); });
 }
 
+void run_step(Step& step, Rollout& rollout, int tolerated_interrupts) {
+  HERDC_ASSERT(!step.is_done, "a finished step must not run again");
+  rollout.progress.begin(step);
+  const auto host = HostClient(rollout.hosts, step.host).tolerating(tolerated_interrupts);
+  const auto outcome =
+      std::visit([&](const auto& work) { return run(work, {step, host, rollout}); }, step.work);
+  conclude(step, outcome, rollout.progress);
+}
+
 void run_steps(const Batch& batch, Rollout& rollout, int tolerated_interrupts) {
   for_each_step(batch, rollout, [&](Step& step) {
-    HERDC_ASSERT(!step.is_done, "a finished step must not run again");
-    if (rollout.progress.must_stop()) return;
-    rollout.progress.begin(step);
-    const auto host = HostClient(rollout.hosts, step.host).tolerating(tolerated_interrupts);
-    const auto outcome =
-        std::visit([&](const auto& work) { return run(work, {step, host, rollout}); }, step.work);
-    conclude(step, outcome, rollout.progress);
+    if (!rollout.progress.must_stop()) run_step(step, rollout, tolerated_interrupts);
   });
 }
 

@@ -33,6 +33,7 @@ struct Attempt {
 struct Outcome {
   enum class State {
     done,
+    on_trial,      ///< the step counts as done, but runs again later; see planner/trials.h
     postponed,     ///< the next round repeats the step
     failed,        ///< the deployment stops
     failed_alone,  ///< the deployment continues with the stages that do not depend on the step
@@ -52,7 +53,10 @@ struct Outcome {
 /// Calls `body` for each step of a batch, on as many hosts at once as the settings allow.
 void for_each_step(const Batch& batch, const Rollout& rollout, const std::function<void(Step&)>& body);
 
-/// Calls `run` for each step of a batch, and reports its outcome. Starts none once the deployment must stop.
+/// Calls `run` for a step, and reports its outcome.
+void run_step(Step& step, Rollout& rollout, int tolerated_interrupts = 0);
+
+/// Calls `run_step` for each step of a batch. Starts none once the deployment must stop.
 void run_steps(const Batch& batch, Rollout& rollout, int tolerated_interrupts = 0);
 
 /// Runs a batch whose first step has the given work. The overloads below surround it with further calls.

@@ -76,6 +76,7 @@ void Updates::require_stable(const Update& update, const ServiceReport* containe
     return progress_.fail(host, "cannot check " + service.name + " again", answer);
   }
 
+  if (container->health == "completed") return;
   // A member of an ensemble is unhealthy during an election, and its gate waits for that.
   const bool is_unhealthy = container->health == "unhealthy" && !service.is_gated;
   if (container->running && !is_unhealthy && container->restart_count == update.restart_count) return;

@@ -57,7 +57,7 @@ from_file() { cat -- "$1"; }
 
 from_marathon() { printf "herdc: Marathon's secret store is not available locally\n" >&2 && return 1; }
 
-from_command() { (cd -- "$sources" && "$@" </dev/null) | sed -z '$s/\n$//'; }
+from_command() { (cd -- "$sources" && "$@" </dev/null) | sed -zE '$s/^([^\n]*)\n$/\1/'; }
 
 from_vault() { cat -- "$directory/secrets/.vault-$1" && rm -- "$directory/secrets/.vault-$1"; } # herdc has decrypted it
 
@@ -129,14 +129,36 @@ report_failure() { # SERVICE…
 }
 
 # The steps run one at a time, because a single `up` would repeat the finished jobs.
-start() { # SERVICE…
+launch() { # [--wait] SERVICE…
   local output
-  if ! output=$(in_project --progress quiet up --detach --wait --no-deps --remove-orphans "$@" 2>&1); then
+  if ! output=$(in_project --progress quiet up --detach --no-deps --remove-orphans "$@" 2>&1); then
+    if [[ $1 == --wait ]]; then
+      shift
+    fi
     printf '%s\n' "$output" >&2
     [[ ! $output =~ (address|port is)\ already ]] || die 1 "the port of $1 is in use; choose another with \`--port\`"
     report_failure "$@"
   fi
+}
+
+start() { # SERVICE…
+  launch --wait "$@"
   printf '%s: running\n' "$@"
+}
+
+# Starts services that may exit with status 0, which `--wait` takes for a failure.
+start_or_complete() { # SERVICE…
+  local name container
+  launch "$@"
+  for name in "$@"; do
+    container=$(container_of "$name")
+    timeout 3 docker wait "$container" >/dev/null || true
+    case $(docker container inspect --format '{{.State.Status}} {{.State.ExitCode}}' "$container") in
+      'exited 0') printf '%s: completed\n' "$name" ;;
+      running* | restarting*) printf '%s: running\n' "$name" ;;
+      *) report_failure "$name" ;;
+    esac
+  done
 }
 
 run_job() { # SERVICE
