@@ -145,6 +145,39 @@ END
     "$units/herd-shop-qa-ops.service $rules/shop-qa.agent.rules"
 }
 
+@test "a retired host keeps no adopted container, and only the holds that someone else needs" {
+  restore_host group
+  rm "$GENERATED/core/web.sh"
+  docker create --name=web.pre-herd app:1
+  docker create --name=p-left-1 app:1 >"$owners/shop/replaced"
+  docker create --name=wiki.pre-herd app:1
+  write_file "$owners/blog/services/wiki"
+  write_file "$state/held-packages" containerd docker.io
+  stub apt-mark '[[ $1 != showhold ]] || printf "%s\n" docker.io runc'
+  printf '%s\n' '# herd begin blog' '# herd end blog' >>"$HERD_ROOT/etc/hosts"
+
+  run_script core/retire.sh
+  assert_containers stranger:running:no:app:1 wiki.pre-herd:created:no:app:1
+  refute_called 'docker rm *--volumes*'
+  refute_called 'apt-mark *'
+
+  write_file "$HERD_ROOT/etc/hosts" '# herd begin shop' '# herd end shop'
+  run_script core/retire.sh
+  assert_equal "$(calls 'apt-mark unhold *')" 'apt-mark unhold docker.io'
+}
+
+@test "a service in after_start is judged when another one needs its health, or at the end" {
+  restore_host group
+  local name
+  for name in one two three; do
+    write_member "$name" ops1 '$(case $* in *judge | "") echo 0 ;; *) echo 3 ;; esac)'
+  done
+  echo 'comes_after[two]=one comes_after_start[two]=one comes_after[three]=two' >>"$GENERATED/core/ops-up.d/two.conf"
+  run_script core/ops-up.sh
+  assert_status 0
+  assert_equal "${stdout//$'\n'/;}" 'one --trial=brief;web;two --trial=start;two --trial=judge;three;one --trial=judge'
+}
+
 @test "a retry at boot runs only the scripts that could not run" {
   restore_host group
   write_member db ops1 2

@@ -258,6 +258,9 @@ check_packages() { # PACKAGES CODE MESSAGE CALL
   else
     refute_called 'apt-*'
   fi
+  if [[ $4 == apt-mark* ]]; then
+    assert_file "$HERD_ROOT/var/lib/herd/held-packages" "${4##* }"
+  fi
 }
 
 @test "packages are installed and held" {

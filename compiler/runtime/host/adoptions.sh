@@ -101,7 +101,8 @@ prune_adopted() {
     [[ ! -e $state_root/state/${name%.*}.adoption ]] || continue
     successor_id=${container_named[${name%.*}]-}
     is_listed "${name%.*}" "${service_of[@]}" || continue
-    [[ -n $successor_id ]] && inspect_containers "$successor_id" || continue
+    [[ -n $successor_id ]] || continue
+    inspect_containers "$successor_id" || continue
     [[ ${container[$successor_id.state]} == running ]] || has_finished "$successor_id" || continue
 
     remove_container "$name" || return
