@@ -218,7 +218,7 @@ void ServiceConverter::add_secret_file(const Input& use) {
     draft_.private_paths.insert(path);
     const auto argument = (relative(path).starts_with('-') ? "./" : "") + relative(path);  // not an option
     wanted.set("command", List{"cat", argument});
-    draft_.approximate(use.path(), "the file has no final newline");
+    draft_.approximate(use.path(), "a file of one line loses its final newline");
     for (const auto* ignored_by_compose : {"uid", "gid", "mode"}) use[ignored_by_compose].accept();
   } else {
     const auto variable = secret["environment"].text();

@@ -18,8 +18,9 @@ constexpr int max_rounds = 30;
 /// puts a secret into the source.
 constexpr auto accepted_risks = std::to_array<std::string_view>(
     {"dangerous_path", "docker_client_variable", "exposes_agent", "host_networking",
-     "multiline_haproxy_label", "nested_volume", "overlapping_upgrade", "privileged_container", "public_port",
-     "secret_in_arguments", "several_writers", "shared_data", "weakened_isolation", "wildcard_address",
+     "multiline_haproxy_label", "nested_volume", "no_restart_after_reboot", "overlapping_upgrade",
+     "privileged_container", "public_port", "secret_in_arguments", "several_writers", "shared_data",
+     "weakened_isolation", "wildcard_address",
      // These depend on the agents, of which an app definition says nothing.
      "agent_lacks_setting", "marathon_lacks_setting", "port_not_offered", "unknown_attribute",
      "volume_of_root"});
