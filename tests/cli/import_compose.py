@@ -54,13 +54,23 @@ class Secrets(Project):
 
     def test_no_planted_value_becomes_public(self):
         values = self.planted("APP_KEY", "SALT", "HOOK", "PIN", "IN_URL", "IN_ARGS", "IN_ENTRYPOINT", "IN_LABEL",
-                              "IN_CHECK", "IN_BUILD", "IN_OPTIONS", "IN_CONFIG", "IN_LOG", "IN_INLINE", "PASSED")
-        others = self.planted("FROM_FILE", "INCLUDED", "OVERRIDDEN", "MOUNTED", "CONFIGURED")
+                              "IN_CHECK", "IN_BUILD", "IN_OPTIONS", "IN_CONFIG", "IN_LOG", "IN_INLINE", "PASSED",
+                              "BARE_ARGUMENT")
+        others = self.planted("FROM_FILE", "INCLUDED", "OVERRIDDEN", "MOUNTED", "CONFIGURED", "INCLUDED_LABEL",
+                              "OVERRIDDEN_COMMAND", "EXTENDED")
         self.write_variables(".env", values)
         self.write_variables("app.local", {"FROM_FILE": others["FROM_FILE"]})
-        self.write_variables("part/.env", {"INCLUDED": others["INCLUDED"]})
-        self.write("part/compose.yaml", "services: {part: {image: nginx:1, environment: {A: 'x${INCLUDED:-y}'}}}")
-        self.write("compose.override.yaml", f"services: {{web: {{environment: {{B: '{others['OVERRIDDEN']}'}}}}}}")
+        self.write_variables("part/.env", {name: others[name] for name in ("INCLUDED", "INCLUDED_LABEL")})
+        self.write("part/compose.yaml", """
+services:
+  part: {image: nginx:1, environment: {A: 'x${INCLUDED:-y}'}, labels: {a: '${INCLUDED_LABEL}'}}
+""")
+        self.write("base.local", f"services: {{base: {{environment: ['C={others['EXTENDED']}$$']}}}}")
+        self.write("compose.override.yaml", f"""
+services:
+  web: {{environment: {{B: '{others['OVERRIDDEN']}'}}}}
+  inline: {{command: [notify, 'https://example.com/{others['OVERRIDDEN_COMMAND']}']}}
+""")
         self.write("mounted.local", others["MOUNTED"])
         self.write("configured.local", others["CONFIGURED"])
         self.write("app/Dockerfile", "FROM debian:13\nARG BUILD\n")
@@ -68,7 +78,8 @@ class Secrets(Project):
 include: [part/compose.yaml]
 services:
   web:
-    build: {context: app, args: {BUILD: "${IN_BUILD}"}}
+    build: {context: app, args: ["BUILD=${IN_BUILD}", BARE_ARGUMENT]}
+    extends: {file: base.local, service: base}
     entrypoint: [start, "${IN_ENTRYPOINT}"]
     command: serve --with ${IN_ARGS}
     env_file: app.local
@@ -128,6 +139,29 @@ services:
 """)
         self.assertEqual(sorted(self.secrets()), ["first", "second", "token", "token-2"])
         self.assertIn(r'URL = "sql://a:\(second)@one"', self.source())
+
+    def test_a_secret_replaces_only_its_reference(self):
+        self.write(".env", "DB_PASSWORD=postgres\n")
+        self.compose("""
+services:
+  web: {image: 'nginx:1', environment: {URL: "postgres://postgres:${DB_PASSWORD}@db.example.com/postgres"}}
+""")
+        self.assertIn(r'"postgres://postgres:\(db-password)@db.example.com/postgres"', self.source())
+
+    def test_a_short_secret_stays_out_of_labels_and_checks(self):
+        self.write(".env", "WORD=horsebattery\n")
+        result = self.compose("""
+services:
+  web: {image: 'nginx:1', labels: {a: "u:${WORD}"}, healthcheck: {test: [CMD, check, "${WORD}"]}}
+""", code=1)
+        self.assertNotIn("horsebattery", self.public_text() + result.out)
+
+
+class Files(Project):
+    def test_a_file_that_compose_would_add_is_not_omitted_in_silence(self):
+        self.write("compose.override.yaml", "services: {web: {ports: ['80:80']}}")
+        result = self.compose("services: {web: {image: 'nginx:1'}}", code=1)
+        self.assertIn("compose.override.yaml: `docker compose up` also reads this file", result.out)
 
 
 class Builds(Project):

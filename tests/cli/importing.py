@@ -202,6 +202,12 @@ class Compose(Import):
         self.assert_code(self.run_import("compose", "compose.yaml", "--hosts", "s1=203.0.113.1"), 0)
         self.assertNotIn("warning[", self.herdc("check").err)
 
+    def test_a_database_stays_on_its_hosts(self):
+        self.write("compose.yaml", json.dumps({"name": "shop", "services": {"db": {"image": "postgres:17"}}}))
+        result = self.run_import("compose", "compose.yaml", "--hosts", "s1=10.0.0.1,s2=10.0.0.2")
+        self.assert_code(result, 0)
+        self.assertIn("db: HERD4108", result.out)
+
     def test_nothing_is_overwritten(self):
         self.write("cluster.herd", "mine")
         self.assert_code(self.compose({"web": {"image": "nginx:1"}}), 2)

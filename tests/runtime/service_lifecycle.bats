@@ -36,6 +36,8 @@ check_exit() { # WORDS STATUS [SETTINGS]
     --restart=no --env=FAKE=exit-0 --expose=80/tcp web:1              | 1
     --restart=no --env=FAKE=exit-0 --publish=10.0.0.1:80:80/tcp web:1 | 1
     --restart=no --env=FAKE=exit-0 web:1                              | 1 | host_network_ports=(80/tcp)
+    --restart=no --env=FAKE=exit-0 web:1                              | 0 | data_versions=('V . version')
+    --restart=no --env=FAKE=exit-0 --mount=source=db,target=/db web:1 | 1 | data_versions=('V . version')
 END
 }
 

@@ -30,9 +30,9 @@ void show_remarks(const importer::Draft& draft, bool has_services, std::ostream&
     }
     // A line break in the input must not start a line of the summary.
     std::vector<std::string> listed;
-    for (const auto& path : paths) listed.push_back(printable(path));
+    for (const auto& path : paths) listed.push_back(printable(draft.without_secrets(path)));
     out << "  " << join(listed, paths.size() > most_listed ? ",\n  " : ", ");
-    out << (remark.text.empty() ? "" : ": " + printable(trim(remark.text))) << "\n";
+    out << (remark.text.empty() ? "" : ": " + printable(trim(draft.without_secrets(remark.text)))) << "\n";
   }
   std::vector<std::string> publishers;
   for (const auto& field : draft.blocks.front().fields) {

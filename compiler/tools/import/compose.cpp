@@ -33,9 +33,11 @@ std::map<std::string, Block*> declare_services(ComposeContext& context, const In
     const auto prefix = all_names.count(service.key()) > 1 ? project["name"].text() + "-" : "";
     // A container has the name of its block.
     const auto container = service["container_name"].text();
-    const bool keeps_name = context.draft.is_available(container) && !all_names.contains(container);
-    blocks[service.key()] = &context.draft.add(runs_to_completion(project, service.key()) ? "job" : "service",
-                                               keeps_name ? container : prefix + service.key());
+    const bool is_job = runs_to_completion(project, service.key());  // which adopts no container
+    const bool keeps_name =
+        !is_job && context.draft.is_available(container) && !all_names.contains(container);
+    blocks[service.key()] =
+        &context.draft.add(is_job ? "job" : "service", keeps_name ? container : prefix + service.key());
   }
   return blocks;
 }
@@ -100,6 +102,10 @@ void add_compose_projects(Draft& draft, const std::vector<ComposeProject>& proje
   std::vector<ProjectSecrets> secrets;
   for (const auto& project : projects) {
     secrets.emplace_back(draft, project);
+    for (const auto& file : project.origins.omitted_files) {
+      draft.lose(file,
+                 "`docker compose up` also reads this file; if it applies, import again and name it too");
+    }
     draft.private_paths.insert(project.origins.private_files.begin(), project.origins.private_files.end());
     for (const auto& service : project.model["services"].items()) declare_build(context, project, service);
   }

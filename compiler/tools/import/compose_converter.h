@@ -85,7 +85,9 @@ class ServiceConverter {
   void add_command();
   void add_restart_policy();
   void add_process();
+  Expression value_of(const Input& variable);
   void add_environment();
+  bool has_substituted_secret(const std::string& key, const std::string& text) const;
   void add_labels();
   std::string with_variables(std::string command) const;
   void add_health_check();
@@ -116,6 +118,7 @@ class ServiceConverter {
   Name declare_host_path(const std::string& path, const std::string& type);
   std::string type_on_host(const std::string& path) const;
   bool can_deliver(const std::string& path) const;
+  bool has_data(const std::string& path) const;
   void add_mount(const Input& mount);
   void add_tmpfs(const std::string& path, std::int64_t size, bool is_executable, const std::string& source);
   void add_tmpfs_entry(const Input& entry);

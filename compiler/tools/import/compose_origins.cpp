@@ -33,10 +33,13 @@ bool is_plainly_harmless(const std::string& name, const std::string& value) {
       "(Africa|America|Asia|Atlantic|Australia|Etc|Europe|Indian|Pacific|US)(/[A-Za-z_]{2,15}){1,2}|"
       R"([a-z]{2}([_-][A-Z]{2}(\.UTF-8)?)?)");
   static const Regex domain_or_site(
-      R"((https?://)?(([a-z]{1,15}\d?[.-]){1,5}[a-z]{2,6}|localhost)(:\d{1,5})?/?)");
+      R"((https?://)?(([a-z]{1,15}\d{0,4}[.-]){1,5}[a-z]{2,6}|localhost)(:\d{1,5})?/?)");
   static const Regex path(R"(\.{0,2}/([a-z]{1,15}\d?[/._-]){0,8}([a-z]{1,15}\d?)?)");
   if (switches.matches(value)) return true;
   if (sensitive_name.matches(name)) return false;
+  static const Regex account_name("(?i).*(user|username|db|database|(db|database)_name)");
+  static const Regex identifier(R"([a-z]{1,12}([_-][a-z]{1,12}){0,2}\d{0,4})");
+  if (account_name.matches(name) && identifier.matches(value)) return true;
   // A hyphen alone does not make a domain, and passphrases have several.
   const bool is_site = domain_or_site.matches(value) && value.find_first_of("./:") != std::string::npos;
   return is_site || quantity.matches(value) || version_or_address.matches(value) ||
@@ -51,26 +54,60 @@ std::string host_of(const std::string& address) {
   return rest.substr(0, rest.find_first_of(":/"));
 }
 
-void add_references(std::string_view text, std::set<std::string>& names) {
-  for (auto at = text.find('$'); at != std::string_view::npos; at = text.find('$', at)) {
-    if (text.substr(at).starts_with("$$")) {
-      at += 2;
+/// A literal part of a template, or a reference.
+struct Piece {
+  std::string text;           ///< for a reference, its default
+  std::string variable = {};  ///< empty for a literal part
+};
+
+/// Splits a template. A reference in a default becomes a further piece, after the one that has it.
+std::vector<Piece> pieces_of(std::string_view text) {
+  std::vector<Piece> pieces;
+  while (!text.empty()) {
+    if (!text.starts_with('$') || text.starts_with("$$")) {
+      pieces.push_back({std::string(1, text.front())});
+      text.remove_prefix(text.starts_with("$$") ? 2 : 1);
       continue;
     }
-    at += text.substr(at).starts_with("${") ? 2 : 1;
-    const auto begin = at;
-    while (at < text.size() && (is_letter(text[at]) || is_digit(text[at]) || text[at] == '_')) ++at;
-    if (at > begin && !is_digit(text[begin])) names.emplace(text.substr(begin, at - begin));
+    const bool has_braces = text.starts_with("${");
+    text.remove_prefix(has_braces ? 2 : 1);
+    Piece piece{""};
+    for (; !text.empty() && (is_letter(text[0]) || is_digit(text[0]) || text[0] == '_');
+         text.remove_prefix(1)) {
+      piece.variable += text[0];
+    }
+    if (has_braces) {
+      const auto rest = text.substr(0, text.find_first_of("$}"));
+      if (rest.starts_with('-') || rest.starts_with(":-")) piece.text = rest.substr(rest.find('-') + 1);
+      text.remove_prefix(rest.size() + (text.substr(rest.size()).starts_with('}') ? 1 : 0));
+    }
+    if (!piece.variable.empty() && !is_digit(piece.variable.front())) pieces.push_back(piece);
   }
+  return pieces;
+}
+
+/// Returns the words of `text` that look generated.
+std::vector<std::string> generated_words(const std::string& text) {
+  std::vector<std::string> words(1);
+  for (const char c : text) {
+    if (is_letter(c) || is_digit(c)) {
+      words.back() += c;
+    } else {
+      words.emplace_back();
+    }
+  }
+  static const Regex plain(R"(.{0,9}|([A-Z]?[a-z]{2,15}){1,2}\d{0,4}|[A-Z]{1,20})");
+  std::erase_if(words, [](const auto& word) { return plain.matches(word); });
+  return words;
 }
 
 }  // namespace
 
-std::map<std::string, std::optional<std::string>> environment_templates(const Input& service) {
+std::map<std::string, std::optional<std::string>> assignments_of(const Input& variables) {
   std::map<std::string, std::optional<std::string>> texts;
-  for (const auto& item : service["environment"].items()) {
+  for (const auto& item : variables.items()) {
     const auto text = item.text();
-    if (service["environment"].is_map()) {
+    if (variables.is_map()) {
       texts[item.key()] = item ? std::optional(text) : std::nullopt;
     } else if (const auto equals = text.find('='); equals != std::string::npos) {
       texts[text.substr(0, equals)] = text.substr(equals + 1);
@@ -81,9 +118,26 @@ std::map<std::string, std::optional<std::string>> environment_templates(const In
   return texts;
 }
 
+std::string substitute(const std::string& text, const std::map<std::string, std::string>& variables) {
+  std::string result;
+  for (const auto& piece : pieces_of(text)) {
+    result += variables.contains(piece.variable) ? variables.at(piece.variable) : piece.text;
+  }
+  return result;
+}
+
 std::set<std::string> referenced_variables(const Input& templates) {
   std::set<std::string> names;
-  if (templates.is_string()) add_references(templates.text(), names);
+  for (const auto& piece : pieces_of(templates.peek())) {
+    if (!piece.variable.empty()) names.insert(piece.variable);
+  }
+  // A variable without a value takes that in Compose's own environment.
+  static const Regex variable_name(R"([A-Za-z_]\w*)");
+  if (templates.key() == "environment" || templates.key() == "args") {
+    for (const auto& [name, text] : assignments_of(templates)) {
+      if (!text && variable_name.matches(name)) names.insert(name);
+    }
+  }
   if (templates.is_map() || templates.is_list()) {
     for (const auto& item : templates.items()) names.merge(referenced_variables(item));
   }
@@ -104,6 +158,12 @@ ProjectSecrets::ProjectSecrets(Draft& draft, const ComposeProject& project)
   for (const auto& service : model["services"].items()) {
     for (const auto& variable : service["environment"].items()) in_environment(service, variable);
   }
+  // A command or a label has no name, and cannot be a secret as a whole.
+  for (const auto& text : origins_.private_strings) {
+    for (const auto& word : generated_words(text)) {
+      if (!draft_.has_secret("", word)) draft_.add_secret({.name = "value", .value = word, .origin = word});
+    }
+  }
 }
 
 std::vector<Secret> ProjectSecrets::in(const Input& templates) const {
@@ -119,7 +179,7 @@ std::vector<Secret> ProjectSecrets::in_environment(const Input& service, const I
   const auto value = variable.text();
   const bool looks_secret = dockerfile::looks_like_secret(name, value);
   const auto definition = origins_.templates["services"][service.key()];
-  const auto text = environment_templates(definition)[name];
+  const auto text = assignments_of(definition["environment"])[name];
   if (!text) {
     const bool is_secret = (!is_committed(name, value) && note_private(name, value)) || looks_secret;
     if (!is_secret) return {};
@@ -132,27 +192,46 @@ std::vector<Secret> ProjectSecrets::in_environment(const Input& service, const I
     return {draft_.add_secret({.name = name, .value = value, .origin = project_.directory + origin})};
   }
 
-  std::set<std::string> references;
-  add_references(*text, references);
   std::vector<Secret> secrets;
-  bool is_explained = true;
-  for (const auto& reference : references) {
-    const auto known = origins_.variables.find(reference);
-    if (known == origins_.variables.end()) {
-      // It is not set, or it comes from the `.env` of an included project.
-      is_explained &= origins_.expansions.contains(*text) && origins_.expansions.at(*text) == value;
-    } else if (looks_secret && known->second == value) {
-      return {draft_.add_secret({.name = reference, .value = value, .origin = project_.directory})};
-    } else if (const auto secret = secret_of_variable(reference)) {
-      secrets.push_back(*secret);
+  for (const auto& piece : pieces_of(*text)) {
+    const auto known = origins_.variables.find(piece.variable);
+    if (known != origins_.variables.end() && looks_secret && known->second == value) {
+      return {draft_.add_secret({.name = piece.variable, .value = value, .origin = project_.directory})};
     }
+    if (const auto secret = secret_of_variable(piece.variable)) secrets.push_back(*secret);
   }
-  const bool is_private = !is_explained || origins_.private_text.find(value) != std::string::npos;
+  const bool is_private =
+      origins_.private_strings.contains(*text) || origins_.private_strings.contains(name + "=" + *text);
   if ((is_private && note_private(name, value)) || (looks_secret && secrets.empty())) {
     const auto origin = project_.directory + first_user_of(service, variable);
     return {draft_.add_secret({.name = name, .value = value, .origin = origin})};
   }
   return secrets;
+}
+
+std::optional<Expression> ProjectSecrets::as_written(const Input& service, const Input& variable) const {
+  const auto& environment = origins_.templates["services"][service.key()]["environment"];
+  const auto text = assignments_of(environment)[variable.key()];
+  if (!text || substitute(*text, origins_.variables) != variable.text()) return std::nullopt;
+  const auto secrets = in_environment(service, variable);
+  const auto is_whole = [&](const Secret& secret) { return secret.variable.value == variable.text(); };
+  if (secrets.empty() || std::ranges::any_of(secrets, is_whole)) return std::nullopt;
+
+  Interpolation result{{std::string()}};
+  std::string rest;  // the value with a variable in place of each secret
+  for (const auto& piece : pieces_of(*text)) {
+    if (const auto secret = secret_of_variable(piece.variable)) {
+      result.parts.insert(result.parts.end(), {secret->block, std::string()});
+      rest += "${SECRET}";
+      continue;
+    }
+    const auto known = origins_.variables.find(piece.variable);
+    const auto& literal = known == origins_.variables.end() ? piece.text : known->second;
+    std::get<std::string>(result.parts.back()) += literal;
+    rest += literal;
+  }
+  if (draft_.has_secret(variable.key(), rest)) return std::nullopt;
+  return result;
 }
 
 std::optional<Secret> ProjectSecrets::secret_of_variable(const std::string& name) const {

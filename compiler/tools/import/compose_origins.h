@@ -5,12 +5,15 @@
 /// Decides which values of a Compose project are secrets, by their origins as well as by their names.
 namespace herdc::importer {
 
-/// Returns the names in each `$NAME` and `${NAME…}` of the strings in `templates`, at any depth.
+/// Returns the names of the variables that `templates` takes from Compose's environment, at any depth.
 std::set<std::string> referenced_variables(const Input& templates);
 
-/// Returns the `environment` of a service in `Origins::templates`. A variable has no text if it takes its
-/// value from Compose's own environment.
-std::map<std::string, std::optional<std::string>> environment_templates(const Input& service);
+/// Reads a map of variables or a list of "NAME=TEXT" in `Origins::templates`. A variable has no text if it
+/// takes its value from Compose's own environment.
+std::map<std::string, std::optional<std::string>> assignments_of(const Input& variables);
+
+/// Substitutes `variables` as Compose does. The result differs from Compose's for a nested reference.
+std::string substitute(const std::string& text, const std::map<std::string, std::string>& variables);
 
 /// The functions that return secrets also declare them, once for each variable. Equal values from different
 /// variables are different secrets.
@@ -24,6 +27,9 @@ class ProjectSecrets {
   std::vector<Secret> in(const Input& templates) const;
   /// Returns the secrets that are in the value of a `variable` in the environment of `service`.
   std::vector<Secret> in_environment(const Input& service, const Input& variable) const;
+  /// Returns the value of such a variable with each secret at the place of its reference, or std::nullopt if
+  /// only `Draft::hide_secrets` can tell.
+  std::optional<Expression> as_written(const Input& service, const Input& variable) const;
   /// Returns the key of the first service that has the same `variable` as a part of the same environment.
   std::string first_user_of(const Input& service, const Input& variable) const;
 

@@ -110,18 +110,26 @@ void ServiceConverter::add_process() {
   service_["profiles"].accept();  // Compose has applied them
 }
 
+Expression ServiceConverter::value_of(const Input& variable) {
+  if (const auto* other = add_links(variable.key(), variable.text())) return other->name.member("name");
+  if (const auto value = secrets_.as_written(service_, variable)) return *value;
+  const auto first_user = blocks_.find(secrets_.first_user_of(service_, variable));
+  const auto& owner = first_user == blocks_.end() ? block_.name : first_user->second->name;
+  return draft_.hide_secrets(owner, variable.key(), variable.text(),
+                             secrets_.in_environment(service_, variable));
+}
+
 void ServiceConverter::add_environment() {
   for (const auto& variable : service_["environment"].items()) {
-    if (!variable) continue;  // it is not set
-    const auto* other = add_links(variable.key(), variable.text());
-    const auto parts = secrets_.in_environment(service_, variable);
-    const auto first_user = blocks_.find(secrets_.first_user_of(service_, variable));
-    const auto& owner = first_user == blocks_.end() ? block_.name : first_user->second->name;
-    block_.put("env", variable.key(),
-               other != nullptr ? other->name.member("name")
-                                : draft_.hide_secrets(owner, variable.key(), variable.text(), parts),
-               variable.path());
+    if (variable) block_.put("env", variable.key(), value_of(variable), variable.path());
   }
+}
+
+/// Returns whether `text`, a part of the service's `key`, has a secret that Compose has substituted there.
+bool ServiceConverter::has_substituted_secret(const std::string& key, const std::string& text) const {
+  return std::ranges::any_of(secrets_.in(templates_[key]), [&](const Secret& secret) {
+    return text.find(secret.variable.value) != std::string::npos;
+  });
 }
 
 void ServiceConverter::add_labels() {
@@ -129,7 +137,7 @@ void ServiceConverter::add_labels() {
   if (context_.proxy != nullptr) add_routes(draft_, *context_.proxy, block_.name, labels, port_names_);
   for (const auto& label : labels.items()) {
     if (context_.proxy != nullptr && label.key().starts_with("traefik.")) continue;
-    if (draft_.has_secret(label.key(), label.text())) {
+    if (draft_.has_secret(label.key(), label.text()) || has_substituted_secret("labels", label.text())) {
       draft_.lose(label.path(), "a label cannot contain a secret");
     } else {
       block_.put("labels", label.key(), label.text(), label.path());
@@ -168,7 +176,8 @@ void ServiceConverter::add_health_check() {
   } else {
     words.erase(words.begin());
   }
-  if (draft_.has_secret("", join(words, " "))) {
+  if (const auto line = join(words, " ");
+      draft_.has_secret("", line) || has_substituted_secret("healthcheck", line)) {
     check.accept();
     return draft_.lose(check.path(),
                        "a health check cannot contain a secret; let a shell read it from a variable");

@@ -120,6 +120,14 @@ bool ServiceConverter::can_deliver(const std::string& path) const {
          !draft_.has_secret("", *file.text);
 }
 
+/// Returns whether a path of this machine is no part of the sources: git ignores it, or a container has
+/// created it as another user.
+bool ServiceConverter::has_data(const std::string& path) const {
+  const auto file = context_.settings.inspect(path);
+  return file.is_ignored ||
+         (file.type == "directory" && file.owner != context_.settings.inspect(project_.directory).owner);
+}
+
 void ServiceConverter::add_mount(const Input& mount) {
   const auto type = mount["type"].text(), source = mount["source"].text();
   auto target = std::filesystem::path(mount["target"].text()).lexically_normal().string();
@@ -142,7 +150,7 @@ void ServiceConverter::add_mount(const Input& mount) {
     if (is_read_only && is_absolute_below(path, context_.settings.directory) && can_deliver(path)) {
       return block_.put("config.mounts", target, relative(path), mount.path());
     }
-    if (running_ == nullptr && context_.settings.inspect(path).is_ignored) draft_.private_paths.insert(path);
+    if (running_ == nullptr && has_data(path)) draft_.private_paths.insert(path);
     volume = declare_host_path(path, type_on_host(source));
   } else if (source.empty()) {
     volume = draft_.add("volume", block_.name.text() + "-" + target.substr(target.rfind('/') + 1)).name;

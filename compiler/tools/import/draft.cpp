@@ -184,7 +184,12 @@ bool Draft::has_secret(std::string_view name, const std::string& text) const {
 void Draft::drop_exposed_secrets() {
   const auto is_exposed = [&](const Field& field) {
     return !field.source.empty() && std::ranges::any_of(secrets, [&](const Secret& secret) {
-      return is_distinctive(secret.variable.value) && field.value.has_text(secret.variable.value);
+      const auto& value = secret.variable.value;
+      if (!is_distinctive(value)) {
+        return (field.group == "build_args" || field.group == "log.options") &&
+               field.value == Expression(value);
+      }
+      return field.value.has_text(value) || field.key.value_or("").find(value) != std::string::npos;
     });
   };
   for (auto& block : blocks) {
@@ -209,9 +214,16 @@ void Draft::report_kept_values() {
     if (!is_secret || std::ranges::any_of(written, [&](const Block* block) {
           return std::ranges::any_of(block->fields, has_value);
         })) {
-      remarks[{Remark::Kind::kept, ""}].insert(name + "=" + value);
+      remarks[{Remark::Kind::kept, ""}].insert(is_secret ? name : name + "=" + value);
     }
   }
+}
+
+std::string Draft::without_secrets(std::string text) const {
+  for (const auto& secret : secrets) {
+    if (is_distinctive(secret.variable.value)) text = replace_all(text, secret.variable.value, "[secret]");
+  }
+  return text;
 }
 
 Expression Draft::hide_secrets(const Name& owner, const std::string& name, const std::string& text,

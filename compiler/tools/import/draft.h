@@ -126,6 +126,8 @@ struct Draft {
   void drop_exposed_secrets();
   /// Reports each of `private_values` that is in a string of a written block.
   void report_kept_values();
+  /// Masks the secrets in the text of a remark.
+  std::string without_secrets(std::string text) const;
 };
 
 }  // namespace herdc::importer

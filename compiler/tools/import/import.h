@@ -23,11 +23,10 @@ struct RunningService {
 struct Origins {
   Input templates = {};  ///< the project before Compose substitutes variables and reads each `env_file`
   std::map<std::string, std::string> variables = {};  ///< those that `templates` refers to, if they are set
-  std::map<std::string, std::string> expansions =
-      {};                                       ///< what the texts in each `environment` give with them
-  std::string committed_text = {};              ///< `.env` and each `env_file`, as git has committed them
-  std::string private_text = {};                ///< the Compose files that git ignores or encrypts
-  std::vector<std::string> private_files = {};  ///< the absolute paths of all those that git lacks
+  std::string committed_text = {};              ///< each `.env` and `env_file`, as git has committed them
+  std::set<std::string> private_strings = {};   ///< of the Compose files and label files that git ignores
+  std::vector<std::string> private_files = {};  ///< the absolute paths of all files that are not public
+  std::vector<std::string> omitted_files = {};  ///< those that Compose would also read if none were named
 };
 
 struct ComposeProject {

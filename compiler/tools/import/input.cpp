@@ -23,6 +23,12 @@ Result<Input> Input::parse(std::string_view text, std::string name) {
   return Input(document, &document->root, "", std::move(name));
 }
 
+Input Input::parse_yaml(std::string_view text) {
+  if (utf8::first_invalid(text)) return {};
+  const auto document = std::make_shared<Document>(data::parse_yaml(text).root);
+  return Input(document, &document->root, "", "");
+}
+
 Input::operator bool() const {
   return node_ != nullptr && get<std::monostate>() == nullptr;
 }

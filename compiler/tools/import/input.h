@@ -19,6 +19,9 @@ class Input {
   /// Parses `text`. `name` starts the path of each value, and may be empty.
   static Result<Input> parse(std::string_view text, std::string name);
 
+  /// Parses the first document of YAML `text`. Returns a missing value if it is invalid.
+  static Input parse_yaml(std::string_view text);
+
   /// Returns false for a missing value and for null.
   explicit operator bool() const;
   bool is_map() const;

@@ -25,7 +25,6 @@ using platform::Environment;
 using Words = std::vector<std::string>;
 
 constexpr std::size_t largest_file = 1 << 20;
-constexpr auto probe_service = "herdc-import-probe";
 
 /// Runs a git command in the directory of `path`, with the file's name after `last_word`. Returns "" if it
 /// fails.
@@ -58,116 +57,176 @@ bool is_ignored(const std::string& path, const std::string& directory, Environme
   return !no_filter.matches(ask_git(path, {"check-attr", "filter", "--"}, "", environment));
 }
 
-/// One project, and the command that makes Compose read it.
+/// Adds the scalars of `input`, at any depth.
+void add_strings(const Input& input, std::set<std::string>& strings) {
+  if (!input.is_map() && !input.is_list()) return void(strings.insert(input.text()));
+  for (const auto& item : input.items()) add_strings(item, strings);
+}
+
+bool has_default_name(const fs::path& file) {
+  static const Regex names("(docker-)?compose\\.ya?ml");
+  return names.matches(file.filename().string());
+}
+
+std::string resolved_path(const std::string& directory, const std::string& path) {
+  return (fs::path(directory) / path).lexically_normal();
+}
+
+/// Reads one project.
 class ComposeReader {
  public:
   ComposeReader(Words compose, std::string directory, Words files, Environment& environment)
-      : command_(std::move(compose)),
+      : compose_(std::move(compose)),
         directory_(std::move(directory)),
         files_(std::move(files)),
-        environment_(environment) {
-    for (const auto& file : files_) command_.push_back("--file=" + file);
-  }
+        environment_(environment) {}
 
-  Result<ComposeProject> read(const Name& hosts, const std::string& prefix) const {
-    const auto model = resolve({}, prefix);
+  Result<ComposeProject> read(const Name& hosts, const std::string& prefix) && {
+    Words options;
+    for (const auto& file : files_) options.push_back("--file=" + file);
+    const auto model = resolve(options, prefix);
     if (!model) return model.failure();
     if ((*model)["services"].items().empty()) {
       return Failure{fmt::format("`{}` has no active service", files_.back())};
     }
-    const auto templates = parse_input(files_.back(), run({"config", "--no-interpolate"}), "");
+    const auto templates = parse_input(files_.back(), run_config(options, {"--no-interpolate"}), "");
     if (!templates) return templates.failure();
-    Origins origins{.templates = *templates};
-    if (const auto probed = probe_variables(origins); !probed) return probed.failure();
-    read_files(origins);
+    origins_.templates = *templates;
+    if (const auto probed = probe_variables(directory_, {}); !probed) return probed.failure();
+    for (const auto& file : files_) {
+      if (const auto done = read_definition(fs::absolute(file).lexically_normal()); !done)
+        return done.failure();
+    }
+    read_service_files();
+    find_omitted_files();
     return ComposeProject{.model = *model,
                           .hosts = hosts,
                           .directory = (fs::path(directory_) / "").string(),
-                          .origins = origins};
+                          .origins = std::move(origins_)};
   }
 
  private:
-  Result<std::string> run(const Words& arguments) const {
-    auto words = command_;
-    words.insert(words.end(), arguments.begin(), arguments.end());
-    words.insert(words.end(), {"--format", "json"});
+  Result<std::string> run_config(const Words& options, const Words& flags) const {
+    auto words = compose_;
+    words.insert(words.end(), options.begin(), options.end());
+    words.insert(words.end(), {"config", "--format", "json"});
+    words.insert(words.end(), flags.begin(), flags.end());
     return output_of(words, environment_);
   }
 
-  Result<Input> resolve(Words options, const std::string& prefix) const {
-    options.emplace_back("config");
-    auto text = run(options);
+  Result<Input> resolve(const Words& options, const std::string& prefix) const {
+    auto text = run_config(options, {});
     if (text) text = replace_all(*text, "$$", "$");  // `config` escapes each `$` again
     return parse_input(files_.back(), text, prefix);
   }
 
-  /// Asks for the variables as those of a further service. Only Compose knows how it reads `.env`, and
-  /// `config --environment` is too recent for Debian 13.
-  Status probe_variables(Origins& origins) const {
-    const auto names = referenced_variables(origins.templates);
-    json::Value::Object questions;
-    for (const auto& name : names) questions["variable." + name] = "${" + name + ":-}";
-    Words texts;
-    for (const auto& service : origins.templates["services"].items()) {
-      for (const auto& [name, text] : environment_templates(service)) {
-        static const Regex variable_name(R"([A-Za-z_]\w*)"), required(R"((?s).*\$\{\w+:?\?.*)");
-        if (!text && variable_name.matches(name)) questions["variable." + name] = "${" + name + ":-}";
-        // Compose would fail for a required variable that only an included project sets.
-        if (!text || text->find('$') == std::string::npos || required.matches(*text)) continue;
-        questions[fmt::format("text.{}", texts.size())] = *text;
-        texts.push_back(*text);
-      }
-    }
-    if (questions.empty()) return success();
+  std::optional<std::string> text_of(const std::string& path) const {
+    std::error_code ignored;
+    if (!fs::is_regular_file(path, ignored)) return std::nullopt;
+    const auto text = output_of({"cat", "--", path}, environment_);
+    return text ? std::optional(*text) : std::nullopt;
+  }
 
+  std::string path_of(const std::string& directory, const Input& value) const {
+    return resolved_path(directory, substitute(value["path"].text(value.text()), origins_.variables));
+  }
+
+  /// Adds the variables that a project in `directory` sees, by asking for those of a service that has them
+  /// all. Only Compose knows how it reads `.env`, and `config --environment` is too recent for Debian 13.
+  Status probe_variables(const std::string& directory, Words environment_files) {
     using Object = json::Value::Object;
-    const Object probe{{"image", "scratch"}, {"network_mode", "none"}, {"environment", questions}};
-    const platform::TemporaryDirectory directory;
-    const auto file = directory.path() + "/compose.yaml";
-    const auto document = json::write(Object{{"services", Object{{probe_service, probe}}}});
+    Object questions{{"COMPOSE_FILE", "${COMPOSE_FILE:-}"}};
+    for (const auto& name : referenced_variables(origins_.templates)) questions[name] = "${" + name + ":-}";
+    const Object probe{{"image", "scratch"}, {"environment", questions}};
+    const platform::TemporaryDirectory temporary;
+    const auto file = temporary.path() + "/compose.yaml";
+    const auto document = json::write(Object{{"name", "probe"}, {"services", Object{{"probe", probe}}}});
     if (const auto written = platform::replace_cache_file(file, document); !written) return written;
-    const auto model = resolve({"--file=" + file}, "");
-    if (!model) return model.failure();
 
-    const auto answers = (*model)["services"][probe_service]["environment"];
-    for (const auto& answer : answers.items()) {
-      if (answer.key().starts_with("variable.") && !answer.text().empty()) {
-        origins.variables[split(answer.key(), ".").back()] = answer.text();
-      }
+    Words options{"--file=" + file, "--project-directory=" + directory};
+    for (const auto& path : environment_files) options.push_back("--env-file=" + path);
+    const auto model = resolve(options, "");
+    if (!model) return model.failure();
+    for (const auto& answer : (*model)["services"]["probe"]["environment"].items()) {
+      if (!answer.text().empty()) origins_.variables.emplace(answer.key(), answer.text());
     }
-    for (std::size_t i = 0; i < texts.size(); ++i) {
-      origins.expansions[texts[i]] = answers[fmt::format("text.{}", i)].text();
+    if (environment_files.empty()) environment_files.push_back(directory + "/.env");
+    for (const auto& path : environment_files) read_environment_file(path);
+    return success();
+  }
+
+  void read_environment_file(const std::string& path) {
+    if (!seen_.insert(path).second) return;
+    const auto committed = committed_text(path, environment_);
+    origins_.committed_text += committed + "\n";
+    if (text_of(path).value_or(committed) != committed) origins_.private_files.push_back(path);
+  }
+
+  /// Reads a Compose file, and those that it includes or extends.
+  Status read_definition(const std::string& path) {
+    const auto text = text_of(path);
+    if (!text || !seen_.insert(path).second) return success();
+    const auto document = Input::parse_yaml(*text);
+    if (is_ignored(path, directory_, environment_)) {
+      add_strings(document, origins_.private_strings);
+      origins_.private_files.push_back(path);
+    }
+    const auto here = parent_path(path);
+    Words others;
+    for (const auto& service : document["services"].items()) {
+      if (service["extends"]["file"]) others.push_back(path_of(here, service["extends"]["file"]));
+    }
+    for (const auto& entry : document["include"].items()) {
+      Words paths, environment_files;
+      for (const auto& one : (entry.is_map() ? entry["path"] : entry).items())
+        paths.push_back(path_of(here, one));
+      for (const auto& one : entry["env_file"].items()) environment_files.push_back(path_of(here, one));
+      if (paths.empty() || !text_of(paths.front())) continue;  // it is remote
+      const auto home = entry["project_directory"];
+      const auto probed =
+          probe_variables(home ? path_of(here, home) : parent_path(paths.front()), environment_files);
+      if (!probed) return probed;
+      others.insert(others.end(), paths.begin(), paths.end());
+    }
+    for (const auto& other : others) {
+      if (const auto done = read_definition(other); !done) return done;
     }
     return success();
   }
 
-  void read_files(Origins& origins) const {
-    std::set<std::string> environment_files{directory_ + "/.env"};
-    for (const auto& service : origins.templates["services"].items()) {
-      for (const auto& file : service["env_file"].items()) {
-        environment_files.insert((fs::path(directory_) / file["path"].text(file.text())).lexically_normal());
+  void read_service_files() {
+    for (const auto& service : origins_.templates["services"].items()) {
+      for (const auto& file : service["env_file"].items()) read_environment_file(path_of(directory_, file));
+      for (const auto& file : service["label_file"].items()) {
+        const auto path = path_of(directory_, file);
+        if (!is_ignored(path, directory_, environment_)) continue;
+        origins_.private_strings.insert(text_of(path).value_or(""));
+        origins_.private_files.push_back(path);
       }
-    }
-    for (const auto& path : environment_files) {
-      const auto text = committed_text(path, environment_);
-      origins.committed_text += text + "\n";
-      if (const auto present = output_of({"cat", "--", path}, environment_); present && *present != text) {
-        origins.private_files.push_back(path);
-      }
-    }
-    for (const auto& file : files_) {
-      const auto path = fs::absolute(file).lexically_normal().string();
-      const auto text = output_of({"cat", "--", path}, environment_);
-      if (!text || !is_ignored(path, directory_, environment_)) continue;
-      origins.private_text += *text + "\n";
-      origins.private_files.push_back(path);
     }
   }
 
-  Words command_;
+  /// `--file` turns off Compose's own choice of files.
+  void find_omitted_files() {
+    Words usual;
+    if (origins_.variables.contains("COMPOSE_FILE")) {
+      usual = split(origins_.variables.at("COMPOSE_FILE"), ":");
+    } else if (files_.size() == 1 && has_default_name(files_.front())) {
+      usual = {"compose.override.yaml", "compose.override.yml", "docker-compose.override.yaml",
+               "docker-compose.override.yml"};
+    }
+    for (const auto& name : usual) {
+      const auto path = resolved_path(directory_, name);
+      if (!seen_.contains(path) && text_of(path)) origins_.omitted_files.push_back(name);
+    }
+  }
+
+  const Words compose_;
   const std::string directory_;
   const Words files_;
   Environment& environment_;
+  Origins origins_;
+  std::set<std::string> seen_;  ///< the files that have been read
 };
 
 Result<Words> find_compose(Environment& environment) {
@@ -184,13 +243,11 @@ Result<Words> find_compose(Environment& environment) {
 /// Compose merges the files of a project in order. A file starts another project if it has a default name in
 /// another directory, or is outside the directory of the previous one.
 std::map<std::string, Words> files_by_directory(const Words& files) {
-  static const Regex main_file("(docker-)?compose\\.ya?ml");
   std::map<std::string, Words> projects;
   std::string current;
   for (const auto& file : files) {
     const auto path = fs::absolute(file).lexically_normal();
-    if (current.empty() || main_file.matches(path.filename().string()) ||
-        !path.string().starts_with(current + "/")) {
+    if (current.empty() || has_default_name(path) || !path.string().starts_with(current + "/")) {
       current = path.parent_path();
     }
     projects[current].push_back(file);

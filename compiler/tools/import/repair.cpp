@@ -19,8 +19,8 @@ constexpr int max_rounds = 30;
 constexpr auto accepted_risks = std::to_array<std::string_view>(
     {"dangerous_path", "docker_client_variable", "exposes_agent", "host_networking",
      "multiline_haproxy_label", "nested_volume", "no_restart_after_reboot", "overlapping_upgrade",
-     "privileged_container", "public_port", "secret_in_arguments", "several_writers", "shared_data",
-     "weakened_isolation", "wildcard_address",
+     "privileged_container", "public_port", "scaled_single_instance", "secret_in_arguments",
+     "several_writers", "shared_data", "weakened_isolation", "wildcard_address",
      // These depend on the agents, of which an app definition says nothing.
      "agent_lacks_setting", "marathon_lacks_setting", "port_not_offered", "unknown_attribute",
      "volume_of_root"});
@@ -68,6 +68,9 @@ class Round {
 
   void handle(const Diagnostic& diagnostic) {
     const bool is_risk = std::ranges::count(accepted_risks, diagnostic.code.name) > 0;
+    if (diagnostic.code.number == catalog::git_ignored_file.code.number) {
+      draft_.remarks[{Remark::Kind::kept, "exclude it if it has a secret"}].insert(diagnostic.message);
+    }
     if (!is_risk && !is_error(diagnostic.code.severity)) return;
     const auto region = locate(diagnostic);
     if (!region) return;

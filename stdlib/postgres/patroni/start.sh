@@ -95,6 +95,17 @@ must_create_data() {
   done
 }
 
+# Makes etcd forget the database that was lost. patronictl refuses that until the lock of its last leader has expired.
+reset_etcd() {
+  local scope deadline=$((SECONDS + 120))
+  scope=$(jq --raw-output .scope "$member")
+  until printf '%s\n' "$scope" 'Yes I am aware' | patronictl remove "$scope" >/dev/null; do
+    ((SECONDS < deadline)) || return 1
+    log "waiting until the lock of the previous primary has expired"
+    sleep 3
+  done
+}
+
 create_replicator() {
   [[ ! -e $data/standby.signal ]] || return 0
   psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 <<END
@@ -159,10 +170,7 @@ write_config
 if must_create_data; then
   rmdir "$data" 2>/dev/null || true
   create_data
-  # etcd may still describe the database that was lost.
-  scope=$(jq --raw-output .scope "$member")
-  printf '%s\n' "$scope" 'Yes I am aware' | patronictl remove "$scope" >/dev/null ||
-    { rm -r "$data" && die "cannot reset etcd"; }
+  reset_etcd || { rm -r "$data" && die "cannot reset etcd"; }
   write_config
 fi
 if [[ -e $data/PG_VERSION ]]; then

@@ -25,7 +25,8 @@ expect 1 ops100 herdc import compose compose.yaml
 assert_output 'services.one.ports[0]: a port on the host cannot be random'
 assert_output 'traefik.docker.network: the network life_default has another name'
 on ops100 cat cluster.herd
-! on ops100 grep -e docker.io/life -e Wah4shoo cluster.herd || fail "the source trusts a stranger, or has a secret"
+! on ops100 grep -e 'trusted.*docker.io/life' -e Wah4shoo cluster.herd ||
+  fail "the source trusts a stranger, or has a secret"
 
 log "the adoption"
 adopt
