@@ -131,11 +131,12 @@ std::set<std::string> referenced_variables(const Input& templates) {
   for (const auto& piece : pieces_of(templates.peek())) {
     if (!piece.variable.empty()) names.insert(piece.variable);
   }
-  // A variable without a value takes that in Compose's own environment.
+  // A variable without a value takes that in Compose's own environment. For a build argument, Compose has
+  // already filled that in.
   static const Regex variable_name(R"([A-Za-z_]\w*)");
   if (templates.key() == "environment" || templates.key() == "args") {
     for (const auto& [name, text] : assignments_of(templates)) {
-      if (!text && variable_name.matches(name)) names.insert(name);
+      if ((!text || templates.key() == "args") && variable_name.matches(name)) names.insert(name);
     }
   }
   if (templates.is_map() || templates.is_list()) {
@@ -181,10 +182,11 @@ std::vector<Secret> ProjectSecrets::in_environment(const Input& service, const I
   const auto definition = origins_.templates["services"][service.key()];
   const auto text = assignments_of(definition["environment"])[name];
   if (!text) {
-    const bool is_secret = (!is_committed(name, value) && note_private(name, value)) || looks_secret;
-    if (!is_secret) return {};
-    // Services that read the same variable from different files have different secrets.
     const bool is_passed_on = origins_.variables.contains(name) && origins_.variables.at(name) == value;
+    const bool must_hide = is_passed_on ? secret_of_variable(name).has_value()
+                                        : !is_committed(name, value) && note_private(name, value);
+    if (!must_hide && !looks_secret) return {};
+    // Services that read the same variable from different files have different secrets.
     const auto files = definition["env_file"].items();
     const auto origin = is_passed_on    ? ""
                         : files.empty() ? first_user_of(service, variable)

@@ -32,7 +32,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
-    --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
     registry.example.com:5000/haproxy:f4bf03089ccd90484e775dfff489154d
   )
   host_names=(

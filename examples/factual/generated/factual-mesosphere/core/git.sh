@@ -37,7 +37,7 @@ definition() {
     --env=PORT=8180
     --env=REPOSITORY=git@git.example.com:ops/cluster.git
     --env=SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
-    --mount='type=bind,source=/var/lib/herd/hosts/git,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/git,target=/etc/hosts'
     registry.example.com:5000/nginx-git:37de515463bc9d4a5f87353238c50164
   )
   host_names=(

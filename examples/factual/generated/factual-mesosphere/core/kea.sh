@@ -34,7 +34,7 @@ definition() {
     --env=PULL_INTERVAL=30
     --env=PULL_SIGNERS='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICV7yDu26zh1IBxAnLLxKbEQZSNDBPPXReuU5Ap26lqB'
     --env=PULL_URLS='http://10.0.0.100:8180 http://10.0.0.110:8180 http://10.0.0.120:8180'
-    --mount='type=bind,source=/var/lib/herd/hosts/kea,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
     registry.example.com:5000/kea:1c73af8c36032a0d14000b2cc4cdcc66
   )
   host_network_ports=(

@@ -43,7 +43,7 @@ definition() {
     --health-timeout=5s
     --health-start-period=120s
     --health-retries=3
-    --mount='type=bind,source=/var/lib/herd/hosts/marathon,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
     unpinned.invalid/marathon@sha256:run-herdc-lock
   )
   health_command='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'

@@ -42,7 +42,7 @@ definition() {
     --health-timeout=5s
     --health-start-period=60s
     --health-retries=3
-    --mount='type=bind,source=/var/lib/herd/hosts/mesos-master,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
     unpinned.invalid/mesos@sha256:run-herdc-lock
   )
   host_names=(

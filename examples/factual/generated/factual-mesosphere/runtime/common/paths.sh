@@ -8,6 +8,7 @@ readonly state_root=$system_root/var/lib/herd
 readonly run_root=$system_root/run/herd # locks, and whatever must not survive a reboot
 readonly unit_directory=$system_root/etc/systemd/system
 readonly system_hosts_file=$system_root/etc/hosts
+readonly mounted_names_root=$state_root/mounted-hosts # see host/names.sh
 
 has_systemd() { [[ -d $system_root/run/systemd/system ]]; }
 

@@ -63,7 +63,7 @@ has_new_secrets() {
 # run_earlier_version RELEASE SERVICE [OPTION...]: prints only the log, because the report describes another version.
 run_earlier_version() {
   local release=$1 name=$2 copy status=0
-  for copy in "$state_root"/{secrets,env-secrets}/"$name"/*; do # the source may no longer have each of its secrets
+  for copy in "$state_root"/{env-secrets,secrets}/"$name"/*; do # the source may no longer have each of its secrets
     if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]]; then
       cp -- "$copy" "$work/secrets/"
     fi
@@ -148,8 +148,26 @@ remove_service() {
   rm -f -- "$releases"/{services,former}/"$name"
 }
 
-# pull_for_services RELEASE SERVICE...: fetches their images. Skips a service if all of its images have been attempted.
+# pull_for_services RELEASE SERVICE... [OPTION...]: fetches their images, and then repeats the dry run of each database
+# with the OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
 pull_for_services() {
+  local release=$1 name
+  local -a names=()
+  shift
+  while [[ $# != 0 && $1 != -* ]]; do
+    names+=("$1")
+    shift
+  done
+  pull_once_each "$release" "${names[@]}" || return
+  for name in "${names[@]}"; do
+    if grep -q '^data_versions+=' -- "$release/core/$name.sh"; then
+      run_script "$release" "core/$name.sh" --plan "$@" || return
+    fi
+  done
+}
+
+# pull_once_each RELEASE SERVICE...: fetches their images. Skips a service if all of its images have been attempted.
+pull_once_each() {
   local release=$1 name needed line has_new_image status=0
   local -A is_attempted=()
   for name in "${@:2}"; do

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The table of this host's containers. One `docker ps` lists them, and one `docker container inspect` adds the details
 # of any number of them. The functions that change a container keep the table up to date.
-import docker/client
+import common/paths docker/client
 
 container_ids=()               # all containers, the newest first
 declare -gA container_named=() # the ID of each name
@@ -19,7 +19,7 @@ declare -gA container_named=() # the ID of each name
 #   ip, ip.NETWORK      the address on its first network, and on each one
 #   env.NAME            a variable
 #   label.NAME          a label
-#   mounts              the numbers of its writable mounts, such as "0 2", apart from those of type tmpfs
+#   mounts              the numbers of its writable mounts, such as "0 2", apart from any tmpfs and herdc's /etc/hosts
 #   all_mounts          the same with the read-only ones, apart from the guards
 #   guards              those of the mounts below `guard_targets`; see service/disk_guards.sh
 #   mount.NUMBER.FIELD  the `type`, `source` and `target` of a mount, and the `volume` if it is a Docker volume
@@ -64,6 +64,14 @@ is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
 # is_running_now NAME: tests whether a container is in the state `running`. Asks Docker each time, without the table.
 is_running_now() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; }
 
+# has_finished ID: tests whether an inspected container has exited with status 0 by itself. Many programs do the same
+# on `docker stop`, which the API does not tell apart. Source: HasBeenManuallyStopped in moby's daemon/kill.go.
+has_finished() {
+  local id=$1
+  [[ ${container[$id.state]} == exited && ${container[$id.exit_reason]} == 'exit code 0' ]] || return 1
+  docker_setting DockerRootDir && grep -qsF '"HasBeenManuallyStopped":false' "$REPLY/containers/$id/config.v2.json"
+}
+
 # --- Inspecting ---
 
 # inspect_containers ID...: adds the details of those containers that lack them. Fails if one cannot be inspected, for
@@ -104,7 +112,7 @@ read_container_details() {
       mount) read_container_mount "$id" "$value" ;;
       env) url_decode "$value" && container[$id.env.${REPLY%%=*}]=${REPLY#*=} ;;
       label) url_decode "${value#*,}" && container[$id.label.${value%%,*}]=$REPLY ;;
-      created_from) url_decode "$value" && container[$id.$field]=$REPLY ;;
+      created_from | user) url_decode "$value" && container[$id.$field]=$REPLY ;;
       *) container[$id.$field]=$value ;;
     esac
   done
@@ -145,7 +153,7 @@ read_container_mount() {
   else
     container[$id.all_mounts]+=" $number"
   fi
-  if [[ $is_writable == true ]]; then
+  if [[ $is_writable == true && ${container[$id.mount.$number.source]%/*} != "$mounted_names_root" ]]; then
     container[$id.mounts]+=" $number"
   fi
 }

@@ -11,7 +11,12 @@ has_services='' # `yes` if GROUP-up.d must exist
 services=()      # "SERVICE HOST..."
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
+declare -gA comes_after_start=() # those of `comes_after` that need not be healthy when a service starts
+
 host_services=() # the services of this host, in start order
+on_trial=()      # those that have started, but whose health has not been judged
+booted=()        # those that the boot unit need not run again
+worst_status=$converged
 
 group_usage() {
   cat <<END
@@ -44,7 +49,7 @@ END
 }
 
 group_main() {
-  local orphan_task=list only='' worst status=0
+  local orphan_task=list only='' status=0
   local -a passed=()
   while (($# > 0)); do
     case $1 in
@@ -77,13 +82,11 @@ group_main() {
   find_host_services
   require_ownership "${host_services[@]}"
 
-  worst=$converged
   if [[ -z $only ]]; then
     run_services "${passed[@]}"
-    worst=$REPLY
   fi
   handle_orphans "$orphan_task" "$only" "${host_services[@]}" || status=$?
-  worse_status "$worst" "$status"
+  worse_status "$worst_status" "$status"
   return "$REPLY"
 }
 
@@ -119,11 +122,10 @@ find_host_services() {
   done
 }
 
-# run_services OPTION...: runs all scripts, and returns the worst status in REPLY. When the boot unit retries, for
+# run_services OPTION...: runs all scripts, and sets `worst_status`. When the boot unit retries, for
 # example for hours until a disk appears, this skips the services that it has already started.
 run_services() {
-  local name status worst=$converged progress=$run_root/$deployment.booted
-  local -a booted=()
+  local name trial status progress=$run_root/$deployment.booted
   if [[ -n ${HERD_BOOT-} ]]; then
     mapfile -t booted < <(print_files "$progress")
     rm -f -- "$progress"
@@ -135,20 +137,68 @@ run_services() {
   trap 'die "$failed" "interrupted; the remaining services were skipped"' INT
   for name in "${host_services[@]}"; do
     ! is_listed "$name" "${booted[@]}" || continue
-    status=0
-    run_service "$name" "$@" || status=$?
+    judge_trials "$name" "$@"
+    choose_trial "$name"
+    trial=$REPLY status=0
+    run_service "$name" "$@" ${trial:+"--trial=$trial"} || status=$?
     if [[ $status != 0 && ${options[mode]} == up ]] && is_listed "$name" "${blocking_jobs[@]}"; then
+      judge_trials '' "$@"
       die "$status" "job $name did not succeed; the remaining services were skipped"
-    elif ((status == converged || status == waiting)); then
-      booted+=("$name")
+    elif [[ -n $trial && $status == "$waiting" ]]; then
+      on_trial+=("$name")
+    else
+      note_status "$name" "$status"
     fi
-    worse_status "$worst" "$status"
-    worst=$REPLY
   done
-  if [[ -n ${HERD_BOOT-} && $worst == "$could_not_run" ]]; then
+  judge_trials '' "$@"
+  if [[ -n ${HERD_BOOT-} && $worst_status == "$could_not_run" ]]; then
     mkdir -p -- "$run_root" && printf '%s\n' "${booted[@]}" >"$progress"
   fi
-  REPLY=$worst
+}
+
+# note_status SERVICE STATUS
+note_status() {
+  if (($2 == converged || $2 == waiting)); then
+    booted+=("$1")
+  fi
+  worse_status "$worst_status" "$2"
+  worst_status=$REPLY
+}
+
+# follows_start LATER EARLIER: tests whether a service has another one in `after_start`.
+follows_start() { [[ " ${comes_after_start[$1]-} " == *" $2 "* ]]; }
+
+# choose_trial SERVICE: returns in REPLY the value of --trial, or the empty string if the service must become healthy at
+# once. `herdc deploy` follows the same rules.
+choose_trial() {
+  local name=$1 other
+  REPLY=''
+  [[ ${options[mode]} == up ]] || return 0
+  for other in "${host_services[@]}"; do
+    if follows_start "$name" "$other" && is_listed "$other" "${on_trial[@]}"; then
+      REPLY=start
+      return 0
+    elif follows_start "$other" "$name"; then
+      REPLY=brief
+    fi
+  done
+}
+
+# judge_trials NEXT OPTION...: ends the trials of the services that must be healthy before the service NEXT starts, or
+# all of them if NEXT is empty.
+judge_trials() {
+  local next=$1 name status
+  local -a remaining=()
+  for name in "${on_trial[@]}"; do
+    if [[ -n $next ]] && { [[ " ${comes_after[$next]-} " != *" $name "* ]] || follows_start "$next" "$name"; }; then
+      remaining+=("$name")
+      continue
+    fi
+    status=0
+    run_service "$name" "${@:2}" --trial=judge || status=$?
+    note_status "$name" "$status"
+  done
+  on_trial=("${remaining[@]}")
 }
 
 # run_service SERVICE [OPTION...]: in a release that machines/deploy.sh has delivered, this runs the script that last

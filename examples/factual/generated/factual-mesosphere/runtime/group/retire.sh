@@ -1,14 +1,16 @@
 # shellcheck shell=bash
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
 import common/messages common/paths common/project common/this_host docker/client group/orphans
-import host/firewall host/ownership host/records host/volume_files service/options
+import host/adoptions host/firewall host/holds host/inventory host/ownership host/records host/volume_files
+import service/options
 
 retire_usage() {
   cat <<END
 Usage: $script_name [--dry-run] [--json] [--force] [--remove NAME]
 
-Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers, secrets, systemd units,
-firewall rules and generated files. The data in its volumes is kept. The script is idempotent.
+Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers and those that they have
+adopted, its secrets, systemd units, firewall rules and generated files, and the holds on Docker's packages. The data in
+its volumes is kept. The script is idempotent.
 
 Options:
   --dry-run      Show what would be done; --plan is an alias
@@ -60,6 +62,13 @@ retire_main() {
 retire_host() {
   local prefix=$firewall_directory/$first_name
   local -a rule_files=("$prefix".rules* "$prefix"{.,_}*.rules*)
+  if has_docker_client; then
+    require_inventory
+    remove_predecessors || die "$failed" "failed to remove an adopted container"
+  fi
+  if ! has_other_deployment; then
+    release_holds || die "$failed" "failed to release the holds on Docker's packages"
+  fi
   remove_agent
   remove_units
   if [[ -e $firewall_directory/load ]]; then
@@ -70,6 +79,9 @@ retire_host() {
   sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" "$system_hosts_file"
   log "retired; the data is kept"
 }
+
+# Tests whether this host is set up for another deployment too.
+has_other_deployment() { grep '^# herd begin ' "$system_hosts_file" | grep -vxF "# herd begin $deployment" >/dev/null; }
 
 remove_agent() {
   local unit

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checking that adopting an unmanaged container loses nothing and can be rolled back.
 import common/lists common/messages docker/answers docker/containers docker/volumes host/inventory
-import service/containers service/definition service/options service/phase service/settings
+import service/completion service/containers service/definition service/options service/phase service/settings
 
 may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable
 
@@ -32,7 +32,9 @@ require_adoptable() {
       "rollback; nothing was changed. Recreate it without --rm, or stop it manually"
   require_same_mounts "$id"
   require_whole_project
-  require_no_changed_files "$id"
+  if ! has_completed "$id"; then # its successor does the same work again
+    require_no_changed_files "$id"
+  fi
 }
 
 # require_same_mounts ID: exits if the service lacks a writable mount of the unmanaged container.

@@ -54,12 +54,15 @@ stage_inputs() {
 }
 
 # is_private_input INDEX: tests whether only the container's user may read an input. A secret from a file of the host
-# stays readable by every user in the container, for images that drop privileges before they read it.
-is_private_input() { [[ ${input_kinds[$1]} == secrets && -n ${input_is_delivered[$1]} ]] || is_template "$1"; }
+# stays readable by every user in the container, for images that drop privileges before they read it, unless it has an
+# `owner` or a `mode`.
+is_private_input() {
+  is_template "$1" || { [[ ${input_kinds[$1]} == secrets ]] && [[ -n ${input_is_delivered[$1]}${input_access[$1]} ]]; }
+}
 
 # stage_input INDEX UID: UID is that of the container's user.
 stage_input() {
-  local index=$1 uid=$2 kind=${input_kinds[$1]} source=${input_sources[$1]}
+  local index=$1 uid=$2 kind=${input_kinds[$1]} source=${input_sources[$1]} owner mode
   local copy=$state_root/$kind/$service.next/${input_names[index]}
   if [[ $kind == env-secrets ]]; then
     install -m 0400 -- "$source" "$copy"
@@ -69,8 +72,9 @@ stage_input() {
     chmod 0400 -- "$copy"
     chown -- "+$uid" "$copy"
   elif is_private_input "$index"; then
-    install -D -m 0400 -- "$source" "$copy"
-    chown -- "+$uid" "$copy"
+    IFS=/ read -r owner mode <<<"${input_access[index]}"
+    install -D -m "${mode:-0400}" -- "$source" "$copy"
+    chown -- "+${owner:-$uid}" "$copy"
   elif [[ $source == */ ]]; then
     install -d -m 0755 -- "$copy"
     (umask 022 && cp -rT --no-preserve=mode -- "$source" "$copy")

@@ -162,23 +162,71 @@ require_unshared_mount() {
   done
 }
 
-# --- Variables that only initialization reads ---
+# --- Data that another container has initialized ---
 
-# Exits if one of `init_env` changes. If its value is the path of a mounted secret, the contents are compared too.
-require_same_init_env() {
-  local id name wanted
-  [[ ${#init_env[@]} != 0 && -z ${options[allow_init_change]} ]] && exists "$service" || return 0
-  # Without a volume, each container initializes its data.
-  [[ ${#writable_volumes[@]} != 0 || -e $owners/$deployment/anonymous/$service ]] || return 0
+# Returns in REPLY the ID of the present container, which is then inspected. Fails if there is none, if the new one
+# would initialize its data anyway, or if the user has allowed a change.
+find_initialized_container() {
+  local id number
+  [[ -z ${options[allow_init_change]} ]] && exists "$service" || return 1
   inspect_role "$service"
   id=$REPLY
+  for number in ${container[$id.mounts]}; do
+    mounted_storage "$id" "$number"
+    if has_files "$REPLY"; then
+      REPLY=$id
+      return 0
+    fi
+  done
+  return 1
+}
+
+# Exits if the new image differs from that of the present container in one of `data_versions`. Does nothing while the
+# image is not on this host.
+require_same_data_version() {
+  local id entry name pattern subject present wanted
+  [[ ${#data_versions[@]} != 0 && -n ${image_details[$image_id.size]+set} ]] && find_initialized_container || return 0
+  id=$REPLY
+  [[ ${container[$id.image]} != "$image_id" ]] || return 0
+  for entry in "${data_versions[@]}"; do
+    read -r name pattern subject <<<"$entry"
+    present=${container[$id.env.$name]-} wanted=${image_details[$image_id.env.$name]-}
+    if ! have_same_match "$pattern" "$present" "$wanted"; then
+      die "$could_not_run" "the new image of $service has another $subject than the one that wrote its data" \
+        "($name: ${present@Q} -> ${wanted@Q}); nothing was changed. Select the previous $subject with the tag, or" \
+        "make a backup and upgrade the data as \`herdc explain HERD7053\` describes. Then use $(name_init_option)"
+    fi
+  done
+}
+
+# have_same_match PATTERN A B: tests whether the first match is the same in two strings, or neither has one.
+have_same_match() {
+  local pattern=$1 first='' second=''
+  if [[ $2 =~ $pattern ]]; then
+    first=${BASH_REMATCH[0]}
+  fi
+  if [[ $3 =~ $pattern ]]; then
+    second=${BASH_REMATCH[0]}
+  fi
+  [[ $first == "$second" ]]
+}
+
+# Exits if one of `init_env` changes. If its value is the path of a delivered file, the contents are compared too.
+require_same_init_env() {
+  local id name wanted
+  ((${#init_env[@]} > 0)) && find_initialized_container || return 0
+  id=$REPLY
   for name in "${init_env[@]}"; do
+    # An unmanaged container may have received the value in another way.
+    is_managed "$id" || [[ -n ${container[$id.env.$name]+set} ]] || continue
     desired_variable "$id" "$name" || continue
     wanted=$REPLY
     if [[ ${container[$id.env.$name]-} != "$wanted" ]]; then
       die_of_init_change "$name"
     elif has_new_secret "$wanted"; then
       die_of_init_change "the secret in $name"
+    elif any_copy_differs is_installed_config "$wanted"; then
+      die_of_init_change "the file in $name"
     fi
   done
 }
@@ -209,11 +257,26 @@ is_installed_secret() {
   [[ ${input_kinds[$3]} == "$1" && ${input_names[$3]} == "$2" && -f $state_root/$1/$service/$2 ]]
 }
 
+# is_installed_config PATH INDEX: tests whether an input is the configuration file at PATH in the container, and the
+# host has a copy of it.
+is_installed_config() {
+  local name=${input_names[$2]}
+  [[ ${input_kinds[$2]} == config && $config_directory/$name == "$1" && -f $state_root/config/$service/$name ]]
+}
+
 # die_of_init_change SUBJECT
 die_of_init_change() {
+  local step="make it with the program's own tools"
+  if [[ $1 == *PASSWORD* && -n $password_change ]]; then
+    step="run \`herdc exec $service -- $password_change\`"
+  fi
   die "$could_not_run" "$1 has changed, but the image of $service reads it only when it initializes its data, so the" \
-    "old value would stay in effect; nothing was changed. Undo the change, or first make it with the program's own" \
-    "tools and then use \`herdc deploy --skip-check HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
+    "old value would stay in effect; nothing was changed. Undo the change, or first $step and then use" \
+    "$(name_init_option)"
+}
+
+name_init_option() {
+  echo "\`herdc deploy --skip-check HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the

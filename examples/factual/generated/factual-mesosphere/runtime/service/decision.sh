@@ -1,16 +1,16 @@
 # shellcheck shell=bash
 # Deciding what to do with the service's container. Nothing here changes anything.
 import common/messages docker/containers host/inventory
-import service/adoptable service/changes service/containers service/data_guards service/description service/gate
-import service/inputs service/limits service/names service/network service/options service/outcomes service/phase
-import service/secrets service/settings service/volumes
+import service/adoptable service/changes service/completion service/containers service/data_guards service/description
+import service/gate service/inputs service/limits service/names service/network service/options service/outcomes
+import service/phase service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
 #   keep              Nothing differs.
 #   update in place   Only limits, names, networks or firewall rules differ. The process keeps running.
 #   reload            Its files differ, and it can load them after a signal.
-#   restart           It has stopped, or its files differ and it cannot reload them.
+#   restart           It has stopped without completing, or its files differ and it cannot reload them.
 #   replace           It needs a new container.
 #   adopt             The container is unmanaged. Reports call this `replace` too.
 #   add               There is no container.
@@ -96,7 +96,7 @@ decide_for_current() {
   find_network_drift "$id"
   find_firewall_drift
 
-  if [[ $state != running && $state != restarting ]]; then
+  if [[ $state != running && $state != restarting ]] && ! has_completed "$id"; then
     action=restart
     add_change "state: $(describe_state "$id")"
     find_input_changes || true
@@ -119,13 +119,13 @@ require_safe_start() {
   if exists "$service"; then
     require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
   fi
+  require_same_data_version
+  require_same_init_env
   case $action in
     adopt) require_only_writer "${!predecessors[@]}" ;; # the adoption stops those first
-    reload) require_same_init_env ;;
-    *)
-      require_same_init_env
-      require_only_writer
-      ;;
+    add) require_only_writer ${options[adopt]:+"${!predecessors[@]}"} ;;
+    reload) ;;
+    *) require_only_writer ;;
   esac
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The parts of the script's `docker run` command on this host.
-import common/cluster_hosts common/lists host/names host/ownership service/settings
+import common/cluster_hosts common/lists common/paths host/ownership service/settings
 
 flags=()                  # all flags but --detach and --name
 plain_flags=()            # the same without the variables that contain secrets
@@ -49,7 +49,7 @@ add_flag() {
       flag=--network=$value
       ;;
     --add-host=*) host_entries+=("$value") ;;
-    "--mount=type=bind,source=$names_root/$service,target=/etc/hosts,"*) has_names_file=yes ;;
+    "--mount=type=bind,source=$mounted_names_root/$service,target=/etc/hosts"*) has_names_file=yes ;;
   esac
 
   flags+=("$flag")

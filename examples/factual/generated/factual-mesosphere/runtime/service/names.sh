@@ -3,7 +3,8 @@
 #
 # Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
 # mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
-import common/files common/messages docker/networks host/names service/changes service/definition service/settings
+import common/files common/messages common/paths docker/networks host/names
+import service/changes service/definition service/settings
 
 # names_text NAME:ADDRESS...: returns the contents of the file in REPLY, without the part that a container with host
 # networking gets from its host.
@@ -43,9 +44,16 @@ write_names_file() {
     text=$(with_host_names "$text")
   fi
 
-  if ! has_contents "$file" "$text"; then
-    { install -d -m 0755 -- "$names_root" && (umask 022 && overwrite "$file" "$text"); } ||
-      die "$failed" "cannot write $file"
+  if ! has_contents "$file" "$text" || ! is_names_copy_intact "$service"; then
+    set_names "$service" "$text" || die "$failed" "cannot write $file"
+  fi
+}
+
+# Removes what an earlier process has written to its /etc/hosts, as Docker does before each start.
+reset_names_copy() {
+  local file=$names_root/$service
+  if [[ -n $has_names_file && -f $file ]] && ! cmp --silent -- "$file" "$mounted_names_root/$service"; then
+    write_names_copy "$service" "$(<"$file")" || log_error "cannot write to $mounted_names_root"
   fi
 }
 
@@ -56,6 +64,9 @@ find_names_drift() {
   if [[ -f $names_root/$service ]]; then
     own_names "$names_root/$service"
     present=$REPLY
+    if [[ -x $mounted_names_root || ! -e $mounted_names_root ]] && ! is_names_copy_intact "$service"; then
+      add_change "/etc/hosts: missing, or the container has added more than $max_added_names_bytes bytes -> reset"
+    fi
   fi
   names_text "${host_entries[@]}"
   desired=$REPLY

@@ -8,6 +8,7 @@ declare -gA options=(
   [gate_wait]=''
   [restart]='' # the ID of a requested restart
   [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
+  [trial]=''   # start, brief or judge
   [force]=''
   [checks]=''
   [require_peers]=''
@@ -72,6 +73,7 @@ parse_option() {
     --restart=?*) options[restart]=$value ;;
     --adopt) options[adopt]=yes ;;
     --adopt=any) options[adopt]=any ;;
+    --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
     --checks) options[checks]=yes ;;
     --force) options[force]=yes ;;
     --require-peers) options[require_peers]=yes ;;
@@ -93,6 +95,9 @@ parse_seconds() {
   [[ $value =~ ^[0-9]{1,5}$ ]] || die "$could_not_run" "$option requires a number of seconds, got $value"
   options[$key]=$((10#$value))
 }
+
+# Makes this run wait for the container's health as usual.
+forbid_trial() { options[trial]=''; }
 
 # Exits if there are words after `--`, unless they are the command of --exec.
 reject_further_args() {

@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
-import common/lists common/messages common/project docker/client docker/containers docker/volumes
+import common/lists common/messages common/project docker/client docker/containers docker/images docker/volumes
 import host/data host/ownership host/records host/volume_files
-import service/adoptable service/disk_guards service/image service/markers service/options service/settings
+import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
+import service/options service/settings
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #
@@ -189,8 +190,8 @@ check_host_path() {
     fi
   fi
   require_valid_marker "$path" "$writers" "${volume[$i.name]}"
-  if [[ -n $may_adopt && -d $path ]]; then
-    require_owner "$path" "${volume[$i.owner]}"
+  if [[ -n $may_adopt && -d $path ]] && ! is_used_by_same_user "$path"; then
+    require_write_access "$path" "${volume[$i.owner]}"
   fi
 }
 
@@ -200,14 +201,34 @@ is_single_file() {
   [[ ${volume[$1.type]} == file || (-z ${volume[$1.is_writable]} && (-f $path || -S $path)) ]]
 }
 
-# require_owner PATH UID:GID: checks the owner of adopted data. Manually started containers often write as root, unlike
-# the service.
-require_owner() {
-  local path=$1 wanted=$2 present
-  present=$(stat --dereference --format %u -- "$path")
-  [[ $wanted == 0:0 || $present == "${wanted%:*}" ]] ||
-    die "$could_not_run" "$path is owned by user $present, but $service runs as user ${wanted%:*};" \
-      "nothing was changed. Run chown -R $wanted $path, then $run_again"
+# is_used_by_same_user PATH: tests whether the present container mounts a directory for writing, as the service's user.
+is_used_by_same_user() {
+  local path=$1 id=${id_of[$service]-} number
+  [[ -n $id ]] && inspect_containers "$id" || return 1
+  [[ ${container[$id.user]-} == "${flag_value[user]:-${image_details[$image_id.user]-}}" ]] || return 1
+  for number in ${container[$id.mounts]}; do
+    if is_same_storage "${container[$id.mount.$number.source]}" "$path"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+# require_write_access PATH UID:GID: exits if that user cannot create files in a directory with adopted data. Manually
+# started containers often write as root, unlike the service.
+require_write_access() {
+  local path=$1 user=$2 owner group mode permissions
+  read -r owner group mode < <(stat --dereference --format '%u %g %a' -- "$path")
+  if [[ ${user%:*} == 0 || ${user%:*} == "$owner" ]]; then
+    return 0
+  elif [[ ${user#*:} == "$group" ]] || is_listed "--group-add=$group" "${flags[@]}"; then
+    permissions=$((8#$mode >> 3))
+  else
+    permissions=$((8#$mode))
+  fi
+  (((permissions & 3) == 3)) ||
+    die "$could_not_run" "$path is owned by user $owner, but $service runs as user ${user%:*}, who cannot write" \
+      "to it; nothing was changed. Run chown -R $user $path, then $run_again"
 }
 
 # require_no_overlap PATH: exits if a directory that is new to the service overlaps with one of another deployment.

@@ -32,6 +32,7 @@ write_durably() {
 overwrite() {
   local file=$1 text=$2$'\n' size
   size=$(stat --format=%s -- "$file" 2>/dev/null) || size=0
+  size=$((size > 16 << 20 ? 0 : size)) # the container may have made it huge
   printf '%-*s' "$size" "$text" | dd of="$file" bs=16M iflag=fullblock conv=notrunc,fsync status=none &&
     truncate --size="${#text}" -- "$file"
 }

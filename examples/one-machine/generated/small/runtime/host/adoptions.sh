@@ -3,7 +3,8 @@
 #
 # Before an adoption changes a container, it records "ID NAME RESTART_POLICY STATE" in adopted/SERVICE, where SERVICE is
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
-import common/lists common/paths common/project docker/containers host/inventory host/records
+# The record `replaced` keeps the IDs of those that were not restored, until the host is retired.
+import common/files common/lists common/paths common/project docker/containers host/inventory host/records
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {
@@ -23,14 +24,21 @@ end_adoptions() {
     completed) has_all_successors "$records"/* || return 0 ;;
     restore) restore_predecessors "$records"/* || return 1 ;;
   esac
+  if [[ $outcome != restore ]]; then
+    write_record "$deployment/replaced" "$(print_predecessors)"
+  fi
   rm -r -- "$records"
 }
 
-# has_all_successors RECORD...
+# Prints the ID of each container that an adoption has stopped.
+print_predecessors() { print_files "$owners/$deployment"/{replaced,adopted/*} | cut -d ' ' -f 1; }
+
+# has_all_successors RECORD...: a successor that is still on trial does not count.
 has_all_successors() {
   local file
   for file in "$@"; do
     is_listed "${file##*/}" "${service_of[@]}" || return 1
+    [[ ! -e $state_root/state/${file##*/}.adoption ]] || return 1
   done
 }
 
@@ -82,7 +90,7 @@ remove_successor() {
   rm -f -- "$state_root/state/$name.adoption" "$state_root/releases/$deployment"/{services,former}/"$name"
 }
 
-# Removes the container that each service has adopted, if the service is running. Its volumes stay.
+# Removes the container that each service has adopted, if the service is running or has completed. Its volumes stay.
 prune_adopted() {
   local id name successor_id
   end_adoptions completed && read_inventory || return
@@ -93,9 +101,31 @@ prune_adopted() {
     [[ ! -e $state_root/state/${name%.*}.adoption ]] || continue
     successor_id=${container_named[${name%.*}]-}
     is_listed "${name%.*}" "${service_of[@]}" || continue
-    [[ ${container[$successor_id.state]-} == running ]] || continue
+    [[ -n $successor_id ]] || continue
+    inspect_containers "$successor_id" || continue
+    [[ ${container[$successor_id.state]} == running ]] || has_finished "$successor_id" || continue
 
     remove_container "$name" || return
     echo "removed the adopted container $name" >&2
   done
 }
+
+# Removes the stopped containers that adoptions have left, whose variables may hold secrets. Their volumes stay.
+remove_predecessors() {
+  local id name
+  local -a recorded
+  mapfile -t recorded < <(print_predecessors)
+  for id in "${container_ids[@]}"; do
+    name=${container[$id.name]}
+    if [[ -n ${owner_of[$id]-} ]] || is_running_state "${container[$id.state]}"; then
+      continue
+    elif is_listed "$id" "${recorded[@]}" || is_unclaimed_predecessor "$name"; then
+      remove_container "$name" || return
+      echo "removed the adopted container $name" >&2
+    fi
+  done
+  rm -rf -- "$owners/$deployment"/{replaced,adopted}
+}
+
+# is_unclaimed_predecessor NAME: tests for SERVICE.pre-herd, unless a deployment still has that service on this host.
+is_unclaimed_predecessor() { [[ $1 == *.pre-herd ]] && ! compgen -G "$owners/*/services/${1%.*}" >/dev/null; }

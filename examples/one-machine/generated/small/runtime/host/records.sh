@@ -8,6 +8,7 @@
 #   anonymous/NAME  "VOLUME TARGET" for each anonymous volume of the service
 #   filled/NAME     the paths of those of its volumes that held data after the last run
 #   adopted/NAME    see adoptions.sh
+#   replaced        the same
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
 #   record          the deployment record, which only herdc reads
 import common/files common/messages common/paths

@@ -44,15 +44,16 @@ find_taken_ports() {
 # list_ports DESCRIPTION HOST_NETWORK_PORTS ARRAY_NAME: fills an array with "ADDRESS PROTOCOL FIRST LAST" for each port
 # or range that a container occupies on the host.
 list_ports() {
-  local lines=${1//\\/}$'\n' port
+  local lines=${1//\\/}$'\n' port first
   local -n listed_ports=$3
-  local published=$'\n--publish=([^\n]+):([0-9]+)(-([0-9]+))?:[0-9-]+/([a-z]+)(\n.*)'
+  local published=$'\n--publish=([^\n]*):([0-9]+)(-([0-9]+))?:[0-9-]+/([a-z]+)(\n.*)'
   listed_ports=()
   for port in $2; do
     lines+="--publish=0.0.0.0:${port%/*}:$port"$'\n'
   done
   while [[ $lines =~ $published ]]; do
-    listed_ports+=("${BASH_REMATCH[1]} ${BASH_REMATCH[5]} ${BASH_REMATCH[2]} ${BASH_REMATCH[4]:-${BASH_REMATCH[2]}}")
+    first=${BASH_REMATCH[2]}
+    listed_ports+=("${BASH_REMATCH[1]:-0.0.0.0} ${BASH_REMATCH[5]} $first ${BASH_REMATCH[4]:-$first}")
     lines=${BASH_REMATCH[6]}
   done
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
-import service/containers service/description service/image service/network service/options
+import service/containers service/description service/image service/names service/network service/options
 import service/secrets service/settings service/volumes
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
@@ -82,6 +82,9 @@ start_container() {
   # Other errors quote the command or the user of the image, which must not be able to cause a restart of Docker.
   local network_error='^Error response from daemon: (failed to set up container networking|driver failed|Bind for)'
   forget_details "${container_named[$name]:-$name}"
+  if [[ $name == "$service" ]]; then # a surge container shares the file with a running one
+    reset_names_copy
+  fi
   if output=$(docker start "$name" 2>&1 >/dev/null); then
     return 0
   fi

@@ -3,12 +3,13 @@
 #
 # There are three kinds of checks. Docker runs a `command` check and knows its result. This host sends a `request` over
 # HTTP or TCP, which needs no program in the image, and which the label org.herdc.check describes. With `none`, the
-# container only has to keep running.
-import common/messages common/this_host common/waiting docker/answers docker/containers docker/images
-import service/containers service/definition service/image service/options service/peers service/secrets
-import service/settings
+# container only has to keep running, or to complete; see completion.sh.
+import common/messages common/this_host common/waiting docker/answers docker/containers
+import service/completion service/containers service/create service/definition service/options service/peers
+import service/secrets service/settings
 
 readonly max_image_start_period=1800 # in seconds; an image must not be able to delay a deployment for good
+readonly brief_trial_seconds=10
 
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
@@ -74,11 +75,19 @@ start_period_of() {
 
 # --- Waiting ---
 
+# Returns in REPLY for how many seconds this run waits for a container.
+time_limit() {
+  REPLY=${options[wait]}
+  if [[ ${options[trial]} == brief ]] && ((REPLY > brief_trial_seconds)); then
+    REPLY=$brief_trial_seconds
+  fi
+}
+
 # await_health ROLE started|touched|untouched: waits for a container. The second argument tells whether this run has
-# just started it, has changed it or resumed its replacement, or has left it alone. Returns 0 if it is healthy, 1 if it
-# is unhealthy, and 3 if it is waiting for other hosts.
+# just started it, has changed it or resumed its replacement, or has left it alone. Returns 0 if it is healthy or has
+# completed, 1 if it is unhealthy, and 3 if it is waiting for other hosts or stays on trial.
 await_health() {
-  local role=$1 treatment=$2 id=${id_of[$1]} began waited=0 restarts=0
+  local role=$1 treatment=$2 id=${id_of[$1]} began waited=0 crashed_at=0 restarts=0
   read_uptime
   began=$REPLY
   if [[ $treatment == started ]]; then
@@ -93,38 +102,61 @@ await_health() {
     waited=$(((REPLY - began) / 100))
     inspect_role "$role"
     check_health "$id" 1
-    if ! is_running "$id" || [[ ${container[$id.restarts]} != "$restarts" ]]; then
-      return "$failed"
-    elif has_become_healthy "$id" "$treatment" "$waited"; then
+    if has_completed "$id"; then
       return "$converged"
-    elif is_out_of_time "$id" "$waited"; then
+    elif ! is_running "$id" || [[ ${container[$id.restarts]} != "$restarts" ]]; then
+      may_crash "$id" || return "$failed"
+      crashed_at=$waited restarts=${container[$id.restarts]}
+    elif has_become_healthy "$id" "$treatment" "$waited" "$((waited - crashed_at))"; then
+      return "$converged"
+    fi
+
+    if is_out_of_time "$id" "$waited"; then
       break
+    elif [[ ${options[trial]} == judge ]] && is_crashing "$id" && ! may_complete; then
+      # It may only have lacked the other services. A start resets Docker's count of the crashes, and its delay.
+      { change_container stop "$role" && start_container "$role"; } || return "$failed"
+      crashed_at=$waited restarts=0
     fi
     pause_between_checks "$id" "$waited"
     forget_details "$id"
   done
 
-  is_waiting_for_peers || return "$failed"
-  return "$waiting"
+  if [[ ${options[trial]} == brief ]] || { is_running "$id" && is_waiting_for_peers; }; then
+    return "$waiting"
+  fi
+  return "$failed"
 }
 
-# has_become_healthy ID TREATMENT SECONDS_WAITED
+# may_crash ID: tests whether Docker restarts an inspected container, and that is no failure yet. A container on trial
+# may lack other services, and one that runs once may need several attempts.
+may_crash() {
+  is_running_state "${container[$1.state]}" || return 1
+  [[ -z ${options[trial]} ]] || return 0
+  may_complete
+}
+
+# has_become_healthy ID TREATMENT SECONDS_WAITED SECONDS_WITHOUT_CRASH
 has_become_healthy() {
-  local id=$1 treatment=$2 waited=$3
+  local id=$1 treatment=$2 waited=$3 steady=$4
   if ((waited < options[wait])) && is_crashing "$id"; then
     return 1 # it has been healthy between its crashes before
+  elif ((waited < options[wait])) && has_previous_completed; then
+    return 1 # its exit status is worth waiting for
   elif [[ $health == none ]]; then
-    [[ $treatment == untouched ]] || ((waited >= settle_seconds))
+    [[ $treatment == untouched && $steady == "$waited" ]] || ((steady >= settle_seconds))
   else
     [[ $health == healthy ]]
   fi
 }
 
-# is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait.
+# is_out_of_time ID SECONDS_WAITED: a container gets its whole start period, even if that is longer than --wait,
+# unless it stays on trial.
 is_out_of_time() {
   local id=$1 waited=$2
-  ((waited >= options[wait])) || return 1
-  [[ $health == starting ]] || return 0
+  time_limit
+  ((waited >= REPLY)) || return 1
+  [[ $health == starting && ${options[trial]} != brief ]] || return 0
   start_period_of "$id"
   ((waited >= REPLY)) || is_waiting_for_peers
 }
@@ -134,11 +166,11 @@ is_out_of_time() {
 # pause_after_start ID: the container has not been inspected yet, so the definition tells the kind of its check.
 pause_after_start() {
   local id=$1 seconds=$((settle_seconds < options[wait] ? settle_seconds : options[wait]))
-  if [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; then
+  if has_request_check; then
     return 0 # a request needs the container's address
-  elif [[ -z ${flag_value['no-healthcheck']-} ]] &&
-    [[ -n $health_command${flag_value['health-cmd']-}${image_details[$image_id.has_check]-} ]]; then
-    await_container_event "$id" "${options[wait]}"
+  elif has_command_check; then
+    time_limit
+    await_container_event "$id" "$REPLY"
   else
     sleep "$((seconds < 5 ? seconds : 5))"
   fi
@@ -146,7 +178,8 @@ pause_after_start() {
 
 # pause_between_checks ID SECONDS_WAITED
 pause_between_checks() {
-  local id=$1 seconds_left=$((options[wait] - $2))
+  time_limit
+  local id=$1 seconds_left=$((REPLY - $2))
   if [[ $health != healthy ]] && ((seconds_left > 5)) && request_check_of "$id"; then
     wait_until 5 passes_check "$id" || true
   else

@@ -4,7 +4,7 @@
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
 import common/lists common/messages common/paths common/this_host host/volume_files
-import service/changes service/containers service/secrets service/settings
+import service/changes service/containers service/phase service/secrets service/settings
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
 readonly all_kinds=(config secrets env-secrets)
@@ -15,6 +15,7 @@ input_kinds=()
 input_names=()
 input_sources=()
 input_is_delivered=()
+input_access=() # OWNER/MODE of a mounted secret that sets at least one of them
 
 # The contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input. The line of one of the
 # `startup_secrets` ends with " startup", so that its removal is recognized too.
@@ -28,30 +29,50 @@ has_inputs() { ((${#config_files[@]} + ${#secret_names[@]} + ${#secret_env[@]} >
 is_template() { [[ ${input_kinds[$1]} == config ]] && is_listed "${input_names[$1]}" "${assembled_files[@]}"; }
 
 # is_startup_secret INDEX
-is_startup_secret() { [[ ${input_kinds[$1]} == secrets ]] && is_listed "${input_names[$1]}" "${startup_secrets[@]}"; }
+is_startup_secret() {
+  local name
+  [[ ${input_kinds[$1]} == secrets ]] || return 1
+  for name in "${startup_secrets[@]}"; do
+    ! is_listed "${input_names[$1]}" "$name" "${secret_setting[$name.mount_as]-}" || return 0
+  done
+  return 1
+}
 
-# add_input KIND NAME SOURCE [IS_DELIVERED]
+# add_input KIND NAME SOURCE [IS_DELIVERED [ACCESS]]
 add_input() {
   input_kinds+=("$1")
   input_names+=("$2")
   input_sources+=("$3")
   input_is_delivered+=("${4-}")
+  input_access+=("${5-}")
 }
 
-# add_secret_input KIND NAME HOST_FILE
+# add_secret_input KIND NAME HOST_FILE: a secret with `mount_as` has two copies, so that each path that is derived from
+# its name stays valid.
 add_secret_input() {
-  secret_source "$2" "$3"
-  if [[ -n $3 ]]; then
-    add_input "$1" "$2" "$REPLY"
-    require_no_escape "$3"
-  else
-    add_input "$1" "$2" "$REPLY" yes
+  local kind=$1 name=$2 host_file=$3 is_delivered=yes access='' source file_name
+  local -a file_names=("$name")
+  secret_source "$name" "$host_file"
+  source=$REPLY
+  if [[ -n $host_file ]]; then
+    is_delivered=''
+    require_no_escape "$host_file"
   fi
+  if [[ $kind == secrets ]]; then
+    file_names+=(${secret_setting[$name.mount_as]:+"${secret_setting[$name.mount_as]}"})
+    if [[ -n ${secret_setting[$name.owner]-}${secret_setting[$name.mode]-} ]]; then
+      access=${secret_setting[$name.owner]-}/${secret_setting[$name.mode]-}
+    fi
+  fi
+
+  for file_name in "${file_names[@]}"; do
+    add_input "$kind" "$file_name" "$source" "$is_delivered" "$access"
+  done
 }
 
 list_inputs() {
   local path name
-  input_kinds=() input_names=() input_sources=() input_is_delivered=()
+  input_kinds=() input_names=() input_sources=() input_is_delivered=() input_access=()
   for path in "${config_files[@]}"; do
     case $path in
       core/*) name=${path#core/*/} ;;
@@ -137,7 +158,7 @@ print_salted_input() {
     printf executable
   fi
 
-  printf %s "$salt"
+  printf %s "${input_access[$1]}$salt"
   if [[ $source == */ ]]; then
     (cd -- "$source" && find . -type f -print0 | sort -z | xargs -0r sha256sum)
   else
@@ -224,8 +245,8 @@ any_copy_differs() {
   return 1
 }
 
-# Tests for copies from an interrupted run. If the previous container also exists, the replacement resumes instead.
-copies_are_unverified() { ! exists "$service.prev" && has_previous_copies; }
+# Tests for copies from an interrupted run. A replacement, an adoption or a trial that is resumed verifies them itself.
+copies_are_unverified() { ! exists "$service.prev" && ! has_disturbed_service && has_previous_copies; }
 
 has_previous_copies() {
   local kind

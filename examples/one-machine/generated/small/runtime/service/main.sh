@@ -29,6 +29,9 @@ Options:
   --end-surge     Only remove that container
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
+  --trial=start   Start the container, and exit with status 3 instead of waiting until it is healthy
+  --trial=brief   Do the same unless it becomes healthy within 10 seconds
+  --trial=judge   Wait for a container that one of those has started, and commit it or roll it back
   --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
   --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
@@ -44,7 +47,8 @@ Options:
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment
   --allow-init-change
-                  Accept a new value of a variable that the image reads only when it initializes its data
+                  Accept a new value of a variable that the image reads only when it initializes its data, or
+                  another major version or base system of a database
   --help          Show this help and exit
 
 Environment:

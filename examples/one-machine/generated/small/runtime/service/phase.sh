@@ -16,9 +16,9 @@ import common/paths service/settings
 
 phase=unchanged
 
-# begin_phase PHASE: a replacement or an adoption that this run has resumed stays the thing to undo.
+# begin_phase PHASE: a replacement, an adoption or a restart that this run has resumed stays the thing to undo.
 begin_phase() {
-  if ! has_two_containers; then
+  if ! has_disturbed_service; then
     phase=$1
   fi
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Recovering from a run that was killed, or that is waiting for other hosts.
+# Recovering from a run that was killed, or that is waiting for other hosts, or has left its container on trial.
 #
 # A replacement passes through these states; see `replace` in up.sh. Each is recognized by the containers that exist:
 #
@@ -9,8 +9,8 @@
 #   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
 #                     old         A rollback was interrupted. Restore the old one.
 import common/messages docker/containers
-import service/containers service/decision service/gate service/inputs service/limits service/phase service/rollback
-import service/settings
+import service/completion service/containers service/decision service/gate service/inputs service/limits
+import service/options service/phase service/rollback service/settings
 
 # Tests whether `recover` has anything to do.
 was_interrupted() { exists "$service.next" || exists "$service.prev" || is_adoption_unfinished; }
@@ -18,7 +18,12 @@ was_interrupted() { exists "$service.next" || exists "$service.prev" || is_adopt
 # Leaves either one container, or a new one on trial with `phase` set accordingly.
 recover() {
   local had_previous_copies=''
-  was_interrupted || return 0
+  if ! was_interrupted; then
+    if [[ ${options[trial]} == judge ]] && has_previous_copies; then
+      begin_phase restarting
+    fi
+    return 0
+  fi
   if has_previous_copies; then
     had_previous_copies=yes
   fi
@@ -59,7 +64,10 @@ was_stopped_for_replacement() {
 }
 
 # can_resume ID: tests whether only the health check of an inspected new container remains.
-can_resume() { is_managed "$1" && is_running "$1" && needs_no_replacement "$1"; }
+can_resume() {
+  is_managed "$1" && needs_no_replacement "$1" || return 1
+  [[ ${options[trial]} == judge ]] || is_running "$1" || has_completed "$1"
+}
 
 recover_replacement() {
   local id=${id_of[$service]-}

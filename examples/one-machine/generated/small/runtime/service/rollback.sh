@@ -116,11 +116,19 @@ try_restore_previous() {
   local policy=${REPLY:-always}
   restore_inputs
   change_container update --restart="$policy" "$service" || true
-  if start_again "$1"; then
+  if is_finished; then
+    log "the previous container is back; it had completed"
+  elif start_again "$1"; then
     log "the previous container is running again"
   else
     log_error "failed to start the previous container (see Docker's error above): $service IS NOT RUNNING on $host"
   fi
+}
+
+# Tests whether the container that has the service's name again had run to its end, so that it must not run twice.
+is_finished() {
+  local id=${container_named[$service]-}
+  [[ -n $id ]] && inspect_containers "$id" && has_finished "$id"
 }
 
 # start_again REASON: starts the container. After a signal, a stop may still be in progress and has to finish first.
@@ -146,7 +154,7 @@ roll_back_adoption() {
 
   adopted_restart_policy
   change_container update --restart="$REPLY" "$service"
-  start_again "$1" ||
+  is_finished || start_again "$1" ||
     log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
   end_adoption
 }

@@ -16,10 +16,10 @@ secret_source() {
     REPLY=$host_file
   elif [[ -n ${HERD_SECRETS-} ]]; then
     REPLY=$HERD_SECRETS/$name
-  elif [[ -e $state_root/secrets/$service/$name ]]; then
-    REPLY=$state_root/secrets/$service/$name
-  else
+  elif [[ -e $state_root/env-secrets/$service/$name ]]; then # first, because a `mount_as` may have the same name
     REPLY=$state_root/env-secrets/$service/$name
+  else
+    REPLY=$state_root/secrets/$service/$name
   fi
 }
 

@@ -13,6 +13,10 @@ init_env=()      # the variables that the image reads only when it initializes i
 # "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
 external_init_env=()
 
+# For the official image of a database; see stdlib/official_images.yaml in herdc's repository.
+data_versions=()   # "VARIABLE PATTERN SUBJECT" for each variable of the image that identifies the format of its data
+password_change='' # the command in the container that changes a password
+
 # "CONTAINER SERVICE" for the unmanaged container that this service replaces, and then for the others of its Compose
 # project. CONTAINER is a name or PROJECT/SERVICE.
 adopts=()
@@ -35,6 +39,16 @@ config_reload=''    # the signal that reloads the files
 secret_names=()
 secret_files=()
 startup_secrets=() # the names of those that `config_reload` does not reload
+
+declare -gA secret_setting=() # ${secret_setting[NAME.FIELD]} for the fields `mount_as`, `owner` and `mode`
+
+# secret_file NAME FIELD=VALUE...: sets those for a mounted secret.
+secret_file() {
+  local setting
+  for setting in "${@:2}"; do
+    secret_setting[$1.${setting%%=*}]=${setting#*=}
+  done
+}
 
 # The strings that contain secrets; see common/templates.sh.
 assembled_env=()   # names of variables

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
 import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
-import service/adoptable service/blockers service/containers service/data_guards service/decision service/gate
-import service/health service/options service/outcomes service/recovery service/reports service/secrets
-import service/settings service/volumes
+import service/adoptable service/blockers service/completion service/containers service/data_guards service/decision
+import service/gate service/health service/options service/outcomes service/phase service/recovery service/reports
+import service/secrets service/settings service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -31,7 +31,7 @@ plan_service() {
 # Implements --status. Returns 0 if the service is up to date, is healthy and passes its checks, 3 if it is only
 # unhealthy, and otherwise 1.
 show_status() {
-  local id definition_state='up to date'
+  local id state definition_state='up to date'
   look_at_containers
   if ! exists "$service"; then
     log absent
@@ -40,11 +40,15 @@ show_status() {
   decide
   id=${id_of[$service]}
   check_health "$id"
+  state=$(describe_state "$id" "$health")
+  if has_completed "$id"; then
+    state=completed
+  fi
 
   if [[ $action != keep && $action != restart ]]; then
     definition_state="out of date ($action)"
   fi
-  log "$(describe_state "$id" "$health"), started ${container[$id.started]%.*}, definition $definition_state"
+  log "$state, started ${container[$id.started]%.*}, definition $definition_state"
   if [[ -n $check_output ]]; then
     log "$(hide_secrets <<<"$check_output")"
   fi
@@ -53,7 +57,11 @@ show_status() {
   fi
   check_service_outcomes
 
-  if [[ $action != keep || -n $has_failed_check ]] || ! is_running "$id" || is_crashing "$id"; then
+  if [[ $action != keep || -n $has_failed_check ]]; then
+    return "$failed"
+  elif [[ $state == completed ]]; then
+    return "$converged"
+  elif ! is_running "$id" || is_crashing "$id"; then
     return "$failed"
   elif [[ $health != healthy && $health != none ]]; then
     return "$waiting"
@@ -69,6 +77,9 @@ describe_service() {
     report_flag unfinished
   fi
   decide
+  if is_adopting_project; then
+    report_flag adopts
+  fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
     require_safe_start
   fi
@@ -86,6 +97,12 @@ describe_service() {
   if [[ -n ${options[checks]} ]]; then
     check_service_outcomes
   fi
+}
+
+# Tests whether this service is one of several that are about to replace a Compose project, or have begun to.
+is_adopting_project() {
+  [[ ${#adopts[@]} -gt 1 && -n ${options[adopt]} ]] || return 1
+  ((${#predecessors[@]} > 0)) || is_adoption_unfinished
 }
 
 # Tests whether another run is needed even if nothing differs.
@@ -107,7 +124,9 @@ report_container() {
     report_flag leader
   fi
 
-  if [[ $state == running || $state == restarting ]] && is_crashing "$id"; then
+  if has_completed "$id"; then
+    report_string health completed
+  elif [[ $state == running || $state == restarting ]] && is_crashing "$id"; then
     report_string health 'crash loop'
   elif ((leader_status == over_limit)); then
     report_string health unhealthy

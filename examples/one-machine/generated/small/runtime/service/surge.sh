@@ -67,7 +67,7 @@ find_surge_flags() {
   local flag kind port listen
   surge_flags=() surge_ports=()
   for flag in "${plain_flags[@]}"; do
-    if [[ $flag =~ ^--publish=[0-9.]+:([0-9]+):([0-9]+)/tcp$ ]]; then
+    if [[ $flag =~ ^--publish=[0-9.]*:([0-9]+):([0-9]+)/tcp$ ]]; then
       port=${BASH_REMATCH[1]} listen=${BASH_REMATCH[2]}
       find_free_port
       surge_ports+=("$port $listen $REPLY")

@@ -1,12 +1,15 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths common/waiting docker/containers host/adoptions host/timers
+import common/messages common/paths common/report common/waiting docker/containers host/adoptions host/timers
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
 import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
 import service/reload service/reports service/rollback service/settings service/surge service/volumes
 
 up() {
+  if has_gate; then
+    forbid_trial # the gate must know the health of each member before the next one stops
+  fi
   begin_changes
   trap 'abort interrupted' INT TERM HUP
   recover
@@ -63,6 +66,9 @@ create_service_container() {
 
 add() {
   may_join || exit "$waiting"
+  if [[ -n ${options[adopt]} ]]; then
+    suspend_predecessors # its own may have been pruned, as that of a service that runs once
+  fi
   begin_phase adding
   install_inputs
   create_service_container "$service" || abort "failed to create container $service"
@@ -175,18 +181,26 @@ suspend_predecessors() {
 # --- After the action ---
 
 # Waits for the container, and then commits the action. If it is unhealthy, `abort` starts the previous container,
-# without waiting for its health, and exits with status 1. The exception is a container that may only lack its peers;
-# see is_waiting_for_peers. Then nothing is rolled back, and this returns `waiting`, which is 3.
+# without waiting for its health, and exits with status 1. The exceptions are a container that may only lack its peers
+# (see is_waiting_for_peers), and one that stays on trial. Then nothing is rolled back, and this returns `waiting`.
 confirm_action() {
   local id=${id_of[$service]} treatment=touched status=0
-  case $action:$phase in
+  case $action:$phase:${options[trial]} in
     add:* | restart:* | replace:* | adopt:*) treatment=started ;;
-    keep:unchanged) treatment=untouched ;;
+    keep:unchanged: | keep:unchanged:brief) treatment=untouched ;;
   esac
-  await_health "$service" "$treatment" || status=$?
+  if [[ ${options[trial]} != start ]]; then
+    await_health "$service" "$treatment" || status=$?
+  fi
+  if stays_on_trial "$status"; then
+    leave_on_trial
+    return "$waiting"
+  fi
+
   if ((status == failed)); then
     abort "container $service is unhealthy (state: $(describe_state "$id" "$health"))"
-  elif ((status != waiting)) && [[ $treatment != untouched ]] && ! wait_until "${options[wait]}" run_drift_check; then
+  elif ((status != waiting)) && [[ $treatment != untouched ]] && is_running "$id" &&
+    ! wait_until "${options[wait]}" run_drift_check; then
     abort "container $service fails its \`drift_check\`: $check_message"
   fi
 
@@ -195,8 +209,35 @@ confirm_action() {
     wait_for_other_hosts
     return "$waiting"
   fi
-  log healthy
+  if is_running "$id"; then
+    log healthy
+  else
+    log completed
+  fi
   commit_action "$id"
+}
+
+# stays_on_trial STATUS: tests whether a later run judges the container. STATUS is that of await_health. An adopted
+# container that is healthy now may still crash before the rest of its project has started.
+stays_on_trial() {
+  case ${options[trial]}:$1 in
+    start:* | brief:"$waiting") return 0 ;;
+    brief:"$converged") [[ $phase == adopting ]] ;;
+    *) return 1 ;;
+  esac
+}
+
+leave_on_trial() {
+  local reason='started; its health is checked after other services have started'
+  if has_disturbed_service; then
+    record_inputs # --trial=judge resumes from here, and can still roll back
+  else
+    commit_phase
+  fi
+  trap - EXIT
+  log "$reason"
+  report_flag unfinished
+  report_waiting "$reason"
 }
 
 wait_for_other_hosts() {
@@ -240,7 +281,7 @@ commit_action() {
   write_names replace
   commit_network
   leave_gate works || return "$waiting" # the action is committed, but the gate keeps its lock while a member is missing
-  if [[ $action != keep ]]; then
+  if [[ $action != keep || ${options[trial]} == judge ]]; then
     show_manual_steps
   fi
 

@@ -129,7 +129,7 @@
     herd_workloads: "{{ herd_reports | selectattr('scheduler', 'defined') | selectattr('scheduler', '==', item.name) | list }}"
     herd_healthy: >-
       {{ not herd_report.get('unfinished') and not herd_report.get('error')
-         and (item.kind != 'service' or 'job' in item or herd_report.get('health') in ['healthy', 'running']) }}
+         and (item.kind != 'service' or 'job' in item or herd_report.get('health') in ['healthy', 'running', 'completed']) }}
     herd_launches: >-
       {{ (herd_workloads | selectattr('action', 'in', ['add', 'update']) | list
           + herd_workloads | selectattr('action', '==', 'keep') | selectattr('kind', '==', 'app') | rejectattr('health', '==', 'healthy') | list)
