@@ -86,6 +86,18 @@ std::vector<Piece> pieces_of(std::string_view text) {
   return pieces;
 }
 
+/// Returns the names in each `$NAME` and `${NAME…}` of `templates`, at any depth.
+std::set<std::string> referenced_variables(const Input& templates) {
+  std::set<std::string> names;
+  for (const auto& piece : pieces_of(templates.peek())) {
+    if (!piece.variable.empty()) names.insert(piece.variable);
+  }
+  if (templates.is_map() || templates.is_list()) {
+    for (const auto& item : templates.items()) names.merge(referenced_variables(item));
+  }
+  return names;
+}
+
 /// Returns the words of `text` that look generated.
 std::vector<std::string> generated_words(const std::string& text) {
   std::vector<std::string> words(1);
@@ -126,22 +138,17 @@ std::string substitute(const std::string& text, const std::map<std::string, std:
   return result;
 }
 
-std::set<std::string> referenced_variables(const Input& templates) {
-  std::set<std::string> names;
-  for (const auto& piece : pieces_of(templates.peek())) {
-    if (!piece.variable.empty()) names.insert(piece.variable);
-  }
-  // A variable without a value takes that in Compose's own environment. For a build argument, Compose has
-  // already filled that in.
+std::set<std::string> used_variables(const Input& model, const Input& templates) {
   static const Regex variable_name(R"([A-Za-z_]\w*)");
-  if (templates.key() == "environment" || templates.key() == "args") {
-    for (const auto& [name, text] : assignments_of(templates)) {
-      if ((!text || templates.key() == "args") && variable_name.matches(name)) names.insert(name);
+  auto names = referenced_variables(templates);
+  for (const auto& service : model["services"].items()) {
+    for (const auto& [name, text] : assignments_of(templates["services"][service.key()]["environment"])) {
+      if (!text) names.insert(name);
     }
+    // The templates lack the build arguments that have no value.
+    for (const auto& argument : service["build"]["args"].items()) names.insert(argument.key());
   }
-  if (templates.is_map() || templates.is_list()) {
-    for (const auto& item : templates.items()) names.merge(referenced_variables(item));
-  }
+  std::erase_if(names, [](const auto& name) { return !variable_name.matches(name); });
   return names;
 }
 
@@ -155,7 +162,7 @@ ProjectSecrets::ProjectSecrets(Draft& draft, const ComposeProject& project)
   for (const auto& service : origins_.templates["services"].items()) {
     for (const auto* key : structural_keys) structural_.merge(referenced_variables(service[key]));
   }
-  in(origins_.templates);
+  for (const auto& name : used_variables(model, origins_.templates)) secret_of_variable(name);
   for (const auto& service : model["services"].items()) {
     for (const auto& variable : service["environment"].items()) in_environment(service, variable);
   }

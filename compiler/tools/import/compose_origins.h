@@ -5,8 +5,8 @@
 /// Decides which values of a Compose project are secrets, by their origins as well as by their names.
 namespace herdc::importer {
 
-/// Returns the names of the variables that `templates` takes from Compose's environment, at any depth.
-std::set<std::string> referenced_variables(const Input& templates);
+/// Returns the names of the variables that a project may take from Compose's own environment.
+std::set<std::string> used_variables(const Input& model, const Input& templates);
 
 /// Reads a map of variables or a list of "NAME=TEXT" in `Origins::templates`. A variable has no text if it
 /// takes its value from Compose's own environment.

@@ -92,6 +92,7 @@ class ComposeReader {
     const auto templates = parse_input(files_.back(), run_config(options, {"--no-interpolate"}), "");
     if (!templates) return templates.failure();
     origins_.templates = *templates;
+    variable_names_ = used_variables(*model, *templates);
     if (const auto probed = probe_variables(directory_, {}); !probed) return probed.failure();
     for (const auto& file : files_) {
       if (const auto done = read_definition(fs::absolute(file).lexically_normal()); !done)
@@ -136,7 +137,7 @@ class ComposeReader {
   Status probe_variables(const std::string& directory, Words environment_files) {
     using Object = json::Value::Object;
     Object questions{{"COMPOSE_FILE", "${COMPOSE_FILE:-}"}};
-    for (const auto& name : referenced_variables(origins_.templates)) questions[name] = "${" + name + ":-}";
+    for (const auto& name : variable_names_) questions[name] = "${" + name + ":-}";
     const Object probe{{"image", "scratch"}, {"environment", questions}};
     const platform::TemporaryDirectory temporary;
     const auto file = temporary.path() + "/compose.yaml";
@@ -226,6 +227,7 @@ class ComposeReader {
   const Words files_;
   Environment& environment_;
   Origins origins_;
+  std::set<std::string> variable_names_;
   std::set<std::string> seen_;  ///< the files that have been read
 };
 

@@ -25,7 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
-    --mount='type=bind,source=/var/lib/herd/hosts/tool-box,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/tool-box,target=/etc/hosts'
     demo/tool:d9e96f56fac3a63b3855bfdae5db0b1a
   )
   host_names=(

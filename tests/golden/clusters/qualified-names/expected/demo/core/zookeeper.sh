@@ -37,7 +37,7 @@ definition() {
     --env=PORT_PEER=2888
     --env=ZK_HEAP_MIB=128
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
-    --mount='type=bind,source=/var/lib/herd/hosts/zookeeper,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
     demo/zookeeper:e107ef2de35ec384bc6b3a03db68c586
   )
   host_names=(

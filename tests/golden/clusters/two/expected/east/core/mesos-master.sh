@@ -41,7 +41,7 @@ definition() {
     --health-timeout=5s
     --health-start-period=60s
     --health-retries=3
-    --mount='type=bind,source=/var/lib/herd/hosts/mesos-master,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
     registry.east.example.com:5000/mesos:032768a40b79c899f4797ff9c9b7519a
   )
   host_names=(

@@ -45,7 +45,7 @@ definition() {
     --health-timeout=5s
     --health-start-period=120s
     --health-retries=3
-    --mount='type=bind,source=/var/lib/herd/hosts/marathon,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
     registry.west.example.com:5000/marathon:34ffd3c4e1eb3cdaaa6edf7336651e82
   )
   health_command='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'

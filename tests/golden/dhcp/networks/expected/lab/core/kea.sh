@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/kea,target=/run/secrets,readonly'
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
-    --mount='type=bind,source=/var/lib/herd/hosts/kea,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
     registry.example.com:5000/kea:a63cc380ab86b1ddc9ea63071abef8e6
   )
   host_network_ports=(

@@ -31,7 +31,7 @@ definition() {
     --env=BIND_THREADS=1
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
-    --mount='type=bind,source=/var/lib/herd/hosts/bind,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
     names/bind:70ebd867516e783109e6f96dd218b707
   )
   host_network_ports=(

@@ -29,7 +29,7 @@ definition() {
     --publish=127.0.0.1:9001:9001/tcp
     --publish="$address":15432:5432/tcp
     --publish="$address":8125:8125/udp
-    --mount='type=bind,source=/var/lib/herd/hosts/db,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/db,target=/etc/hosts'
     names/debian:fa83319a5631ba424d5fe9644dbe37f5
   )
   host_names=(

@@ -32,7 +32,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/edge-address,target=/run/secrets,readonly'
     --env=ADDRESS=10.54.0.9
     --env=CHECKS=80
-    --mount='type=bind,source=/var/lib/herd/hosts/edge-address,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge-address,target=/etc/hosts'
     names/keepalived:56714828aae71a3827ecd7b7199a04c9
   )
 }

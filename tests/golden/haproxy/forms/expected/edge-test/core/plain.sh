@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/data/plain,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
-    --mount='type=bind,source=/var/lib/herd/hosts/plain,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
     edge-test/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_names=(

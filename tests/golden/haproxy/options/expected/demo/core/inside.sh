@@ -28,7 +28,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/data/inside,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/inside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/inside,target=/run/secrets,readonly'
-    --mount='type=bind,source=/var/lib/herd/hosts/inside,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside,target=/etc/hosts'
     demo/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_network_ports=(

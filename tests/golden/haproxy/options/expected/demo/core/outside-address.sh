@@ -32,7 +32,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/outside-address,target=/run/secrets,readonly'
     --env=ADDRESS=10.0.0.100
     --env=CHECKS='80,443'
-    --mount='type=bind,source=/var/lib/herd/hosts/outside-address,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside-address,target=/etc/hosts'
     demo/keepalived:56714828aae71a3827ecd7b7199a04c9
   )
 }

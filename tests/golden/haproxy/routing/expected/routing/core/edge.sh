@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
-    --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
     registry.example.com/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_names=(

@@ -28,7 +28,7 @@ definition() {
     --publish="$address":8001:8001/tcp
     --publish="$address":8000:8000/tcp
     --publish="$address":8443:8443/tcp
-    --mount='type=bind,source=/var/lib/herd/hosts/web,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/web,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

@@ -31,7 +31,7 @@ definition() {
     --env=BIND_THREADS=1
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
-    --mount='type=bind,source=/var/lib/herd/hosts/names,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
     registry.example.org/bind:7bf3ae19fb14e8b87bec925971d86292
   )
   host_network_ports=(

@@ -33,7 +33,7 @@ definition() {
     --env=ADDRESS=10.0.0.101
     --env=CHECKS=8000
     --env=GROUP_ID=7
-    --mount='type=bind,source=/var/lib/herd/hosts/inside-address,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside-address,target=/etc/hosts'
     demo/keepalived:56714828aae71a3827ecd7b7199a04c9
   )
 }

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/data/outside,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/outside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/outside,target=/run/secrets,readonly'
-    --mount='type=bind,source=/var/lib/herd/hosts/outside,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside,target=/etc/hosts'
     demo/haproxy:41db79f1598f3b669ad504e7ad739d94
   )
   host_names=(

@@ -28,7 +28,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/data/edge,target=/var/lib/haproxy'
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
-    --mount='type=bind,source=/var/lib/herd/hosts/edge,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_network_ports=(

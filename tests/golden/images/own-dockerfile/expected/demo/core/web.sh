@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":80:80/tcp
-    --mount='type=bind,source=/var/lib/herd/hosts/web,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/web,target=/etc/hosts'
     registry.example.com:5000/site:3c3161ce84f360c40aba1ee2651b1a9b
   )
   host_names=(

@@ -25,7 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
-    --mount='type=bind,source=/var/lib/herd/hosts/child-layer,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/child-layer,target=/etc/hosts'
     registry.example.com:5000/child:2ada8646ce5cdb02168696bdc32a23ea
     --other
   )

@@ -25,7 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
-    --mount='type=bind,source=/var/lib/herd/hosts/layer,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/layer,target=/etc/hosts'
     registry.example.com:5000/layered-app:cbb8e88e7ad3a5cd4b16009e9040f9bc
   )
   host_names=(

@@ -28,7 +28,7 @@ definition() {
     --mount='type=bind,source=/attic/old-data,target=/data'
     --env=LEVEL=error
     --entrypoint=sleep
-    --mount='type=bind,source=/var/lib/herd/hosts/old,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/old,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     infinity
   )

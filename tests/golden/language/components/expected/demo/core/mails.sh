@@ -32,7 +32,7 @@ definition() {
     --label=team=post
     --label=tier=1
     --entrypoint=work
-    --mount='type=bind,source=/var/lib/herd/hosts/mails,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/mails,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     --common
     --queue

@@ -31,7 +31,7 @@ definition() {
     --label=team=web
     --label=tier=2
     --entrypoint=true
-    --mount='type=bind,source=/var/lib/herd/hosts/plain,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     --common
   )

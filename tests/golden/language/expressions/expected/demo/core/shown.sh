@@ -41,7 +41,7 @@ definition() {
     --env=N_REPLACE=a+b+c
     --env=P_NEGATIVE=-2
     --entrypoint=env
-    --mount='type=bind,source=/var/lib/herd/hosts/shown,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/shown,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

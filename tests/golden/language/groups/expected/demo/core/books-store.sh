@@ -28,7 +28,7 @@ definition() {
     --publish="$address":8080:8080/tcp
     --mount='type=bind,source=/srv/books-data,target=/data'
     --label=contact='books <books@example.com>'
-    --mount='type=bind,source=/var/lib/herd/hosts/books-store,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/books-store,target=/etc/hosts'
     registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
     serve
   )

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":8081:8080/tcp
     --label=contact='music <music@example.com>'
-    --mount='type=bind,source=/var/lib/herd/hosts/music-store,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/music-store,target=/etc/hosts'
     registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
     serve
   )

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --env=TARGETS='zk1:2181,zk2:2181,zk3:2181,zk4:2181,zk5:2181'
     --entrypoint=cat
-    --mount='type=bind,source=/var/lib/herd/hosts/exporter,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/exporter,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

@@ -39,7 +39,7 @@ definition() {
     --env=ZK_HEAP_MIB=4096
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --label=racks=3
-    --mount='type=bind,source=/var/lib/herd/hosts/zookeeper,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
     registry.example.com:5000/zookeeper:e107ef2de35ec384bc6b3a03db68c586
   )
   host_names=(

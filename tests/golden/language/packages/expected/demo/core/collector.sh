@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":9100:9100/tcp
-    --mount='type=bind,source=/var/lib/herd/hosts/collector,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/collector,target=/etc/hosts'
     registry.example.com:5000/metrics-image:03750b0158d2bafa5c0167ad6a9df254
     collect
     --every

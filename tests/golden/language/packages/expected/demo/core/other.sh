@@ -25,7 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
-    --mount='type=bind,source=/var/lib/herd/hosts/other,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/other,target=/etc/hosts'
     registry.example.com:5000/own:d369ec0f8be3e3c699d0fcc785281bc0
   )
   host_names=(

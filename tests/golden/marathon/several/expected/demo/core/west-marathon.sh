@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --publish="$address":8080:8080/tcp
-    --mount='type=bind,source=/var/lib/herd/hosts/west-marathon,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/west-marathon,target=/etc/hosts'
     registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
   )
   host_names=(

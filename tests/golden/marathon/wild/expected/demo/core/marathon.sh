@@ -29,7 +29,7 @@ definition() {
     --publish="$address":15101:15101/tcp
     --env=MARATHON_ENABLE_FEATURES=secrets
     --env=MARATHON_PLUGIN_CONF=/etc/marathon/plugins.json
-    --mount='type=bind,source=/var/lib/herd/hosts/marathon,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
     registry.example.com:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
   )
   host_names=(

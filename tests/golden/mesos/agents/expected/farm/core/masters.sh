@@ -42,7 +42,7 @@ definition() {
     --health-timeout=5s
     --health-start-period=60s
     --health-retries=3
-    --mount='type=bind,source=/var/lib/herd/hosts/masters,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
     farm/mesos:032768a40b79c899f4797ff9c9b7519a
   )
   host_names=(

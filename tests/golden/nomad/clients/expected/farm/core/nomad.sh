@@ -45,7 +45,7 @@ definition() {
     --env=PORT_SERF=4648
     --env=SETTING_server.heartbeat_grace=30s
     --env=TOKEN_FILE=/run/secrets/nomad-token
-    --mount='type=bind,source=/var/lib/herd/hosts/nomad,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/nomad,target=/etc/hosts'
     unpinned.invalid/nomad-agent@sha256:run-herdc-lock
   )
   host_names=(

@@ -33,7 +33,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8070
-    --mount='type=bind,source=/var/lib/herd/hosts/netboot,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/netboot,target=/etc/hosts'
     boot/tftp:a64c8cea1eb62be36e34d8b3b3bbab31
   )
   host_network_ports=(

@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
-    --mount='type=bind,source=/var/lib/herd/hosts/boot,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
     rack/tftp:b0b0607102f11d3ba08fd8b0c3b1f6bf
   )
   host_network_ports=(

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --mount='type=bind,source=/srv/beta,target=/data'
     --entrypoint=serve
-    --mount='type=bind,source=/var/lib/herd/hosts/shard-beta,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/shard-beta,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     beta
   )

@@ -28,7 +28,7 @@ definition() {
     --env=BETA=128
     --env=SHARDS='shard-alpha,shard-beta'
     --entrypoint=watch
-    --mount='type=bind,source=/var/lib/herd/hosts/summary,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/summary,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

@@ -31,7 +31,7 @@ definition() {
     --env=ROLE='large store'
     --env=SIZE=4
     --entrypoint=store
-    --mount='type=bind,source=/var/lib/herd/hosts/large,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/large,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     --compact
     -v

@@ -30,7 +30,7 @@ definition() {
     --env=ROLE=store
     --env=SIZE=1
     --entrypoint=store
-    --mount='type=bind,source=/var/lib/herd/hosts/small,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/small,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

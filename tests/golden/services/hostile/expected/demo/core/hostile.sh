@@ -34,7 +34,7 @@ definition() {
     --label=org.example.empty=''
     --label=org.example.evil='$(touch /tmp/x) `id` '\'' " \ ; & | > < * ? ! # ~ {a,b} %s'
     --entrypoint=printf
-    --mount='type=bind,source=/var/lib/herd/hosts/hostile,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/hostile,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     '$(touch /tmp/x) `id` '\'' " \ ; & | > < * ? ! # ~ {a,b} %s'
     ''

@@ -33,7 +33,7 @@ definition() {
     --health-start-period=60s
     --health-retries=5
     --entrypoint=sleep
-    --mount='type=bind,source=/var/lib/herd/hosts/bounded,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/bounded,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     infinity
   )

@@ -29,7 +29,7 @@ definition() {
     --publish=127.0.0.1:9000:9000/tcp
     --publish="$address":8081:80/tcp
     --entrypoint=sleep
-    --mount='type=bind,source=/var/lib/herd/hosts/bridged,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/bridged,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     infinity
   )

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --mount='type=bind,source=/disk/ssd/pages,target=/pages,readonly'
     --entrypoint=read
-    --mount='type=bind,source=/var/lib/herd/hosts/reader,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/reader,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

@@ -43,7 +43,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/web,target=/etc/web,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/web,target=/run/secrets,readonly'
     --entrypoint=serve
-    --mount='type=bind,source=/var/lib/herd/hosts/web,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/web,target=/etc/hosts,readonly'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
   )
   host_names=(

@@ -35,7 +35,7 @@ definition() {
     --label=org.example.host="$label_1"
     --label=org.example.same=x
     --entrypoint=serve
-    --mount='type=bind,source=/var/lib/herd/hosts/varied,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/varied,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     --me
     "$arg_3"

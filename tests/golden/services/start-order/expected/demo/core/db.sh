@@ -28,7 +28,7 @@ definition() {
     --publish="$address":5432:5432/tcp
     --env=SEEN_BY=web
     --entrypoint=sleep
-    --mount='type=bind,source=/var/lib/herd/hosts/db,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/db,target=/etc/hosts'
     docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
     infinity
   )

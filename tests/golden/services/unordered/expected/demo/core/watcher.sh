@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --env=A=c
-    --mount='type=bind,source=/var/lib/herd/hosts/watcher,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/watcher,target=/etc/hosts'
     demo/debian:fa83319a5631ba424d5fe9644dbe37f5
   )
   host_names=(

@@ -25,7 +25,7 @@ definition() {
     --security-opt=no-new-privileges
     --log-opt=max-size=10m
     --log-opt=max-file=3
-    --mount='type=bind,source=/var/lib/herd/hosts/zookeeper,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
     demo/debian:fa83319a5631ba424d5fe9644dbe37f5
   )
   host_names=(

@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/disk/bills,target=/data'
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
-    --mount='type=bind,source=/var/lib/herd/hosts/bills,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
     registry.example.com:5000/postgres:d0d04c11de63bc4d67b3ea53483cba33
   )
   host_names=(

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":9141:9141/tcp
     --env=TARGETS='ops1:2181,ops2:2181,ops3:2181'
-    --mount='type=bind,source=/var/lib/herd/hosts/exporter,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/exporter,target=/etc/hosts'
     registry.example.com:5000/zookeeper-exporter:2d04aef11b6422f75f9d7bbb2afd0c4d
   )
   host_names=(

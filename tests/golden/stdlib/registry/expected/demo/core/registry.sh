@@ -28,7 +28,7 @@ definition() {
     --publish="$address":5000:5000/tcp
     --mount='type=bind,source=/disk/registry,target=/data'
     --env=GOMAXPROCS=1
-    --mount='type=bind,source=/var/lib/herd/hosts/registry,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/registry,target=/etc/hosts'
     ops1:5000/registry:22f7d48f921003ff6392bc3bbe304b78
   )
   host_names=(

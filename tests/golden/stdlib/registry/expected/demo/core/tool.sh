@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --env=IMAGES=ops1:5000
-    --mount='type=bind,source=/var/lib/herd/hosts/tool,target=/etc/hosts,readonly'
+    --mount='type=bind,source=/var/lib/herd/mounted-hosts/tool,target=/etc/hosts'
     ops1:5000/debian:fa83319a5631ba424d5fe9644dbe37f5
     sleep
     infinity
