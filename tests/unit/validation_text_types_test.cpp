@@ -152,7 +152,7 @@ TEST_CASE("values that are passed to Docker") {
              {"", "-a", ".a", "a=b", "a b", "org.herdc.x", "a\n", std::string(256, 'a')});
   check_type(Scalar::signal, {"SIGTERM", "SIGINT", "SIGKILL", "SIGRTMIN+3"},
              {"", "TERM", "9", "SIG", "sigterm", "SIGTERM ", "SIGFOO"});
-  check_type(Scalar::mode, {"0644", "0755"}, {"", "644", "755", "0777", "4755", "u+x"});
+  check_type(Scalar::mode, {"0644", "0440"}, {"", "644", "755", "0778", "4755", "u+x"});
 }
 
 TEST_CASE("packages, URLs and dates") {

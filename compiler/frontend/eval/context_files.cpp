@@ -147,7 +147,8 @@ Result<SourceContext> scan_context(const FileSystem& files, const std::string& d
     };
     const auto name = base_name(path);
     // The manifest identifies a generated directory wherever `--output` has put it.
-    return name == "herd.lock" || name == ".git" || kind == FileKind::other || path == "generated" ||
+    return name == "herd.lock" || name == ".git" || name.find(".herd-volume") != name.npos ||
+           kind == FileKind::other || path == "generated" ||
            (name == "generated" && is_file(join_path(parent_path(path), "herd.lock"))) ||
            (kind == FileKind::directory && is_file(path + "/herd.manifest.json"));
   });
