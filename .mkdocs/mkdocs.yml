@@ -44,6 +44,7 @@ nav:
           - how-to/local.md
           - how-to/import.md
           - how-to/adopt.md
+          - how-to/leave.md
           - how-to/empty-rack.md
       - Configure:
           - how-to/images.md
@@ -57,6 +58,7 @@ nav:
           - how-to/certificates.md
           - how-to/databases.md
           - how-to/backups.md
+          - how-to/official-images.md
           - how-to/ensemble.md
       - Use a scheduler:
           - how-to/nomad.md

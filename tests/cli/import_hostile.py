@@ -68,7 +68,8 @@ class Syntax(Hostile):
         inventory = {"all": {"hosts": ["web1"]},
                      "_meta": {"hostvars": {"web1": {"ansible_host": "10.0.0.1", "connection": "local"}}}}
         self.write("bin/ansible-inventory", f"#!/bin/sh\necho '{json.dumps(inventory)}'\n").chmod(0o755)
-        self.assert_code(self.run_import("inventory", "hosts", "--variables=connection", "-o", "project/cluster.herd"), 1)
+        result = self.run_import("inventory", "hosts", "--variables=connection", "-o", "project/cluster.herd")
+        self.assert_code(result, 1)
         self.assertIn('"web1" = { address = "10.0.0.1" }', self.text())
 
 

@@ -95,8 +95,9 @@ class ComposeReader {
     variable_names_ = used_variables(*model, *templates);
     if (const auto probed = probe_variables(directory_, {}); !probed) return probed.failure();
     for (const auto& file : files_) {
-      if (const auto done = read_definition(fs::absolute(file).lexically_normal()); !done)
+      if (const auto done = read_definition(fs::absolute(file).lexically_normal()); !done) {
         return done.failure();
+      }
     }
     read_service_files();
     find_omitted_files();
@@ -179,8 +180,9 @@ class ComposeReader {
     }
     for (const auto& entry : document["include"].items()) {
       Words paths, environment_files;
-      for (const auto& one : (entry.is_map() ? entry["path"] : entry).items())
+      for (const auto& one : (entry.is_map() ? entry["path"] : entry).items()) {
         paths.push_back(path_of(here, one));
+      }
       for (const auto& one : entry["env_file"].items()) environment_files.push_back(path_of(here, one));
       if (paths.empty() || !text_of(paths.front())) continue;  // it is remote
       const auto home = entry["project_directory"];

@@ -22,7 +22,11 @@ for id in $ids; do
   $docker container inspect --format '{{index .Config.Labels "com.docker.compose.project.config_files"}}' "$id" |
     tr , '\n' | while IFS= read -r path; do
     case $path in
-      /*.yml | /*.yaml) if [ -f "$path" ] && [ -r "$path" ]; then awk 'NR <= 5000 { print "compose " $0 }' "$path"; fi ;;
+      /*.yml | /*.yaml)
+        if [ -f "$path" ] && [ -r "$path" ]; then
+          awk 'NR <= 5000 { print "compose " $0 }' "$path"
+        fi
+        ;;
     esac
   done
   $docker container inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$id" | while IFS= read -r path; do
