@@ -141,11 +141,11 @@ class ComposeReader {
     for (const auto& name : variable_names_) questions[name] = "${" + name + ":-}";
     const Object probe{{"image", "scratch"}, {"environment", questions}};
     const platform::TemporaryDirectory temporary;
-    const auto file = temporary.path() + "/compose.yaml";
+    const platform::Destination file{temporary.path(), "compose.yaml"};
     const auto document = json::write(Object{{"name", "probe"}, {"services", Object{{"probe", probe}}}});
-    if (const auto written = platform::replace_cache_file(file, document); !written) return written;
+    if (const auto written = platform::create_file(file, document); !written) return written;
 
-    Words options{"--file=" + file, "--project-directory=" + directory};
+    Words options{"--file=" + join_path(temporary.path(), file.path), "--project-directory=" + directory};
     for (const auto& path : environment_files) options.push_back("--env-file=" + path);
     const auto model = resolve(options, "");
     if (!model) return model.failure();
