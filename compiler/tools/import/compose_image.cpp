@@ -17,7 +17,7 @@ std::string dockerfile_of(const Input& build) {
   return (context / build["dockerfile"].text("Dockerfile")).lexically_normal();
 }
 
-/// Returns a text that is equal for builds which give the same image.
+/// Returns a string that is equal for builds which give the same image.
 std::string description_of(const Input& build) {
   List parts{dockerfile_of(build), build["context"].text(), build["dockerfile_inline"].text(),
              build["target"].text()};

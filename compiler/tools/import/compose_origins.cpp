@@ -116,18 +116,18 @@ std::vector<std::string> generated_words(const std::string& text) {
 }  // namespace
 
 std::map<std::string, std::optional<std::string>> assignments_of(const Input& variables) {
-  std::map<std::string, std::optional<std::string>> texts;
+  std::map<std::string, std::optional<std::string>> assignments;
   for (const auto& item : variables.items()) {
     const auto text = item.text();
     if (variables.is_map()) {
-      texts[item.key()] = item ? std::optional(text) : std::nullopt;
+      assignments[item.key()] = item ? std::optional(text) : std::nullopt;
     } else if (const auto equals = text.find('='); equals != std::string::npos) {
-      texts[text.substr(0, equals)] = text.substr(equals + 1);
+      assignments[text.substr(0, equals)] = text.substr(equals + 1);
     } else {
-      texts[text] = std::nullopt;
+      assignments[text] = std::nullopt;
     }
   }
-  return texts;
+  return assignments;
 }
 
 std::string substitute(const std::string& text, const std::map<std::string, std::string>& variables) {
