@@ -90,6 +90,8 @@ set(web ${CMAKE_SOURCE_DIR}/examples/web)
 herdc_embed(herdc_cli starter_app ${web} ${web}/app/Dockerfile ${web}/app/app.py ${web}/db/schema.sql)
 herdc_embed(herdc_cli starter_lock ${web} ${web}/herd.lock)
 herdc_embed(herdc_cli starter_source ${CMAKE_CURRENT_SOURCE_DIR}/cli ${CMAKE_CURRENT_SOURCE_DIR}/cli/starter.herd.in)
+file(GLOB ci_templates CONFIGURE_DEPENDS cli/ci/*)
+herdc_embed(herdc_cli ci_templates ${CMAKE_CURRENT_SOURCE_DIR}/cli/ci ${ci_templates})
 
 add_executable(herdc main.cpp)
 if(NOT HERDC_SANITIZE) # sanitizers have their own

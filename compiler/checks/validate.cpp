@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "compiler/checks/generated_secrets.h"
 #include "compiler/checks/jobs.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/subnets.h"
@@ -472,7 +473,7 @@ void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
   }
   if (sources.empty()) {
     sink.report(catalog::secret_form, secret->span, std::string_view("none"))
-        .with_hint("add `from_env`, `vault`, `command` or `file`");
+        .with_hint("add `generate`, `from_env`, `vault`, `command` or `file`");
   } else if (sources.size() > 1) {
     sink.report(catalog::secret_form, secret->span, enumerate(sources)).with_hint("keep only one of them");
   } else if (const auto command = secret.command();
@@ -496,7 +497,8 @@ void validate_logins(const Model& model, DiagnosticSink& sink) {
       sink.report(catalog::out_of_range, login.username().span(), "username", "a name without `:`",
                   fmt::format("\"{}\"", printable(name)));
     }
-    if (const auto secret = topology::password_of(model, login); secret.file() || secret.marathon()) {
+    if (const auto secret = topology::password_of(model, login);
+        secret.file() || secret.marathon() || secret.generate()) {
       sink.report(catalog::out_of_range, login.password().span(), "password",
                   "a secret with `from_env`, `vault` or `command`", fmt::format("`{}`", secret->path))
           .with_hint(
@@ -565,6 +567,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   }
   for (const auto id : validate_networks(model, sink)) invalid.push_back(id);
   for (const auto secret : all<model::SecretView>(model)) validate_one(secret, validate_secret);
+  validate_generated_secrets(model, sink);
   return invalid;
 }
 

@@ -41,6 +41,8 @@ int run_up(const Options& options, Environment& environment);
 int run_verify(const Options& options, Environment& environment);
 /// Runs `herdc lock --built`.
 int run_lock_built(const Options& options, Environment& environment);
+/// Runs `herdc init --ci` for a project that exists.
+int run_init_ci(const Options& options, Environment& environment);
 /// Runs `herdc lock --outdated`.
 int run_lock_outdated(const Options& options, Environment& environment);
 /// Runs `herdc check --survive` for `options.file`.

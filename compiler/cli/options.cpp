@@ -126,6 +126,7 @@ void add_audit(CLI::App& app, Options& options) {
       app.add_flag("--docker", audit.docker,
                    "Audit the images and running containers of the Docker engine (see DOCKER_HOST)");
   app.add_flag("--running", audit.running, "Audit only the images of running containers")->needs(docker);
+  add_ssh_options(app, options);  // the hosts have the signed builds
   app.parse_complete_callback([&audit] {
     if (audit.inputs.empty() && !audit.docker) {
       throw CLI::ValidationError("PATH", "expected an image archive, an OCI layout or `--docker`");
@@ -322,6 +323,18 @@ void add_init(CLI::App& app, Options& options) {
       ->type_name("[USER@]HOST[=ADDRESS]")
       ->delimiter(',')
       ->allow_extra_args(false);
+  auto* ci = app.add_option("--ci", options.ci,
+                            "Write a workflow that deploys each merge; the project may already exist")
+                 ->check(one_of({"github", "gitlab"}))
+                 ->type_name("SYSTEM");
+  app.add_option("--env", options.choices.environment, "Environment that the workflow deploys")
+      ->type_name("NAME")
+      ->needs(ci);
+  app.add_option("--cluster", options.remote.cluster,
+                 "Cluster that the workflow deploys, if the project has several")
+      ->type_name("NAME")
+      ->needs(ci);
+  add_ssh_options(app, options);
 }
 
 void add_import(CLI::App& app, Options& options) {

@@ -42,6 +42,7 @@ struct RemoteOptions {
   std::string launch_host;
   std::string build_network;
   std::vector<std::string> build_hosts;
+  std::string signing_key;
   std::size_t parallel = 32;
   std::optional<int> wait, timeout;  ///< in seconds
   bool verbose = false;
@@ -115,6 +116,7 @@ struct Options {
   bool diff = false;                           ///< fmt
   std::string directory = ".";                 ///< init
   std::vector<std::string> new_hosts;          ///< init, import
+  std::string ci;                              ///< init: "github", "gitlab" or ""
   std::vector<std::string> refresh;            ///< lock
   std::vector<std::string> unsigned_packages;  ///< lock
   std::vector<std::string> directories = {"generated"};  ///< verify

@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <ostream>
+
+#include "compiler/deploy/checkout/checkout.h"
+#include "compiler/images/source_context.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/pipeline/registry.h"
 #include "compiler/support/base/spelling.h"
@@ -193,18 +197,106 @@ int Remote::exit_status(bool succeeded) {
   return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : exit_findings;
 }
 
-int with_remote(const Options& options, Environment& environment,
-                const std::function<int(const Project&, pipeline::Cluster&, Remote&)>& command) {
-  const auto project = open_project(options.file, environment);
-  if (!project) return exit_fatal;
-  const auto run = compile_project(*project, options, environment);
-  if (run->sink.has_errors()) return show_diagnostics(*run, options, environment), exit_fatal;
-  const auto cluster = select_cluster(run->compilation, options);
-  if (!cluster) return report_fatal(cluster.failure().message, environment);
-  Remote remote(options, environment);
-  auto status = remote.select(run->compilation, **cluster);
-  if (status) status = remote.open();
-  return status ? command(*project, **cluster, remote) : report_fatal(status.failure().message, environment);
+// --- Opening a project ---
+
+namespace {
+
+/// Compiles `project` again, with the builds that `builds` selects for each of `clusters`.
+Status recompile_with(deploy::SignedBuilds& builds, const std::vector<pipeline::Cluster*>& clusters,
+                      Project& project, std::unique_ptr<CompiledProject>& run, const Options& options,
+                      Environment& environment) {
+  auto lock = run->compilation.lowered.lock;
+  for (auto* cluster : clusters) {
+    const auto hashed = image::hash_checkout(cluster->model, cluster->graph, *project.files, cluster->images);
+    if (!hashed) return hashed;
+    lock.builds[cluster->tree.name] = builds.select(*cluster, cluster->model.builds);
+  }
+  deploy::replace_lock_in_memory(project, lock);
+  run = compile_project(project, options, environment);
+  if (!run->sink.has_errors()) return success();
+  show_diagnostics(*run, options, environment);
+  return Failure{"the project does not compile with its signed builds"};
+}
+
+/// A compiled project with the connections to its selected cluster.
+class RemoteProject {
+ public:
+  RemoteProject(const Options& options, Environment& environment)
+      : options_(options), environment_(environment) {}
+
+  int run(bool needs_builds, const RemoteCommand& command) {
+    project_ = open_project(options_.file, environment_);
+    if (!project_) return exit_fatal;
+    run_ = compile_project(*project_, options_, environment_);
+    if (run_->sink.has_errors()) return show_diagnostics(*run_, options_, environment_), exit_fatal;
+    auto status = select();
+    if (status) status = remote_.open();
+    if (status && needs_builds) status = use_signed_builds();
+    return status ? command(*project_, *cluster_, remote_)
+                  : report_fatal(status.failure().message, environment_);
+  }
+
+ private:
+  Status select() {
+    const auto cluster = select_cluster(run_->compilation, options_);
+    if (!cluster) return cluster.failure();
+    cluster_ = *cluster;
+    return remote_.select(run_->compilation, *cluster_);
+  }
+
+  Status use_signed_builds() {
+    const auto signers = deploy::read_signers(*project_);
+    if (!signers) return signers.failure();
+    if (!*signers) return success();
+    deploy::SignedBuilds builds(**signers, cluster_->model.project_id);
+    builds.add_from(remote_.hosts());
+    const auto status = recompile_with(builds, {cluster_}, *project_, run_, options_, environment_);
+    return status ? select() : status;
+  }
+
+  const Options& options_;
+  Environment& environment_;
+  std::optional<Project> project_;
+  std::unique_ptr<CompiledProject> run_;
+  pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
+  Remote remote_{options_, environment_};
+};
+
+}  // namespace
+
+int with_remote(const Options& options, Environment& environment, const RemoteCommand& command) {
+  return RemoteProject(options, environment).run(false, command);
+}
+
+int with_deployed_builds(const Options& options, Environment& environment, const RemoteCommand& command) {
+  return RemoteProject(options, environment).run(true, command);
+}
+
+Status add_signed_builds(Project& project, std::unique_ptr<CompiledProject>& run, const Options& options,
+                         Environment& environment) {
+  const auto signers = deploy::read_signers(project);
+  if (!signers) return signers.failure();
+  if (!*signers) return success();
+
+  deploy::SignedBuilds builds(**signers, run->compilation.lock.project_id);
+  std::vector<pipeline::Cluster*> clusters;
+  for (auto& cluster : run->compilation.clusters) {
+    clusters.push_back(&cluster);
+    if (const auto own = platform::read_file(deploy::signed_builds_path(cluster.tree.name))) {
+      builds.add(*own);
+      continue;
+    }
+    Remote remote(options, environment);
+    auto status = remote.select(run->compilation, cluster);
+    if (status) status = remote.open();
+    if (!status) return status;
+    if (builds.add_from(remote.hosts()).empty()) {
+      environment.err << fmt::format(
+          "warning: no host of {} can be reached, so its signed builds are unknown\n", cluster.tree.name);
+    }
+  }
+  const platform::InterruptCounter interrupts;
+  return recompile_with(builds, clusters, project, run, options, environment);
 }
 
 }  // namespace herdc::cli

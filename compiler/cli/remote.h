@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "compiler/cli/project.h"
+#include "compiler/deploy/checkout/signed_builds.h"
 #include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/session.h"
 #include "compiler/deploy/transport/ssh.h"
@@ -79,7 +80,15 @@ Result<deploy::Maintenance> describe_maintenance(deploy::Maintenance::Kind kind,
 
 /// Compiles the project, and calls `command` with the selected cluster and an open `Remote`. Returns the exit
 /// status of `command`, or 2 after printing why it could not be called.
-int with_remote(const Options& options, Environment& environment,
-                const std::function<int(const Project&, pipeline::Cluster&, Remote&)>& command);
+using RemoteCommand = std::function<int(const Project&, pipeline::Cluster&, Remote&)>;
+int with_remote(const Options& options, Environment& environment, const RemoteCommand& command);
+/// Works like `with_remote`, for a command that compares the hosts with the generated files. Those then have
+/// the signed builds, as in a deployment.
+int with_deployed_builds(const Options& options, Environment& environment, const RemoteCommand& command);
+
+/// Compiles `project` again with the signed builds of all its clusters, if it has any. They come from this
+/// machine if it is a host, and otherwise from the hosts. Warns if none can be reached.
+Status add_signed_builds(Project& project, std::unique_ptr<CompiledProject>& run, const Options& options,
+                         Environment& environment);
 
 }  // namespace herdc::cli

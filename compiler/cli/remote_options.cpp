@@ -206,6 +206,9 @@ void add_deploy(CLI::App& app, Options& options) {
   add_names(app, "--build-host", "HOST", remote.build_hosts,
             "Build the images for the architecture of this host on it; by default, the first host does if "
             "this machine has another one");
+  app.add_option("--signing-key", remote.signing_key,
+                 "SSH key that signs new builds [default: one from herd.signers in the agent or in ~/.ssh]")
+      ->type_name("FILE");
 }
 
 void add_rollback(CLI::App& app, Options& options) {

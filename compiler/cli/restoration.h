@@ -11,9 +11,13 @@ struct Restoration {
   /// The sources of all secrets of the current version.
   std::map<std::string, deploy::Deployment::Secret> secrets;
   deploy::Names private_files;  ///< those of that version, which git may no longer ignore
+  std::optional<std::string>
+      signers;  ///< of the current version, so that a key that was removed stays invalid
+  /// Set if the sources come from a host, which could have forged their builds: those of the current version.
+  std::optional<deploy::Builds> known_builds;
 };
 
-/// Deploys `project` with the images that its herd.lock records, and writes no file. Returns the exit status.
+/// Deploys `project` with the images that are recorded for it, and writes no file. Returns the exit status.
 int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
                     Environment& environment);
 

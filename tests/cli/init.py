@@ -111,6 +111,47 @@ class Init(Case):
         self.assertEqual(os.listdir(self.directory / "shop"), ["cluster.herd"])
         self.assertEqual((self.directory / "shop/cluster.herd").read_text(), "mine\n")
 
+    def init_ci(self, *words):
+        home = self.directory / "home"
+        return self.herdc("init", "--ci", *words, "--ssh-config", str(home / "config"), HOME=str(home),
+                          XDG_STATE_HOME=str(home / "state"))
+
+    def test_ci_pins_the_keys_that_this_machine_knows(self):
+        key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl"
+        known = self.write("home/known", f"10.0.0.1 {key}\n[bastion.example.com]:2222 {key}\n10.9.9.9 {key}\n")
+        subprocess.run(["ssh-keygen", "-H", "-f", known], capture_output=True, check=True)
+        self.write("home/config", f"UserKnownHostsFile {known}\nHost 10.*\n  ProxyJump jump\n"
+                                  "Host jump\n  HostName bastion.example.com\n  Port 2222\n  User guest\n")
+        subprocess.run(["git", "init", "--quiet", self.directory / "repository"], check=True)
+        result = self.init_ci("github", "repository/my ops", "--hosts=web1=10.0.0.1,web2=10.0.0.2")
+        self.assert_code(result, 0)
+        self.assertIn("verify the host keys of 10.0.0.2,", result.out)
+
+        project = self.directory / "repository/my ops"
+        self.assertEqual((project / "ci/known_hosts").read_text(), f"10.0.0.1 {key}\n[bastion.example.com]:2222 {key}\n")
+        settings = subprocess.check_output(["ssh", "-TG", "-F", project / "ci/ssh_config", "jump"], text=True)
+        self.assertLessEqual({"hostname bastion.example.com", "port 2222", "user guest"}, set(settings.splitlines()))
+        workflow = yaml.safe_load((self.directory / "repository/.github/workflows/herdc.yml").read_text())
+        self.assertEqual(workflow["defaults"]["run"]["working-directory"], "my ops")
+        self.assertNotIn("secrets.", json.dumps([workflow["env"], workflow["jobs"]["plan"]]))
+        self.assertIn("HERD_SECRET_DB_PASSWORD", workflow["jobs"]["deploy"]["steps"][-1]["env"])
+        self.assertFalse([path for path in project.rglob("*") if path.is_file() and b"PRIVATE KEY" in path.read_bytes()])
+
+    def test_ci_keeps_an_existing_pipeline_and_existing_signers(self):
+        self.write("home/config", "")
+        self.init("shop", "--hosts=10.0.0.1")
+        self.write("shop/.gitlab-ci.yml", "mine\n")
+        self.write("shop/herd.signers", "# ours\n")
+        result = self.init_ci("gitlab", "shop")
+        self.assert_code(result, 0)
+        self.assertIn("add `ci/gitlab-ci.yml` to the `include`", result.out)
+        self.assertEqual((self.directory / "shop/.gitlab-ci.yml").read_text(), "mine\n")
+        self.assertRegex((self.directory / "shop/herd.signers").read_text(), r"^# ours\nci \S+ ssh-ed25519 \S+\n$")
+
+    def test_ci_needs_a_project_or_hosts(self):
+        self.assert_code(self.init_ci("github", "shop"), 2)
+        self.assertFalse((self.directory / "shop").exists())
+
     def test_the_next_step_is_printed_only_on_a_terminal(self):
         self.cluster()
         self.assertIn("next: run `herdc plan`", self.herdc("check", shell='script -qec "$*" /dev/null').out)

@@ -48,8 +48,8 @@ struct FakeRollout : Transport {
     }
     const Settings settings{.wait_seconds = 0};
     auto plan = shop.plan();
-    ImageArchives archives("");
     const Hosts hosts(shop.scope, tree, settings, *this);
+    ImageArchives archives("", hosts);
     return execute(plan, hosts, archives, [](const Event&) {}, {}).has_succeeded;
   }
 

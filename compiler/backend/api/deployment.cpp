@@ -162,9 +162,7 @@ class DeploymentBuilder {
       const auto built = model::as<model::ImageView>(model_[*image]);
       if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end()) {
         for (const auto& architecture : topology::host_architectures(model_, id)) {
-          const auto* build = found->second.build_for(architecture);
-          service.images.push_back({built->name, found->second.reference, architecture,
-                                    build == nullptr ? "" : build->id, found->second.release(architecture)});
+          service.images.push_back(describe_image(built->name, found->second, architecture));
         }
       }
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
@@ -459,8 +457,24 @@ const Deployment::Service* Deployment::find_service(const std::string& wanted) c
   return found == services.end() ? nullptr : &*found;
 }
 
+Deployment::Image describe_image(const std::string& name, const image::Context& context,
+                                 const std::string& architecture) {
+  const auto* build = context.build_for(architecture);
+  return {.name = name,
+          .reference = context.reference,
+          .architecture = architecture,
+          .id = build == nullptr ? "" : build->id,
+          .release = context.release(architecture),
+          .digest = build == nullptr ? "" : build->digest};
+}
+
 std::optional<Deployment::Secret> source_of(model::SecretView secret) {
   Deployment::Secret source;
+  if (const auto file = secret.generate()) {
+    source.generated_file = *file;
+    source.variable = "HERD_SECRET_" + to_upper(secret->name);
+    std::ranges::replace_if(source.variable, [](char c) { return !is_upper(c) && !is_digit(c); }, '_');
+  }
   if (const auto variable = secret.from_env()) source.variable = *variable;
   for (const auto word : secret.command()) source.command.push_back(*word);
   if (const auto vault = secret.vault()) source.vault_file = vault.file()->path;

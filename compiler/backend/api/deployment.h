@@ -66,8 +66,9 @@ struct Deployment {
   /// An image that herdc builds, for one architecture.
   struct Image {
     std::string name, reference, architecture;
-    std::string id;       ///< empty unless herd.lock records a build
-    std::string release;  ///< the tag of that build
+    std::string id;           ///< empty unless a build is recorded
+    std::string release;      ///< the tag of that build
+    std::string digest = {};  ///< in the registry; empty unless that build was pushed
   };
 
   /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
@@ -130,12 +131,14 @@ struct Deployment {
     std::vector<Span> origins = {};
   };
 
-  /// The source of a secret on the deploying machine. One of the first three members is set.
+  /// The source of a secret on the deploying machine. One of the first three members is set. With
+  /// `generated_file`, that is `variable`, which takes precedence if it has a value.
   struct Secret {
     std::string variable;
     std::vector<std::string> command;
     std::string vault_file;  ///< relative to the project
     std::optional<std::string> vault_key;
+    std::string generated_file = {};  ///< relative to the project
   };
 
   struct Url {
@@ -173,6 +176,10 @@ std::optional<Deployment::Secret> source_of(model::SecretView secret);
 
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree);
+
+/// Describes the recorded build of an image for one architecture.
+Deployment::Image describe_image(const std::string& name, const image::Context& context,
+                                 const std::string& architecture);
 
 /// Returns the generated files and directories that each host of a group needs, if they exist.
 std::vector<std::string> group_paths(const std::string& group);

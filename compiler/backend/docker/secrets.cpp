@@ -37,6 +37,7 @@ Secret describe(ContainerBuilder& builder, SecretView secret, Span use) {
     return Secret{secret->name, ShellWord::literal(""), source, std::move(origins)};
   };
   if (const auto variable = secret.from_env()) return delivered("from_env " + *variable, {variable.span()});
+  if (const auto file = secret.generate()) return delivered("generate " + *file, {file.span()});
   if (const auto command = secret.command()) {
     return delivered("command " + join(command.to_vector(), " "), {command.span()});
   }

@@ -4,7 +4,7 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
-#include "compiler/cli/project.h"
+#include "compiler/cli/remote.h"
 #include "compiler/tools/audit/image_sources.h"
 
 namespace herdc::cli {
@@ -181,12 +181,15 @@ bool has_default_project(Environment& environment) {
 int run_audit(const Options& options, Environment& environment) {
   const auto& file = options.audit.project;
   if (file.empty() && !has_default_project(environment)) return Audit({}, {}, options, environment).run();
-  const auto project = open_project(file.empty() ? default_entry : file, environment);
+  auto project = open_project(file.empty() ? default_entry : file, environment);
   if (!project) return exit_fatal;
-  const auto run = compile_project(*project, options, environment);
+  auto run = compile_project(*project, options, environment);
   if (run->sink.has_errors()) {
     show_diagnostics(*run, options, environment);
     return report_fatal("cannot audit images against a project that has errors", environment);
+  }
+  if (const auto added = add_signed_builds(*project, run, options, environment); !added) {
+    return report_fatal(added.failure().message, environment);
   }
   return Audit(*run, tools::expectations_of(run->compilation), options, environment).run();
 }

@@ -7,6 +7,7 @@
 #include "compiler/cli/remote.h"
 #include "compiler/cli/restoration.h"
 #include "compiler/deploy/checkout/builds.h"
+#include "compiler/deploy/checkout/generated_secrets.h"
 #include "compiler/deploy/checkout/release.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
@@ -40,6 +41,7 @@ Status check_names(const model::Model& model, const std::vector<std::string>& na
 }
 
 deploy::Checkout::Settings checkout_settings(const Project& project, const Options& options,
+                                             const std::optional<std::string>& signers,
                                              Environment& environment) {
   auto images = read_settings(options);
   images.quiet = true;
@@ -49,19 +51,46 @@ deploy::Checkout::Settings checkout_settings(const Project& project, const Optio
           .images = images,
           .output_directory = output_directory(project, options),
           .is_dry_run = options.dry_run,
-          .is_locked = options.locked};
+          .is_locked = options.locked,
+          .signers = signers};
+}
+
+/// Returns the private keys that ssh would try. Source: OpenSSH 9.2, ssh(1), option -i.
+deploy::Words ssh_identities(const Options& options, const Environment& environment) {
+  deploy::Words files;
+  const auto& words = options.remote.ssh_options;
+  for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
+    if (words[i] == "-i") files.push_back(words[i + 1]);
+  }
+  for (const auto* type : {"ed25519", "ed25519_sk", "ecdsa", "ecdsa_sk", "rsa"}) {
+    files.push_back(fmt::format("{}/.ssh/id_{}", environment.variable("HOME").value_or(""), type));
+  }
+  return files;
+}
+
+/// Returns why this run must not hold the only copy of a new secret, or "".
+std::string_view reason_against_generation(const Options& options, const Environment& environment) {
+  if (options.locked) return "`--locked` writes no file";
+  // Some CI systems give a job a terminal.
+  const bool is_unattended = !platform::input_is_terminal() || environment.variable("CI").has_value();
+  return is_unattended && !options.dry_run
+             ? "there is no terminal, and a CI runner would discard the only copy"
+             : "";
 }
 
 /// Passes the options to the parts of a deployment, and chooses the exit status. A method that returns false
 /// has printed an error.
 class DeployCommand {
  public:
-  DeployCommand(Project& project, Remote& remote, const Options& options, Environment& environment)
+  DeployCommand(Project& project, const std::optional<std::string>& signers, Remote& remote,
+                const Options& options, Environment& environment)
       : remote_(remote),
         options_(options),
         environment_(environment),
-        checkout_(project, checkout_settings(project, options, environment), observer(), environment),
-        logins_(checkout_.settings().secrets, environment) {}
+        checkout_(project, checkout_settings(project, options, signers, environment), observer(),
+                  environment),
+        logins_(checkout_.settings().secrets, environment),
+        builds_(checkout_, logins_, [this] { return remote_.hosts(); }, remote_.emit, environment) {}
 
   int run() {
     const auto entry =
@@ -76,8 +105,13 @@ class DeployCommand {
 
     logins_.add(checkout_.cluster().model);
     auto sources = deploy::needed_secrets(remote_.scope());
-    if (!checkout_.outdated_images().empty()) sources.merge(logins_.password_sources());
-    if (!reach_hosts(sources)) return stop(exit_findings);  // before the build, which may take minutes
+    const bool may_build = !checkout_.outdated_images().empty() || checkout_.settings().signers.has_value();
+    if (may_build) sources.merge(logins_.password_sources());
+    // This precedes the build, which may take minutes.
+    const auto missing = deploy::take_missing_secrets(sources, checkout_.settings().secrets, environment_);
+    if (!may_generate(missing) || !reach_hosts(sources) || !generate_secrets(missing)) {
+      return stop(exit_findings);
+    }
     if (!provide_files_and_images()) return stop(exit_fatal);
 
     const int status = roll_out(entry);
@@ -85,11 +119,10 @@ class DeployCommand {
   }
 
   int restore(const Restoration& restoration) {
-    using Contexts = deploy::Checkout::Contexts;
-    const auto contexts = restoration.entry.restores.empty() ? Contexts::complete : Contexts::placeholders;
-    if (!checkout_.compile() || !check_options() || !checkout_.require_recorded_builds(contexts)) {
+    if (!checkout_.compile() || !check_options() || !find_earlier_builds(restoration)) {
       return stop(exit_fatal);
     }
+    logins_.add(checkout_.cluster().model);
     auto sources = deploy::needed_secrets(remote_.scope());
     for (auto& [name, source] : sources) {
       if (!restoration.secrets.contains(name)) {
@@ -153,14 +186,58 @@ class DeployCommand {
     return identities.has_value();
   }
 
+  bool may_generate(const deploy::SecretSources& missing) {
+    const auto reason = reason_against_generation(options_, environment_);
+    return missing.empty() || reason.empty() || check(deploy::refuse_generation(missing, reason));
+  }
+
+  bool generate_secrets(const deploy::SecretSources& missing) {
+    if (missing.empty()) return true;
+    if (!check(deploy::require_new_secrets(missing, remote_.hosts()))) return false;
+    if (options_.dry_run) {
+      for (const auto& [name, source] : missing) {
+        remote_.emit(Event::output("would generate " + source.generated_file));
+        secrets_[name] = deploy::random_secret();
+      }
+      return true;
+    }
+
+    const auto& settings = checkout_.settings().secrets;
+    for (const auto& [name, source] : missing) {
+      if (!deploy::lacks_generated_value(source, settings, environment_)) continue;  // two share the file
+      if (!check(deploy::generate_secret(source, settings, environment_))) return false;
+      remote_.emit(Event::finding(fmt::format(
+          "note: generated {}; git ignores it, so keep a copy on another machine", source.generated_file)));
+    }
+    auto values = deploy::resolve_secrets(missing, settings, environment_);
+    if (!values) return fail(values.failure().message);
+    secrets_.merge(*values);
+    return checkout_.compile() && checkout_.find_outdated_images();  // a build context may have the new files
+  }
+
+  bool find_earlier_builds(const Restoration& restoration) {
+    using Contexts = deploy::Checkout::Contexts;
+    builds_.open();
+    if (restoration.entry.restores.empty()) {  // a commit
+      return checkout_.find_outdated_images() && builds_.use_signed_builds() &&
+             checkout_.require_recorded_builds(Contexts::complete);
+    }
+    return checkout_.require_recorded_builds(Contexts::placeholders) &&
+           (!restoration.known_builds || builds_.distrust_unsigned_builds(*restoration.known_builds));
+  }
+
   bool provide_files_and_images() {
-    if (options_.dry_run) return checkout_.preview_builds();
     if (!checkout_.generate()) return false;
-    return checkout_.outdated_images().empty() || (build_images() && checkout_.record_builds(logins_));
+    builds_.open();
+    if (!builds_.use_signed_builds() || !builds_.forget_lost_builds()) return false;
+    return options_.dry_run ? checkout_.preview_builds()
+                            : checkout_.outdated_images().empty() || build_images();
   }
 
   bool build_images() {
     deploy::BuildRequest request{.network = options_.remote.build_network,
+                                 .signing_key = options_.remote.signing_key,
+                                 .identities = ssh_identities(options_, environment_),
                                  .confirm = [this](const auto& question) { return confirm(question); }};
     if (const auto& patterns = options_.remote.build_hosts; !patterns.empty()) {
       const auto hosts = remote_.find_hosts(patterns, "--build-host");
@@ -168,8 +245,7 @@ class DeployCommand {
       request.build_hosts = *hosts;
     }
     for (const auto& [name, source] : logins_.password_sources()) request.passwords[name] = secrets_.at(name);
-    const bool is_built =
-        deploy::build_outdated_images(checkout_, remote_.hosts(), request, remote_.emit, environment_);
+    const bool is_built = builds_.build_outdated(request);
     remote_.output.flush();
     return is_built;
   }
@@ -181,6 +257,8 @@ class DeployCommand {
         .entry = entry,
         .confirm =
             [this] { return confirm("Apply these changes to " + checkout_.cluster().tree.name + "?"); },
+        .suppliers = builds_.suppliers(),
+        .builds = builds_.signed_lines(),
         .skipped_checks = {skipped.begin(), skipped.end()},
         .private_files = private_files};
     return Remote::exit_status(
@@ -193,7 +271,8 @@ class DeployCommand {
     if (!identities) return Remote::exit_status(false);
     const deploy::Request request{
         .identities = std::move(*identities),
-        .directory = checkout_.directory(),
+        .directory = checkout_.build_directory(),
+        .suppliers = builds_.suppliers(),
         .is_dry_run = options_.dry_run,
         .confirm = [this] { return confirm("Reinstall these hosts, one at a time?"); },
         .entry = history_entry(checkout_.project(), options_, environment_),
@@ -206,6 +285,7 @@ class DeployCommand {
   Environment& environment_;
   deploy::Checkout checkout_;
   RegistryLogins logins_;
+  deploy::ImageBuilds builds_;
   deploy::Secrets secrets_;
   deploy::Identities identities_;
   std::optional<deploy::Maintenance> reinstallation_;
@@ -217,7 +297,7 @@ int deploy_restored(Project& project, const Restoration& restoration, Remote& re
                     Environment& environment) {
   auto as_text = options;
   as_text.format = "text";
-  return DeployCommand(project, remote, as_text, environment).restore(restoration);
+  return DeployCommand(project, restoration.signers, remote, as_text, environment).restore(restoration);
 }
 
 int run_deploy(const Options& options, Environment& environment) {
@@ -226,11 +306,14 @@ int run_deploy(const Options& options, Environment& environment) {
   }
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
+  const auto signers = deploy::read_signers(*project);
+  if (!signers) return report_fatal(signers.failure().message, environment);
   Remote remote(options, environment);
   auto as_text = options;  // with `--format json`, only the events are JSON and go to standard output
   as_text.format = "text";
   auto to_stderr = redirected(environment, environment.err);
-  DeployCommand command(*project, remote, as_text, options.format == "json" ? to_stderr : environment);
+  DeployCommand command(*project, *signers, remote, as_text,
+                        options.format == "json" ? to_stderr : environment);
   if (options.dry_run || options.locked) return command.run();
 
   const auto directory = output_directory(*project, options);

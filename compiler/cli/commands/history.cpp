@@ -132,6 +132,10 @@ class RollbackCommand {
     current_sources_ =
         deploy::take_snapshot(*collector_, project_, (*cluster)->model, options_.choices, environment_);
     restoration_.entry = history_entry(project_, options_, environment_);
+    current_builds_ = (*cluster)->model.builds;
+    const auto signers = deploy::read_signers(project_);
+    if (!signers) return signers.failure();
+    restoration_.signers = *signers;
     for (const auto& declaration : (*cluster)->model.declarations) {  // also the unused ones
       if (const auto secret = model::as<model::SecretView>(declaration)) {
         if (auto source = backend::source_of(secret)) restoration_.secrets[secret->name] = std::move(*source);
@@ -212,8 +216,11 @@ class RollbackCommand {
         // Unlike its ID, the digest does not let a host exchange the sources after the review.
         return Failure{fmt::format(
             "the sources of that deployment come from a host, which can forge them; review the differences "
-            "above, and repeat the command with `--to {} --trust`",
-            digest_of(entry))};
+            "above, and repeat the command with `--to {} --trust`{}",
+            digest_of(entry),
+            is_known_commit(entry)
+                ? fmt::format(", or use `--to {:.12}`, the commit that it names", entry.commit)
+                : "")};
       }
     }
 
@@ -231,7 +238,14 @@ class RollbackCommand {
           Event::finding(fmt::format("note: git ignores `{}`, so its current contents are deployed", path)));
       snapshot->sources.files[path] = current_sources_.sources.files.at(path);
     }
+    restoration_.known_builds = current_builds_;
     return use_entry(entry, std::move(snapshot));
+  }
+
+  /// Returns whether `entry` has deployed exactly a commit of this repository, which then needs no build.
+  bool is_known_commit(const HistoryEntry& entry) const {
+    return restoration_.signers && !entry.is_modified && !entry.commit.empty() &&
+           platform::commit_id(project_.root, entry.commit, environment_) == entry.commit;
   }
 
   static std::string digest_of(const HistoryEntry& entry) {
@@ -258,7 +272,7 @@ class RollbackCommand {
   void advise() {
     const auto& entry = restoration_.entry;
     std::vector<std::string> steps;
-    if (entry.restores.empty()) {
+    if (entry.restores.empty() || is_known_commit(entry)) {
       steps.push_back(fmt::format("git restore --source={:.12} -- {}", entry.commit, project_.root));
       if (!project_.files->location().empty()) {
         steps.emplace_back("# also restore any file that the project uses outside its directory");
@@ -293,6 +307,7 @@ class RollbackCommand {
   deploy::SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
   std::unique_ptr<CompiledProject> current_;
   deploy::Snapshot current_sources_;
+  deploy::Builds current_builds_;
   Project restored_{project_.root, project_.entry, nullptr};
   deploy::Snapshot snapshot_;    ///< of `restored_`, unless that is a commit
   std::string restored_digest_;  ///< the same

@@ -10,7 +10,6 @@
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
-#include "compiler/support/platform/random.h"
 #include "compiler/tools/import/printer.h"
 #include "compiler/tools/pin/update_lock.h"
 #include "compiler/tools/project/new_project.h"
@@ -95,13 +94,21 @@ void show_first_steps(const Options& options, const std::vector<tools::NewHost>&
 }  // namespace
 
 int run_init(const Options& options, Environment& environment) {
+  if (!options.ci.empty() && options.new_hosts.empty()) {
+    const auto files = environment.open(options.directory);
+    if (files && (*files)->status(default_entry).kind != FileKind::missing) {
+      return run_init_ci(options, environment);
+    }
+    return report_fatal("`--ci` needs an existing project, or `--hosts` with the servers of a new one",
+                        environment);
+  }
   const auto hosts = starter_hosts(options, environment);
   if (!hosts) return report_fatal(hosts.failure().message, environment);
   std::map<std::string, std::string> files{
       {default_entry, starter_source(options, *hosts)},
       {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id(starter_lock()))},
-      {std::string(password_file), platform::random_hex(48) + "\n"},
-      {std::string(backup_key_file), platform::random_hex(48) + "\n"},
+      {std::string(password_file), deploy::random_secret() + "\n"},
+      {std::string(backup_key_file), deploy::random_secret() + "\n"},
       {"secrets/.gitignore", "*\n"}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
   if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment);
@@ -109,7 +116,9 @@ int run_init(const Options& options, Environment& environment) {
     return report_fatal(written.failure().message, environment);
   }
   show_first_steps(options, *hosts, environment);
-  return exit_success;
+  if (options.ci.empty()) return exit_success;
+  environment.out << "\n";
+  return run_init_ci(options, environment);
 }
 
 }  // namespace herdc::cli

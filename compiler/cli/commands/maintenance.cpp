@@ -56,33 +56,34 @@ std::string own_machine() {
 
 int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, const Options& options,
              Environment& environment) {
-  return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
-    const auto& given = options.remote;
-    const auto& cluster = remote.scope().cluster;
-    const auto change = describe_maintenance(kind, patterns, remote, options);
-    if (!change) return report_fatal(change.failure().message, environment);
+  return with_deployed_builds(
+      options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
+        const auto& given = options.remote;
+        const auto& cluster = remote.scope().cluster;
+        const auto change = describe_maintenance(kind, patterns, remote, options);
+        if (!change) return report_fatal(change.failure().message, environment);
 
-    // The command continues if one of the hosts that it does not change is unreachable.
-    auto others = remote.scope().hosts;
-    const auto* restarted = cluster.find_service(given.service);
-    std::erase_if(others, [&](const auto& host) {
-      return change->hosts.contains(host) || (restarted != nullptr && restarted->runs_on(host));
-    });
-    const bool has_limit_option = kind == Maintenance::Kind::restart || kind == Maintenance::Kind::reboot;
-    auto identities = remote.identify(others, has_limit_option);
-    if (!identities) return Remote::exit_status(false);
+        // The command continues if one of the hosts that it does not change is unreachable.
+        auto others = remote.scope().hosts;
+        const auto* restarted = cluster.find_service(given.service);
+        std::erase_if(others, [&](const auto& host) {
+          return change->hosts.contains(host) || (restarted != nullptr && restarted->runs_on(host));
+        });
+        const bool has_limit_option = kind == Maintenance::Kind::restart || kind == Maintenance::Kind::reboot;
+        auto identities = remote.identify(others, has_limit_option);
+        if (!identities) return Remote::exit_status(false);
 
-    const auto confirm = [&] {
-      return kind != Maintenance::Kind::reboot || given.yes ||
-             remote.confirm("Reboot these hosts, one at a time?");
-    };
-    const deploy::Request request{.identities = std::move(*identities),
-                                  .is_dry_run = options.dry_run,
-                                  .confirm = confirm,
-                                  .entry = history_entry(project, options, environment),
-                                  .maintenance = *change};
-    return Remote::exit_status(deploy::deploy(remote.hosts(), request, remote.emit));
-  });
+        const auto confirm = [&] {
+          return kind != Maintenance::Kind::reboot || given.yes ||
+                 remote.confirm("Reboot these hosts, one at a time?");
+        };
+        const deploy::Request request{.identities = std::move(*identities),
+                                      .is_dry_run = options.dry_run,
+                                      .confirm = confirm,
+                                      .entry = history_entry(project, options, environment),
+                                      .maintenance = *change};
+        return Remote::exit_status(deploy::deploy(remote.hosts(), request, remote.emit));
+      });
 }
 
 }  // namespace

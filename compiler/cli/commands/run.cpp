@@ -31,36 +31,38 @@ std::string_view describe_failure(const deploy::Answer& answer) {
 }  // namespace
 
 int run_job(const Options& options, Environment& environment) {
-  return with_remote(options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
-    const auto& job = options.remote.service;
-    if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0) {
-      return report_fatal(
-          fmt::format("unknown job `{}`; {}", job,
-                      jobs.empty() ? "the cluster has none" : suggest(job, jobs, "the jobs are").text),
-          environment);
-    }
-    const auto hosts = remote.hosts();
-    const auto* service = remote.scope().cluster.find_service(job);
-    const auto host = service == nullptr ? "" : service->hosts.front();
-    const auto entry = history_entry(project, options, environment);
-    if (!options.dry_run) {
-      remote.emit(Event::phase(
-          "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
-          "its progress."));
-      deploy::append_entry(hosts, host, entry, remote.emit);
-    }
-    const auto answer = deploy::run_deployed_job(
-        hosts, {.name = job, .arguments = options.remote.arguments, .is_dry_run = options.dry_run});
-    if (!options.dry_run) {
-      deploy::append_entry(hosts, host, deploy::end_entry(entry, answer.ok()), remote.emit);
-    }
-    if (answer.ok()) {
-      remote.emit(Event::output(answer.log).about(job));
-    } else {
-      remote.emit(Event::error(fmt::format("job {} {}", job, describe_failure(answer)), {answer.reason()}));
-    }
-    return Remote::exit_status(answer.ok());
-  });
+  return with_deployed_builds(
+      options, environment, [&](const Project& project, pipeline::Cluster&, Remote& remote) {
+        const auto& job = options.remote.service;
+        if (const auto jobs = job_names(remote.scope().cluster); std::ranges::count(jobs, job) == 0) {
+          return report_fatal(
+              fmt::format("unknown job `{}`; {}", job,
+                          jobs.empty() ? "the cluster has none" : suggest(job, jobs, "the jobs are").text),
+              environment);
+        }
+        const auto hosts = remote.hosts();
+        const auto* service = remote.scope().cluster.find_service(job);
+        const auto host = service == nullptr ? "" : service->hosts.front();
+        const auto entry = history_entry(project, options, environment);
+        if (!options.dry_run) {
+          remote.emit(Event::phase(
+              "Running the job. It continues if you interrupt this command; `herdc logs --follow` shows "
+              "its progress."));
+          deploy::append_entry(hosts, host, entry, remote.emit);
+        }
+        const auto answer = deploy::run_deployed_job(
+            hosts, {.name = job, .arguments = options.remote.arguments, .is_dry_run = options.dry_run});
+        if (!options.dry_run) {
+          deploy::append_entry(hosts, host, deploy::end_entry(entry, answer.ok()), remote.emit);
+        }
+        if (answer.ok()) {
+          remote.emit(Event::output(answer.log).about(job));
+        } else {
+          remote.emit(
+              Event::error(fmt::format("job {} {}", job, describe_failure(answer)), {answer.reason()}));
+        }
+        return Remote::exit_status(answer.ok());
+      });
 }
 
 }  // namespace herdc::cli

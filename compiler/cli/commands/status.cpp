@@ -11,7 +11,7 @@
 namespace herdc::cli {
 
 int run_status(const Options& options, Environment& environment) {
-  return with_remote(
+  return with_deployed_builds(
       options, environment, [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
         const auto outdated = pin::outdated_builds(project, cluster);
         if (!outdated) return report_fatal(outdated.failure().message, environment);

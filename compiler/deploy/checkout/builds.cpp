@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "compiler/deploy/executor/images.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"
@@ -39,34 +41,187 @@ Words build_options(const Checkout& checkout, const Deployment& cluster, const B
   return options;
 }
 
+std::string key_of(const Deployment::Image& image) {
+  return image::build_key(image.name, image.architecture);
+}
+
+/// Returns the images of the services in the scope.
+std::vector<Deployment::Image> images_to_deploy(const Hosts& hosts) {
+  std::map<std::string, Deployment::Image> images;
+  for (const auto& host : hosts.scope.hosts) {
+    for (const auto* service : hosts.scope.services_on(host)) {
+      for (const auto& image : service->images) {
+        if (image.architecture == hosts[host].architecture) images[key_of(image)] = image;
+      }
+    }
+  }
+  const auto values = std::views::values(images);
+  return {values.begin(), values.end()};
+}
+
 }  // namespace
 
-bool build_outdated_images(const Checkout& checkout, const Hosts& hosts, const BuildRequest& request,
-                           const EventSink& emit, Environment& environment) {
-  for (const std::string architecture : topology::all_architectures) {
-    auto builds = checkout.outdated_images();
-    std::erase_if(builds, [&](const auto& build) { return build.architecture != architecture; });
-    if (builds.empty()) continue;
+ImageBuilds::ImageBuilds(Checkout& checkout, pin::RegistryLogins& logins, std::function<Hosts()> hosts,
+                         const EventSink& emit, Environment& environment)
+    : checkout_(checkout), logins_(logins), hosts_(std::move(hosts)), emit_(emit), environment_(environment) {
+  suppliers_.registry = [this](const Deployment::Image& image) {
+    return logins_.export_command(image.reference, image.digest, image.architecture);
+  };
+}
 
-    const auto host = choose_builder(hosts.scope, architecture, request.build_hosts, environment);
-    if (!host) {
-      emit(Event::error(host.failure().message));
-      return false;
-    }
-    const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
-                                   host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
-    if (!host->empty() && !request.confirm(title + ", and install Docker there if it is missing?")) {
-      return false;
-    }
+bool ImageBuilds::check(const Status& status) const {
+  if (!status) emit_(Event::error(status.failure().message));
+  return status.ok();
+}
 
-    emit(Event::phase(title));
-    const ImageBuild build{.directory = checkout.directory(),
-                           .options = build_options(checkout, hosts.scope.cluster, request),
-                           .passwords = request.passwords,
-                           .host = *host};
-    if (!build_images(checkout.cluster().tree, hosts, build, emit)) return false;
+// --- Signed builds ---
+
+void ImageBuilds::open() {
+  const auto hosts = hosts_();
+  suppliers_.hosts = hosts.machines();
+  locked_ = cluster().model.builds;
+  if (const auto& signers = checkout_.settings().signers) {
+    signed_.emplace(*signers, cluster().model.project_id);
+    suppliers_.hosts = signed_->add_from(hosts);
+  }
+}
+
+bool ImageBuilds::use_signed_builds() {
+  if (!signed_) return true;
+  const auto builds = signed_->select(cluster(), locked_);
+  for (const auto& key : signed_->take_rejected()) {
+    emit_(Event::finding(
+        fmt::format("warning: ignoring a build of {} on the hosts, because no key in {} has signed it", key,
+                    signers_file)));
+  }
+  return checkout_.use_builds(builds);
+}
+
+std::string ImageBuilds::signed_lines() {
+  return signed_ ? signed_->lines_of(cluster().model.builds) : "";
+}
+
+bool ImageBuilds::distrust_unsigned_builds(const Builds& known) {
+  for (const auto& [key, build] : cluster().model.builds) {
+    if (known.contains(key) && known.at(key) == build) continue;
+    if (!signed_) {
+      suppliers_.hosts.clear();
+    } else if (!signed_->is_signed(key, build)) {
+      return check(Failure{fmt::format(
+          "no key in {} has signed the build of {} in the sources from the hosts; use `--to COMMIT`",
+          signers_file, printable(key))});
+    }
   }
   return true;
+}
+
+// --- Lost images ---
+
+Names ImageBuilds::find_lost(std::vector<Deployment::Image> images) const {
+  std::erase_if(images, [](const auto& image) { return image.id.empty() || !image.digest.empty(); });
+  if (images.empty()) return {};
+
+  const auto hosts = hosts_();
+  Names ids, on_hosts;
+  for (const auto& image : images) ids.insert(image.id);
+  const auto find = [&](const HostClient& host) { return host.find_images(ids); };
+  for (auto& [host, answer] : on_each(hosts, suppliers_.hosts, find)) on_hosts.merge(answer.names);
+
+  ImageArchives on_this_machine(checkout_.build_directory(), hosts);
+  Names lost;
+  for (const auto& image : images) {
+    if (!on_hosts.contains(image.id) && !on_this_machine.unpack(image)) lost.insert(key_of(image));
+  }
+  return lost;
+}
+
+bool ImageBuilds::forget_lost_builds() {
+  if (!signed_) return true;
+  // The build that herd.lock pins for a service is never replaced.
+  auto deployed = images_to_deploy(hosts_());
+  std::erase_if(deployed, [&](const auto& image) {
+    const auto pinned = locked_.find(key_of(image));
+    const auto outdated = keys_of(checkout_.outdated_images());
+    return (pinned != locked_.end() && pinned->second.id == image.id) ||
+           std::ranges::count(outdated, key_of(image)) > 0;
+  });
+
+  // An image that no service runs is on no host. It is needed only to build another one.
+  auto lost = find_lost(deployed);
+  lost.merge(find_lost(parents_of(checkout_.outdated_images())));
+  while (!lost.empty()) {
+    auto builds = cluster().model.builds;
+    for (const auto& key : lost) {
+      emit_(Event::finding(fmt::format("note: {} is built again, because no reachable machine has it", key)));
+      builds.erase(key);
+    }
+    if (!checkout_.use_builds(builds)) return false;
+    lost = find_lost(parents_of(checkout_.outdated_images()));
+  }
+  return true;
+}
+
+// --- Building ---
+
+std::vector<Deployment::Image> ImageBuilds::parents_of(const std::vector<pin::OutdatedBuild>& builds) const {
+  const auto& contexts = cluster().images.contexts;
+  std::vector<Deployment::Image> parents;
+  for (const auto& build : builds) {
+    for (const auto id : contexts.at(build.image).parents) {
+      if (!contexts.at(id).is_recorded(build.architecture)) continue;
+      parents.push_back(
+          backend::describe_image(cluster().model[id].name, contexts.at(id), build.architecture));
+    }
+  }
+  return parents;
+}
+
+bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest& request) {
+  auto builds = checkout_.outdated_images();
+  std::erase_if(builds, [&](const auto& build) { return build.architecture != architecture; });
+  if (builds.empty()) return true;
+
+  const auto hosts = hosts_();
+  const auto host = choose_builder(hosts.scope, architecture, request.build_hosts, environment_);
+  if (!host) return check(host.failure());
+  const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
+                                 host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
+  if (!host->empty() && !request.confirm(title + ", and install Docker there if it is missing?")) {
+    return false;
+  }
+
+  emit_(Event::phase(title));
+  const ImageBuild build{.directory = checkout_.build_directory(),
+                         .options = build_options(checkout_, hosts.scope.cluster, request),
+                         .passwords = request.passwords,
+                         .host = *host,
+                         .parents = parents_of(builds),
+                         .suppliers = suppliers_};
+  return build_images(cluster().tree, hosts, build, emit_);
+}
+
+bool ImageBuilds::build_outdated(const BuildRequest& request) {
+  const auto keys = keys_of(checkout_.outdated_images());
+  if (keys.empty()) return true;
+  // The key is tested first, because the builds may take minutes.
+  if (const auto chosen = signed_ ? signed_->choose_key(request.signing_key, request.identities) : success();
+      !chosen) {
+    return check(Failure{
+        fmt::format("cannot sign a new build of {}: {}\nDeploy the commit through CI, or list your key "
+                    "in {} and pass `--signing-key FILE`.",
+                    enumerate(keys), chosen.failure().message, signers_file)});
+  }
+
+  for (const std::string architecture : topology::all_architectures) {
+    if (!build_for(architecture, request)) return false;
+  }
+  if (!checkout_.record_builds(logins_)) return false;
+  if (!signed_) return true;
+
+  for (const auto& key : keys) {
+    if (!check(signed_->sign(key, cluster().model.builds.at(key)))) return false;
+  }
+  return use_signed_builds();  // as the next deployment will, so that it finds nothing to change
 }
 
 }  // namespace herdc::deploy

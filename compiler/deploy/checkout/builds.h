@@ -1,21 +1,65 @@
 #pragma once
 
 #include "compiler/deploy/checkout/checkout.h"
-#include "compiler/deploy/executor/hosts.h"
+#include "compiler/deploy/checkout/signed_builds.h"
+#include "compiler/deploy/executor/image_archives.h"
 
 namespace herdc::deploy {
 
 struct BuildRequest {
-  Names build_hosts = {};    ///< those that are preferred to the local Docker engine
-  std::string network = {};  ///< empty for Docker's default
-  Secrets passwords = {};    ///< of the registries
+  Names build_hosts = {};        ///< those that are preferred to the local Docker engine
+  std::string network = {};      ///< empty for Docker's default
+  Secrets passwords = {};        ///< of the registries
+  std::string signing_key = {};  ///< this and the next are the arguments of `SignedBuilds::choose_key`
+  Words identities = {};
   /// Asks whether to use a host.
   std::function<bool(const std::string& question)> confirm = {};
 };
 
-/// Builds the outdated images of a checkout, on one Docker engine for each architecture. Returns false after
-/// an error event, a declined question or an interrupt.
-bool build_outdated_images(const Checkout& checkout, const Hosts& hosts, const BuildRequest& request,
-                           const EventSink& emit, Environment& environment);
+/// Gives each image of a checkout a build. New builds are recorded in herd.lock, or else signed if the
+/// project has herd.signers. A method that returns false has printed an error, or was interrupted or
+/// declined.
+class ImageBuilds {
+ public:
+  /// `hosts` returns those of the checkout's last compilation.
+  ImageBuilds(Checkout& checkout, pin::RegistryLogins& logins, std::function<Hosts()> hosts,
+              const EventSink& emit, Environment& environment);
+
+  /// Reads the signed builds from the hosts, if the project has any. Call it before the other methods.
+  void open();
+
+  /// Makes the checkout use the signed builds of its present files.
+  bool use_signed_builds();
+  /// Counts a signed build as outdated if its image is needed, but is not available anywhere.
+  bool forget_lost_builds();
+  /// Builds and audits the outdated images, on one Docker engine for each architecture, and records them.
+  bool build_outdated(const BuildRequest& request);
+
+  /// Keeps a host that has supplied herd.lock from supplying an image too. Only the `known` builds and the
+  /// signed ones are exempt. Returns false for any other if the project signs its builds.
+  bool distrust_unsigned_builds(const Builds& known);
+
+  const ImageSuppliers& suppliers() const { return suppliers_; }
+  /// Returns the lines of the signed builds that the checkout uses.
+  std::string signed_lines();
+
+ private:
+  const pipeline::Cluster& cluster() const { return checkout_.cluster(); }
+  bool check(const Status& status) const;
+  /// Returns the recorded images that `builds` are built on.
+  std::vector<Deployment::Image> parents_of(const std::vector<pin::OutdatedBuild>& builds) const;
+  /// Returns the keys of those of `images` that neither this machine, nor the registry, nor a host has.
+  Names find_lost(std::vector<Deployment::Image> images) const;
+  bool build_for(const std::string& architecture, const BuildRequest& request);
+
+  Checkout& checkout_;
+  pin::RegistryLogins& logins_;
+  const std::function<Hosts()> hosts_;
+  const EventSink& emit_;
+  Environment& environment_;
+  ImageSuppliers suppliers_;
+  std::optional<SignedBuilds> signed_;
+  Builds locked_;  ///< the builds in the file herd.lock
+};
 
 }  // namespace herdc::deploy

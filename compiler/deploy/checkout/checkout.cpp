@@ -7,8 +7,10 @@
 
 #include "compiler/output/paths.h"
 #include "compiler/support/base/assert.h"
+#include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
+#include "compiler/support/platform/streams.h"
 #include "compiler/tools/pin/update_lock.h"
 #include "compiler/tools/project/generate.h"
 
@@ -33,10 +35,7 @@ Checkout::Checkout(tools::Project& project, Settings settings, Observer observer
       settings_(std::move(settings)),
       observer_(std::move(observer)),
       environment_(environment) {
-  if (!settings_.is_dry_run) return;
-  auto overlay = std::make_unique<OverlayFileSystem>(std::move(project.files));
-  overlay_ = overlay.get();
-  project.files = std::move(overlay);
+  if (settings_.signers) temporary_.emplace();
 }
 
 bool Checkout::fail(const std::string& message) const {
@@ -63,6 +62,14 @@ const pipeline::Cluster& Checkout::cluster() const {
 
 std::string Checkout::directory() const {
   return settings_.output_directory + "/" + cluster().tree.name;
+}
+
+std::string Checkout::build_root() const {
+  return temporary_ ? temporary_->path() : settings_.output_directory;
+}
+
+std::string Checkout::build_directory() const {
+  return build_root() + "/" + cluster().tree.name;
 }
 
 Snapshot Checkout::snapshot() const {
@@ -96,9 +103,15 @@ bool Checkout::compile() {
 
 // --- herd.lock ---
 
+void replace_lock_in_memory(tools::Project& project, const sema::Lock& lock) {
+  auto overlay = std::make_unique<OverlayFileSystem>(std::move(project.files));
+  overlay->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock);
+  project.files = std::move(overlay);
+}
+
 bool Checkout::write_lock(const sema::Lock& lock, const sema::Lock& previous) {
-  if (overlay_ != nullptr) {
-    overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock);
+  if (is_in_memory_) {
+    replace_lock_in_memory(project_, lock);
     return true;
   }
   if (lock == previous) return true;
@@ -166,18 +179,20 @@ bool Checkout::is_generated() const {
 
 bool Checkout::require_up_to_date() const {
   const auto refuse = [&](const std::string& reason) {
-    return fail(fmt::format("`--locked`: {}; deploy without `--locked`, and commit the changes", reason));
+    return fail(fmt::format("`--locked`: {}; run `herdc build`, and commit the changes", reason));
   };
-  if (!outdated_.empty()) {
-    return refuse(fmt::format("herd.lock has no up-to-date build of {}", enumerate(keys_of(outdated_))));
+  if (!outdated_.empty() && !settings_.signers) {
+    return fail(fmt::format(
+        "`--locked`: herd.lock has no up-to-date build of {}; deploy without `--locked`, and commit the "
+        "changes\nTo let CI build and sign the images instead, run `herdc init --ci`.",
+        enumerate(keys_of(outdated_))));
   }
   if (!is_lock_current()) return refuse("herd.lock is out of date");
   return is_generated() || refuse(directory() + " is out of date");
 }
 
 bool Checkout::generate() {
-  HERDC_ASSERT(!settings_.is_dry_run, "a dry run writes no file");
-  if (is_lock_current() && is_generated()) return true;
+  if (is_in_memory_ || (is_lock_current() && is_generated())) return true;
   run_->sink.take_since(0);  // the warnings have been printed
   const auto written = tools::write_generated(project_, *run_, settings_.output_directory);
   if (run_->sink.has_errors()) {
@@ -210,10 +225,19 @@ bool Checkout::require_recorded_builds(Contexts contexts) {
   }
   const auto builds = pin::unrecorded_builds(cluster());
   return builds.empty() ||
-         fail(
-             fmt::format("herd.lock of that version has no up-to-date build of {}; choose an entry of `herdc "
-                         "history`, or check the version out and deploy it",
-                         enumerate(keys_of(builds))));
+         fail(fmt::format(
+             "{} no up-to-date build of {}; choose an entry of `herdc history`, or check the "
+             "version out and deploy it",
+             settings_.signers ? "for that version, the hosts have" : "herd.lock of that version has",
+             enumerate(keys_of(builds))));
+}
+
+bool Checkout::use_builds(const std::map<std::string, model::Build>& builds) {
+  is_in_memory_ = true;
+  if (builds == cluster().model.builds) return true;
+  auto lock = compiled().compilation.lowered.lock;
+  lock.builds[cluster().tree.name] = builds;
+  return write_lock(lock, compiled().compilation.lock) && compile() && find_outdated_images();
 }
 
 bool Checkout::preview_builds() {
@@ -230,12 +254,13 @@ bool Checkout::preview_builds() {
 }
 
 bool Checkout::record_builds(pin::RegistryLogins& logins) {
-  observer_.emit(Event::phase("Audit the images, and record them in herd.lock"));
+  observer_.emit(Event::phase(settings_.signers ? "Audit and sign the images"
+                                                : "Audit the images, and record them in herd.lock"));
   if (!find_outdated_images()) return false;  // a context may have changed during the build
   run_->sink.take_since(0);                   // the warnings have been printed
   auto lock = compiled().compilation.lowered.lock;
-  const auto recorded = pin::record_builds(cluster(), settings_.output_directory, *run_, lock, logins,
-                                           settings_.images, environment_);
+  const auto recorded =
+      pin::record_builds(cluster(), build_root(), *run_, lock, logins, settings_.images, environment_);
   if (!recorded) return fail(recorded.failure().message);
   if (run_->sink.has_errors()) {
     observer_.show_diagnostics(*run_);
@@ -266,9 +291,8 @@ std::map<std::string, std::string> read_tracked_files(const tools::Project& proj
                                                       const std::string& output_directory,
                                                       Environment& environment) {
   std::map<std::string, std::string> contents;
-  if (auto lock = project.files->read(std::string(pipeline::lock_file), output::max_file_bytes)) {
-    contents[path_in(project, pipeline::lock_file)] = std::move(*lock);
-  }
+  const auto lock_path = path_in(project, pipeline::lock_file);  // the project may have another in memory
+  if (auto lock = platform::read_file(lock_path)) contents[lock_path] = std::move(*lock);
   const auto files = environment.open(output_directory);
   const auto trees = files ? (*files)->list("") : Result<std::vector<std::string>>(files.failure());
   for (const auto& tree : trees ? *trees : std::vector<std::string>{}) {

@@ -2,7 +2,7 @@
 
 #include "compiler/deploy/executor/events.h"
 #include "compiler/deploy/planner/record.h"
-#include "compiler/support/base/overlay_file_system.h"
+#include "compiler/support/platform/subprocess.h"
 #include "compiler/tools/pin/builds.h"
 
 /// The part of a deployment that concerns the project on this machine.
@@ -22,6 +22,8 @@ class Checkout {
     std::string output_directory;  ///< the parent of the generated directories
     bool is_dry_run = false;       ///< herd.lock changes only in memory, and no file is written
     bool is_locked = false;        ///< a missing pin or project ID is an error
+    std::optional<std::string> signers =
+        {};  ///< see `read_signers`; builds then never reach the file herd.lock
   };
 
   /// The callbacks of the command.
@@ -41,6 +43,9 @@ class Checkout {
   const pipeline::Cluster& cluster() const;
   /// Returns the path of the cluster's generated directory.
   std::string directory() const;
+  /// Returns the directory for images/built.json and the bundles. With signed builds it is a temporary one,
+  /// so that nothing in the checkout is changed, or taken for a build.
+  std::string build_directory() const;
   /// Returns the sources of the last compilation, with the present herd.lock.
   Snapshot snapshot() const;
 
@@ -59,11 +64,14 @@ class Checkout {
   /// contexts are `placeholders`, they are not compared with the builds.
   enum class Contexts { complete, placeholders };
   bool require_recorded_builds(Contexts contexts);
-  /// Requires that herd.lock, the images and the generated files are up to date, for `--locked`.
+  /// Requires that herd.lock and the generated files are up to date, for `--locked`. That includes the
+  /// builds, unless they are signed.
   bool require_up_to_date() const;
 
   /// Writes herd.lock and the generated files, if any is out of date.
   bool generate();
+  /// Compiles the project with `builds` instead of those in herd.lock. No file is written from now on.
+  bool use_builds(const std::map<std::string, model::Build>& builds);
   /// Gives each outdated image a placeholder ID, so that its users count as changed in a dry run.
   bool preview_builds();
   /// Audits the images that have just been built, records them in herd.lock, and generates the files again.
@@ -76,6 +84,7 @@ class Checkout {
   /// Adds the missing pins to herd.lock, and refreshes those of `refresh`.
   bool update_pins(const std::vector<std::string>& refresh);
   bool write_lock(const sema::Lock& lock, const sema::Lock& previous);
+  std::string build_root() const;
   bool is_lock_current() const;
   bool is_generated() const;
   bool fail(const std::string& message) const;
@@ -86,13 +95,18 @@ class Checkout {
   const Settings settings_;
   const Observer observer_;
   Environment& environment_;
-  OverlayFileSystem* overlay_ = nullptr;  ///< set for a dry run
+  bool is_in_memory_ =
+      settings_.is_dry_run;  ///< changes of herd.lock and the generated files are not written
+  std::optional<platform::TemporaryDirectory> temporary_;  ///< set for signed builds
   tools::Project collected_;
   SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
   std::unique_ptr<tools::CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
   std::vector<pin::OutdatedBuild> outdated_;
 };
+
+/// Makes `project` read `lock` instead of its file herd.lock.
+void replace_lock_in_memory(tools::Project& project, const sema::Lock& lock);
 
 /// Returns the sources from which `collector`, a view of `project`, has compiled `model`. A file is private
 /// if git ignores it in any way.

@@ -29,11 +29,13 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Release
 
   const Request request{.identities = release.identities,
                         .target = &target,
-                        .directory = checkout.directory(),
+                        .directory = checkout.build_directory(),
+                        .suppliers = release.suppliers,
                         .is_dry_run = settings.is_dry_run,
                         .confirm = release.confirm,
                         .entry = release.entry,
                         .snapshot = write_snapshot(for_hosts),
+                        .builds = release.builds,
                         .on_recorded = store_locally};
   return deploy(hosts, request, emit);
 }

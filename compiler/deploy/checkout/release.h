@@ -9,8 +9,10 @@ struct ReleaseRequest {
   Identities identities;
   HistoryEntry entry;
   std::function<bool()> confirm;  ///< see `Request`
-  Names skipped_checks = {};      ///< see `Target`
-  Names private_files = {};       ///< further files that count as private, although git does not ignore them
+  ImageSuppliers suppliers;
+  std::string builds;         ///< see `Request`
+  Names skipped_checks = {};  ///< see `Target`
+  Names private_files = {};   ///< further files that count as private, although git does not ignore them
 };
 
 /// Deploys the last compilation of a checkout, and keeps its sources on this machine for a rollback. Returns

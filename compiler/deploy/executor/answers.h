@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 
 #include "compiler/deploy/planner/report.h"
 
@@ -41,6 +42,10 @@ struct ReportAnswer : Answer {
 /// The answer of an operation that prints a file.
 struct TextAnswer : Answer {
   std::string text = {};  ///< empty unless the answer is `ok`
+};
+
+struct NamesAnswer : Answer {
+  std::set<std::string> names = {};  ///< only such as were asked for
 };
 
 struct ServiceAnswer : Answer {

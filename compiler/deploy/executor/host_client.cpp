@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <ostream>
+
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/support/base/assert.h"
@@ -15,6 +17,7 @@ constexpr const char* route_seconds = "30";  ///< the wait for a route to have a
 
 /// The limits of an answer that has sources, which include the project's copied files.
 constexpr platform::ProgramLimits limits_for_sources{.output_bytes = 256u << 20};
+constexpr platform::ProgramLimits limits_for_images{.output_bytes = std::size_t{32} << 30};
 
 ReportAnswer answer_of(int status, HostReport report, std::string log) {
   Answer answer{status, std::move(log)};
@@ -62,6 +65,14 @@ ServiceAnswer service_answer(const ReportAnswer& answer) {
 RoutesAnswer routes_answer(const ReportAnswer& answer) {
   const auto* line = answer.report.find<RoutesReport>();
   return {answer, line == nullptr ? std::nullopt : std::optional(line->notes)};
+}
+
+NamesAnswer names_answer(const TextAnswer& answer, const Names& asked) {
+  NamesAnswer selection{answer};
+  for (const auto& line : split(answer.text, "\n")) {
+    if (asked.contains(line)) selection.names.insert(line);
+  }
+  return selection;
 }
 
 /// Formats an argument of `probe`.
@@ -197,6 +208,7 @@ Answer HostClient::lock(const Locking& locking) const {
 Answer HostClient::unlock(const Records& records) const {
   Files files;
   if (!records.record.empty()) files["record"] = {records.record};
+  if (!records.builds.empty()) files["builds"] = {records.builds};
   if (records.entry) {
     files["entry"] = entry_file(*records.entry);
     files["sources"] = {records.sources};
@@ -220,6 +232,10 @@ TextAnswer HostClient::read_sources(const std::string& digest) const {
 
 Answer HostClient::append_to_history(const HistoryEntry& entry) const {
   return call(Duration::query, {{"log_command"}, {{"entry", entry_file(entry)}}});
+}
+
+TextAnswer HostClient::read_signed_builds() const {
+  return read({{"builds"}});
 }
 
 // --- Examining ---
@@ -306,6 +322,11 @@ ReportAnswer HostClient::measure() const {
   return call(Duration::query, {{"measure"}});
 }
 
+NamesAnswer HostClient::find_secrets(const Names& names) const {
+  const auto list = join({names.begin(), names.end()}, ",");
+  return names_answer(read({concat({{"find_secrets", list}, hosts_.claims(name())})}), names);
+}
+
 // --- Files and packages ---
 
 Answer HostClient::deliver(const Words& in_sync) const {
@@ -358,6 +379,24 @@ LayersAnswer HostClient::count_layers(const Words& layers) const {
 
 Answer HostClient::load_image(ByteStream archive) const {
   return call(Duration::change, {.words = {"load", hosts_.release(name())}, .input = std::move(archive)});
+}
+
+NamesAnswer HostClient::find_images(const Names& ids) const {
+  return names_answer(read({concat({{"find_images"}, {ids.begin(), ids.end()}})}), ids);
+}
+
+Answer HostClient::save_image(const std::string& id, std::ostream& base64) const {
+  std::string log;
+  const auto on_line = [&](bool is_stderr, std::string_view line) {
+    if (is_stderr) {
+      log = line;
+    } else {
+      base64 << line << '\n';
+    }
+  };
+  const Command command{.words = {"save_image", id}, .on_line = on_line, .limits = limits_for_images};
+  const auto result = hosts_.run(name(), limited(Duration::change, command));
+  return result ? Answer{result->exit_code, log} : Answer{.log = result.failure().message};
 }
 
 Answer HostClient::remove_old_images() const {

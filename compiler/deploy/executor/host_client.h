@@ -36,6 +36,7 @@ class HostClient {
     std::string record = {};  ///< the deployment record; if empty, the host keeps its own
     std::optional<HistoryEntry> entry = {};
     std::string sources = {};  ///< of `entry`
+    std::string builds = {};   ///< the lines of the signed builds to add
   };
   Answer unlock(const Records& records) const;
 
@@ -45,6 +46,7 @@ class HostClient {
   TextAnswer read_history() const;
   TextAnswer read_sources(const std::string& digest) const;
   Answer append_to_history(const HistoryEntry& entry) const;
+  TextAnswer read_signed_builds() const;
 
   // --- Examining ---
 
@@ -65,6 +67,8 @@ class HostClient {
   ReportAnswer probe_launcher(const Launcher& launcher) const;
   /// Reports the CPU, memory and disk use.
   ReportAnswer measure() const;
+  /// Selects the secrets of which a service on the host has a copy.
+  NamesAnswer find_secrets(const Names& names) const;
 
   // --- Files and packages ---
 
@@ -83,6 +87,10 @@ class HostClient {
   /// Counts how many of `layers`, from the bottom up, an image on the host starts with.
   LayersAnswer count_layers(const Words& layers) const;
   Answer load_image(ByteStream archive) const;
+  /// Selects the images that the host claims to have.
+  NamesAnswer find_images(const Names& ids) const;
+  /// Writes the archive of an image to `base64`, in that encoding.
+  Answer save_image(const std::string& id, std::ostream& base64) const;
   Answer remove_old_images() const;
 
   // --- Services ---

@@ -73,6 +73,12 @@ Hosts::Hosts(const Hosts& other, const Scope& scope)
       hosts_(other.hosts_),
       digests_(other.digests_) {}
 
+Names Hosts::machines() const {
+  Names names;
+  for (const auto& host : scope.cluster.hosts) names.insert(host.name);
+  return names;
+}
+
 Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
   const auto script = std::string("tree/") + backend::host_script;
   command.words = concat({{script, scope.cluster.name, scope.cluster.identity, host, token_}, command.words});

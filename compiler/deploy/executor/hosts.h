@@ -41,6 +41,8 @@ class Hosts {
   /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
   const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
   bool is_machine(const std::string& name) const { return !hosts_.at(name).group.empty(); }
+  /// Returns all hosts of the cluster, also those outside the scope.
+  Names machines() const;
 
   /// Returns whether a host may store the sources and the history. Agents run other people's tasks.
   bool keeps_records(const std::string& name) const {

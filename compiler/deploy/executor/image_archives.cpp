@@ -6,12 +6,14 @@
 #include <filesystem>
 #include <fstream>
 
+#include "compiler/deploy/executor/host_client.h"
 #include "compiler/formats/oci/config.h"
 #include "compiler/formats/oci/decompress.h"
 #include "compiler/formats/oci/tar.h"
 #include "compiler/model/lock/lock.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
+#include "compiler/support/base/text.h"
 #include "compiler/support/platform/streams.h"
 
 namespace herdc::deploy {
@@ -72,7 +74,7 @@ Status ImageArchives::store_blobs(const Result<ByteStream>& source) {
 
 Result<Words> ImageArchives::layers_of(const std::string& id) const {
   const auto text = platform::read_file(blob_path(id));
-  const auto config = text ? oci::parse_config(*text) : Failure{"it has another image with that tag"};
+  const auto config = text ? oci::parse_config(*text) : Failure{"it has another image"};
   if (!config) return config.failure();
   for (const auto& layer : config->diff_ids) {
     if (!sema::is_digest(layer) || !fs::exists(blob_path(layer))) return Failure{"a layer is missing"};
@@ -80,30 +82,70 @@ Result<Words> ImageArchives::layers_of(const std::string& id) const {
   return config->diff_ids;
 }
 
-Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
-  const std::lock_guard lock(mutex_);
-  auto layers = layers_of(image.id);
-  const auto read = [&](const Result<ByteStream>& source) {
-    const auto stored = store_blobs(source);
-    layers = stored ? layers_of(image.id) : stored.failure();
-  };
+std::vector<ImageArchives::Source> ImageArchives::local_sources(const Deployment::Image& image) const {
+  std::vector<Source> sources;
   const auto bundle =
       fmt::format("{}/images/bundle/{}.tar", directory_, image::build_key(image.name, image.architecture));
   // The first line of the checksum file names the image in the bundle.
-  if (const auto label = platform::read_file(bundle + ".sha256");
-      !layers && label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(bundle)) {
-    read(platform::open_stream(bundle));
+  const auto label = platform::read_file(bundle + ".sha256");
+  if (label && label->starts_with("# " + image.id + " ") && fs::is_regular_file(bundle)) {
+    sources.push_back({"bundle", [bundle] { return platform::open_stream(bundle); }});
   }
   // The containerd image store cannot find an image by this ID, so the tag is the fallback. It may have
-  // moved, but `layers_of` accepts only blobs with the right digests.
+  // moved.
   for (const auto& name : {image.id, image.release}) {
-    if (!layers) read(platform::program_stream({"docker", "save", name}));
+    sources.push_back(
+        {"this machine", [name] { return platform::program_stream({"docker", "save", name}); }});
   }
+  return sources;
+}
+
+std::vector<ImageArchives::Source> ImageArchives::remote_sources(const Deployment::Image& image) const {
+  std::vector<Source> sources;
+  if (suppliers_.registry && !image.digest.empty()) {
+    sources.push_back({"registry", [&] { return platform::program_stream(suppliers_.registry(image)); }});
+  }
+  const auto find = [&](const HostClient& host) { return host.find_images({image.id}); };
+  for (const auto& [host, answer] : on_each(hosts_, suppliers_.hosts, find)) {
+    if (!answer.names.empty()) {
+      sources.push_back({host, [&, name = host] { return download(name, image.id); }});
+    }
+  }
+  return sources;
+}
+
+Result<ByteStream> ImageArchives::download(const std::string& host, const std::string& id) const {
+  const auto path = join_path(store_.path(), "download");
+  std::ofstream file(path);
+  if (const auto answer = HostClient(hosts_, host).save_image(id, file); !answer.ok()) {
+    return Failure{answer.reason()};
+  }
+  if (!file.flush()) return platform::system_failure("write", path);
+  return platform::program_stream({"base64", "--decode", path});
+}
+
+Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
+  const std::lock_guard lock(mutex_);
+  auto layers = layers_of(image.id);
+  std::map<std::string, std::string> failures;  // by source
+  const auto try_each = [&](const std::vector<Source>& sources) {
+    for (const auto& [name, open] : sources) {
+      const auto stored = store_blobs(open());
+      layers = stored ? layers_of(image.id) : stored.failure();
+      if (layers) return;
+      failures[name] = layers.failure().message;
+    }
+  };
+  if (!layers) try_each(local_sources(image));
+  if (!layers) try_each(remote_sources(image));
   if (layers) return layers;
-  return Failure{fmt::format(
-      "image {0} ({1}) is not on this host or in the registry, and the deploying machine cannot export it; "
-      "to build it again, run `herdc deploy --rebuild {0}`\n{2}",
-      image.name, image.id, layers.failure().message)};
+
+  auto message = fmt::format(
+      "image {0} ({1}) is not on the deploying machine, in the registry or on a reachable host; to build it "
+      "again, run `herdc deploy --rebuild {0}`",
+      image.name, image.id);
+  for (const auto& [name, reason] : failures) message += fmt::format("\n{}: {}", name, reason);
+  return Failure{message};
 }
 
 // The classic store reads manifest.json, and the containerd store index.json. Sources: see oci/manifests.h.

@@ -6,6 +6,13 @@
 
 namespace herdc::deploy {
 
+/// The sources of an image that this machine lacks.
+struct ImageSuppliers {
+  Names hosts = {};
+  /// Returns a command that prints the archive of an image that has been pushed.
+  std::function<Words(const Deployment::Image&)> registry = {};
+};
+
 /// The archives in which images are sent to hosts. Several threads may use this at once.
 ///
 /// Both of Docker's image stores load an archive without the layers that they already have. The archives are
@@ -13,10 +20,12 @@ namespace herdc::deploy {
 /// them.
 class ImageArchives {
  public:
-  /// `directory` is the generated directory, which may have bundles.
-  explicit ImageArchives(std::string directory) : directory_(std::move(directory)) {}
+  /// `directory` may have bundles in images/bundle.
+  ImageArchives(std::string directory, const Hosts& hosts, ImageSuppliers suppliers = {})
+      : directory_(std::move(directory)), hosts_(hosts), suppliers_(std::move(suppliers)) {}
 
-  /// Reads an image from its bundle, or else from the local Docker engine, unless that has been done. Returns
+  /// Reads an image from its bundle, the local Docker engine, the registry or a host, unless that has been
+  /// done. Accepts only files with the digests that its ID implies, so no source needs to be trusted. Returns
   /// the digests of its layers, from the bottom up.
   Result<Words> unpack(const Deployment::Image& image);
 
@@ -24,6 +33,14 @@ class ImageArchives {
   Result<std::string> archive(const Deployment::Image& image, std::size_t omitted);
 
  private:
+  struct Source {
+    std::string name;
+    std::function<Result<ByteStream>()> open;
+  };
+  std::vector<Source> local_sources(const Deployment::Image& image) const;
+  std::vector<Source> remote_sources(const Deployment::Image& image) const;
+  Result<ByteStream> download(const std::string& host, const std::string& id) const;
+
   std::string blob_path(const std::string& digest) const;
   Status store_blobs(const Result<ByteStream>& source);
   Status store_blob(const ByteStream& contents);
@@ -31,6 +48,8 @@ class ImageArchives {
   Status write_metadata(const std::string& directory, const std::string& id, const Words& layers) const;
 
   const std::string directory_;
+  const Hosts& hosts_;
+  const ImageSuppliers suppliers_;
   std::mutex mutex_;
   platform::TemporaryDirectory store_;  ///< blobs/sha256/ has every file that was read, by its digest
 };

@@ -24,7 +24,9 @@ constexpr const char *builds_file = "images/built.json", *bundle_directory = "/i
 
 Status copy_builds(const std::string& from, const std::string& to) {
   const auto builds = platform::read_file(join_path(from, builds_file));
-  return builds ? platform::replace_file({to, builds_file}, *builds) : success();
+  if (!builds) return success();
+  const auto made = platform::make_parents({to, builds_file});
+  return made ? platform::replace_file({to, builds_file}, *builds) : made;
 }
 
 Status write_build_directory(const artifact::Tree& tree, const std::string& directory,
@@ -75,6 +77,27 @@ Status install_docker(const Hosts& hosts, const std::string& host) {
     return success();  // the deployment lists the manual steps
   }
   return Failure{fmt::format("cannot install Docker on {}: {}", host, answer.reason())};
+}
+
+/// Loads the parents that the script would not find. `variables` select the engine.
+Status provide_parents(const Hosts& hosts, const ImageBuild& build, const Words& variables,
+                       const EventSink& emit) {
+  const auto docker = [&](const Words& arguments) {
+    return platform::run({concat({{"env"}, variables, {"docker"}, arguments})});
+  };
+  ImageArchives archives(build.directory, hosts, build.suppliers);
+  for (const auto& parent : build.parents) {
+    const bool can_pull = !parent.digest.empty();
+    if (can_pull || docker({"image", "inspect", parent.id}).exit_code == 0) continue;
+    emit(Event::progress("fetch").about(parent.name));
+    const auto layers = archives.unpack(parent);
+    const auto archive = layers ? archives.archive(parent, 0) : layers.failure();
+    if (!archive) return archive.failure();
+    if (const auto loaded = docker({"load", "--quiet", "--input", *archive}); loaded.exit_code != 0) {
+      return Failure{fmt::format("cannot load image {}: {}", parent.name, loaded.errors)};
+    }
+  }
+  return success();
 }
 
 /// Returns the images that herdc builds for services on a host, by reference. Its report only selects among
@@ -163,7 +186,8 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
   if (status && !build.host.empty()) status = install_docker(hosts, build.host);
   const auto variables =
       status ? write_build_environment(hosts, build, environment.path(), copy.path()) : status.failure();
-  if (variables) {
+  status = variables ? provide_parents(hosts, build, *variables, emit) : variables.failure();
+  if (status) {
     if (!build.host.empty()) fs::create_directories(build.directory + bundle_directory);
     const auto result = platform::run(
         {.words = concat({{"env"},
@@ -178,8 +202,6 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
     if (result.exit_code != 0) {
       status = Failure{"the images were not built; --verbose shows the whole log\n" + result.errors};
     }
-  } else {
-    status = variables.failure();
   }
   if (!status) emit(Event::error(status.failure().message, {log.begin(), log.end()}));
   return status.ok();

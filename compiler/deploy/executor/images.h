@@ -11,12 +11,15 @@ Status write_file(const std::string& path, const File& file);
 
 /// One run of images/build.sh, which builds for the architecture of its Docker engine.
 struct ImageBuild {
-  /// The generated directory. The script runs in a private copy, so nothing in it is executed or enters an
-  /// image. Only images/built.json, which is updated, and the bundles are taken from there.
+  /// Has images/built.json, which is updated, and the bundles. It may be the generated directory: the script
+  /// runs in a private copy of that, so nothing else in it is executed or enters an image.
   std::string directory;
   Words options;
   Secrets passwords;  ///< of the registries
   std::string host;   ///< the host whose engine is used; empty for the local engine
+  /// The recorded images that the new ones are built on. Those that the engine lacks are loaded into it.
+  std::vector<Deployment::Image> parents;
+  ImageSuppliers suppliers;
 };
 
 /// Runs a build, and reports its progress. Installs Docker on its host if that has none, and saves the images

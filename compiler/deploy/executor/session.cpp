@@ -169,6 +169,7 @@ class Session {
     const auto failures = lock_.release([&](const std::string& host) {
       HostClient::Records records;
       if (has_record && records_.should_store(record, host, plan_)) records.record = record;
+      if (has_record && hosts_.keeps_records(host)) records.builds = request_.builds;
       if (is_in_history() && hosts_.keeps_records(host)) {
         records.entry = entry;
         records.sources = request_.snapshot;
@@ -187,7 +188,7 @@ class Session {
   RecordStore records_{hosts_, known_, emit_};
   const Hooks hooks_{.between_batches = [this] { lock_.refresh(); },
                      .redeploy = [this](const std::string& host) { return redeploy(host); }};
-  ImageArchives archives_{request_.directory};
+  ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;
   Clock::time_point start_ = Clock::now();
   Summary::Ending ending_{.is_dry_run = request_.is_dry_run};

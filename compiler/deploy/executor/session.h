@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/deploy/executor/identities.h"
+#include "compiler/deploy/executor/image_archives.h"
 #include "compiler/deploy/executor/journal.h"
 
 namespace herdc::deploy {
@@ -8,12 +9,14 @@ namespace herdc::deploy {
 struct Request {
   Identities identities;           ///< the result of `identify_hosts`
   const Target* target = nullptr;  ///< if null, the sources are neither checked nor recorded
-  std::string directory = {};      ///< the generated directory, which may have bundles of images
+  std::string directory = {};      ///< see `ImageArchives`
+  ImageSuppliers suppliers = {};
   bool is_dry_run = false;
   /// Is called after the planned changes have been reported, and before the first is made.
   std::function<bool()> confirm = [] { return true; };
   HistoryEntry entry = {};    ///< is added to the history if the command changes something
   std::string snapshot = {};  ///< the result of `write_snapshot`, which is stored with the entry
+  std::string builds = {};    ///< the lines of the signed builds, which are stored with the record
   /// Receives the complete entry, if it is added to the history.
   std::function<void(const HistoryEntry&)> on_recorded = [](const HistoryEntry&) {};
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment

@@ -9,6 +9,7 @@
 #include "compiler/deploy/secrets/vault.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/random.h"
 #include "compiler/support/platform/streams.h"
 #include "compiler/support/platform/subprocess.h"
 
@@ -52,10 +53,19 @@ Result<std::vector<std::string>> vault_passwords(const SecretSettings& settings,
   return passwords;
 }
 
+/// CI systems pass a secret that they do not have as an empty variable.
+std::string override_of(const backend::Deployment::Secret& source, const platform::Environment& environment) {
+  return environment.variable(source.variable).value_or("");
+}
+
 Result<std::string> resolve(const backend::Deployment::Secret& source, const std::string& directory,
                             const std::vector<std::string>& passwords,
                             const platform::Environment& environment) {
   if (!source.command.empty()) return output_of(source.command, directory);
+  if (!source.generated_file.empty()) {
+    if (auto value = override_of(source, environment); !value.empty()) return value;
+    return output_of({"cat", "--", source.generated_file}, directory);
+  }
   if (!source.variable.empty()) {
     if (auto value = environment.variable(source.variable)) return std::move(*value);
     return Failure{fmt::format("the environment variable {} is not set", source.variable)};
@@ -85,6 +95,19 @@ Result<Secrets> resolve_secrets(const std::map<std::string, backend::Deployment:
     secrets[name] = std::move(*value);
   }
   return secrets;
+}
+
+bool lacks_generated_value(const backend::Deployment::Secret& source, const SecretSettings& settings,
+                           const platform::Environment& environment) {
+  if (source.generated_file.empty() || !override_of(source, environment).empty()) return false;
+  std::error_code ignored;
+  const auto file =
+      std::filesystem::symlink_status(join_path(settings.directory, source.generated_file), ignored);
+  return file.type() == std::filesystem::file_type::not_found;
+}
+
+std::string random_secret() {
+  return platform::random_hex(48);
 }
 
 Result<std::string> read_password(const std::string& path, std::string_view purpose,

@@ -20,6 +20,13 @@ using Secrets = std::map<std::string, std::string>;
 Result<Secrets> resolve_secrets(const std::map<std::string, backend::Deployment::Secret>& sources,
                                 const SecretSettings& settings, const platform::Environment& environment);
 
+/// Returns whether a secret with `generate` has neither its file nor a value in its variable.
+bool lacks_generated_value(const backend::Deployment::Secret& source, const SecretSettings& settings,
+                           const platform::Environment& environment);
+
+/// Returns a new value for a secret: 192 random bits as hexadecimal digits, which no format needs to escape.
+std::string random_secret();
+
 /// Returns the password in a file, or the one that it prints if it is executable. If `path` is `prompt`, asks
 /// for it on the terminal. `purpose` starts the question: "Vault".
 Result<std::string> read_password(const std::string& path, std::string_view purpose,

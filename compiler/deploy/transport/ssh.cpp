@@ -335,16 +335,22 @@ Result<HostKey> fetch_host_key(const topology::SshTarget& target, const SshSetti
       {std::istreambuf_iterator<char>(file), {}}, fields[1], std::string(trim(fields.back(), "()"))};
 }
 
-Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key) {
-  // `ssh -G` prints the effective configuration, with the known_hosts files and the host's name in them.
-  std::map<std::string, std::string> config;
+std::string default_host_key_name(SshConfig config) {
+  return config["port"] == "22" ? config["hostname"]
+                                : fmt::format("[{}]:{}", config["hostname"], config["port"]);
+}
+
+SshConfig effective_ssh_config(const topology::SshTarget& target, const SshSettings& settings) {
+  SshConfig config;
   for (const auto& line : split(platform::run({ssh_words(target, settings, {"-G"})}).output, "\n")) {
     config[line.substr(0, line.find(' '))] = line.substr(line.find(' ') + 1);
   }
-  config.try_emplace("hostkeyalias", config["port"] == "22"
-                                         ? config["hostname"]
-                                         : fmt::format("[{}]:{}", config["hostname"], config["port"]));
+  config.try_emplace("hostkeyalias", default_host_key_name(config));
+  return config;
+}
 
+Status trust_host_key(const topology::SshTarget& target, const SshSettings& settings, const HostKey& key) {
+  auto config = effective_ssh_config(target, settings);
   const auto paths = split(config["userknownhostsfile"], " ");
   std::error_code ignored;
   for (const auto& path : paths) {

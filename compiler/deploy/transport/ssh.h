@@ -70,6 +70,14 @@ class SshTransport : public Transport {
   std::set<std::string> have_shared_;    ///< the hosts that have received shared files
 };
 
+/// The values of the keywords of ssh_config(5), by their lowercase names.
+using SshConfig = std::map<std::string, std::string>;
+
+/// Returns the settings with which ssh would connect. `hostkeyalias` is the name in known_hosts.
+SshConfig effective_ssh_config(const topology::SshTarget& target, const SshSettings& settings);
+/// Returns the name that a host has in known_hosts unless it has an alias.
+std::string default_host_key_name(SshConfig config);
+
 /// The key that a host presents.
 struct HostKey {
   std::string entries;      ///< in the format of known_hosts

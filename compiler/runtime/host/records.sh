@@ -11,6 +11,7 @@
 #   replaced        the same
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
 #   record          the deployment record, which only herdc reads
+#   builds          see deploy/builds.sh
 import common/files common/messages common/paths
 
 owners=${HERD_OWNERS:-$state_root/owners}

@@ -376,6 +376,7 @@ class Generator {
       words.insert(words.end(), {"from_vault", secret->name});
       result_.vault_secrets[secret->name] = {"", {}, vault.file()->path, vault.key().optional()};
     }
+    if (secret.generate()) words.insert(words.end(), {"from_command", "cat", "--", *secret.generate()});
     if (secret.command()) words.emplace_back("from_command");
     for (const auto word : secret.command()) words.push_back(*word);
     reads_ += command(words);

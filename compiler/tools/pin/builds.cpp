@@ -106,14 +106,7 @@ class BuildAuditor {
  private:
   tools::Images from_registry(const model::Build& build, const std::string& architecture) {
     if (build.digest.empty()) return Failure{"the image was not pushed"};
-    const auto repository = build.reference.substr(0, build.reference.rfind(':'));
-    std::vector<std::string> command{"skopeo",
-                                     "copy",
-                                     "--quiet",
-                                     fmt::format("docker://{}@{}", repository, build.digest),
-                                     "docker-archive:/dev/stdout",
-                                     "--override-arch=" + architecture};
-    std::ranges::move(logins_.skopeo_options(repository), std::back_inserter(command));
+    const auto command = logins_.export_command(build.reference, build.digest, architecture);
     auto images = tools::read_images_from(command, settings_, environment_);
     if (images) images->front().digests.insert(build.digest);  // skopeo has verified it
     return images;

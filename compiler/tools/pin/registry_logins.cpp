@@ -58,6 +58,20 @@ std::vector<std::string> RegistryLogins::skopeo_options(std::string_view referen
   return *login.options;
 }
 
+std::vector<std::string> RegistryLogins::export_command(const std::string& reference,
+                                                        const std::string& digest,
+                                                        const std::string& architecture) {
+  const auto repository = reference.substr(0, reference.rfind(':'));
+  std::vector<std::string> command{"skopeo",
+                                   "copy",
+                                   "--quiet",
+                                   fmt::format("docker://{}@{}", repository, digest),
+                                   "docker-archive:/dev/stdout",
+                                   "--override-arch=" + architecture};
+  std::ranges::move(skopeo_options(repository), std::back_inserter(command));
+  return command;
+}
+
 std::map<std::string, backend::Deployment::Secret> RegistryLogins::password_sources() const {
   std::map<std::string, backend::Deployment::Secret> sources;
   for (const auto& [registry, login] : logins_) sources[login.secret] = login.source;

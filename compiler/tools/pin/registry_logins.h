@@ -22,6 +22,11 @@ class RegistryLogins {
   /// prints a warning and returns none, so that skopeo uses the credentials of `docker login`.
   std::vector<std::string> skopeo_options(std::string_view reference);
 
+  /// Returns a command that prints the archive of the image that was pushed as `reference`, and verifies its
+  /// `digest`.
+  std::vector<std::string> export_command(const std::string& reference, const std::string& digest,
+                                          const std::string& architecture);
+
   /// Returns the sources of all passwords, by the name of their secret.
   std::map<std::string, backend::Deployment::Secret> password_sources() const;
 

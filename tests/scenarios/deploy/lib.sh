@@ -206,3 +206,19 @@ versions() {
 }
 
 all_members_serve() { for host in "${machines[@]}"; do [[ $(member_serves "$host") == *Mode:* ]] || return; done; }
+
+# Makes the workstation a machine that has never built or deployed anything.
+forget_deployments() {
+  on workstation docker system prune --all --force >/dev/null
+  rm -rf "$home/.local/state/herdc/deployments"
+}
+
+# new_clone [REPOSITORY]: calls forget_deployments, and clones the project. `"${in_clone[@]}" COMMAND…` runs there.
+new_clone() {
+  forget_deployments
+  rm -rf "$home/clone"
+  on workstation git clone --quiet "${1:-/srv/herd}" /root/clone
+}
+in_clone=(env --chdir=/root/clone)
+
+assert_clone_is_unchanged() { assert_empty "the changes" on workstation git -C /root/clone status --short --ignored; }

@@ -1,0 +1,171 @@
+# Deployments from machines that have no image, and a host that tries to get its own image onto another one.
+start_light_hosts ops100 ops110
+builds=/var/lib/herd/owners/e2e/builds
+
+# No service runs `tools`, so no host ever has it. `shell` runs on one host, and `web` is built on it.
+mkdir "$source"/{tools,shell}
+mv "$source/web/busybox" "$source/tools/"
+printf '%s\n' 'FROM scratch' 'COPY busybox /bin/' 'RUN ["/bin/busybox", "--install", "-s", "/bin"]' \
+  >"$source/tools/Dockerfile"
+printf '%s\n' 'FROM tools' 'RUN cat /proc/sys/kernel/random/uuid >/build-id' >"$source/shell/Dockerfile"
+printf '%s\n' 'FROM shell' 'COPY serve.sh /bin/' 'CMD ["sh", "/bin/serve.sh"]' >"$source/web/Dockerfile"
+declare_in_project <<'END'
+image tools { dockerfile = "tools/Dockerfile", hermetic = true, allow HERD6050 because "it is the host's BusyBox" }
+image shell { dockerfile = "shell/Dockerfile", hermetic = true, replication = "stateless" }
+service idle from small { image = shell, on = "ops100", args = ["sleep", "3600"] }
+END
+sed -i '/allow HERD6050 because "the tests/d' "$source/cluster.herd"
+declare_web '["ops100", "ops110"]'
+
+for name in ci stranger; do
+  ssh-keygen -q -t ed25519 -N '' -f "$home/$name"
+done
+echo "ci $(<"$home/ci.pub")" >"$source/herd.signers"
+on workstation git init --quiet
+expect 0 workstation herdc lock
+compile
+commit first
+
+ci_deploy=("${in_clone[@]}" herdc deploy --locked --yes --signing-key /root/ci)
+images_of_web() { for host in "${machines[@]}"; do on "$host" docker inspect --format '{{.Image}}' web; done | uniq; }
+assert_built() { assert_equal "the built images" "$1" "$(sed -n 's/.*Build [0-9]* images\? (\(.*\))$/\1/p' <<<"$output")"; }
+
+# new_version TEXT: commits a change of code alone, which makes TEXT the page.
+new_version() {
+  sed -i "s/printf .* >/printf $1 >/" "$source/web/serve.sh"
+  commit "$1"
+}
+
+log "a key that is not listed is refused before the build"
+new_clone
+refused --status 2 "herd.signers does not allow" "${ci_deploy[@]/%ci/stranger}"
+assert_built ""
+
+log "a fresh clone builds and deploys a commit"
+expect 0 workstation "${ci_deploy[@]}"
+assert_built "tools, shell, web"
+assert_equal "the pages" "v1 v1" "$(versions)"
+first_image=$(images_of_web)
+assert_equal "the number of builds" 1 "$(wc -l <<<"$first_image")"
+assert_clone_is_unchanged
+
+log "another clone has nothing to do, and needs no key"
+before=$(instances web idle)
+new_clone
+expect 0 workstation "${in_clone[@]}" herdc deploy --locked --yes
+assert_matches '^No changes\.'
+assert_built ""
+expect 0 workstation "${in_clone[@]}" herdc status
+assert_equal "the containers" "$before" "$(instances web idle)"
+
+log "a signed build counts as recorded, on a host and elsewhere"
+on ops110 docker save "$first_image" >"$home/web.tar"
+expect 0 workstation "${in_clone[@]}" herdc audit --require recorded /root/web.tar
+cp -r "$HERDC" "$home/clone" "$WORK/ops110/"
+expect 0 ops110 env --chdir="$WORK/ops110/clone" ../herdc audit --docker --running --require recorded
+
+log "a change of code is built on the parent that a host has"
+new_version second
+new_clone
+expect 0 workstation "${ci_deploy[@]}"
+assert_built web
+assert_equal "the pages" "second second" "$(versions)"
+assert_equal "the parent" "$(on ops100 docker exec idle cat /build-id)" "$(on ops110 docker exec web cat /build-id)"
+assert_clone_is_unchanged
+
+log "--locked still refuses outdated generated files"
+sed -i 's/"v1"/"v2"/' "$home/clone/cluster.herd"
+refused --status 2 "generated/e2e is out of date" "${ci_deploy[@]}"
+
+log "a rollback from a fresh clone builds nothing, and takes the image from the only host that has it"
+on ops110 docker image rm --force "$first_image" >/dev/null
+new_clone
+expect 0 workstation "${in_clone[@]}" herdc rollback --yes --to HEAD~
+assert_built ""
+assert_equal "the images" "$first_image" "$(images_of_web)"
+assert_equal "the pages" "v1 v1" "$(versions)"
+
+log "so does one with the sources from the hosts"
+new_clone
+refused --status 2 "--trust" "${in_clone[@]}" herdc rollback --yes
+[[ $output =~ --to\ ([0-9a-f]+)\ --trust ]]
+expect 0 workstation "${in_clone[@]}" herdc rollback --yes --to "${BASH_REMATCH[1]}" --trust
+assert_equal "the pages" "second second" "$(versions)"
+
+log "root on a host forges builds of the present commit"
+second_image=$(images_of_web)
+on ops110 docker exec web sed -i 's/printf second/printf forged/' /bin/serve.sh
+pet=$(on ops110 docker commit web)
+honest=$(on ops110 grep -F "$second_image" "$builds")
+statement=$(jq -cS --arg id "$pet" 'del(.signature) | .id = $id | .serial = 99' <<<"$honest")
+signed_by() { # KEY NAMESPACE
+  jq -c --arg signature "$(ssh-keygen -q -Y sign -n "$2" -f "$home/$1" <<<"$statement")" '.signature = $signature' \
+    <<<"$statement"
+}
+forgeries=$(echo "${honest/"$second_image"/"$pet"}" "$statement" | jq -c . && signed_by stranger herdc-build &&
+  signed_by ci git)
+printf '%s\n' "$forgeries" 'no JSON' | on ops110 tee --append "$builds" >/dev/null
+before=$(instances web)
+new_clone
+expect 0 workstation "${ci_deploy[@]}"
+assert_equal "the containers" "$before" "$(instances web)"
+
+log "the forgeries differ from an accepted line only in their signatures"
+signed_by ci herdc-build | on ops110 tee --append "$builds" >/dev/null
+expect 0 workstation "${ci_deploy[@]}" --dry-run
+assert_matches '^ops100 +web +replace'
+
+log "without the honest line, the image is built again"
+for host in "${machines[@]}"; do
+  on "$host" grep -vF -e "$second_image" -e "$pet" "$builds" >"$WORK/builds"
+  echo "$forgeries" | cat "$WORK/builds" - | write_file "$host" "$builds"
+done
+expect 0 workstation "${ci_deploy[@]}"
+assert_output "warning: ignoring a build of web on the hosts"
+assert_built web
+assert_equal "the pages" "second second" "$(versions)"
+
+log "a forged build in the sources from a host is refused, even with --trust"
+commands=/var/lib/herd/owners/e2e/commands
+entry=$(on ops110 tail -n 1 "$commands/log")
+on ops110 sed "s/$(images_of_web)/$pet/" "$commands/$(jq -r .sources <<<"$entry")" >"$WORK/sources"
+read -r digest _ < <(sha256sum "$WORK/sources")
+write_file ops110 "$commands/$digest" <"$WORK/sources"
+jq -c --arg digest "$digest" '.sources = $digest | .id |= sub("^[0-9]+"; "2001")' <<<"$entry" |
+  on ops110 tee --append "$commands/log" >/dev/null
+refused --status 2 "no key in herd.signers has signed the build of web" \
+  "${in_clone[@]}" herdc rollback --yes --to "${digest:0:16}" --trust
+
+log "a host that sends another image under the right ID"
+on ops100 sh -c 'docker rm --force web && docker image rm --force "$1"' - "$(images_of_web)" >/dev/null
+write_file ops110 /run/bin/docker 0755 <<END
+#!/bin/sh
+[ "\$1" != save ] || set -- save $pet
+exec $docker "\$@"
+END
+new_clone
+refused "ops110: it has another image" "${ci_deploy[@]}"
+assert_empty "the pet on ops100" on ops100 sh -c "docker image ls --all --quiet --no-trunc | grep $pet || true"
+on ops110 rm /run/bin/docker
+expect 0 workstation "${ci_deploy[@]}"
+assert_built ""
+assert_equal "the pages" "second second" "$(versions)"
+
+log "an image that no host has any more is built again, and so is its parent"
+on ops100 sh -c 'image=$(docker inspect --format {{.Image}} idle); docker rm --force idle; docker image rm --force $image'
+new_clone
+expect 0 workstation "${ci_deploy[@]}"
+assert_built "tools, shell"
+on ops100 docker exec idle true
+new_clone
+expect 0 workstation "${ci_deploy[@]}"
+assert_matches '^No changes\.'
+
+log "a build that herd.lock records also comes from a host"
+rm "$source/herd.signers"
+deploy
+commit "Record the builds in herd.lock"
+on ops110 sh -c 'docker rm --force web && docker image rm --force "$1"' - "$(images_of_web)" >/dev/null
+new_clone
+expect 0 workstation "${in_clone[@]}" herdc deploy --locked --yes
+assert_equal "the pages" "second second" "$(versions)"
