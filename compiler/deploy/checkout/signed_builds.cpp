@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/executor/host_client.h"
+#include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/streams.h"
@@ -40,10 +41,22 @@ SignedBuilds::SignedBuilds(std::string signers, std::string project_id)
 
 // --- The lines ---
 
-json::Value::Object SignedBuilds::statement_of(const Entry& entry) const {
-  return {{"project", project_id_},         {"image", entry.key},   {"reference", entry.build.reference},
-          {"context", entry.build.context}, {"id", entry.build.id}, {"digest", entry.build.digest},
-          {"serial", entry.serial}};
+std::string SignedBuilds::message_of(const Entry& entry) const {
+  const auto& build = entry.build;
+  return fmt::format("project {}\nimage {}\nreference {}\ncontext {}\nid {}\ndigest {}\nserial {}\n",
+                     project_id_, entry.key, build.reference, build.context, build.id, build.digest,
+                     entry.serial);
+}
+
+std::string SignedBuilds::line_of(const Entry& entry) const {
+  return json::write_line(json::Value::Object{{"project", project_id_},
+                                              {"image", entry.key},
+                                              {"reference", entry.build.reference},
+                                              {"context", entry.build.context},
+                                              {"id", entry.build.id},
+                                              {"digest", entry.build.digest},
+                                              {"serial", entry.serial},
+                                              {"signature", entry.signature}});
 }
 
 void SignedBuilds::add(std::string_view lines) {
@@ -76,11 +89,7 @@ Names SignedBuilds::add_from(const Hosts& hosts) {
 std::string SignedBuilds::lines_of(const Builds& builds) {
   std::string lines;
   for (const auto& [key, build] : builds) {
-    if (const auto* entry = find(key, build)) {
-      auto members = statement_of(*entry);
-      members["signature"] = entry->signature;
-      lines += json::write_line(members);
-    }
+    if (const auto* entry = find(key, build)) lines += line_of(*entry);
   }
   return lines;
 }
@@ -95,7 +104,7 @@ const SignedBuilds::Entry* SignedBuilds::find_latest(const std::string& key,
   }
   std::ranges::stable_sort(candidates, std::greater{}, &Entry::serial);
   for (auto* entry : candidates) {
-    if (!entry->is_valid) entry->is_valid = verify(json::write_line(statement_of(*entry)), entry->signature);
+    if (!entry->is_valid) entry->is_valid = verify(message_of(*entry), entry->signature);
     if (*entry->is_valid) return entry;
   }
   return nullptr;
@@ -168,11 +177,10 @@ Status SignedBuilds::sign(const std::string& key, const model::Build& build) {
   const auto* latest =
       find_latest(key, [&](const auto& other) { return other.reference == build.reference; });
   Entry entry{.key = key, .build = build, .serial = latest == nullptr ? 1 : latest->serial + 1};
-  auto members = statement_of(entry);
-  const auto signature = signature_of(json::write_line(members));
+  const auto signature = signature_of(message_of(entry));
   if (!signature) return signature.failure();
-  members["signature"] = *signature;
-  add(json::write_line(members));
+  entry.signature = *signature;
+  add(line_of(entry));
   return success();
 }
 

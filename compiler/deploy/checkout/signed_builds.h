@@ -1,7 +1,6 @@
 #pragma once
 
 #include "compiler/deploy/executor/hosts.h"
-#include "compiler/support/base/json.h"
 #include "compiler/tools/project/project.h"
 
 /// The builds that the hosts record instead of herd.lock. Root on a host can change that record, so a build
@@ -64,7 +63,9 @@ class SignedBuilds {
     std::optional<bool> is_valid = {};
   };
 
-  json::Value::Object statement_of(const Entry& entry) const;
+  /// Returns the bytes that the signature covers.
+  std::string message_of(const Entry& entry) const;
+  std::string line_of(const Entry& entry) const;
   /// Returns the valid entry of an image with the highest serial among those that are `wanted`, or null.
   const Entry* find_latest(const std::string& key, const std::function<bool(const model::Build&)>& wanted);
   const Entry* find(const std::string& key, const model::Build& build);

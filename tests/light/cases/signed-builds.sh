@@ -97,9 +97,11 @@ second_image=$(images_of_web)
 on ops110 docker exec web sed -i 's/printf second/printf forged/' /bin/serve.sh
 pet=$(on ops110 docker commit web)
 honest=$(on ops110 grep -F "$second_image" "$builds")
-statement=$(jq -cS --arg id "$pet" 'del(.signature) | .id = $id | .serial = 99' <<<"$honest")
+statement=$(jq -c --arg id "$pet" 'del(.signature) | .id = $id | .serial = 99' <<<"$honest")
+message=$(jq -r '("project", "image", "reference", "context", "id", "digest", "serial") as $name |
+  "\($name) \(.[$name])"' <<<"$statement")
 signed_by() { # KEY NAMESPACE
-  jq -c --arg signature "$(ssh-keygen -q -Y sign -n "$2" -f "$home/$1" <<<"$statement")" '.signature = $signature' \
+  jq -c --arg signature "$(ssh-keygen -q -Y sign -n "$2" -f "$home/$1" <<<"$message")" '.signature = $signature' \
     <<<"$statement"
 }
 forgeries=$(echo "${honest/"$second_image"/"$pet"}" "$statement" | jq -c . && signed_by stranger herdc-build &&
@@ -113,7 +115,7 @@ assert_equal "the containers" "$before" "$(instances web)"
 log "the forgeries differ from an accepted line only in their signatures"
 signed_by ci herdc-build | on ops110 tee --append "$builds" >/dev/null
 expect 0 workstation "${ci_deploy[@]}" --dry-run
-assert_matches '^ops100 +web +replace'
+assert_matches '^~ web: replace on ops100'
 
 log "without the honest line, the image is built again"
 for host in "${machines[@]}"; do
@@ -134,7 +136,7 @@ write_file ops110 "$commands/$digest" <"$WORK/sources"
 jq -c --arg digest "$digest" '.sources = $digest | .id |= sub("^[0-9]+"; "2001")' <<<"$entry" |
   on ops110 tee --append "$commands/log" >/dev/null
 refused --status 2 "no key in herd.signers has signed the build of web" \
-  "${in_clone[@]}" herdc rollback --yes --to "${digest:0:16}" --trust
+  "${in_clone[@]}" herdc rollback --yes --to "${digest:0:32}" --trust
 
 log "a host that sends another image under the right ID"
 on ops100 sh -c 'docker rm --force web && docker image rm --force "$1"' - "$(images_of_web)" >/dev/null
