@@ -61,7 +61,7 @@ assert_equal "the containers" "$before" "$(instances web idle)"
 log "a signed build counts as recorded, on a host and elsewhere"
 on ops110 docker save "$first_image" >"$home/web.tar"
 expect 0 workstation "${in_clone[@]}" herdc audit --require recorded /root/web.tar
-cp -r "$HERDC" "$home/clone" "$WORK/ops110/"
+cp -r "$home/bin/herdc" "$home/clone" "$WORK/ops110/"
 expect 0 ops110 env --chdir="$WORK/ops110/clone" ../herdc audit --docker --running --require recorded
 
 log "a change of code is built on the parent that a host has"

@@ -160,6 +160,7 @@ log "a pull request with outdated generated files fails"
 change cluster.herd '"v1"' '"v2"'
 propose outdated
 ((code != 0)) || fail "the workflow has passed"
+assert_output "changed  generated/e2e/core/web.sh"
 on workstation git switch --quiet main
 
 log "a blank host replaces a dead one, once its key is pinned"
