@@ -57,6 +57,7 @@ nav:
           - how-to/proxy.md
           - how-to/certificates.md
           - how-to/databases.md
+          - how-to/uploads.md
           - how-to/backups.md
           - how-to/official-images.md
           - how-to/ensemble.md

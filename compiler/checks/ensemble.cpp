@@ -305,7 +305,8 @@ void check_single_host(const Model& model, DiagnosticSink& sink) {
     }
     sink.report(catalog::single_host, service.on().span(), service->name)
         .with_hint(
-            mode == stateless ? "add a second host, so that the service survives the failure of one"
+            mode == stateless || mode == shared || mode == independent
+                ? "add a second host, so that the service survives the failure of one"
             : mode == replicated
                 ? "it replicates its state, so add hosts; a quorum needs three to survive the loss of one"
                 : "set `replication` to \"single\" if only one instance may run, or to \"stateless\" or "
@@ -350,7 +351,7 @@ void check_batched_state(const Model& model, DiagnosticSink& sink) {
       report("it is an ensemble");
     } else if (service.rolling_update()) {
       report("it has a rolling-update gate");
-    } else if (replication.mode != unknown && replication.mode != stateless) {
+    } else if (replication.mode != unknown && replication.mode != stateless && replication.mode != shared) {
       report("it is not stateless").with_note(replication.span, "its `replication` is set here");
     } else if (replication.mode == unknown && writes) {
       report("it writes to a volume")

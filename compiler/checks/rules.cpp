@@ -42,6 +42,7 @@ std::span<const topology::Rule> rules() {
       {"requires-mount", check_requires_mount},
       {"backup", check_backups},
       {"balanced-state", check_balanced_state},
+      {"shared-storage", check_shared_storage},
       // Ensembles and replicas
       {"single-host", check_single_host},
       {"single-instance", check_single_instance},

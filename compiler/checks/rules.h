@@ -58,6 +58,7 @@ RuleFunction check_forgotten_requires_mount;
 RuleFunction check_requires_mount;
 RuleFunction check_backups;
 RuleFunction check_balanced_state;
+RuleFunction check_shared_storage;
 
 // ensemble.cpp
 RuleFunction check_single_host;

@@ -11,6 +11,7 @@
 #include "compiler/model/build_options.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
+#include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/workloads.h"
 
@@ -164,6 +165,75 @@ std::vector<DataDirectory> data_directories(const Model& model, Workload workloa
     if (const auto* file = dockerfile_of(model, image)) add_dockerfile_volumes(image, *file, directories);
   }
   return directories;
+}
+
+// Data that is split between instances
+
+/// Returns the mounts through which a workload writes data.
+std::vector<model::MountView> data_mounts(const Model& model, Workload workload) {
+  std::vector<model::MountView> mounts;
+  for (const auto& [target, mount] : workload.mounts()) {
+    if (!mount.read_only().is_true() && model::is_data_volume(model[*mount.volume()])) {
+      mounts.push_back(mount);
+    }
+  }
+  return mounts;
+}
+
+/// Returns whether the source explains why any instance can answer a request. An image that is stateless
+/// explains nothing about a volume that the workload adds.
+bool explains_instances(const Model& model, Workload workload) {
+  using enum model::Replication::Mode;
+  const auto mode = model::replication_of(model, *workload).mode;
+  if (mode == single) return instance_count(workload) > 1;  // check_single_instance reports that
+  if (mode == stateless) return workload.replication() || data_mounts(model, workload).empty();
+  return mode != unknown || topology::ensemble_of(model, *workload).has_value();
+}
+
+/// Counts the instances that have a copy of the data of `workload`: its own, and those of the other `targets`
+/// of a route that write to one of its volumes.
+std::int64_t count_copies(const Model& model, Workload workload, const std::map<DeclId, PortView>& targets) {
+  std::set<DeclId> volumes;
+  for (const auto mount : data_mounts(model, workload)) volumes.insert(*mount.volume());
+  std::int64_t count = 0;
+  for (const auto& [id, port] : targets) {
+    const auto other = model::as<Workload>(model[id]);
+    const auto is_common = [&](model::MountView mount) { return volumes.contains(*mount.volume()); };
+    if (id == model.id_of(*workload) || std::ranges::any_of(data_mounts(model, other), is_common)) {
+      count += instance_count(other);
+    }
+  }
+  return count;
+}
+
+void check_route_targets(const Model& model, const std::string& name, model::RouteView route,
+                         std::set<DeclId>& reported, DiagnosticSink& sink) {
+  std::map<DeclId, PortView> targets;
+  for (const auto port : topology::ports_of(route)) {
+    if (model::as<Workload>(model[port->owner])) targets.emplace(port->owner, port);
+  }
+  for (const auto& [id, port] : targets) {
+    const auto target = model::as<Workload>(model[id]);
+    const auto mounts = data_mounts(model, target);
+    if (mounts.empty() && data_directories(model, target).empty()) continue;
+    const auto copies = count_copies(model, target, targets);
+    if (copies <= 1 || explains_instances(model, target) || !reported.insert(id).second) continue;
+
+    const auto mark = sink.mark();
+    auto& error = sink.report(catalog::unknown_replication, port.span(), name, copies, target->path);
+    if (mounts.empty()) {
+      error.with_note(target->span, "its image keeps data");
+    } else {
+      error.with_note(mounts.front().span(), fmt::format("each instance writes to its own `{}`",
+                                                         model[*mounts.front().volume()].path));
+    }
+    error.with_hint("run one instance, or keep the files in object storage")
+        .with_hint(fmt::format(
+            "or set the `replication` of `{}` to \"shared\" for shared storage, \"replicated\" if "
+            "the program copies the data, or \"independent\" if no instance needs that of another",
+            target->path));
+    model::attach_owner(*target, mark, sink);
+  }
 }
 
 }  // namespace
@@ -337,21 +407,28 @@ void check_requires_mount(const Model& model, DiagnosticSink& sink) {
 
 /// A route over instances that each store their own data gives inconsistent answers.
 void check_balanced_state(const Model& model, DiagnosticSink& sink) {
+  std::set<DeclId> reported;
   for (const auto proxy : all<ProxyView>(model)) {
     for (const auto& [name, route] : proxy.route()) {
-      for (const auto port : topology::ports_of(route)) {
-        const auto target = model::as<Workload>(model[port->owner]);
-        if (!target || route.only() || instance_count(target) <= 1 ||
-            model::replication_of(model, *target).mode != model::Replication::Mode::unknown ||
-            data_directories(model, target).empty()) {
-          continue;
-        }
-        sink.report(catalog::unknown_replication, port.span(), name, instance_count(target), target->path)
-            .with_note(target->span, "its image keeps data, and `replication` is not set")
-            .with_hint(
-                "run one instance, or set `replication` to \"replicated\" or \"stateless\" if any instance "
-                "can answer any request");
-      }
+      if (!route.only()) check_route_targets(model, name, route, reported, sink);
+    }
+  }
+}
+
+/// Only a volume driver can give several hosts the same files.
+void check_shared_storage(const Model& model, DiagnosticSink& sink) {
+  for (const auto workload : all<Workload>(model)) {
+    const auto replication = model::replication_of(model, *workload);
+    if (replication.mode != model::Replication::Mode::shared) continue;
+    for (const auto mount : data_mounts(model, workload)) {
+      const VolumeView volume(model[*mount.volume()]);
+      const bool is_local = volume.external().driver() == "local" && !volume.external().options();
+      if (volume.external() && !is_local) continue;
+      sink.report(catalog::volume_not_shared, mount.span(), workload->path, volume->path)
+          .with_note(replication.span, "they are declared to share their data here")
+          .with_hint(
+              "make it an `external` volume, such as `external { driver = \"local\", options { type = "
+              "\"nfs\", … } }`");
     }
   }
 }

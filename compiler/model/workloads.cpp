@@ -254,10 +254,12 @@ Replication replication_of(const Model& model, const Declaration& workload) {
     if (!official || has_configured_replicas(workload, *official->facts)) return {};
     return {single, official->span};
   }
-  return {declared == "stateless"    ? stateless
-          : declared == "replicated" ? replicated
-                                     : single,
-          declared.span()};
+  const std::map<std::string, Replication::Mode> modes = {{"stateless", stateless},
+                                                          {"replicated", replicated},
+                                                          {"single", single},
+                                                          {"shared", shared},
+                                                          {"independent", independent}};
+  return {modes.at(*declared), declared.span()};
 }
 
 bool share_a_host(const Model& model, DeclId one, DeclId other) {

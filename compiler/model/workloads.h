@@ -118,10 +118,12 @@ const ImageSettings* settings_of(const Model& model, DeclId base);
 /// Describes how several instances of a service or an app relate to each other.
 struct Replication {
   enum class Mode {
-    unknown,     ///< not declared
-    stateless,   ///< instances keep no state, so they are interchangeable
-    replicated,  ///< instances replicate their state among themselves
-    single,      ///< each instance has state of its own, so only one may run
+    unknown,      ///< not declared
+    stateless,    ///< instances keep no state, so they are interchangeable
+    replicated,   ///< instances replicate their state among themselves
+    single,       ///< each instance has state of its own, so only one may run
+    shared,       ///< instances use the same external volumes
+    independent,  ///< each instance has state of its own, which the others do not need
   };
   Mode mode = Mode::unknown;
   Span span = {};  ///< the declaration of the mode; unknown if there is none

@@ -193,7 +193,7 @@ class DeploymentBuilder {
         service.volumes.insert(volume->name);
       }
     }
-    service.is_replicated = service.is_ensemble || replication == replicated;
+    service.is_replicated = service.is_ensemble || replication == replicated || replication == shared;
     service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
                          !writable_volumes(view).empty();
     for (const auto& [path, mount] : view.mounts()) {

@@ -87,7 +87,7 @@ struct Deployment {
     /// `is_gated` means that it has a `rolling_update` block. The members of an ensemble need a quorum.
     bool is_proxy = false, is_gated = false, is_ensemble = false;
     bool has_builtin_gate = false;  ///< the deployment checks the other members before it stops one
-    bool is_replicated = false;     ///< a new host receives the data from the others
+    bool is_replicated = false;     ///< a new host receives the data from the others, or shares it
     bool keeps_data = false;        ///< it writes data that exists nowhere else
     std::vector<Span> origins = {};
     bool adopts = false;                ///< it names an unmanaged container that it replaces

@@ -169,10 +169,9 @@ class UnmountCheck {
 bool replicates_data(const model::Model& model, model::ServiceView service, const MembershipChange& hosts) {
   const auto ensemble = topology::ensemble_of(model, service);
   if (ensemble && (ensemble->quorum_env.empty() || hosts.loses_quorum())) return true;
-  if (model::replication_of(model, *service).mode == model::Replication::Mode::replicated &&
-      !hosts.kept.empty()) {
-    return true;
-  }
+  using enum model::Replication::Mode;
+  const auto mode = model::replication_of(model, *service).mode;
+  if (mode == shared || (mode == replicated && !hosts.kept.empty())) return true;
   return service.rolling_update() && hosts.kept.size() > hosts.removed.size();
 }
 
@@ -265,7 +264,7 @@ void check_abandoned_volumes(const backend::PlanContext& context, const DataMoun
       return true;
     }
     return service->name == before[old.service].name && mode != stateless && mode != replicated &&
-           !service.rolling_update() && !topology::ensemble_of(after, service);
+           mode != shared && !service.rolling_update() && !topology::ensemble_of(after, service);
   };
   for (const auto& [old_host, own] : mounts.old) {
     const auto& host = context.host_renames.contains(old_host) ? context.host_renames.at(old_host) : old_host;

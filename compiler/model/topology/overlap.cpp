@@ -17,7 +17,9 @@ std::string overlap_obstacle(const model::Model& model, model::ServiceView servi
     if (!mount.read_only().is_true()) return fmt::format("it writes to `{}`", path);
   }
   const auto mode = model::replication_of(model, *service).mode;
-  return mode == single || mode == replicated ? "its `replication` is not \"stateless\"" : "";
+  return mode == single || mode == replicated || mode == independent
+             ? "its `replication` is not \"stateless\""
+             : "";
 }
 
 }  // namespace herdc::topology

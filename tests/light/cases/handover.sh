@@ -10,7 +10,8 @@ declare_in_project <<'END'
 volume uploads { host_path = "/srv/uploads" }
 
 component service site from small {
-  on = ops
+  on          = ops
+  replication = "stateless" # the test collects the uploads from both hosts
   health { path = "/", start_period = 1s, interval = 1s }
 }
 
