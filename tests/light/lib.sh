@@ -1,6 +1,7 @@
 # Light hosts, and the workstation that deploys to them. The helpers of the deployment scenarios work on both.
 
 images='' # the cache entry with the images that each dockerd starts with; see use_library
+host_options=() # further options of machine.sh for each host, such as --bind
 
 # Makes the standard input the source, instead of the usual project, and builds its images or takes them from the cache.
 # Call it before start_light_hosts. The source can use the standard library.
@@ -50,7 +51,7 @@ boot_light_host() {
   mkdir -p "$WORK/$host" "$disks/$host"
   copy_images "$disks/$host"
   start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
-    --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" -- \
+    --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" "${host_options[@]}" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
   machine_process["$host"]=$started
   wait_for 20 "host $host" booted "$host"

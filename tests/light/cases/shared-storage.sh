@@ -1,11 +1,7 @@
 # A service with uploads gains and loses a host. Both hosts see the same directory, as they would with NFS.
+mkdir "$WORK/share"
+host_options=(--bind "$WORK/share:/mnt/share")
 start_light_hosts ops100 ops110
-share=$cache/share-${WORK##*/} # each host mounts the cache
-mkdir "$share"
-trap 'rm -rf "$share"' EXIT
-for host in "${machines[@]}"; do
-  on "$host" sh -ec 'mkdir -p /mnt/share; mount --bind "$1" /mnt/share' - "$share"
-done
 declare_in_project <<'END'
 volume uploads { external { driver = "local", options { type = "none", o = "bind", device = "/mnt/share" } } }
 volume spool {}
