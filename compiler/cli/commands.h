@@ -34,6 +34,8 @@ int run_reboot(const Options& options, Environment& environment);
 int run_reference(const Options& options, Environment& environment);
 int run_restart(const Options& options, Environment& environment);
 int run_rollback(const Options& options, Environment& environment);
+int run_start(const Options& options, Environment& environment);
+int run_stop(const Options& options, Environment& environment);
 int run_status(const Options& options, Environment& environment);
 int run_test(const Options& options, Environment& environment);
 int run_undrain(const Options& options, Environment& environment);

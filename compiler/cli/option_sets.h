@@ -26,6 +26,7 @@ void add_rollback(CLI::App& app, Options& options);
 void add_history(CLI::App& app, Options& options);
 void add_exec(CLI::App& app, Options& options);
 void add_restart(CLI::App& app, Options& options);
+void add_stop(CLI::App& app, Options& options);
 void add_drain(CLI::App& app, Options& options);
 void add_undrain(CLI::App& app, Options& options);
 void add_reboot(CLI::App& app, Options& options);

@@ -146,6 +146,9 @@ void add_rollout(CLI::App& app, Options& options) {
   add_yes(app, options);
   app.add_flag("--prune", remote.prune,
                "Remove services, apps, jobs and members that are no longer declared");
+  app.add_flag_callback(
+      "--start", [&remote] { remote.service_options.emplace_back("--start"); },
+      "Start the services that `herdc stop` has stopped, instead of refusing");
   add_data_changes(app, options);
   add_names(app, "--skip-check", "CODE", remote.skipped_checks,
             "Deploy although these checks of `herdc plan` fail");
@@ -251,6 +254,11 @@ void add_restart(CLI::App& app, Options& options) {
   app.add_option("SERVICE", options.remote.service, "Service, app or proxy")->type_name("")->required();
   add_change(app, options);
   add_host_limit(app, options);
+}
+
+void add_stop(CLI::App& app, Options& options) {
+  add_restart(app, options);
+  app.get_option("SERVICE")->description("Service or proxy");
 }
 
 void add_undrain(CLI::App& app, Options& options) {

@@ -69,7 +69,7 @@ int maintain(Maintenance::Kind kind, const std::vector<std::string>& patterns, c
         std::erase_if(others, [&](const auto& host) {
           return change->hosts.contains(host) || (restarted != nullptr && restarted->runs_on(host));
         });
-        const bool has_limit_option = kind == Maintenance::Kind::restart || kind == Maintenance::Kind::reboot;
+        const bool has_limit_option = Maintenance::is_of_services(kind) || kind == Maintenance::Kind::reboot;
         auto identities = remote.identify(others, has_limit_option);
         if (!identities) return Remote::exit_status(false);
 
@@ -97,7 +97,7 @@ Result<Maintenance> describe_maintenance(Maintenance::Kind kind, const std::vect
     return known.failure();
   }
   const auto targets =
-      kind == Maintenance::Kind::restart
+      Maintenance::is_of_services(kind)
           ? deploy::Names{}
           : find_targets(remote, patterns, kind == Maintenance::Kind::reboot ? "--limit" : "HOST");
   if (!targets) return targets.failure();
@@ -114,6 +114,19 @@ int run_restart(const Options& options, Environment& environment) {
   // With the token, a step that is repeated restarts its container only once.
   restart.remote.service_options.push_back("--restart=" + platform::random_hex(16));
   return maintain(Maintenance::Kind::restart, {}, restart, environment);
+}
+
+int run_stop(const Options& options, Environment& environment) {
+  auto stop = options;
+  stop.remote.only = {options.remote.service};
+  return maintain(Maintenance::Kind::stop, {}, stop, environment);
+}
+
+int run_start(const Options& options, Environment& environment) {
+  auto start = options;
+  start.remote.only = {options.remote.service};
+  start.remote.service_options.emplace_back("--start");
+  return maintain(Maintenance::Kind::start, {}, start, environment);
 }
 
 int run_drain(const Options& options, Environment& environment) {

@@ -458,6 +458,10 @@ Answer HostClient::change_members(const Service& service) const {
   return in_release("run", {members_path(service)});
 }
 
+Answer HostClient::keep_stopped(const Service& service) const {
+  return run_script({.service = service, .is_deployed = true}, {"--stop"});
+}
+
 Answer HostClient::stop_service(const std::string& service) const {
   return in_release("stop", {host_.group, service});
 }

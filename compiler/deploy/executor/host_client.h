@@ -113,6 +113,8 @@ class HostClient {
   /// Reports the deployed version of a service, without the lock.
   ServiceAnswer member_status(const Service& service) const;
   Answer change_members(const Service& service) const;
+  /// Stops a service until its script is run with --start.
+  Answer keep_stopped(const Service& service) const;
   /// Stops a service that is no longer declared here, so that `start_stopped` can start it again.
   Answer stop_service(const std::string& service) const;
   Answer start_stopped(const std::string& service) const;

@@ -1,4 +1,4 @@
-// The plans of `herdc restart`, `drain`, `undrain`, `reboot` and `reinstall`.
+// The plans of `herdc restart`, `stop`, `start`, `drain`, `undrain`, `reboot` and `reinstall`.
 
 #include <fmt/format.h>
 
@@ -23,9 +23,12 @@ class MaintenancePlanner {
   void run() {
     using enum Maintenance::Kind;
     plan_.is_maintenance = true;
-    if (change_.kind == restart) {
-      restart_services();
-      restart_apps();
+    if (Maintenance::is_of_services(change_.kind)) {
+      change_services();
+      change_apps();
+      if (plan_.stages.empty() && plan_.refusals.empty()) {
+        plan_.refusals.emplace_back("it runs on none of the selected hosts; check --limit");
+      }
       return;
     }
     for (const auto& host : cluster_.hosts) {
@@ -62,9 +65,24 @@ class MaintenancePlanner {
     return false;
   }
 
-  // --- Restarting ---
+  // --- Restarting, stopping and starting ---
 
-  void restart_services() {
+  Step step_for(const Deployment::Service& service, const std::string& host,
+                const ServiceReport& line) const {
+    if (change_.kind == Maintenance::Kind::stop) return {KeepStopped{&service}, host, "stop"};
+    if (change_.kind == Maintenance::Kind::start) {
+      return {UpdateService{.service = &service, .keeps_version = true, .is_parallel = true}, host, "start"};
+    }
+    const UpdateService restart{.service = &service,
+                                .keeps_version = true,
+                                .stops = line.running,
+                                .is_urgent = !line.is_healthy(),
+                                .is_last = line.leader};
+    return {restart, host, "restart"};
+  }
+
+  void change_services() {
+    plan_.checks_routes = change_.kind != Maintenance::Kind::stop;
     for (const auto& service : cluster_.services) {
       for (const auto& host : service.hosts) {
         if (!scope_.only.contains(service.declared_name()) || !scope_.hosts.contains(host)) continue;
@@ -77,12 +95,7 @@ class MaintenancePlanner {
                               : service.name + " has not been deployed; run `herdc deploy`"));
           continue;
         }
-        const UpdateService restart{.service = &service,
-                                    .keeps_version = true,
-                                    .stops = line->running,
-                                    .is_urgent = !line->is_healthy(),
-                                    .is_last = line->leader};
-        draft_.steps.push_back({restart, host, "restart"});
+        draft_.steps.push_back(step_for(service, host, *line));
       }
     }
     choose_surges(draft_);
@@ -94,7 +107,7 @@ class MaintenancePlanner {
     }
   }
 
-  void restart_apps() {
+  void change_apps() {
     for (const auto& launcher : cluster_.launchers) {
       const auto host = scope_.host_of(launcher);
       if (host.empty()) continue;
@@ -102,7 +115,11 @@ class MaintenancePlanner {
       for (const auto& app : scope_.workloads_of(launcher)) {
         if (!scope_.only.contains(app)) continue;
         const auto line = std::ranges::find(lines, app, &Report::resource);
-        if (line == lines.end() || (*line)->action != Report::Action::keep || !(*line)->error.empty()) {
+        if (change_.kind != Maintenance::Kind::restart) {
+          plan_.refusals.push_back(
+              fmt::format("{} is an app; to stop it, set `instances = 0` and deploy", app));
+        } else if (line == lines.end() || (*line)->action != Report::Action::keep ||
+                   !(*line)->error.empty()) {
           plan_.refusals.push_back(
               fmt::format("this version of {0} is not deployed on {1}; see `herdc status`, and run `herdc "
                           "deploy --only {0}`",
@@ -111,9 +128,6 @@ class MaintenancePlanner {
           add_stage({{RestartApp{&launcher, app}, host, "restart " + app}});
         }
       }
-    }
-    if (plan_.stages.empty() && plan_.refusals.empty()) {
-      plan_.refusals.emplace_back("it runs on none of the selected hosts; check --limit");
     }
   }
 
@@ -234,7 +248,7 @@ class MaintenancePlanner {
   void await_services(const Host& host) {
     for (const auto* service : scope_.services_on(host.name)) {
       if (const auto* line = draft_.find<ServiceReport>(host.name, service->name);
-          !service->job && line != nullptr && !line->image.empty() &&
+          !service->job && line != nullptr && !line->image.empty() && line->health != "stopped" &&
           line->is_healthy() == (change_.kind == Maintenance::Kind::reboot)) {
         add_stage({{.work = AwaitService{service},
                     .host = host.name,

@@ -31,10 +31,15 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
 
 /// A change to the running cluster that leaves its definition as it is.
 struct Maintenance {
-  enum class Kind { restart, drain, undrain, reboot, reinstall };
+  enum class Kind { restart, stop, start, drain, undrain, reboot, reinstall };
+
+  /// Returns whether a change applies to the `only` of the scope, instead of to `hosts`.
+  static bool is_of_services(Kind kind) {
+    return kind == Kind::restart || kind == Kind::stop || kind == Kind::start;
+  }
 
   Kind kind;
-  Names hosts = {};              ///< `restart` applies to the `only` of the scope instead
+  Names hosts = {};
   Names tolerated = {};          ///< --allow-downtime
   bool upgrades = false;         ///< --upgrade
   std::string own_machine = {};  ///< "BOOT_ID HOSTNAME" of the machine that runs herdc

@@ -6,6 +6,7 @@ std::string Step::name() const {
   if (const auto* scheduler = launcher()) return scheduler->name;
   return std::visit(Overloaded{[](const UpdateService& update) { return update.service->name; },
                                [](const AwaitService& wait) { return wait.service->name; },
+                               [](const KeepStopped& stop) { return stop.service->name; },
                                [](const ChangeMembers& change) { return change.service->name; },
                                [](const RemoveService& removal) { return removal.name; },
                                [](const ExcludeHosts& exclusion) { return exclusion.proxy->name; },

@@ -62,6 +62,11 @@ struct AwaitService {
   const Deployment::Service* service;
 };
 
+/// Stops a service until it is started on request.
+struct KeepStopped {
+  const Deployment::Service* service;
+};
+
 /// Changes the members of an ensemble.
 struct ChangeMembers {
   const Deployment::Service* service;
@@ -175,11 +180,11 @@ struct Reinstall {};
 struct Redeploy {};
 
 /// The steps of one stage run in the order of this list.
-using Work =
-    std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, RestoreServers, UpdateService,
-                 AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
-                 PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent, AwaitApps,
-                 Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes, ConfirmRoutes>;
+using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, RestoreServers, UpdateService,
+                          AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
+                          PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
+                          AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes,
+                          ConfirmRoutes, KeepStopped>;
 
 /// Some work on one host.
 struct Step {

@@ -93,5 +93,5 @@ release_claim() {
   done
   rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
   rm -f -- "$state_root/state/$name"{,.updated} {"$names_root","$mounted_names_root"}/"$name"
-  rm -f -- "$owners/$deployment/services/$name"
+  rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
 }

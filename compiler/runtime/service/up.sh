@@ -4,7 +4,7 @@ import common/messages common/paths common/report common/waiting docker/containe
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
 import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
-import service/reload service/reports service/rollback service/settings service/surge service/volumes
+import service/reload service/reports service/rollback service/settings service/stop service/surge service/volumes
 
 up() {
   if has_gate; then
@@ -16,6 +16,7 @@ up() {
   decide
   require_safe_start
   log_decision
+  forget_stop
   prepare_action
 
   trap 'abort_on_exit "$?"' EXIT

@@ -99,6 +99,10 @@ Outcome run(const AwaitService& wait, const Attempt& attempt) {
       attempt.host.update({.service = *wait.service, .is_deployed = true}, {}));
 }
 
+Outcome run(const KeepStopped& stop, const Attempt& attempt) {
+  return Outcome::of(attempt.host.keep_stopped(*stop.service));
+}
+
 Outcome run(const ChangeMembers& change, const Attempt& attempt) {
   return Outcome::repeating_if_waiting(attempt.host.change_members(*change.service));
 }

@@ -79,6 +79,7 @@ Outcome run(const Retire&, const Attempt& attempt);
 Outcome run(const UpdateService& update, const Attempt& attempt);
 void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout);
 Outcome run(const AwaitService& wait, const Attempt& attempt);
+Outcome run(const KeepStopped& stop, const Attempt& attempt);
 Outcome run(const ChangeMembers& change, const Attempt& attempt);
 Outcome run(const RemoveService& removal, const Attempt& attempt);
 void run_batch(const RemoveService&, const Batch& batch, Rollout& rollout);
