@@ -175,6 +175,18 @@ class Commands(Remote):
         self.assertIn("it needs a `mac` and an `os`", self.run_command("reinstall", "ops1", "--yes", code=1).err)
         self.assert_no_change()
 
+    def test_stop(self):
+        self.deploy()
+        self.run_command("stop", "site", "--limit", "ops2")
+        self.assertEqual([(call["host"], call["arguments"][-1]) for call in self.calls("run_deployed")],
+                         [("ops2", "--stop")])
+
+    def test_start(self):
+        self.deploy()
+        self.run_command("start", "site")
+        self.assertEqual(sorted(self.hosts("run_deployed")), ["ops1", "ops2"])
+        self.assertIn("--start", self.calls("run_deployed")[0]["arguments"])
+
     def test_restart(self):
         self.deploy()
         self.run_command("restart", "site")

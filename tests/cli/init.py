@@ -128,14 +128,16 @@ class Init(Case):
         self.assertIn("verify the host keys of 10.0.0.2,", result.out)
 
         project = self.directory / "repository/my ops"
-        self.assertEqual((project / "ci/known_hosts").read_text(), f"10.0.0.1 {key}\n[bastion.example.com]:2222 {key}\n")
+        self.assertEqual((project / "ci/known_hosts").read_text(),
+                         f"10.0.0.1 {key}\n[bastion.example.com]:2222 {key}\n")
         settings = subprocess.check_output(["ssh", "-TG", "-F", project / "ci/ssh_config", "jump"], text=True)
         self.assertLessEqual({"hostname bastion.example.com", "port 2222", "user guest"}, set(settings.splitlines()))
         workflow = yaml.safe_load((self.directory / "repository/.github/workflows/herdc.yml").read_text())
         self.assertEqual(workflow["defaults"]["run"]["working-directory"], "my ops")
         self.assertNotIn("secrets.", json.dumps([workflow["env"], workflow["jobs"]["plan"]]))
         self.assertIn("HERD_SECRET_DB_PASSWORD", workflow["jobs"]["deploy"]["steps"][-1]["env"])
-        self.assertFalse([path for path in project.rglob("*") if path.is_file() and b"PRIVATE KEY" in path.read_bytes()])
+        files = [path for path in project.rglob("*") if path.is_file()]
+        self.assertFalse([path for path in files if b"PRIVATE KEY" in path.read_bytes()])
 
     def test_ci_keeps_an_existing_pipeline_and_existing_signers(self):
         self.write("home/config", "")

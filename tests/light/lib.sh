@@ -1,6 +1,6 @@
 # Light hosts, and the workstation that deploys to them. The helpers of the deployment scenarios work on both.
 
-images='' # the cache entry with the images that each dockerd starts with; see use_library
+images=''       # the cache entry with the images that each dockerd starts with; see use_library
 host_options=() # further options of machine.sh for each host, such as --bind
 
 # Makes the standard input the source, instead of the usual project, and builds its images or takes them from the cache.

@@ -10,13 +10,11 @@ readonly kept_builds=1000
 
 # Adds the lines of the caller's file `builds`. Does nothing before this deployment owns the host.
 store_builds() {
-  local -a lines
+  local older lines
   [[ -s $work/builds ]] && owns || return 0
-  mapfile -t lines < <(
-    print_files "$owners/$deployment/builds" | grep -vxFf "$work/builds" || true
-    cat -- "$work/builds"
-  )
-  (update_record "$deployment/builds" "${lines[@]:${#lines[@]} > kept_builds ? -kept_builds : 0}")
+  older=$(print_files "$owners/$deployment/builds" | grep -vxFf "$work/builds") || true
+  lines=$(printf '%s\n' ${older:+"$older"} "$(<"$work/builds")" | tail -n "$kept_builds")
+  (update_record "$deployment/builds" "$lines")
 }
 
 # Prints the builds of all deployments, so that a take-over finds those of the former name.

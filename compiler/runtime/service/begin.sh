@@ -45,7 +45,7 @@ lock_and_inspect() {
 # Begins a run that changes a service. After this, its volumes exist and are safe to use.
 begin_changes() {
   lock_and_inspect
-  require_startable
+  refuse_if_kept_stopped
   require_adoptable
   check_volumes
   require_kept_data

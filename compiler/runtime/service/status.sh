@@ -14,7 +14,7 @@ look_at_containers() {
 # Implements --dry-run.
 plan_service() {
   look_at_containers
-  require_startable
+  refuse_if_kept_stopped
   require_adoptable
   check_volumes
   require_kept_data
@@ -82,7 +82,7 @@ describe_service() {
     report_flag adopts
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
-    require_startable
+    refuse_if_kept_stopped
     require_safe_start
   elif is_kept_stopped; then
     forget_changes

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
 # record makes every version of the service's script refuse to, until one is run with --start.
-import common/messages common/project common/this_host docker/containers host/ownership host/records
+import common/messages common/project docker/containers host/records
 import service/containers service/lock service/options service/settings
 
 stop_record() { REPLY=$deployment/kept-stopped/$service; }
@@ -28,7 +28,7 @@ keep_stopped() {
 }
 
 # Exits if the service must stay stopped. At boot, that is no failure.
-require_startable() {
+refuse_if_kept_stopped() {
   [[ -z ${options[start]} ]] && is_kept_stopped || return 0
   if [[ -n ${HERD_BOOT-} ]]; then
     log "skipped, because it was stopped on request"

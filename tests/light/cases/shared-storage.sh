@@ -14,7 +14,9 @@ service web from small {
   mounts { "/www" = uploads }
 }
 
-service mailer from small { on = ops, replication = "independent", args = ["sleep", "3600"], mounts { "/spool" = spool } }
+service mailer from small {
+  on = ops, replication = "independent", args = ["sleep", "3600"], mounts { "/spool" = spool }
+}
 END
 upload() { on "$1" docker exec web sh -c "echo $2 >/www/$2"; }
 download() { at_switch curl --silent --fail "http://$(address_of "$1"):8080/$2"; }

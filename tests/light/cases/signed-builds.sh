@@ -28,7 +28,16 @@ commit first
 
 ci_deploy=("${in_clone[@]}" herdc deploy --locked --yes --signing-key /root/ci)
 images_of_web() { for host in "${machines[@]}"; do on "$host" docker inspect --format '{{.Image}}' web; done | uniq; }
-assert_built() { assert_equal "the built images" "$1" "$(sed -n 's/.*Build [0-9]* images\? (\(.*\))$/\1/p' <<<"$output")"; }
+built_images() { sed -n 's/.*Build [0-9]* images\? (\(.*\))$/\1/p' <<<"$output"; }
+assert_built() { assert_equal "the built images" "$1" "$(built_images)"; }
+
+# lose HOST SERVICE: removes a container and its image.
+lose() {
+  local image
+  image=$(on "$1" docker inspect --format '{{.Image}}' "$2")
+  on "$1" docker rm --force "$2" >/dev/null
+  on "$1" docker image rm --force "$image" >/dev/null
+}
 
 # new_version TEXT: commits a change of code alone, which makes TEXT the page.
 new_version() {
@@ -139,7 +148,7 @@ refused --status 2 "no key in herd.signers has signed the build of web" \
   "${in_clone[@]}" herdc rollback --yes --to "${digest:0:32}" --trust
 
 log "a host that sends another image under the right ID"
-on ops100 sh -c 'docker rm --force web && docker image rm --force "$1"' - "$(images_of_web)" >/dev/null
+lose ops100 web
 write_file ops110 /run/bin/docker 0755 <<END
 #!/bin/sh
 [ "\$1" != save ] || set -- save $pet
@@ -154,7 +163,7 @@ assert_built ""
 assert_equal "the pages" "second second" "$(versions)"
 
 log "an image that no host has any more is built again, and so is its parent"
-on ops100 sh -c 'image=$(docker inspect --format {{.Image}} idle); docker rm --force idle; docker image rm --force $image'
+lose ops100 idle
 new_clone
 expect 0 workstation "${ci_deploy[@]}"
 assert_built "tools, shell"
@@ -167,7 +176,7 @@ log "a build that herd.lock records also comes from a host"
 rm "$source/herd.signers"
 deploy
 commit "Record the builds in herd.lock"
-on ops110 sh -c 'docker rm --force web && docker image rm --force "$1"' - "$(images_of_web)" >/dev/null
+lose ops110 web
 new_clone
 expect 0 workstation "${in_clone[@]}" herdc deploy --locked --yes
 assert_equal "the pages" "second second" "$(versions)"
