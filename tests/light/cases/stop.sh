@@ -2,7 +2,9 @@
 start_light_hosts ops100 ops110
 declare_web '["ops100", "ops110"]'
 declare_in_project <<'END'
-service worker from small { on = "ops100", restart = "no", args = ["sh", "-c", "trap 'exit 0' TERM; sleep 3600 & wait"] }
+service worker from small {
+  on = "ops100", restart = "no", args = ["sh", "-c", "trap 'exit 0' TERM; sleep 3600 & wait"]
+}
 END
 deploy
 write_rows
