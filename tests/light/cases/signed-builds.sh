@@ -140,6 +140,7 @@ refused --status 2 "no key in herd.signers has signed the build of web" \
 
 log "a host that sends another image under the right ID"
 on ops100 sh -c 'docker rm --force web && docker image rm --force "$1"' - "$(images_of_web)" >/dev/null
+pet=$(on ops110 docker commit web)
 write_file ops110 /run/bin/docker 0755 <<END
 #!/bin/sh
 [ "\$1" != save ] || set -- save $pet
