@@ -149,6 +149,7 @@ refused --status 2 "no key in herd.signers has signed the build of web" \
 
 log "a host that sends another image under the right ID"
 lose ops100 web
+pet=$(on ops110 docker commit web)
 write_file ops110 /run/bin/docker 0755 <<END
 #!/bin/sh
 [ "\$1" != save ] || set -- save $pet
