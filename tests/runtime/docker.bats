@@ -54,7 +54,7 @@ END
   docker fake image web:1
   docker run --detach --name=a web:1
   docker run --detach --name=b web:1
-  run_bash docker/containers '
+  run_bash host/removal '
     list_containers; id=${container_named[a]}; inspect_containers "$id"
     rename_container a b || rename_container a c
     change_container stop c; inspect_containers "$id"

@@ -5,7 +5,7 @@
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
 import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import service/begin service/containers service/copies service/create service/decision service/definition
+import host/removal service/begin service/containers service/copies service/create service/decision service/definition
 import service/health service/lock service/names service/network service/settings
 
 # The results of find_surge_flags.
