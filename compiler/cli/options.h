@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "compiler/cli/log_time.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/support/base/regex.h"
 #include "compiler/support/platform/environment.h"
 #include "compiler/tools/project/project.h"
 
@@ -61,8 +63,16 @@ struct RemoteOptions {
   bool is_temporary = false;  ///< --rm
   bool no_terminal = false;
   std::optional<int> tail;
-  bool follow = false;
   bool usage = false;
+};
+
+/// The options of `herdc logs`.
+struct LogOptions {
+  std::optional<LogTime> since;
+  std::optional<Regex> grep;  ///< matches the whole of each line that contains the user's pattern
+  int previous = 0;           ///< how many containers to go back
+  bool follow = false;
+  bool timestamps = false;
 };
 
 /// The options of `herdc import`.
@@ -128,6 +138,7 @@ struct Options {
   std::vector<std::string> changeable_volumes;           ///< plan, deploy: --allow-data-change
   AuditOptions audit;
   ImportOptions import;
+  LogOptions logs;
   RemoteOptions remote;
   LocalOptions local;
 };

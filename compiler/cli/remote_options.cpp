@@ -95,6 +95,27 @@ std::string is_host_pattern(const std::string& word) {
              : "it selects hosts; to override a resource limit, use `--max " + word + "`";
 }
 
+/// Validates the value of `--previous`, which is "true" if the flag has none.
+std::string is_container_count(const std::string& word) {
+  static const Regex grammar("true|[1-9][0-9]{0,3}");
+  return grammar.matches(word) ? "" : "expected a number of containers, as in --previous=2";
+}
+
+/// Parses the value of `--since`, or throws the error for CLI11.
+LogTime require_since(const std::string& word) {
+  if (const auto time = parse_since(word)) return *time;
+  throw CLI::ValidationError(
+      "--since", "expected a duration such as 1h30m, or a time with its zone such as 2026-05-31T08:00:00Z");
+}
+
+/// Returns an expression that matches each line that contains `pattern`, or throws the error for CLI11.
+Regex require_search_pattern(const std::string& pattern) {
+  const Regex whole_line(".*(?:" + pattern + ").*");
+  if (Regex(pattern).valid() && whole_line.valid()) return whole_line;
+  throw CLI::ValidationError(
+      "--grep", "expected a regular expression in RE2 syntax; escape ( [ * + ? with a backslash");
+}
+
 void add_host_limit(CLI::App& app, Options& options) {
   add_names(app, "--limit", "HOSTS", options.remote.hosts,
             "Select hosts by name, group or pattern, such as 'web*:!web2'")
@@ -294,14 +315,28 @@ void add_status(CLI::App& app, Options& options) {
 
 void add_logs(CLI::App& app, Options& options) {
   auto& remote = options.remote;
+  auto& logs = options.logs;
   app.add_option("SERVICE", remote.service, "Service, app, job or proxy")->type_name("")->required();
   add_remote(app, options);
   app.add_option("--host,--limit", remote.host, "Show only the logs of this host or group")
       ->type_name("HOST");
-  app.add_flag("-f,--follow", remote.follow, "Keep printing new lines");
+  auto* follow = app.add_flag("-f,--follow", logs.follow, "Keep printing new lines");
+  app.add_flag("-p,--previous", logs.previous,
+               "Show the log of the previous container; --previous=2 shows the one before it")
+      ->check(is_container_count)
+      ->excludes(follow);
   app.add_option("-n,--tail", remote.tail, "Show only the last N lines of each host")
       ->check(CLI::Range(0, 1'000'000'000).description(""))
       ->type_name("N");
+  app.add_option_function<std::string>(
+         "--since", [&logs](const std::string& word) { logs.since = require_since(word); },
+         "Show only the lines since a duration ago, such as 1h30m, or since an RFC 3339 time")
+      ->type_name("TIME");
+  app.add_option_function<std::string>(
+         "--grep", [&logs](const std::string& word) { logs.grep = require_search_pattern(word); },
+         "Show only the lines that contain this RE2 regular expression; applies after --tail")
+      ->type_name("REGEX");
+  app.add_flag("-t,--timestamps", logs.timestamps, "Show the time of each line, in UTC");
 }
 
 void add_run(CLI::App& app, Options& options) {

@@ -163,7 +163,7 @@ class Commands(Remote):
     def test_logs(self):
         for program, script in logs.PROGRAMS.items():
             self.fake(program, script)
-        self.assertEqual(self.output("logs", "site", "--host", "ops2"), "docker logs site on 10.0.0.2\n")
+        self.assertEqual(self.output("logs", "site", "--host", "ops2"), "docker logs --timestamps site on 10.0.0.2\n")
 
     def test_reboot(self):
         self.deploy()

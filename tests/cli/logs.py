@@ -1,5 +1,7 @@
 """Tests `herdc logs`. A fake ssh runs the remote command locally, with a fake sudo, id and docker."""
 import re
+import time
+from datetime import datetime
 
 from herdc import ROOT, Case, main
 
@@ -25,7 +27,8 @@ PROGRAMS = {
            '[[ $TARGET != "$DOWN" ]] || { echo refused >&2; exit 255; }; exec bash -c "${*: -1}"',
     "id": 'echo "${REMOTE_UID:-0}"',
     "sudo": 'echo "$*" >sudo.log; exec "${@:2}"',
-    "docker": 'eval "${OUTPUT:-echo docker $* on $TARGET}"',
+    # `at SECOND WORD...` prints a line of the log.
+    "docker": 'at() { echo "2026-05-31T08:00:0$1Z ${*:2}"; }; eval "${OUTPUT:-at 0 docker $* on $TARGET}"',
 }
 
 
@@ -43,33 +46,90 @@ class Logs(Case):
 
     def test_hosts_run_concurrently_and_lines_have_a_prefix(self):
         both_started = 'touch "$TARGET"; timeout 60 sh -c "until [ -e 10.0.0.9 -a -e 10.0.0.10 ]; do sleep 0.05; done"'
-        result = self.logs("site", OUTPUT=f'{both_started} && echo oops >&2 && printf "at $TARGET"')
+        result = self.logs("site", OUTPUT=f'{both_started} && at 1 oops >&2 && printf %s "$(at 2 at $TARGET)"')
         self.assertCountEqual(result.out.splitlines(),
                               ["ops9  | at 10.0.0.9", "ops10 | at 10.0.0.10", "ops9  | oops", "ops10 | oops"])
 
     def test_one_host(self):
-        self.assertEqual(self.logs("site", "--host", "ops9", "--follow", "--tail", "0").out,
-                         "docker logs --follow --tail=0 site on 10.0.0.9\n")
+        self.assertEqual(self.logs("site", "--host", "ops9", "--tail", "0").out,
+                         "docker logs --timestamps --tail=0 site on 10.0.0.9\n")
+
+    def test_hosts_and_streams_are_merged_by_time(self):
+        output = 'if [ $TARGET = 10.0.0.9 ]; then at 3 c; at 1.5 b >&2; else at 1.25 a; at 4 d; fi'
+        self.assertEqual(self.logs("site", OUTPUT=output).out, "ops10 | a\nops9  | b\nops9  | c\nops10 | d\n")
+
+    def test_logs_that_exceed_the_buffers_are_merged(self):
+        output = 'seq -f "2026-05-31T08:00:00.%06gZ x" $((${TARGET##*.} - 8)) 2 20000'
+        lines = self.logs("site", "--timestamps", OUTPUT=output).out.splitlines()
+        self.assertEqual([int(line[-9:-3]) for line in lines], list(range(1, 20001)))
+
+    def test_a_silent_host_does_not_hold_back_the_others(self):
+        output = 'if [ $TARGET = 10.0.0.9 ]; then until [ -s out ]; do sleep 0.1; done; at 1 late; else at 2 early; fi'
+        result = self.logs("site", "--timeout", "1", shell='"$@" >out; cat out', OUTPUT=output)
+        self.assertEqual(result.out, "ops10 | early\nops9  | late\n")
+        self.assertIn("ops9: no answer yet", result.err)
+
+    def test_following_merges_the_existing_lines_first(self):
+        output = 'case $TARGET$* in *9logs*--until*) at 2 b ;; *--until*) at 1 a ;; *9logs*) at 0 new ;; esac'
+        self.assertEqual(self.logs("site", "--follow", OUTPUT=output).out, "ops10 | a\nops9  | b\nops9  | new\n")
+
+    def test_a_host_cannot_use_the_prefix_of_another(self):
+        output = r'[ $TARGET = 10.0.0.10 ] || { at 1 "$(printf "\rops10 | a")"; echo "ops10 | b"; }'
+        result = self.logs("site", OUTPUT=output)
+        self.assertEqual(result.out, "ops9  | \\u{d}ops10 | a\n")
+        self.assertIn("ops9: ops10 | b\n", result.err)
+
+    def test_since(self):
+        output = 'echo "$*" >arguments; at 1 old; at 2 new'
+        self.assertEqual(self.logs("lone", "--since", "2026-05-31T10:30:01.5+02:30", OUTPUT=output).out, "new\n")
+        self.assertIn("--since=2026-05-31T08:00:01.500000000Z", (self.directory / "arguments").read_text())
+
+        before = time.time()
+        self.logs("lone", "--since", "1d1.5h30m", OUTPUT=output)
+        since = re.search("--since=(.{26})", (self.directory / "arguments").read_text())[1]
+        self.assertTrue(before <= datetime.fromisoformat(since + "+00:00").timestamp() + 26 * 3600 <= time.time())
+
+    def test_grep_sees_only_the_text(self):
+        output = 'at 1 Error one; at 2 no error; at 3 it is fine'
+        self.assertEqual(self.logs("lone", "-t", "--grep", "(?i)^error|2026|is", OUTPUT=output).out,
+                         "2026-05-31T08:00:01Z Error one\n2026-05-31T08:00:03Z it is fine\n")
+
+    def test_previous(self):
+        self.write("var/lib/herd/logs/demo/lone/1-id", "2026-05-31T08:00:01Z old\n2026-05-31T08:00:02Z crash\n")
+        in_group = {"HERD_ROOT": str(self.directory), "REMOTE_UID": "docker"}  # the fake `id` also prints the groups
+        self.assertEqual(self.logs("lone", "-p", "--since", "2026-05-31T08:00:02Z", **in_group).out, "crash\n")
+        self.assertTrue((self.directory / "sudo.log").exists())
+        self.assertIn("far1.example.org: the oldest kept log of lone is --previous=1",
+                      self.logs("lone", "--previous=2", code=1, **in_group).err)
+
+    def test_invalid_options(self):
+        for value in "yesterday", "10", "1w", "2026-05-31", "2026-05-31T08:00:00", "2026-02-30T08:00:00Z", "":
+            self.assertIn("--since: expected a duration", self.logs("site", "--since", value, code=2).err)
+        for value in "(", "a)(b", r"(a)\1":
+            self.assertIn("--grep: expected a regular expression", self.logs("site", "--grep", value, code=2).err)
+        self.assertIn("as in --previous=2", self.logs("site", "--previous=0", code=2).err)
+        self.assertIn("excludes", self.logs("site", "--previous", "--follow", code=2).err)
 
     def test_ssh_settings_and_sudo(self):
         self.assertEqual(self.logs("lone", "--host", "far1", "-i", "key", REMOTE_UID="1000").out,
-                         "docker logs lone on gate.example.org\n")
+                         "docker logs --timestamps lone on gate.example.org\n")
         self.assertRegex((self.directory / "sudo.log").read_text(), "^-n ")
         self.assertRegex((self.directory / "ssh.log").read_text(),
                          "-i key -oStrictHostKeyChecking=yes .* -oUser=deploy -oPort=2201 -oProxyJump=me@bastion:22 -- "
                          "gate.example.org\n")
 
     def test_following_ends_with_its_reader(self):
-        result = self.logs("lone", "--follow", shell='"$@" | head -n 1', OUTPUT="while echo line; do sleep 0.1; done")
+        result = self.logs("lone", "--follow", shell='"$@" | head -n 1',
+                           OUTPUT="[[ $* != *--follow* ]] || while at 0 line; do sleep 0.1; done")
         self.assertEqual(result.out, "line\n")
 
     def test_control_characters_are_escaped(self):
-        result = self.logs("lone", OUTPUT=r"printf 'a\e[2J\tb\rc\xff\r\n'")
+        result = self.logs("lone", OUTPUT=r"at 0 $'a\e[2J\tb\rc\xff\r'")
         self.assertEqual(result.out, "a\\u{1b}[2J\tb\\u{d}c\\xff\n")
 
     def test_unreachable_host_does_not_hide_the_others(self):
         result = self.logs("site", code=1, DOWN="10.0.0.9")
-        self.assertEqual(result.out, "ops10 | docker logs site on 10.0.0.10\n")
+        self.assertEqual(result.out, "ops10 | docker logs --timestamps site on 10.0.0.10\n")
         self.assertEqual(re.findall("error.*", result.err), ["error: ops9: unreachable: refused"])
 
     def test_errors(self):
@@ -87,6 +147,13 @@ class Logs(Case):
         self.assertIn("-- 10.0.0.10", (self.directory / "ssh.log").read_text())
         self.assertIn("/var/lib/herd/tree/demo/nomad/launch.sh --logs shop --tail=5",
                       (self.directory / "sudo.log").read_text())
+
+    def test_options_of_an_app_reach_its_launcher_and_grep_does_not_hide_an_error(self):
+        self.write("cluster.herd", CLUSTER + NOMAD)
+        result = self.logs("shop", "-pt", "--since", "2026-05-31T08:00:00Z", "--grep", "^x", REMOTE_UID="1000", code=1)
+        self.assertIn("--logs shop --since=2026-05-31T08:00:00.000000000Z --previous=1 --timestamps",
+                      (self.directory / "sudo.log").read_text())
+        self.assertIn("nomad/launch.sh", result.err)  # this machine has no release
 
     def test_app_on_marathon(self):
         self.assertIn("Mesos sandbox", self.logs("chronos", str(ROOT / "examples/factual/cluster.herd"), code=2).err)

@@ -42,7 +42,7 @@ class Sessions(Remote):
     def test_logs_are_escaped(self):
         for program, script in logs.PROGRAMS.items():
             self.fake(program, script)
-        self.assert_escaped(self.run_command("logs", "site", OUTPUT=f"echo '{EVIL}'"))
+        self.assert_escaped(self.run_command("logs", "site", OUTPUT=f"at 0 '{EVIL}'; echo '{EVIL}'"))
 
 
 if __name__ == "__main__":

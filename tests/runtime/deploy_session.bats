@@ -177,7 +177,7 @@ END
   write_file "$OWNER/services/web"
   on_docker 'logs *' 'echo "$*"; exit'
   run_script runtime/deploy/show_logs.sh web 'shop ops1 shop::ID' --tail=5
-  assert_equal "$stdout" 'logs --tail=5 web'
+  assert_equal "$stdout" 'logs --timestamps --tail=5 web'
   run_script runtime/deploy/show_logs.sh web 'shop ops1 shop::OTHER'
   assert_status 2
   assert_equal "$output" 'web on this host belongs to another deployment: shop ops1 shop::ID'

@@ -25,7 +25,9 @@ check_usage() { # OPTIONS STATUS TEXT
 @test "the command line" {
   each_row check_usage <<'END'
     --help            | 0 | --address=URL
-    --logs db         | 2 | unknown option --logs; see --help
+    --logs db         | 2 | does not support --logs; see --help
+    --nonsense        | 2 | unknown option --nonsense; see --help
+    --timestamps db   | 2 | --timestamps and --previous require --logs
     --status --run db | 2 | --status and --run are mutually exclusive
     --wait soon       | 2 | --wait requires a number, got soon
     --rollback        | 2 | --rollback requires a name

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "compiler/cli/commands.h"
+#include "compiler/cli/log_merger.h"
 #include "compiler/cli/remote.h"
 #include "compiler/deploy/executor/deployed.h"
 #include "compiler/model/topology/launchers.h"
@@ -19,6 +20,9 @@ struct LogSource {
   std::string host;
   deploy::Command command;
   std::string replica = {};  ///< its name, unless it is the first
+  bool is_launcher = false;
+
+  std::string label() const { return join_path(host, replica); }
 };
 
 /// Finds the sources of the logs of a service, an app or a job.
@@ -75,10 +79,14 @@ class LogFinder {
     return hosts;
   }
 
+  /// Returns the options that show_logs.sh and the launchers share.
   deploy::Words log_options() const {
+    const auto& logs = options_.logs;
     deploy::Words words;
-    if (options_.remote.follow) words.emplace_back("--follow");
+    if (logs.follow) words.emplace_back("--follow");
     if (options_.remote.tail) words.push_back(fmt::format("--tail={}", *options_.remote.tail));
+    if (logs.since) words.push_back("--since=" + format_log_time(*logs.since));
+    if (logs.previous > 0) words.push_back(fmt::format("--previous={}", logs.previous));
     return words;
   }
 
@@ -92,9 +100,10 @@ class LogFinder {
     for (const auto& replica : remote_.scope().cluster.services) {
       for (const auto& host : *hosts) {
         if (replica.name != name_ && replica.replica_of != name_) break;
-        sources.push_back(
-            {host, deploy::logs_command(remote_.scope().cluster, model_, replica.name, host, log_options()),
-             replica.name == name_ ? "" : replica.name});
+        auto command =
+            deploy::logs_command(remote_.scope().cluster, model_, replica.name, host, log_options());
+        if (options_.logs.previous > 0) command.user = deploy::Command::User::root;
+        sources.push_back({host, command, replica.name == name_ ? "" : replica.name});
       }
     }
     return sources;
@@ -107,17 +116,18 @@ class LogFinder {
                                             launcher.arguments,
                                             {"--logs", name},
                                             log_options()})};
+    if (options_.logs.timestamps) command.words.emplace_back("--timestamps");
     if (!launcher.is_local) {
       const auto hosts = narrow(launcher.hosts, launcher.name);
       if (!hosts) return hosts.failure();
-      return LogSource{hosts->front(), command};
+      return LogSource{.host = hosts->front(), .command = command, .is_launcher = true};
     }
     const auto full = compile_project(project_, options_, environment_);
     if (full->sink.has_errors()) return Failure{"the project has errors; see `herdc check`"};
     command.files =
         deploy::launcher_files((*select_cluster(full->compilation, options_))->tree, launcher.engine);
     command.user = deploy::Command::User::any;
-    return LogSource{launcher.hosts.front(), command};
+    return LogSource{.host = launcher.hosts.front(), .command = command, .is_launcher = true};
   }
 
   const Project& project_;
@@ -128,29 +138,94 @@ class LogFinder {
   const std::string& name_ = options_.remote.service;
 };
 
-int show_logs(std::vector<LogSource> sources, bool follows, Remote& remote) {
-  const auto hosts = remote.hosts();
-  std::size_t width = 0;
-  const auto label_of = [](const LogSource& source) { return join_path(source.host, source.replica); };
-  for (const auto& source : sources) width = std::max(width, label_of(source).size());
-  std::atomic<bool> succeeded = true;
-  platform::for_each_concurrently(
-      sources.size(), follows ? sources.size() : hosts.settings.parallel, [&](std::size_t i) {
-        const auto& host = sources[i].host;
-        const auto prefix = sources.size() > 1 ? fmt::format("{:{}} | ", label_of(sources[i]), width) : "";
-        sources[i].command.on_line = [&](bool, std::string_view line) {
-          remote.emit(Event::output(fmt::format("{}{}\n", prefix, line)).on(host));
-        };
-        sources[i].command.limits = {};
-        const auto result = remote.transport().run(hosts[host], sources[i].command);
-        if (result && result->exit_code == 0) return;
-        succeeded = false;
-        if (platform::InterruptCounter::count() == 0) {
-          remote.emit(Event::error(result ? "cannot read the logs" : result.failure().message).on(host));
-        }
-      });
-  return Remote::exit_status(succeeded);
-}
+/// Reads all sources at once, and prints their lines.
+class LogPrinter {
+ public:
+  LogPrinter(std::vector<LogSource> sources, const Options& options, Remote& remote)
+      : sources_(std::move(sources)),
+        options_(options.logs),
+        remote_(remote),
+        merger_(sources_.size(), std::chrono::seconds(options.remote.timeout.value_or(patience_seconds)),
+                {.print = [this](std::size_t i, const std::string& line) { print(i, line); },
+                 .report_late =
+                     [this](std::size_t i) { note(i, "no answer yet; its lines will not be merged"); }}) {
+    for (const auto& source : sources_) label_width_ = std::max(label_width_, source.label().size());
+  }
+
+  /// Returns the exit status. It suffices that one host has a previous container.
+  int run() {
+    platform::for_each_concurrently(sources_.size(), sources_.size(), [&](std::size_t i) { read(i); });
+    return Remote::exit_status(has_found_log_ && !has_failed_);
+  }
+
+ private:
+  static constexpr int patience_seconds = 10;
+  static constexpr int no_previous_log = 3;  ///< the exit status of show_logs.sh
+
+  void read(std::size_t i) {
+    const auto& source = sources_[i];
+    std::string hidden_line;  // the last one of a launcher, which may be its error message
+    auto command = source.command;
+    command.limits = {};
+    command.on_line = [&](bool, std::string_view line) {
+      if (!source.is_launcher) return receive_from_docker(i, line);
+      const bool is_shown = matches(line);
+      hidden_line = is_shown ? "" : line;
+      if (is_shown) print(i, line);
+    };
+    if (source.is_launcher) merger_.complete(i);  // its lines have no times
+    const auto result = remote_.transport().run(hosts_[source.host], command);
+    merger_.complete(i);
+
+    const bool lacks_log = result && !source.is_launcher && result->exit_code == no_previous_log;
+    if (result && result->exit_code == 0) {
+      has_found_log_ = true;
+    } else if (!lacks_log) {
+      fail(source, result ? "cannot read the logs" : result.failure().message, hidden_line);
+    }
+  }
+
+  /// Handles a line of show_logs.sh.
+  void receive_from_docker(std::size_t i, std::string_view line) {
+    if (line.empty()) return;
+    if (line == "herd:following") return merger_.complete(i);
+    const auto stamp = line.substr(0, line.find(' '));
+    const auto time = parse_log_time(stamp);
+    if (!time) return note(i, line);
+
+    // Docker stores a line of more than 16 KiB in parts, and repeats the time before each.
+    const auto text = replace_all(line, std::string(stamp) + " ", "");
+    if (*time < options_.since.value_or(*time) || !matches(text)) return merger_.skip();
+    merger_.add(i, *time, options_.timestamps ? fmt::format("{} {}", stamp, text) : text);
+  }
+
+  bool matches(std::string_view text) const { return !options_.grep || options_.grep->matches(text); }
+
+  void print(std::size_t i, std::string_view line) {
+    const auto prefix = sources_.size() > 1 ? fmt::format("{:{}} | ", sources_[i].label(), label_width_) : "";
+    if (platform::InterruptCounter::count() > 0) return;
+    remote_.emit(Event::output(fmt::format("{}{}\n", prefix, line)).on(sources_[i].host));
+  }
+
+  void note(std::size_t i, std::string_view message) {
+    remote_.emit(Event::finding(fmt::format("{}: {}", sources_[i].label(), message)));
+  }
+
+  void fail(const LogSource& source, const std::string& message, const std::string& detail) {
+    has_failed_ = true;
+    if (platform::InterruptCounter::count() > 0) return;
+    remote_.emit(Event::error(message + "\n" + detail).on(source.host));
+  }
+
+  const std::vector<LogSource> sources_;
+  const LogOptions& options_;
+  Remote& remote_;
+  const deploy::Hosts hosts_ = remote_.hosts();
+  LogMerger merger_;
+  std::size_t label_width_ = 0;
+  std::atomic<bool> has_found_log_ = false;
+  std::atomic<bool> has_failed_ = false;
+};
 
 }  // namespace
 
@@ -161,7 +236,7 @@ int run_logs(const Options& options, Environment& environment) {
                      [&](const Project& project, pipeline::Cluster& cluster, Remote& remote) {
                        auto sources = LogFinder(project, cluster.model, remote, options, environment).find();
                        if (!sources) return report_fatal(sources.failure().message, environment);
-                       return show_logs(std::move(*sources), options.remote.follow, remote);
+                       return LogPrinter(std::move(*sources), options, remote).run();
                      });
 }
 

@@ -12,8 +12,8 @@ std::string deployed_tree(const Deployment& cluster);
 /// with status 2 if there is none.
 Words deployed_script(const Deployment& cluster, const std::string& service, const std::string& host);
 
-/// Returns the call of `docker logs` with `options`. It exits with status 2 if the container belongs to
-/// another deployment.
+/// Returns the call of deploy/show_logs.sh, which describes `options`, the output and the exit statuses. The
+/// command runs as a user who may call Docker.
 Command logs_command(const Deployment& cluster, const model::Model& model, const std::string& service,
                      const std::string& host, const Words& options);
 

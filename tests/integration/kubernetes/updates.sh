@@ -18,6 +18,10 @@ wait_for 120 "the node port" answers one
 same "$(kube get services --output 'jsonpath={.items[*].spec.ports[*].nodePort}')" "$node_port" "the node ports"
 launch 0 --logs web --tail 1
 same "$(grep -c 'started one$' <<<"$output")" 2 "the number of logs"
+launch 0 --logs web --timestamps --since 2020-01-01T00:00:00.000000000Z
+same "$(grep -c 'Z started one$' <<<"$output")" 2 "the number of lines with a time"
+launch 0 --logs web --previous 1
+assert_output 'previous terminated container'
 
 log "scaling is kept until the declared count changes"
 kube scale deployment web --replicas 1 >/dev/null

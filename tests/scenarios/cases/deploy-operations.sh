@@ -61,6 +61,11 @@ expect 0 workstation herdc restart web --dry-run
 assert_equal "a container after a dry run" "$before" "$(instances web)"
 guide 'herdc restart web'
 ! grep -Fxf <(echo "$before") <(instances web) || fail "a container was not restarted"
+guide 'herdc logs web --since 15m --timestamps'
+assert_matches '^ops110 \| [0-9T:.-]+Z serving v1'
+guide "herdc logs web --grep '(?i)error|timeout'"
+guide 'herdc logs web --previous --tail 100'
+assert_matches '^ops110 \| serving v1'
 before=$(instances zookeeper | only_existing)
 expect 0 workstation herdc restart zookeeper
 ! grep -Fxf <(echo "$before") <(instances zookeeper) || fail "a member was not restarted"

@@ -156,7 +156,9 @@ engine_run() {
 
 engine_logs() {
   kube_once logs --selector "$(pod_selector)" --all-containers --prefix --ignore-errors --max-log-requests 1000 \
-    --tail "${given[tail]--1}" --follow="$(true_or_false "$follow")" || abort "$failed" "cannot read the logs of $id"
+    --tail "${given[tail]--1}" --follow="$(true_or_false "$follow")" ${timestamps:+--timestamps} \
+    ${given[since]:+"--since-time=${given[since]}"} ${given[previous]:+--previous} ||
+    abort "$failed" "cannot read the logs of $id"
 }
 
 engine_exec() {

@@ -9,7 +9,7 @@ launch_main() {
   reset_login 'set NOMAD_TOKEN to a management token'
   add_definitions nomad/jobs.jq
 
-  remove_options arguments
+  remove_options arguments since timestamps previous
   set_environment_help '
 Environment:
   HERD_SECRETS  Directory with one file for each secret
