@@ -59,6 +59,7 @@ assert_logs "$(printf %040000d 7)" --host ops100 --grep '^0+7$'
 
 log "the deployment that fixes a crash keeps the end of its log"
 say ops100 1 'seq 20000'
+# shellcheck disable=SC2016 # the container expands it
 say ops110 1 'printf "%0500d\n" $(seq 5000)'
 for host in ops110 ops100; do
   on "$host" docker exec web touch /crash
