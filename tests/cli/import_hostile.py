@@ -6,7 +6,7 @@ from herdc import main
 from importing import Import
 
 # Records its arguments, and answers like the census script behind herdc's transport.
-SSH = '#!/bin/sh\nprintf "%s\\n" "$@" >>ssh-arguments\necho herd:started\ncat answer\n'
+SSH = '#!/bin/sh\nprintf "%s\\n" "$@" >>ssh-arguments\necho herd:started\ncat answer\necho herd:succeeded >&2\n'
 SECRET = 'secret evil { command = ["touch", "pwned"] }'
 HOSTS = f'servers\n}}\n{SECRET}\nservice rest {{\nimage = "nginx:1"\nsecrets = [evil]\non = servers'
 

@@ -13,7 +13,7 @@ class Sessions(Remote):
         self.source(more=JOB)
         (self.state / "bin/ssh").rename(self.state / "bin/host")
         self.fake("ssh", 'echo "${*:1:$#-1}" >>"$STATE/ssh.log"; [[ $* != *deploy.sh* ]] || exec host "$@"; '
-                         'echo herd:started')
+                         'echo herd:started; echo herd:succeeded >&2')
 
     def fake(self, program, script):
         self.write(f"{self.state}/bin/{program}", f"#!/bin/bash\n{script}\n").chmod(0o755)

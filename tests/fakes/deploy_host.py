@@ -95,8 +95,10 @@ match None if "status" in extra else operation:
     case "remove": (disk / "running" / arguments[2]).unlink()
 if "shell" in extra:
     sys.stdout.flush()
-    os.execvp("sh", ["sh", "-c", extra["shell"]])
+    os.execvp("sh", ["sh", "-c", "trap '[ $? != 0 ] || echo herd:succeeded >&2' EXIT; " + extra["shell"]])
 for line in extra.get("reports", []):
     report(**line)
 sys.stderr.buffer.write(extra.get("log", "").encode())
+if extra.get("status", 0) == 0:
+    sys.stderr.buffer.write(b"herd:succeeded\n")
 sys.exit(extra.get("status", 0))

@@ -9,7 +9,8 @@ KEPT=$HERD_ROOT/herd-shared.tar.gz
 start_command() {
   tar -C "$FAKE/sent" -cz "${@:2}" >"$FAKE/input"
   run_bash common/lists 'real env "${@:2}" sh "$1" run.sh <"$FAKE/input"' \
-    "$repository/compiler/deploy/transport/scripts/start.sh" marker=started mode=files "parent=$HERD_ROOT" "digest=$1"
+    "$repository/compiler/deploy/transport/scripts/start.sh" marker=started success=done mode=files \
+    "parent=$HERD_ROOT" "digest=$1"
 }
 
 @test "a host keeps the shared files privately, and uses them only if they have the digest" {

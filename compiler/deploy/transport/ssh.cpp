@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <herdc/embedded_become_script.h>
+#include <herdc/embedded_become_with_password_script.h>
 #include <herdc/embedded_skip_login_script.h>
 #include <herdc/embedded_start_script.h>
 
@@ -30,6 +31,9 @@ constexpr int ssh_failed = 255;
 constexpr int safe_logins = 8;
 /// The line that precedes the output of a command in each stream. The login may print anything before it.
 constexpr std::string_view start_marker = "herd:started";
+/// The line that follows the standard error of a command that has succeeded. The exit status alone does not
+/// prove that, because it passes through sudo and the login shell.
+constexpr std::string_view success_marker = "herd:succeeded";
 /// The exit status of scripts/start.sh if the host lacks the shared files, as it does after a reboot.
 constexpr int lacks_shared_files = 75;
 
@@ -79,7 +83,7 @@ std::string on_one_line(std::string_view script) {
 /// Returns the script that runs its arguments as `user`.
 std::string privilege_script(Command::User user, bool sends_password) {
   if (user == Command::User::any) return R"(exec "$@")";
-  if (sends_password) return R"(exec sudo -k -S -p "" "$@")";  // with -k, sudo always consumes the password
+  if (sends_password) return on_one_line(embedded::become_with_password_script.front().bytes);
   return fmt::format("group={}; {}", user == Command::User::docker ? "docker" : "",
                      on_one_line(embedded::become_script.front().bytes));
 }
@@ -98,8 +102,8 @@ std::string archive_of(const Command& command, bool sends_shared) {
 /// Returns the script that runs the words of `command`. Its input starts with `archive_size` bytes of files.
 std::string command_script(const Command& command, std::size_t archive_size, bool sends_shared) {
   const auto* mode_without_files = command.on_line ? "stream" : "plain";
-  return fmt::format("marker={} mode={} parent={} size={} digest={}; {}", start_marker,
-                     command.has_files() ? "files" : mode_without_files,
+  return fmt::format("marker={} success={} mode={} parent={} size={} digest={}; {}", start_marker,
+                     success_marker, command.has_files() ? "files" : mode_without_files,
                      command.user == Command::User::root ? "/run" : "/dev/shm",
                      command.input ? std::to_string(archive_size) : "",
                      command.shared && !sends_shared ? command.shared->digest : "",
@@ -111,6 +115,14 @@ bool skip_login(std::string& text) {
   const auto line = std::string(start_marker) + "\n";
   const auto marker = text.find(line);
   if (marker != std::string::npos) text.erase(0, marker + line.size());
+  return marker != std::string::npos;
+}
+
+/// Removes the success marker from `errors`. Returns whether there was one.
+bool remove_success_marker(std::string& errors) {
+  const auto line = std::string(success_marker) + "\n";
+  const auto marker = errors.rfind(line);
+  if (marker != std::string::npos) errors.erase(marker, line.size());
   return marker != std::string::npos;
 }
 
@@ -236,6 +248,11 @@ SshTransport::Attempt SshTransport::start(const backend::Deployment::Host& host,
   if (command.on_line) {
     program.on_line = [&](bool is_stderr, std::string_view line) {
       auto& has_started = is_stderr ? has_log_started : attempt.has_started;
+      if (is_stderr && has_started && line.ends_with(success_marker)) {
+        attempt.has_succeeded = true;
+        line.remove_suffix(success_marker.size());
+        if (line.empty()) return;
+      }
       if (has_started) return command.on_line(is_stderr, line);
       has_started = line.ends_with(start_marker);
       if (is_stderr && early_errors.size() < 65536) early_errors.append(line).append("\n");
@@ -250,6 +267,7 @@ SshTransport::Attempt SshTransport::start(const backend::Deployment::Host& host,
   if (!has_log_started) attempt.result.errors += early_errors;
   attempt.has_started |= skip_login(attempt.result.output);
   skip_login(attempt.result.errors);
+  attempt.has_succeeded |= remove_success_marker(attempt.result.errors);
   return attempt;
 }
 
@@ -295,14 +313,10 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
   auto last = attempt_with_retries(host, command, sends_password);
   const bool has_sudo_refused = last.can_repeat(command) && last.result.exit_code != ssh_failed;
   if (has_sudo_refused && !sends_password && settings_.sudo_password) {
-    // The password is tried alone, because sudo would take the lines after a wrong one for further attempts.
-    last = attempt(host, {{"true"}}, true);
-    if (last.has_started) {
-      lock.lock();
-      need_password_.insert(host.name);
-      lock.unlock();
-      last = attempt(host, command, true);
-    }
+    last = attempt(host, command, true);
+    lock.lock();
+    if (last.has_started) need_password_.insert(host.name);
+    lock.unlock();
   }
 
   const auto& [status, output, errors] = last.result;
@@ -310,6 +324,9 @@ Result<platform::ProgramResult> SshTransport::run(const backend::Deployment::Hos
   if (status == platform::exceeded_limit) return Failure{errors};
   if (status == ssh_failed) {
     return Failure{last.has_started ? "the connection was lost" : explain_ssh_error(host, errors)};
+  }
+  if (status == 0 && !(last.has_started && last.has_succeeded)) {
+    return Failure{"the command has ended without its answer; check sudo and the login scripts of the host"};
   }
   if (last.has_started) return std::move(last.result);
   return Failure{fmt::format(

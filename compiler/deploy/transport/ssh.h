@@ -38,7 +38,8 @@ class SshTransport : public Transport {
  private:
   struct Attempt {
     platform::ProgramResult result;
-    bool has_started = false;  ///< SSH and sudo have worked
+    bool has_started = false;    ///< SSH and sudo have worked
+    bool has_succeeded = false;  ///< the host has confirmed the exit status 0
 
     /// A command that has started must not run twice, and its input can be read only once.
     bool can_repeat(const Command& command) const { return !has_started && !command.input; }

@@ -61,8 +61,8 @@ class Transport {
   /// Runs a command and waits for it. Several threads may call this at once.
   ///
   /// Fails if the host cannot be reached, the user cannot become root, the connection is lost or
-  /// interrupted, or the answer exceeds its limits. In the last three cases, the program may still be
-  /// running.
+  /// interrupted, or the answer is incomplete or exceeds its limits. In the last four cases, the program may
+  /// still be running.
   virtual Result<platform::ProgramResult> run(const backend::Deployment::Host& host,
                                               const Command& command) = 0;
 

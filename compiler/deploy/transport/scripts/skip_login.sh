@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # ssh.cpp sets the variable
 # Runs its arguments, which are an ssh command, and drops the output that precedes the line `marker` in each stream.
+# Exits with its status. Without the marker, the remote command has not run, which is never a success.
 
-# Prints that output only if the marker never arrives, because it then explains an error of ssh or sudo.
+# Prints that output only if the marker never arrives, because it then explains an error of ssh or sudo. Fails then.
 skip_login() {
   local line skipped=''
   while IFS= read -r line; do
@@ -11,6 +12,7 @@ skip_login() {
     skipped+=$line$'\n'
   done
   printf %s "$skipped$line" >&2
+  return 1
 }
 
 # This is no pipeline, because `wait` may return the status of its last command despite `pipefail`. The filter of the
@@ -24,5 +26,8 @@ exec 4>&-
 trap 'kill "$command"' HUP INT TERM
 wait "$command"
 status=$?
-wait "$filter"
+if ! wait "$filter" && ((status == 0)); then
+  echo 'herdc: the host has not run the command; check its sudo and its login scripts' >&2
+  exit 1
+fi
 exit "$status"

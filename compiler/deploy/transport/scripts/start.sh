@@ -1,11 +1,12 @@
 # shellcheck shell=sh disable=SC2154 # ssh.cpp sets the variables
 # Runs its arguments, with these variables:
 #
-#   marker  The line that precedes the output in each stream
-#   mode    `plain`, `stream` for a command that runs until the caller disconnects, or `files`
-#   parent  For `files`, a directory in memory
-#   size    For `files`, the size of the archive if more input follows it
-#   digest  For `files`, the SHA-256 digest of the shared files if an earlier command has sent them
+#   marker   The line that precedes the output in each stream
+#   success  The line that ends the standard error if the command has succeeded
+#   mode     `plain`, `stream` for a command that runs until the caller disconnects, or `files`
+#   parent   For `files`, a directory in memory
+#   size     For `files`, the size of the archive if more input follows it
+#   digest   For `files`, the SHA-256 digest of the shared files if an earlier command has sent them
 #
 # With `files`, the input starts with an archive, and the first argument is a script in it or in the shared files. Those
 # arrive as its member shared.tar.gz, and only for root, who alone can write to `parent`.
@@ -21,17 +22,21 @@ echo "$marker"
 echo "$marker" >&2
 export HERD_CALLER=herdc
 if [ "$mode" = plain ]; then
-  exec "$@"
+  "$@" && echo "$success" >&2
+  exit
 fi
 
 # Without a terminal, a closed connection sends no signal, so the end of the input does.
 if [ "$mode" = stream ]; then
   exec 3<&0
+  "$@" 2>&1 </dev/null &
+  command=$!
   {
     cat <&3
-    kill $$
+    kill "$command"
   } >/dev/null 2>&1 &
-  exec "$@" 2>&1 </dev/null
+  wait "$command" && echo "$success" >&2
+  exit
 fi
 
 umask 022
@@ -61,4 +66,4 @@ if [ -d "$directory/secrets" ]; then
 fi
 script=$directory/$1
 shift
-bash "$script" "$@"
+bash "$script" "$@" && echo "$success" >&2
