@@ -42,6 +42,7 @@ herdc_cli_tests(
   fmt
   git_workflow
   graph
+  host_access
   host_names
   hosts_file
   image_settings

@@ -60,6 +60,17 @@ check_reach() { # EARLIER_RULE STATUS
 END
 }
 
+@test "the rules that admit containers are in the table filter, and their loss is a difference" {
+  as_shop 'set_rules shop.web "$(admit_containers herd-shop "-p tcp --dport 80")"; firewall_is_active'
+  assert_status 0
+  grep -qxE -- '-A HERD-LOCAL -i br-herd-.{7} -p tcp --dport 80 -j ACCEPT' "$FAKE/iptables.filter"
+  refute_file "$FAKE/iptables"
+
+  sed -i '/INPUT -j HERD-LOCAL/d' "$FAKE/iptables.filter"
+  as_shop firewall_is_active
+  assert_status 1
+}
+
 @test "a network is not created unless its rule is loaded" {
   stub iptables-restore 'return 1'
   as_shop 'with_network_lock create_network herd-shop || exit 7'

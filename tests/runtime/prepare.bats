@@ -51,7 +51,7 @@ start_dockerd() {
     agent_clients=(10.9.0.0/16 cluster) agent_units=agent@ agent_port=5051; agent_port_of[ops1]=5052'
   write_file "$GENERATED/machines/ops/herd-shop-ops.service" '[Unit]'
   mkdir -p "$HERD_ROOT/run/systemd/system"
-  stub systemctl '[[ $1 != enable ]] || : >"$FAKE/enabled"; [[ $1 != is-enabled || -e $FAKE/enabled ]]'
+  stub systemctl '[[ $1 != enable ]] || : >"$FAKE/on.$3"; [[ $1 != is-enabled || -e $FAKE/on.$3 ]]'
 
   cp -a "$HERD_ROOT" "$FAKE/before"
   prepare_as 1000 --plan --json
@@ -276,6 +276,27 @@ check_packages() { # PACKAGES CODE MESSAGE CALL
 END
 }
 
+check_lock() { # FAILURES ERROR STATUS CALLS
+  stub apt-get '((++attempts > '"$1"')) || { echo "'"$2"'" >&2; return 100; }'
+  run_bash common/apt 'attempts=0; apt_get update'
+  assert_status "$3"
+  assert_equal "$(calls 'apt-get update' | wc -l)" "$4"
+  if (($4 > 1)); then
+    assert_output "waiting for another package manager, for up to 15 minutes: ${2#E: }"
+  fi
+}
+
+@test "apt is repeated while another program holds a lock" {
+  each_row check_lock <<'END'
+    2 | E: Could not get lock /var/lib/apt/lists/lock                 | 0   | 3
+    1 | dpkg: error: dpkg frontend lock was locked by another process | 0   | 2
+    1 | E: Unable to locate package                                   | 100 | 1
+END
+  run_bash common/apt 'apt-get() { echo "E: Could not get lock" >&2; ((SECONDS += 400)); return 100; }
+    apt_get update'
+  assert_status 100
+}
+
 check_grub() { # BEFORE STATUS_OF_UPDATE_GRUB STATUS COMMAND_LINE
   echo "$1" >"$grub"
   run_bash prepare/kernel "update-grub() { return $2; }; prepare_kernel"
@@ -299,4 +320,19 @@ END
   run_bash prepare/boot 'set_host ops1; configure_boot_host boot.service'
   refute_file "$units/boot.service.d/host.conf"
   assert_called 'systemctl daemon-reload'
+}
+
+@test "a unit restores /etc/hosts at boot, also without services and before the host has its address" {
+  local prepared
+  mkdir -p "$HERD_ROOT/run/systemd/system"
+  write_prepare
+  prepare_as 0
+  prepared=$(<"$hosts")
+  grep -qx "ExecStart=.*/tree/shop/machines/ops/prepare.sh --names" "$units/herd-shop.names.service"
+
+  echo '127.0.0.1 localhost' >"$hosts"
+  FAKE_ADDRESSES=127.0.0.1 prepare_as 0 --names
+  assert_status 0
+  assert_file "$hosts" "$prepared"
+  refute_called '@(docker|systemctl) *'
 }

@@ -40,6 +40,22 @@ setup() { restore_host deployed; }
   assert_equal "${stdout//$'\n'/ }" "$(echo --add-host={db:172.17.0.1,ops1:10.0.0.1,ops2:10.0.0.2,ops3:10.0.0.3})"
 }
 
+check_admitted() { # NETWORKS FLAG HOST_NETWORK_PORT MATCH
+  run_bash service/network 'first_name=shop networks=($1) host_network_ports=($3); name_networks
+    bridge_of() { REPLY=$1; }; admit_own_containers "$2"' "${@:1:3}"
+  assert_equal "$(sed 's/^4 -A HERD-LOCAL //; s/ -j ACCEPT$//' <<<"$stdout" | paste -sd ,)" "$4"
+}
+
+@test "the containers of a host are admitted to the ports of its services" {
+  each_row check_admitted <<'END'
+    default               | --publish=10.0.0.1:80:8080/tcp |           | -i shop -d 10.0.0.1 -p tcp --dport 80
+    default               | --publish=0.0.0.0:7-9:7-9/udp  |           | -i shop -p udp --dport 7:9
+    own:a internal:b      | --publish=:80:80/tcp           |           | -i shop_own_a -p tcp --dport 80
+    default               | --expose=80/tcp                |           |
+                          | --network=host                 | 53-54/udp | -i shop -p udp --dport 53:54
+END
+}
+
 @test "other hosts, and a lost network, need no restart" {
   echo 'hosts_of ops ops1 ops4 at 10.0.0.1 10.0.0.4' >"$GENERATED/hosts.conf"
   docker network disconnect herd-shop web

@@ -60,11 +60,15 @@ timeout() {
   fi
 }
 
-# fake_iptables PROGRAM ARG...: -S lists what PROGRAM-restore has received. Everything else succeeds.
+# fake_iptables PROGRAM ARG...: -S lists what PROGRAM-restore has received for the table. Everything else succeeds.
 fake_iptables() {
+  local stub_file=$FAKE/$1
   log_call "$@"
+  if [[ $* == *' -t filter '* ]]; then
+    stub_file+=.filter
+  fi
   if [[ $* == *' -S'* ]]; then
-    [[ -e $FAKE/$1 ]] && echo "$(<"$FAKE/$1")"
+    [[ -e $stub_file ]] && echo "$(<"$stub_file")"
   fi
 }
 
@@ -73,7 +77,11 @@ fake_iptables_restore() {
   local stub_rules
   log_call "$1-restore"
   IFS= read -r -d '' stub_rules || true
-  printf %s "$stub_rules" >"$FAKE/$1"
+  if [[ $stub_rules == '*filter'* ]]; then
+    printf %s "${stub_rules/-I INPUT/-A INPUT}" >"$FAKE/$1.filter"
+  else
+    printf %s "$stub_rules" >"$FAKE/$1"
+  fi
 }
 
 iptables() { fake_iptables iptables "$@"; }

@@ -99,6 +99,7 @@ class DeploymentBuilder {
     for (const auto id : input_.graph.start_order) add_service(id);
     for (auto& service : result_.services) add_dependencies(service);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
+    add_clients();
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
     for (const auto secret : model::all<model::SecretView>(model_)) {
@@ -232,6 +233,41 @@ class DeploymentBuilder {
       service.after.insert(model_[id].name);
       if (!model::awaits_health(model::ServiceView(model_[service.id]), id)) {
         service.after_start.insert(model_[id].name);
+      }
+    }
+  }
+
+  /// Returns the hosts of a service, a job, a proxy or an agent pool. Other declarations have none.
+  std::vector<model::HostId> hosts_running(DeclId id) const {
+    if (const auto service = model::as<model::ServiceView>(model_[id])) return service.on().to_vector();
+    if (const auto proxy = model::as<model::ProxyView>(model_[id])) return proxy.on().to_vector();
+    if (model_[id].kind != BlockType::slaves) return {};
+    const auto agents = model_.hosts_of(id);
+    return {agents.begin(), agents.end()};
+  }
+
+  /// Sets `client_hosts` and `ports` of each service.
+  void add_clients() {
+    std::map<DeclId, std::set<DeclId>> clients;
+    for (const auto& edge : model_.edges) clients[edge.to].insert(edge.from);
+    for (auto& service : result_.services) {
+      if (service.is_replicated) clients[service.id].insert(service.id);
+      std::set<model::HostId> hosts;
+      for (const auto client : clients[service.id]) {
+        std::ranges::copy(hosts_running(client), std::inserter(hosts, hosts.end()));
+      }
+      std::erase_if(hosts, [&](auto host) { return model_.hosts[host].address.empty(); });
+      for (const auto host : hosts) service.client_hosts.insert(model_.hosts[host].name);
+
+      const model::ServiceView view(model_[service.id]);
+      for (const auto& [name, port] : view.ports()) {
+        const auto is_admitted = [&](auto host) { return topology::admits(port, model_.hosts[host]); };
+        const auto number = topology::reachable_number(port);
+        if (number && port.protocol() == "tcp" && !topology::is_private(port) && !port.address() &&
+            std::ranges::all_of(hosts, is_admitted)) {
+          service.ports.push_back(
+              {*number, view.network() == "host" ? std::nullopt : port.listen().optional()});
+        }
       }
     }
   }

@@ -70,6 +70,12 @@ struct Deployment {
     std::string release;  ///< the tag of that build
   };
 
+  /// A TCP port on the address of a host.
+  struct Port {
+    std::int64_t number;
+    std::optional<std::int64_t> forwarded_to = {};  ///< the container's port, unless it has host networking
+  };
+
   /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
   struct Service {
     std::string name;
@@ -98,6 +104,8 @@ struct Deployment {
     Names after_start = {};             ///< those of them that need not be healthy by then
     Names mounted_volumes = {};         ///< including those that it only reads
     std::vector<std::string> route_table = {};  ///< of a proxy; see `route_table_prefix`
+    Names client_hosts = {};       ///< the hosts of its members and of everything that references it
+    std::vector<Port> ports = {};  ///< those that all of these hosts may connect to
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }

@@ -4,6 +4,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/executor/blocked_ports.h"
 #include "compiler/deploy/executor/queries.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/pin/builds.h"
@@ -22,7 +23,10 @@ int run_status(const Options& options, Environment& environment) {
         }
         const auto rows = deploy::query_status(remote.hosts(), {.measures_usage = options.remote.usage});
         remote.output.print_status(rows);
-        return Remote::exit_status(std::ranges::all_of(rows, &deploy::StatusRow::is_fine));
+        const bool is_fine = std::ranges::all_of(rows, &deploy::StatusRow::is_fine);
+        // With `--format json`, the output is a single document.
+        if (!is_fine && options.format != "json") deploy::report_blocked_ports(remote.hosts(), remote.emit);
+        return Remote::exit_status(is_fine);
       });
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 
 #include "compiler/deploy/planner/report.h"
 
@@ -61,6 +62,10 @@ struct ResumeAnswer : Answer {
 
 struct PullAnswer : Answer {
   std::map<std::string, std::string> missing = {};  ///< why each image was not pulled, by its reference
+};
+
+struct ConnectAnswer : Answer {
+  std::set<std::string> reached = {};  ///< the endpoints that have accepted a connection
 };
 
 struct LayersAnswer : Answer {

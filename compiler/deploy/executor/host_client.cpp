@@ -126,6 +126,15 @@ HostClient HostClient::tolerating(int interrupts) const {
   return client;
 }
 
+HostClient HostClient::showing_waits(LogHandler on_wait) const {
+  auto client = *this;
+  // See `log_waiting` in runtime/common/messages.sh.
+  client.on_wait_ = [on_wait = std::move(on_wait)](std::string_view line) {
+    if (line.starts_with("waiting for ")) on_wait(line);
+  };
+  return client;
+}
+
 std::chrono::seconds HostClient::time_limit(Duration duration) const {
   using namespace std::chrono_literals;
   const auto& settings = hosts_.settings;
@@ -140,6 +149,8 @@ std::chrono::seconds HostClient::time_limit(Duration duration) const {
     for_query += std::chrono::seconds(service->check_seconds);  // a check that hangs must not fail the report
   }
   switch (duration) {
+    case Duration::hint:
+      return 20s;
     case Duration::query:
       return for_query;
     case Duration::locking:
@@ -160,12 +171,28 @@ Command HostClient::limited(Duration duration, Command command) const {
   return command;
 }
 
-ReportAnswer HostClient::call(Duration duration, Command command) const {
-  return parse_answer(hosts_.run(name(), limited(duration, std::move(command))));
+Result<platform::ProgramResult> HostClient::send(Command command, const LogHandler& on_log,
+                                                 bool is_local) const {
+  std::string output, log;
+  if (on_log) {
+    command.on_line = [&](bool is_stderr, std::string_view line) {
+      (is_stderr ? log : output).append(line).append("\n");
+      platform::keep_end_of_log(log);
+      if (is_stderr) on_log(hosts_.redact(std::string(line)));
+    };
+  }
+  auto result =
+      is_local ? hosts_.run_locally(name(), std::move(command)) : hosts_.run(name(), std::move(command));
+  if (result) *result = {result->exit_code, output + result->output, log + result->errors};
+  return result;
 }
 
-TextAnswer HostClient::read(Command command) const {
-  auto result = hosts_.run(name(), limited(Duration::query, std::move(command)));
+ReportAnswer HostClient::call(Duration duration, Command command) const {
+  return parse_answer(send(limited(duration, std::move(command)), on_wait_));
+}
+
+TextAnswer HostClient::read(Command command, Duration duration) const {
+  auto result = hosts_.run(name(), limited(duration, std::move(command)));
   if (!result) return {{.log = result.failure().message}};
   if (result->exit_code != 0) return {{result->exit_code, result->errors}};
   return {Answer::success(), std::move(result->output)};
@@ -304,6 +331,12 @@ ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {
 
 ReportAnswer HostClient::measure() const {
   return call(Duration::query, {{"measure"}});
+}
+
+ConnectAnswer HostClient::connect(const Names& endpoints) const {
+  const auto answer = read({concat({{"connect"}, {endpoints.begin(), endpoints.end()}})}, Duration::hint);
+  const auto lines = split(answer.text, "\n");
+  return {answer, {lines.begin(), lines.end()}};
 }
 
 // --- Files and packages ---
@@ -513,15 +546,7 @@ Answer HostClient::exclude(const Service& proxy, const Names& drained) const {
 
 ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& arguments, Files secrets,
                                        const LogHandler& on_log) const {
-  std::string output, log;
   auto command = limited(Duration::job, {.words = {}, .files = std::move(secrets)});
-  if (on_log) {
-    command.on_line = [&](bool is_stderr, std::string_view line) {
-      (is_stderr ? log : output).append(line).append("\n");
-      platform::keep_end_of_log(log);
-      if (is_stderr) on_log(hosts_.redact(std::string(line)));
-    };
-  }
   if (launcher.is_local) {
     command.words = hosts_.launch_command(launcher, concat({{"--json"}, arguments}));
     command.files.merge(hosts_.local_files(launcher));
@@ -530,10 +555,7 @@ ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& ar
         {{"launch", hosts_.release(name()), launcher.name}, hosts_.launch_command(launcher, arguments)});
   }
 
-  auto result = launcher.is_local ? hosts_.run_locally(name(), std::move(command))
-                                  : hosts_.run(name(), std::move(command));
-  if (result) *result = {result->exit_code, output + result->output, log + result->errors};
-  auto answer = parse_answer(result);
+  auto answer = parse_answer(send(std::move(command), on_log, launcher.is_local));
   if (!launcher.is_local) return answer;  // the host script has redacted it
   redact(answer.report, hosts_);
   return answer_of(answer.status, std::move(answer.report), hosts_.redact(answer.log));

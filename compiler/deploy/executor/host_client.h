@@ -19,6 +19,10 @@ class HostClient {
   const std::string& name() const { return host_.name; }
   /// Returns a client whose commands continue until more than `interrupts` have arrived in all.
   HostClient tolerating(int interrupts) const;
+  /// Receives each line of a script's log as it is written.
+  using LogHandler = std::function<void(std::string_view line)>;
+  /// Returns a client that calls `on_wait` when a running operation starts to wait, as for the lock of dpkg.
+  HostClient showing_waits(LogHandler on_wait) const;
 
   // --- Ownership and the lock ---
 
@@ -65,6 +69,8 @@ class HostClient {
   ReportAnswer probe_launcher(const Launcher& launcher) const;
   /// Reports the CPU, memory and disk use.
   ReportAnswer measure() const;
+  /// Opens a TCP connection from the host to each "ADDRESS:PORT".
+  ConnectAnswer connect(const Names& endpoints) const;
 
   // --- Files and packages ---
 
@@ -162,8 +168,6 @@ class HostClient {
 
   // --- Launchers and jobs ---
 
-  /// Receives each line of a script's log as it is written.
-  using LogHandler = std::function<void(std::string_view line)>;
   /// Adds and updates the apps and jobs of the scope, and reports those that have succeeded.
   ReportAnswer launch(const Launcher& launcher, const Words& restarted_apps, const LogHandler& on_log) const;
   Answer remove_workloads(const Launcher& launcher, const Words& ids, const LogHandler& on_log) const;
@@ -204,6 +208,7 @@ class HostClient {
  private:
   /// Selects the time in which a host must answer.
   enum class Duration {
+    hint,     ///< the answer is optional, and a rollback may be waiting for it
     query,    ///< the operation waits for nothing
     locking,  ///< it waits only for the lock
     change,
@@ -212,10 +217,13 @@ class HostClient {
   std::chrono::seconds time_limit(Duration duration) const;
   Command limited(Duration duration, Command command) const;
 
+  /// Runs a command on the host, or else on this machine. Passes its log to `on_log` too, if that is set.
+  Result<platform::ProgramResult> send(Command command, const LogHandler& on_log,
+                                       bool is_local = false) const;
   /// Runs an operation that prints a report.
   ReportAnswer call(Duration duration, Command command) const;
   /// Runs an operation that prints a file.
-  TextAnswer read(Command command) const;
+  TextAnswer read(Command command, Duration duration = Duration::query) const;
   /// Runs an operation whose first argument is the release.
   ReportAnswer in_release(const std::string& operation, const Words& arguments, Files files = {}) const;
   /// Runs `probe` without the lock and without secrets.
@@ -236,6 +244,7 @@ class HostClient {
   const Hosts& hosts_;
   const Deployment::Host& host_;
   int tolerated_interrupts_ = 0;
+  LogHandler on_wait_;
 };
 
 /// Calls `operation` for each host, on as many at once as the settings allow. Returns the answers by host.

@@ -2,6 +2,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/blocked_ports.h"
 #include "compiler/deploy/executor/display/summary.h"
 #include "compiler/deploy/executor/images.h"
 #include "compiler/deploy/executor/outcomes.h"
@@ -81,7 +82,7 @@ class Session {
     ending_.has_succeeded =
         lock_.lock_first_host(known_, emit_) && make_plan() && present(plan_, emit_) && apply();
     if (ending_.has_succeeded && ending_.has_applied && !request_.maintenance) {
-      ending_.has_failed_checks = !check_outcomes(plan_, hosts_, emit_);
+      ending_.has_failed_checks = !check_outcomes(plan_, hosts_, emit_with_cause_);
     }
     record_and_unlock();
     ending_.seconds = std::chrono::duration<double>(Clock::now() - start_).count();
@@ -123,7 +124,7 @@ class Session {
       append_entry(hosts_, lock_.first_host(), history_entry(), emit_);
     }
 
-    auto result = execute_and_adopt(plan_, hosts_, archives_, emit_, hooks_);
+    auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks_);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;
   }
@@ -181,6 +182,7 @@ class Session {
   const Hosts& hosts_;
   const Request& request_;
   const EventSink& emit_;
+  const EventSink emit_with_cause_ = explaining_blocked_ports(hosts_, emit_);
   KnownHosts known_{hosts_, request_.identities, emit_};
   ClusterLock lock_{hosts_, request_.is_dry_run};
   Survey survey_{hosts_, known_, emit_};

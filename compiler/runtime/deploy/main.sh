@@ -3,7 +3,7 @@
 import common/messages host/adoptions
 import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
 import deploy/moving_routes deploy/outcomes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts
-import deploy/session deploy/usage
+import deploy/connections deploy/session deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -39,6 +39,7 @@ declare -gA operations=(
   ['run_script']='admitted run_sent_script'
   ['member']='admitted report_member'
   ['measure']='admitted report_usage'
+  ['connect']='admitted report_connections'
   ['count_layers']='admitted count_layers'
 
   ['routes']='admitted report_routes'

@@ -196,7 +196,7 @@ await_container_event() {
   )
   local listener=$!
   read -r -t "$seconds" -u "$events" _ || true
-  kill "$listener" 2>/dev/null || true
+  kill -- "-$listener" "$listener" 2>/dev/null || true # the group too, because Rust's timeout passes no signal on
   exec {events}<&-
 }
 

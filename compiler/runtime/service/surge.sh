@@ -40,7 +40,7 @@ prepare_surge() {
   done
   find_surge_flags
   if ((${#surge_ports[@]} > 0)); then
-    with_network_lock set_rules "$first_name.$service.surge" "$(restrict_surge_ports)" ||
+    with_network_lock set_rules "$first_name.$service.surge" "$(print_surge_rules)" ||
       die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   fi
 }
@@ -94,12 +94,13 @@ find_free_port() {
   REPLY=$port
 }
 
-restrict_surge_ports() {
+print_surge_rules() {
   local row listen surge_port
   for row in "${surge_ports[@]}"; do
     read -r _ listen surge_port <<<"$row"
     restrict "$address" tcp "$surge_port" "$listen" cluster
   done
+  admit_own_containers "${surge_flags[@]}"
 }
 
 # report_surge_endpoints ID: reports where a proxy finds the container: "local:PORT=ADDRESS:PORT" for each port on the

@@ -227,7 +227,7 @@ interrupted() {
   local step=${CI:+3} # to save time, CI tests only every third command
   step=${step:-1}
   mkdir -p /tmp/killing
-  for tool in mv ln mkdir rm cp chmod sync; do
+  for tool in mv perl ln mkdir rm cp chmod sync; do
     cat >"/tmp/killing/$tool" <<END
 #!/bin/bash
 /usr/bin/$tool "\$@"

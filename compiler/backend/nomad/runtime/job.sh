@@ -33,7 +33,11 @@ engine_read() {
   set_declared "$new_digest" "$new_count"
 }
 
-timestamp() { date -u +%Y-%m-%dT%H:%M:%S.%3NZ; }
+timestamp() {
+  local now
+  now=$(date -u +%FT%T.%N)
+  echo "${now::-6}Z" # in milliseconds
+}
 
 # set_meta NAME VALUE: sets org.herdc.NAME in the metadata of the desired job. For an app, that replaces the tasks.
 set_meta() { edit desired --arg name "org.herdc.$1" --arg value "$2" '.Job.Meta[$name] = $value'; }

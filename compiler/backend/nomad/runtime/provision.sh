@@ -2,8 +2,8 @@
 # The code of slaves/POOL/provision.sh for a Nomad client.
 #
 # The configuration and the start script are in $private beside the secrets, so that they are rolled back together.
-import agent/address agent/log agent/private_files agent/services agent/values common/messages common/project
-import common/report common/this_host
+import agent/address agent/log agent/private_files agent/services agent/values common/apt common/messages
+import common/project common/report common/this_host
 
 # The script sets these, in addition to those of agent/values.sh.
 http_port='' certificate='' directories=() host_config=''
@@ -80,8 +80,8 @@ install_tools() {
   if { command -v curl && command -v jq; } >/dev/null || ! begin_change 'add: the packages curl and jq'; then
     return 0
   fi
-  apt-get update 9>&-
-  DEBIAN_FRONTEND=noninteractive apt-get install --yes curl jq 9>&- # curl recommends ca-certificates
+  apt_get update
+  apt_get install --yes curl jq # curl recommends ca-certificates
 }
 
 # Installs only the binary from the package, under the package's checksum, so that a rollback needs no download.
