@@ -75,6 +75,40 @@ jobs:
       - name: Compile an example
         run: herdc build --locked examples/factual/cluster.herd
 
+  # Runs the README's quickstart on a real Ubuntu, behind ufw. This job has never been run, so no release waits for it.
+  quickstart:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages
+      - name: Prepare the host
+        run: |
+          sudo tar -xzf herdc-*-linux-x86_64.tar.gz -C /usr/local --strip-components=1
+          sudo apt-get update
+          sudo apt-get install --yes skopeo ufw
+          sudo ufw allow 22,80,443/tcp
+          sudo ufw --force enable
+      # The runner has Docker already, whose packages conflict with those of the first command.
+      - name: Run the quickstart
+        run: |
+          sed -nE '/^.{3}sh quickstart$/,/^.{3}$/p' README.md |
+            sed '1d; $d; /^apt-get /d; s/^herdc deploy$/& --yes/' >"$RUNNER_TEMP/quickstart.sh"
+          cd "$RUNNER_TEMP"
+          sudo sh -e quickstart.sh | tee output
+      - name: Check the result
+        working-directory: ${{ runner.temp }}
+        run: |
+          url=$(grep -oE 'http://[0-9.]+/' output | tail -n 1)
+          curl --silent --show-error --fail "$url" | grep 'Hello from herdc'
+          sudo sh -ec 'cd shop; herdc status; herdc deploy --yes --locked' | tee output
+          grep '^No changes' output
+
   release:
     if: github.ref_type == 'tag'
     needs: install

@@ -62,7 +62,7 @@ protect_dev() {
   mount -t tmpfs -o mode=0755 tmpfs /dev
   for device in 'null 1 3' 'zero 1 5' 'full 1 7' 'random 1 8' 'urandom 1 9' 'tty 5 0'; do
     # shellcheck disable=SC2086 # the major and minor numbers are separate arguments
-    mknod -m 0666 "/dev/${device%% *}" c ${device#* }
+    (umask 0 && mknod "/dev/${device%% *}" c ${device#* }) # Rust's mknod applies the umask even to --mode
   done
   mkdir /dev/pts /dev/shm
   mount -t devpts -o newinstance,ptmxmode=0666,mode=0620,gid=5 devpts /dev/pts
