@@ -26,9 +26,6 @@ begin_session() {
   umask 022
   trap '' PIPE HUP # a step finishes even if the connection is lost
   export HERD_HOST=$host PATH=$PATH:/usr/sbin:/sbin
-  if [[ -p /proc/$$/fd/2 ]]; then
-    export HERD_PROGRESS=/proc/$$/fd/2 # a path, because no daemon may inherit the connection
-  fi
   if [[ -d $work/secrets ]]; then
     export HERD_SECRETS=$work/secrets
   fi

@@ -64,6 +64,8 @@ unset HERD_SECRETS
 if [ -d "$directory/secrets" ]; then
   export HERD_SECRETS="$directory/secrets"
 fi
+# Scripts whose output is captured reach the connection here. It is a path, so that no daemon inherits the connection.
+export HERD_PROGRESS="/proc/$$/fd/2"
 script=$directory/$1
 shift
 bash "$script" "$@" && echo "$success" >&2
