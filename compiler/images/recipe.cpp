@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/formats/dockerfile/arguments.h"
@@ -23,6 +24,22 @@ using Strings = model::ListView<model::Typed<std::string>>;
 
 constexpr std::string_view apt_install =
     "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends";
+
+/// Replaces the present date for programs such as useradd. It is 1980-01-02, because ZIP has no earlier year.
+/// Source: reproducible-builds.org, "SOURCE_DATE_EPOCH specification".
+constexpr std::string_view fixed_date = "SOURCE_DATE_EPOCH=315619200";
+
+/// Deletes the logs, caches, keys and IDs that differ between two installations of the same packages. It must
+/// be in the same RUN, or the layer would keep them. The key of ssl-cert stays if the configuration of an
+/// installed program refers to it, because that program would not start.
+constexpr std::string_view apt_clean_up =
+    "rm -rf /var/lib/apt/lists/* /var/log/apt/* /var/log/alternatives.log /var/log/dpkg.log"
+    " /var/log/fontconfig.log /var/cache/apt/*.bin /var/cache/apt/archives/*.deb /var/cache/debconf/*-old"
+    " /var/cache/fontconfig/* /var/cache/ldconfig/aux-cache"
+    " /etc/bind/rndc.key /etc/ssh/ssh_host_* /var/lib/dbus/machine-id"
+    " && truncate --no-create --size 0 /etc/machine-id"
+    " && { grep -rqs snakeoil /etc || find /etc -lname '*snakeoil.key' | grep -q ."
+    " || find /etc -name 'ssl-cert-snakeoil.*' -delete -o -lname 'ssl-cert-snakeoil.*' -delete; }";
 
 /// Returns the `user` of `image` or of its nearest ancestor that sets one.
 model::Typed<std::string> inherited_user(const model::Model& model, ImageView image) {
@@ -125,7 +142,11 @@ class RecipeBuilder {
     const auto origin = image_.user().span();
     const bool inherited = user && !image_.user().is_set();
     if (inherited && !steps.empty()) add("USER", "0:0", {origin, user.span()});
+    bool has_date = false;
     for (std::size_t i = 0; i < steps.size(); ++i) {
+      if (!steps[i].copy() && !std::exchange(has_date, true)) {
+        add("ARG", std::string(fixed_date), {steps[i].span()});
+      }
       if (steps[i].apt()) add_apt(steps[i].apt());
       if (steps[i].package()) add_package(steps[i].package());
       if (steps[i].run()) add_run(steps[i].run());
@@ -139,7 +160,7 @@ class RecipeBuilder {
   void add_apt(Strings packages) {
     auto text = fmt::format("apt-get update && {}", apt_install);
     for (const auto package : packages) text += ' ' + artifact::posix_word(*package);
-    add("RUN", text + " && rm -rf /var/lib/apt/lists/*", {packages.span()});
+    add("RUN", fmt::format("{} && {}", text, apt_clean_up), {packages.span()});
   }
 
   void add_package(model::AptPackageView source) {
@@ -154,9 +175,9 @@ class RecipeBuilder {
         fmt::format("apt-get update && {0} ca-certificates curl"
                     " && curl --fail --silent --show-error --location --output /tmp/package.deb {1}"
                     " && echo '{2}  /tmp/package.deb' | sha256sum --check"
-                    " && {0} /tmp/package.deb && rm -rf /tmp/package.deb /var/lib/apt/lists/*",
+                    " && {0} /tmp/package.deb && rm /tmp/package.deb && {3}",
                     apt_install, artifact::posix_word(pin->url),
-                    pin->digest.substr(pin->digest.find(':') + 1)),
+                    pin->digest.substr(pin->digest.find(':') + 1), apt_clean_up),
         {source.span()});
   }
 

@@ -209,8 +209,8 @@ class Evil(Case):
 
     def assert_runs(self, name, command):
         lines = (self.directory / "generated/demo/images/x7/Dockerfile").read_text().split("\n")
-        self.assertEqual(len([line for line in lines if line]), 3, f"{name}: {lines}")
-        run = lines[2].removeprefix("RUN ")
+        self.assertEqual(len([line for line in lines if line]), 4, f"{name}: {lines}")
+        run = lines[3].removeprefix("RUN ")
         self.assertEqual(json.loads(run)[2] if run.startswith("[") else run, command, name)
 
     def own(self, name, instruction, text, action, code, files=()):

@@ -1,5 +1,7 @@
 # The PostgreSQL version of the base's Debian release.
 FROM std.postgres.client
+# The fixed date and the clean-up after apt-get make the image reproducible.
+ARG SOURCE_DATE_EPOCH=315619200
 # Fix the UID and GID before the package allocates them, because they own data on volumes.
 RUN groupadd --gid 5432 postgres && useradd --uid 5432 --gid postgres --no-create-home --home-dir /var/lib/postgresql \
       --shell /bin/bash postgres
@@ -8,7 +10,9 @@ RUN apt-get update && apt-get install --yes --no-install-recommends postgresql-c
     && sed -i 's/^#*create_main_cluster.*/create_main_cluster = false/' /etc/postgresql-common/createcluster.conf \
     && apt-get install --yes --no-install-recommends postgresql pgbackrest ca-certificates jq \
     && ln -s /usr/lib/postgresql/* /opt/postgresql \
-    && rm -rf /var/lib/apt/lists/*
+    && find /etc/ssl -name '*snakeoil*' -delete -o -lname '*snakeoil*' -delete \
+    && rm -rf /var/lib/apt/lists/* /var/log/apt/* /var/log/*.log /var/cache/apt/* /var/cache/debconf/*-old \
+      /var/cache/ldconfig/*
 RUN install -d -o 5432 -g 5432 /data /run/postgresql
 COPY --chown=0:0 start.sh /usr/local/bin/postgres-start
 COPY --chown=0:0 health.sh /usr/local/bin/postgres-health
