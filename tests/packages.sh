@@ -52,7 +52,7 @@ integration_set=(
   lego pebble              # the ACME client in that image, and an ACME server
   postgresql wrk           # a TCP client and server behind the proxy, and its benchmark
   iproute2 iptables procps util-linux hostname
-  zstd # compresses layers for the tests of `herdc audit`
+  zstd faketime # for the tests of `herdc audit`: compressed layers, and a rebuild on another day
   strace ca-certificates curl
   graphviz                                         # `herdc graph --format dot`
   neovim python3-pygments                          # consumers of `herdc lsp` and of editors/

@@ -122,7 +122,8 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
       field::external_init_env, field::keeps,        field::ensemble,   field::replication,
       field::context,           field::target,       field::build_args, field::platform,
       field::hermetic,          field::settings_env, field::init_env,   field::unauthenticated,
-      field::safeguards,        field::database,     field::checks,     field::aliases};
+      field::safeguards,        field::database,     field::checks,     field::aliases,
+      field::volatile_files};
   validate_exactly_one(*image, image.dockerfile(), image.base(), catalog::image_form,
                        "add `base = NAME`, such as `std.debian.base`, or `dockerfile = \"…/Dockerfile\"`",
                        sink);

@@ -126,6 +126,11 @@ void add_audit(CLI::App& app, Options& options) {
       app.add_flag("--docker", audit.docker,
                    "Audit the images and running containers of the Docker engine (see DOCKER_HOST)");
   app.add_flag("--running", audit.running, "Audit only the images of running containers")->needs(docker);
+  auto* rebuild = app.add_flag("--rebuild", audit.rebuild,
+                               "Build each image of the project again, and compare its files and settings");
+  app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
+      ->needs(rebuild)
+      ->type_name("MODE");
   app.parse_complete_callback([&audit] {
     if (audit.inputs.empty() && !audit.docker) {
       throw CLI::ValidationError("PATH", "expected an image archive, an OCI layout or `--docker`");
@@ -133,9 +138,12 @@ void add_audit(CLI::App& app, Options& options) {
     if (!audit.inputs.empty() && audit.running) {
       throw CLI::ValidationError("--running", "cannot be used with image names");
     }
+    if (audit.require == "reproduced" && !audit.rebuild) {
+      throw CLI::ValidationError("--require", "the level `reproduced` needs `--rebuild`");
+    }
   });
   app.add_option("--require", audit.require, "Exit with status 1 if an image is below this level")
-      ->check(one_of({"consistent", "matches", "recorded"}))
+      ->check(one_of({"consistent", "matches", "recorded", "reproduced"}))
       ->type_name("LEVEL");
   app.add_option("--project", audit.project,
                  "Entry file of the project [default: cluster.herd, if it exists]")

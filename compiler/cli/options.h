@@ -23,6 +23,7 @@ struct AuditOptions {
   std::string require;              ///< the name of a level, or ""
   bool docker = false;
   bool running = false;
+  bool rebuild = false;
 };
 
 /// The options of the commands that contact hosts.

@@ -167,7 +167,8 @@ deploy::SecretSettings secret_settings(const Project& project, const Options& op
 }
 
 tools::ReadSettings read_settings(const Options& options) {
-  return {options.limits.unpacked, options.quiet};
+  return {options.limits.unpacked, options.quiet,
+          options.audit.rebuild ? oci::Detail::entries : oci::Detail::summary};
 }
 
 int report_fatal(const std::string& message, Environment& environment) {

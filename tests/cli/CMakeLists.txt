@@ -23,6 +23,7 @@ herdc_cli_tests(
   as_posted
   audit
   audit_hostile
+  audit_rebuild
   blame
   builds
   check

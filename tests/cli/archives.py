@@ -41,11 +41,11 @@ def gzipped(data):
 class Image:
     """An immutable image. Each step returns a new image with one more history entry."""
 
-    def __init__(self, layers=(), history=()):
+    def __init__(self, layers=(), history=(), settings=()):
         self.layers, self.history = list(layers), list(history)
         self.diff_ids = [digest(layer) for layer in self.layers]
-        self.config = encoded({"architecture": "amd64", "os": "linux", "config": {}, "history": self.history,
-                               "rootfs": {"type": "layers", "diff_ids": self.diff_ids}})
+        self.config = encoded({"architecture": "amd64", "os": "linux", "config": dict(settings),
+                               "history": self.history, "rootfs": {"type": "layers", "diff_ids": self.diff_ids}})
         self.id = digest(self.config)
 
     def step(self, created_by, layer=None, **entry):

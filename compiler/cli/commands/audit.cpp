@@ -6,6 +6,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/tools/audit/image_sources.h"
+#include "compiler/tools/audit/rebuild.h"
 
 namespace herdc::cli {
 namespace {
@@ -90,15 +91,33 @@ class Audit {
     image.digests.insert(known.digests.begin(), known.digests.end());
     add(image, source);
     for (auto& container : containers_) {
-      if (container.image_id == known.id && images_.back().level == tools::Level::recorded) {
+      if (container.image_id == known.id && images_.back().level >= tools::Level::recorded) {
         container.is_recorded = true;
       }
     }
   }
 
+  /// Returns a new build, which all images of the same declaration share.
+  const Result<oci::Image>& rebuild_of(const tools::ExpectedBuild& build) {
+    if (const auto known = rebuilds_.find(&build); known != rebuilds_.end()) return known->second;
+    if (environment_.terminal && !options_.quiet) {
+      environment_.err << fmt::format("rebuilding {}\n", build.name);
+    }
+    const tools::RebuildSettings settings{
+        .project = project_.root + ".",
+        .network = options_.remote.build_network,
+        // A host must not supply the build that it is compared with.
+        .uses_default_engine = options_.audit.docker && !tools::is_engine_local(environment_),
+        .read = read_settings(options_)};
+    return rebuilds_.emplace(&build, tools::rebuild_image(build, settings, environment_)).first->second;
+  }
+
   void add(const oci::Image& image, const std::string& source) {
     auto assessment = tools::assess(image, expectations_);
     assessment.source = source;
+    if (options_.audit.rebuild && assessment.build != nullptr) {
+      tools::assess_rebuild(assessment, image, rebuild_of(*assessment.build), expectations_);
+    }
     if (required_) tools::require_level(assessment, *required_);
     if (is_text() && !options_.quiet) {
       environment_.out << tools::render_assessment(assessment) << "\n" << std::flush;
@@ -165,6 +184,7 @@ class Audit {
   Environment& environment_;
   std::optional<tools::Level> required_;
   std::vector<tools::Assessment> images_;
+  std::map<const tools::ExpectedBuild*, Result<oci::Image>> rebuilds_;
   std::vector<tools::AuditedContainer> containers_;
   std::vector<diagnostics::Diagnostic> reported_;
   tools::Report report_;
@@ -180,7 +200,12 @@ bool has_default_project(Environment& environment) {
 
 int run_audit(const Options& options, Environment& environment) {
   const auto& file = options.audit.project;
-  if (file.empty() && !has_default_project(environment)) return Audit({}, {}, options, environment).run();
+  if (file.empty() && !has_default_project(environment)) {
+    if (options.audit.rebuild) {
+      return report_fatal("`--rebuild` needs a project; pass `--project`", environment);
+    }
+    return Audit({}, {}, options, environment).run();
+  }
   const auto project = open_project(file.empty() ? default_entry : file, environment);
   if (!project) return exit_fatal;
   const auto run = compile_project(*project, options, environment);

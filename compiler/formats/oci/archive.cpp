@@ -88,8 +88,9 @@ class Members {
 
 }  // namespace
 
-Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance) {
-  Budget budget(unpack_allowance);
+Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance,
+                                        Detail detail) {
+  Budget budget(unpack_allowance, detail);
   auto peeked = peek(counted(input, budget));
   if (!peeked) return peeked.failure();
   Members members(budget);
@@ -101,8 +102,9 @@ Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t u
   return collect_images([&](const std::string& path) { return members.find(path); }, budget);
 }
 
-Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance) {
-  Budget budget(unpack_allowance);
+Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance,
+                                       Detail detail) {
+  Budget budget(unpack_allowance, detail);
   std::map<std::string, Blob> blobs;
   const auto find = [&](const std::string& path) -> Result<const Blob*> {
     if (const auto known = blobs.find(path); known != blobs.end()) return &known->second;

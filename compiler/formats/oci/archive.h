@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "compiler/formats/oci/config.h"
+#include "compiler/formats/oci/layer_entries.h"
 #include "compiler/formats/oci/layer_files.h"
+#include "compiler/formats/oci/settings.h"
 #include "compiler/support/base/byte_stream.h"
 
 namespace herdc::oci {
@@ -21,7 +23,9 @@ struct Image {
   /// `layers` are incomplete.
   std::string inconsistency;
   ImageConfig config;
-  std::vector<LayerFiles> layers;  ///< One for each of `config.diff_ids`.
+  std::vector<LayerFiles> layers;     ///< One for each of `config.diff_ids`.
+  std::vector<LayerEntries> entries;  ///< One for each layer; null if it is empty or they were not read.
+  Settings settings;
 };
 
 /// Reads the output of `docker save` or a tar archive of an OCI layout, and verifies every digest.
@@ -29,12 +33,13 @@ struct Image {
 /// Reads `input` once, in bounded memory, and accesses no files. The archive and its layers may be compressed
 /// with gzip or zstd; see `Budget` for `unpack_allowance`. Returns the images sorted by ID. Fails if the
 /// archive is malformed, ambiguous or has no image. A failure of `input` is returned unchanged.
-Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance);
+Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t unpack_allowance,
+                                        Detail detail = Detail::summary);
 
 /// Opens the file at a relative path without `..`. A missing file is a failure with ENOENT.
 using FileOpener = std::function<Result<ByteStream>(const std::string& path)>;
 
 /// Reads an OCI layout directory like `read_archive`. Opens only the files that its index refers to.
-Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance);
+Result<std::vector<Image>> read_layout(const FileOpener& open, std::uint64_t unpack_allowance, Detail detail);
 
 }  // namespace herdc::oci

@@ -44,6 +44,27 @@ void summarize(const TarEntry& entry, LayerFiles& files) {
   }
 }
 
+/// Reads the contents of a member, and adds it to `entries`.
+Status add_entry(const TarEntry& header, const ByteStream& contents, Budget& budget,
+                 std::vector<LayerEntry>& entries) {
+  constexpr std::size_t node_bytes = 128;  // an upper estimate for a digest or for the node of a map
+  const auto& path = header.path;
+  const bool keeps_text = path == dpkg_status || (path.starts_with(dpkg_info) && path.ends_with(".list"));
+  auto bytes = sizeof(LayerEntry) + node_bytes + path.size() + header.target.size();
+  for (const auto& [name, value] : header.xattrs) bytes += node_bytes + name.size() + value.size();
+  if (auto kept = budget.count_kept(bytes + (keeps_text ? header.size : 0)); !kept) return kept;
+
+  auto& entry = entries.emplace_back(LayerEntry{header});
+  for (Sha256 hash; entry.digest.empty();) {
+    const auto chunk = contents();
+    if (!chunk) return chunk.failure();
+    hash.update(*chunk);
+    if (keeps_text) entry.text += *chunk;
+    if (chunk->empty()) entry.digest = hash.finish();
+  }
+  return success();
+}
+
 /// Leaves `diff_id` empty if the layer is not compressed, so that its bytes are hashed only once.
 Result<Layer> read_layer(PeekedStream input, Budget& budget) {
   const bool compressed = is_compressed(input.head);
@@ -55,11 +76,14 @@ Result<Layer> read_layer(PeekedStream input, Budget& budget) {
     return chunk;
   };
   Layer layer;
-  const auto status = read_tar(hashed, EndMarker::optional, [&](const TarEntry& entry, const ByteStream&) {
+  const auto entries =
+      budget.detail() == Detail::entries ? std::make_shared<std::vector<LayerEntry>>() : nullptr;
+  const auto status = read_tar(hashed, EndMarker::optional, [&](const auto& entry, const auto& contents) {
     summarize(entry, layer.files);
-    return success();
+    return entries ? add_entry(entry, contents, budget, *entries) : success();
   });
   if (!status) return status.failure();
+  layer.entries = entries;
   if (compressed) layer.diff_id = "sha256:" + hash.finish();
   return layer;
 }

@@ -12,6 +12,7 @@ namespace herdc::oci {
 struct Layer {
   std::string diff_id;  ///< The digest of the uncompressed tar archive.
   LayerFiles files;
+  LayerEntries entries;  ///< Null with `Detail::summary`, and for an empty file.
 };
 
 /// A file of an image archive. A stream can be read only once, and the manifest that gives a file its role

@@ -7,7 +7,6 @@ namespace {
 
 /// Layers typically compress by a factor of 3, and gzip reaches 1,000 on zeros.
 constexpr std::uint64_t max_compression_ratio = 50;
-constexpr std::uint64_t max_kept_bytes = 64u << 20;
 
 }  // namespace
 
@@ -27,6 +26,7 @@ Status Budget::status() const {
     return Failure{fmt::format("it decompresses to more than {} times its size, like a decompression bomb",
                                max_compression_ratio)};
   }
+  const std::uint64_t max_kept_bytes = (detail_ == Detail::entries ? 512u : 64u) << 20;
   if (kept_ > max_kept_bytes) {
     return Failure{fmt::format("its metadata needs more than {} MiB of memory", max_kept_bytes >> 20)};
   }

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "compiler/formats/oci/settings.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 
@@ -96,12 +98,34 @@ Result<ImageConfig> parse_config(std::string_view json) {
     config.history.push_back({entry.string("created_by"), entry.string("comment"), entry.string("author"),
                               entry.get<bool>("empty_layer")});
   }
+  std::set<std::string> keys;
+  for (const auto& [key, value] : fields.get<json::Value::Object>("config")) {
+    if (!keys.insert(folded_key(key)).second) problem = fmt::format("duplicate key `{}`", key);
+  }
   read_settings(fields.object("config"), config);
   if (!fields.string("container").empty()) {
     config.container = read_source_container(fields.object("container_config"));
   }
   if (!problem.empty()) return Failure{problem};
   return config;
+}
+
+Settings parse_settings(std::string_view json) {
+  // Docker copies none of these to a container on Linux. Source: Moby, `merge` in `daemon/commit.go`.
+  const std::set<std::string> of_the_build = {"ArgsEscaped", "Hostname", "Image"};
+  const std::set<std::string> empty_values = {"null", "false", "\"\"", "[]", "{}"};
+  const auto document = json::parse(json);
+  std::string problem;
+  const ConfigFields fields(*document->object(), problem);
+  auto members = fields.get<json::Value::Object>("config");
+  for (const auto* key : {"os", "architecture", "variant"}) members[key] = fields.string(key);
+
+  Settings settings;
+  for (const auto& [name, value] : members) {
+    const std::string text(trim(json::write_line(value), "\n"));
+    if (!of_the_build.contains(name) && !empty_values.contains(text)) settings[name] = text;
+  }
+  return settings;
 }
 
 std::size_t layers_before(const ImageConfig& config, std::size_t entries) {

@@ -258,6 +258,7 @@ class ImageCollector {
       const auto text = reserve(config);
       if (auto parsed = text ? parse_config(*text) : text.failure()) {
         image.config = std::move(*parsed);
+        image.settings = parse_settings(*text);
       } else {
         image.inconsistency =
             fmt::format("cannot parse its configuration: {:.200}", parsed.failure().message);
@@ -289,6 +290,7 @@ class ImageCollector {
       if (i < image.layers.size()) continue;  // another manifest of the same image
       if (auto kept = budget_.count_kept(footprint(layer->files)); !kept) return kept;
       image.layers.push_back(layer->files);
+      image.entries.push_back(layer->entries);
     }
     return success();
   }

@@ -9,6 +9,8 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "compiler/formats/oci/tar_headers.h"
+
 namespace herdc::oci {
 namespace {
 
@@ -38,6 +40,28 @@ TarEntry::Kind member_kind(archive_entry* header) {
       return symlink;
     default:
       return other;
+  }
+}
+
+std::string describe_device(archive_entry* header) {
+  const auto type = archive_entry_filetype(header);
+  if (type != AE_IFBLK && type != AE_IFCHR) return "FIFO";
+  return fmt::format("{} device {}:{}", type == AE_IFBLK ? "block" : "character",
+                     archive_entry_rdevmajor(header), archive_entry_rdevminor(header));
+}
+
+void read_attributes(archive_entry* header, TarEntry& entry) {
+  entry.mode = archive_entry_perm(header) & 07777;
+  entry.uid = archive_entry_uid(header);
+  entry.gid = archive_entry_gid(header);
+  if (entry.kind == TarEntry::Kind::other) entry.device = describe_device(header);
+  const char* name = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  archive_entry_xattr_reset(header);
+  while (archive_entry_xattr_next(header, &name, &value, &size) == ARCHIVE_OK) {
+    // The list starts with the last one in the header, which is the one that counts.
+    entry.xattrs.emplace(name, std::string_view(static_cast<const char*>(value), size));
   }
 }
 
@@ -108,12 +132,15 @@ class TarReader {
     for (MemberNames names;;) {
       archive_entry* header = nullptr;
       limit_ = position_ + max_header_bytes;
+      needed_from_ = consumed();
       const int status = archive_read_next_header(archive_.get(), &header);
       limit_ = UINT64_MAX;
       if (status == ARCHIVE_EOF) return finish(end);
       if (status != ARCHIVE_OK && !is_about_locale(status)) return fail();
-      const auto entry = describe_member(header);
+      auto entry = describe_member(header);
       if (!entry) return entry.failure();
+      read_attributes(header, *entry);
+      entry->is_portable = has_portable_headers(last_headers(), entry->kind == TarEntry::Kind::directory);
       if (auto added = names.add(*entry); !added) return added;
       if (auto visited = visit(*entry, contents); !visited) return visited;
       if (auto skipped = drain(contents); !skipped) return skipped;
@@ -132,6 +159,16 @@ class TarReader {
     return static_cast<la_ssize_t>(chunk->size());
   }
 
+  std::uint64_t consumed() const {
+    return static_cast<std::uint64_t>(archive_filter_bytes(archive_.get(), 0));
+  }
+
+  /// Returns the header blocks of the current member, before its contents are read.
+  std::string_view last_headers() const {
+    const auto begin = static_cast<std::uint64_t>(archive_read_header_position(archive_.get()));
+    return std::string_view(recent_).substr(recent_.size() - (position_ - begin), consumed() - begin);
+  }
+
   Result<std::string_view> next_input() {
     if (failure_) return *failure_;
     if (position_ > limit_) return Failure{"a tar header is larger than 1 MiB"};
@@ -143,6 +180,8 @@ class TarReader {
     const auto chunk = pending_.substr(0, max_chunk_bytes);
     pending_.remove_prefix(chunk.size());
     if (const auto size = without_zeros(chunk); size > 0) end_of_data_ = position_ + size;
+    recent_.erase(0, recent_.size() - (position_ - needed_from_));
+    recent_ += chunk;
     position_ += chunk.size();
     at_end_ = chunk.empty();
     return chunk;
@@ -153,6 +192,7 @@ class TarReader {
     std::size_t size = 0;
     la_int64_t offset = 0;
     while (size == 0) {
+      needed_from_ = consumed();
       const int status =
           failure_ ? ARCHIVE_FATAL : archive_read_data_block(archive_.get(), &data, &size, &offset);
       if (status == ARCHIVE_EOF) return std::string_view();
@@ -165,6 +205,7 @@ class TarReader {
   Status finish(EndMarker end) {
     const auto marker = static_cast<std::uint64_t>(archive_read_header_position(archive_.get()));
     while (end_of_data_ <= marker && !at_end_) {
+      needed_from_ = position_;
       if (const auto chunk = next_input(); !chunk) return chunk.failure();
     }
     if (failure_) return *failure_;
@@ -197,6 +238,8 @@ class TarReader {
   std::string_view pending_;
   std::uint64_t position_ = 0;     ///< bytes passed to libarchive
   std::uint64_t end_of_data_ = 0;  ///< the position after the last nonzero byte
+  std::string recent_;             ///< the last bytes before `position_`
+  std::uint64_t needed_from_ = 0;  ///< the position from which `recent_` must keep them
   std::uint64_t limit_ = UINT64_MAX;
   bool at_end_ = false;
   std::optional<Failure> failure_;

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -17,6 +18,13 @@ struct TarEntry {
   bool is_absolute = false;
   std::string target;  ///< The target of a link, unchanged.
   std::uint64_t size = 0;
+  unsigned mode = 0;  ///< The twelve permission bits.
+  std::int64_t uid = 0;
+  std::int64_t gid = 0;
+  std::string device = {};  ///< Describes the kind `other`, such as "block device 8:1".
+  std::map<std::string, std::string> xattrs = {};
+  /// Whether its headers use only what image builders write. Docker may read other headers differently.
+  bool is_portable = false;
 };
 
 /// Removes empty and `.` components: "./a//b/" becomes "a/b". Returns std::nullopt if there is a `..`.

@@ -38,6 +38,42 @@ void add_layer_notes(diagnostics::Diagnostic& diagnostic, const Assessment& asse
   }
 }
 
+/// Returns what prevents the level `reproduced`, such as "2 files and 1 setting", or "".
+std::string count_differences(const Comparison& comparison) {
+  std::size_t files = 0;
+  for (const auto& step : comparison.steps) {
+    files += static_cast<std::size_t>(std::ranges::count(step.files, false, &FileDifference::is_volatile));
+  }
+  std::vector<std::string> parts;
+  if (files > 0) parts.push_back(count_noun(files, "file"));
+  if (!comparison.settings.empty()) parts.push_back(count_noun(comparison.settings.size(), "setting"));
+  return join(parts, " and ");
+}
+
+void add_difference_notes(diagnostics::Diagnostic& diagnostic, const Comparison& comparison) {
+  bool has_explanation = false;
+  for (const auto& step : comparison.steps) {
+    std::vector<std::string> paths;
+    for (const auto& file : step.files) {
+      if (!file.is_volatile) paths.push_back(file.path);
+      has_explanation |= !file.explanation.empty();
+    }
+    if (paths.empty()) continue;
+    diagnostic.with_note(step.span, "the result of this step differs in " + list_files(paths, paths.size()));
+  }
+  std::vector<std::string> names;
+  for (const auto& setting : comparison.settings) names.push_back(setting.name);
+  if (!names.empty()) diagnostic.with_note({}, "the settings differ in " + list_files(names, names.size()));
+  if (has_explanation) {
+    diagnostic.with_hint(
+        "if the mirror has newer packages than the image, replace it with `herdc deploy --rebuild IMAGE`");
+  }
+  diagnostic.with_hint("audit the image in a checkout of the commit that it was built from")
+      .with_hint(
+          "if a file differs in each build, delete it in the step that writes it, or add it to "
+          "`volatile_files`");
+}
+
 class Assessor {
  public:
   Assessor(const oci::Image& image, const Expectations& expectations)
@@ -78,6 +114,11 @@ class Assessor {
         return compare_with_lock(build, true);
       }
     }
+    for (const auto& build : candidates) {  // images with different contexts can have the same history
+      if (is_named(build.context->reference, false) && !mismatch_with(build)) {
+        return compare_with_lock(build, false);
+      }
+    }
     const ExpectedBuild* closest = nullptr;
     std::size_t most_matched = 0;
     for (const auto& build : candidates) {
@@ -108,17 +149,11 @@ class Assessor {
     result_.verdict = oci::classify(image_.config, pin.name.repository).verdict;
   }
 
-  std::vector<const ExpectedBuild*> chain_of(const ExpectedBuild& build) const {
-    std::vector chain{&build};
-    while (const auto parent = chain.front()->parent) {
-      chain.insert(chain.begin(), &expectations_.builds[*parent]);
-    }
-    return chain;
-  }
-
   std::optional<oci::Mismatch> mismatch_with(const ExpectedBuild& build) const {
     std::vector<oci::DockerfileBuild> builds;
-    for (const auto* link : chain_of(build)) builds.push_back({link->dockerfile, link->options});
+    for (const auto* link : chain_of(build, expectations_)) {
+      builds.push_back({link->dockerfile, link->options});
+    }
     return oci::match(image_.config, builds, build.base, image_.layers);
   }
 
@@ -138,6 +173,7 @@ class Assessor {
       return;
     }
     result_.level = Level::matches;
+    result_.build = &build;
     result_.is_base_verified = build.base.diff_ids.has_value();
   }
 
@@ -175,8 +211,9 @@ class Assessor {
   }
 
   void report_mismatch(const ExpectedBuild& build, const oci::Mismatch& mismatch) {
-    const auto span =
-        mismatch.range ? origin_of(*chain_of(build).at(mismatch.build), *mismatch.range) : build.span;
+    const auto span = mismatch.range
+                          ? origin_of(*chain_of(build, expectations_).at(mismatch.build), *mismatch.range)
+                          : build.span;
     auto& diagnostic =
         sink_.report(catalog::dockerfile_mismatch, span, result_.title(), build.name, mismatch.reason);
     add_layer_notes(diagnostic, result_);
@@ -240,9 +277,36 @@ Assessment assess_new_build(const oci::Image& image, const ExpectedBuild& build,
   return Assessor(image, expectations).run(&build);
 }
 
+void assess_rebuild(Assessment& assessment, const oci::Image& image, const Result<oci::Image>& rebuilt,
+                    const Expectations& expectations) {
+  const auto& build = *assessment.build;
+  auto& list = assessment.diagnostics;
+  DiagnosticSink sink;
+  if (!rebuilt) {
+    const auto lines = split(rebuilt.failure().message, "\n");
+    assessment.reason = "it could not be rebuilt: " + lines.front();
+    list.push_back(sink.report(catalog::rebuild_failed, build.span, build.name, lines.front()));
+    for (const auto& line : std::span(lines).subspan(1)) list.back().with_note({}, line);
+    return;
+  }
+
+  assessment.comparison = compare_images(image, *rebuilt, chain_of(build, expectations));
+  if (const auto count = count_differences(*assessment.comparison); !count.empty()) {
+    assessment.reason = fmt::format("it differs from a new build of `{}` in {}", build.name, count);
+    list.push_back(sink.report(catalog::rebuild_differs, build.span, assessment.title(), build.name, count));
+    return add_difference_notes(list.back(), *assessment.comparison);
+  }
+  assessment.level = Level::reproduced;
+  assessment.reason.clear();
+  assessment.is_base_verified = true;
+  // The only possible error is that herd.lock records another build, and this one has proved to be honest.
+  std::erase_if(list, [](const auto& diagnostic) { return is_error(diagnostic.code.severity); });
+}
+
 void require_level(Assessment& assessment, Level required) {
   auto& list = assessment.diagnostics;
-  if (assessment.level >= required) {
+  const bool is_pin = assessment.level == Level::recorded && assessment.build == nullptr;
+  if (assessment.level >= required || is_pin) {
     for (auto& diagnostic : list) diagnostic.code.severity = diagnostics::Severity::warning;
   } else if (std::ranges::none_of(list, [](const auto& d) { return is_error(d.code.severity); })) {
     DiagnosticSink sink;

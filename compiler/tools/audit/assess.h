@@ -9,16 +9,19 @@
 #include "compiler/formats/oci/archive.h"
 #include "compiler/formats/oci/history.h"
 #include "compiler/support/diagnostics/sink.h"
+#include "compiler/tools/audit/compare.h"
 #include "compiler/tools/audit/expectations.h"
 
 namespace herdc::tools {
 
 /// What an audit could establish about an image. Each level includes the ones before it, except that a pinned
-/// third-party image is `recorded` although its Dockerfile is not available.
-enum class Level { none, consistent, matches, recorded };
+/// third-party image is `recorded` although its Dockerfile is not available, and that a `reproduced` image
+/// needs no entry in herd.lock.
+enum class Level { none, consistent, matches, recorded, reproduced };
 
 /// The names of the levels in `--require` and in JSON, in the order of `Level`.
-inline constexpr std::array<std::string_view, 4> level_names = {"none", "consistent", "matches", "recorded"};
+inline constexpr std::array<std::string_view, 5> level_names = {"none", "consistent", "matches", "recorded",
+                                                                "reproduced"};
 
 inline std::string_view level_name(Level level) {
   return level_names[static_cast<std::size_t>(level)];
@@ -45,9 +48,11 @@ struct Assessment {
   Level level = Level::none;
   oci::Verdict verdict = oci::Verdict::unknown;
   std::string declaration;  ///< The image of the project or the pin that it corresponds to; may be empty.
-  std::string reason;       ///< Why it did not reach the next level; empty at `recorded`.
+  std::string reason;       ///< Why it did not reach the next level; empty at the highest one that was tried.
   bool is_base_verified = true;  ///< False if it matches, but herd.lock does not list the layers of its base.
   std::optional<LayerEvidence> evidence;
+  const ExpectedBuild* build = nullptr;  ///< The image of the project whose Dockerfile it matches, if any.
+  std::optional<Comparison> comparison;  ///< With a new build of `build`.
   std::vector<diagnostics::Diagnostic> diagnostics;
 
   /// Returns its first name, or its abbreviated ID.
@@ -76,7 +81,13 @@ Assessment assess(const oci::Image& image, const Expectations& expectations);
 Assessment assess_new_build(const oci::Image& image, const ExpectedBuild& build,
                             const Expectations& expectations);
 
-/// Applies `--require`: afterwards, `assessment` has an error exactly if it is below `required`.
+/// Compares `image` with a new build of `assessment.build`, and raises its level or reports the differences.
+/// Both images need `oci::Detail::entries`. A failure is the reason, followed by lines of the builder's log.
+void assess_rebuild(Assessment& assessment, const oci::Image& image, const Result<oci::Image>& rebuilt,
+                    const Expectations& expectations);
+
+/// Applies `--require`: afterwards, `assessment` has an error exactly if it is below `required`. A pinned
+/// third-party image meets every requirement, because it cannot be rebuilt.
 void require_level(Assessment& assessment, Level required);
 
 }  // namespace herdc::tools

@@ -40,7 +40,9 @@ void add_expected_builds(const pipeline::Cluster& cluster, std::vector<ExpectedB
                         std::nullopt,
                         {},
                         "",
-                        architecture});
+                        architecture,
+                        &cluster,
+                        id});
     }
   }
   const auto added = std::span(builds).subspan(first);
@@ -74,6 +76,14 @@ Expectations expectations_of(const pipeline::Compilation& compilation) {
     }
   }
   return result;
+}
+
+std::vector<const ExpectedBuild*> chain_of(const ExpectedBuild& build, const Expectations& expectations) {
+  std::vector chain{&build};
+  while (const auto parent = chain.front()->parent) {
+    chain.insert(chain.begin(), &expectations.builds[*parent]);
+  }
+  return chain;
 }
 
 Span origin_of(const ExpectedBuild& build, dockerfile::Range range) {

@@ -21,6 +21,8 @@ struct ExpectedBuild {
   oci::BaseImage base;                ///< The third-party image below it and its parents.
   std::string base_repository;
   std::string architecture;
+  const pipeline::Cluster* compiled = nullptr;
+  model::DeclId id;
 };
 
 /// A third-party image that the project pins.
@@ -39,6 +41,9 @@ struct Expectations {
 
 /// Collects the images of all clusters. `compilation` must have no errors, and must outlive the result.
 Expectations expectations_of(const pipeline::Compilation& compilation);
+
+/// Returns the project's images that `build` is built on, starting with the lowest, followed by `build`.
+std::vector<const ExpectedBuild*> chain_of(const ExpectedBuild& build, const Expectations& expectations);
 
 /// Returns the source location from which `range` of the generated Dockerfile of `build` comes.
 Span origin_of(const ExpectedBuild& build, dockerfile::Range range);

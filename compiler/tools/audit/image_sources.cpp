@@ -45,7 +45,7 @@ Images read_tracked(Result<ByteStream> stream, const ReadSettings& settings,
                     platform::Environment& environment) {
   ReadProgress progress(settings, environment);
   const auto tracked = progress.track(std::move(stream));
-  return tracked ? oci::read_archive(*tracked, settings.max_unpacked) : tracked.failure();
+  return tracked ? oci::read_archive(*tracked, settings.max_unpacked, settings.detail) : tracked.failure();
 }
 
 /// Runs `docker WORDS OPERANDS`, and returns the lines of its output.
@@ -78,12 +78,18 @@ Images read_images_at(const std::string& path, const ReadSettings& settings,
   const auto open = [&](const std::string& name) {
     return progress.track(platform::open_stream(*directory, name));
   };
-  return oci::read_layout(open, settings.max_unpacked);
+  return oci::read_layout(open, settings.max_unpacked, settings.detail);
 }
 
 Images read_images_from(const std::vector<std::string>& command, const ReadSettings& settings,
                         platform::Environment& environment) {
   return read_tracked(platform::program_stream(command), settings, environment);
+}
+
+bool is_engine_local(platform::Environment& environment) {
+  const auto hosts =
+      docker_lines({"context", "inspect", "--format", "{{.Endpoints.docker.Host}}"}, {}, environment);
+  return hosts && hosts->size() == 1 && hosts->front().starts_with("unix://");
 }
 
 Result<std::vector<AuditedContainer>> running_containers(platform::Environment& environment) {

@@ -14,6 +14,7 @@ namespace herdc::tools {
 struct ReadSettings {
   std::uint64_t max_unpacked;  ///< the limit for the decompressed size of an archive, in bytes
   bool quiet = false;          ///< shows no progress
+  oci::Detail detail = oci::Detail::summary;
 };
 
 using Images = Result<std::vector<oci::Image>>;
@@ -35,6 +36,8 @@ struct EngineImage {
 
 // These functions run the `docker` client, which selects the engine by DOCKER_HOST or the current context.
 
+/// Returns whether the client reaches the engine through a Unix socket. False if that cannot be determined.
+bool is_engine_local(platform::Environment& environment);
 /// Lists the running containers, sorted by name.
 Result<std::vector<AuditedContainer>> running_containers(platform::Environment& environment);
 /// Lists the IDs of all images, except for the intermediate images of builds.

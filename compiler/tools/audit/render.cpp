@@ -23,16 +23,39 @@ json::Value evidence_row(const LayerEvidence& evidence) {
                              {"file_count", static_cast<std::int64_t>(evidence.file_count)}};
 }
 
+json::Value comparison_row(const Comparison& comparison) {
+  using Object = json::Value::Object;
+  const auto or_null = [](const std::string& text) { return text.empty() ? json::Value() : text; };
+  json::Value::Array steps, settings;
+  for (const auto& step : comparison.steps) {
+    json::Value::Array files;
+    for (const auto& file : step.files) {
+      files.emplace_back(Object{{"path", file.path},
+                                {"difference", file.difference},
+                                {"explanation", or_null(file.explanation)},
+                                {"volatile", file.is_volatile}});
+    }
+    steps.emplace_back(Object{{"instruction", step.instruction}, {"files", std::move(files)}});
+  }
+  for (const auto& setting : comparison.settings) {
+    settings.emplace_back(Object{
+        {"name", setting.name}, {"image", or_null(setting.audited)}, {"rebuild", or_null(setting.rebuilt)}});
+  }
+  return Object{{"steps", std::move(steps)}, {"settings", std::move(settings)}};
+}
+
 json::Value assessment_row(const Assessment& image) {
-  return json::Value::Object{{"source", image.source},
-                             {"id", image.id},
-                             {"names", json::Value::Array(image.names.begin(), image.names.end())},
-                             {"level", std::string(level_name(image.level))},
-                             {"verdict", std::string(oci::verdict_name(image.verdict))},
-                             {"declaration", image.declaration.empty() ? json::Value() : image.declaration},
-                             {"reason", image.reason},
-                             {"base_verified", image.level >= Level::matches && image.is_base_verified},
-                             {"evidence", image.evidence ? evidence_row(*image.evidence) : json::Value()}};
+  return json::Value::Object{
+      {"source", image.source},
+      {"id", image.id},
+      {"names", json::Value::Array(image.names.begin(), image.names.end())},
+      {"level", std::string(level_name(image.level))},
+      {"verdict", std::string(oci::verdict_name(image.verdict))},
+      {"declaration", image.declaration.empty() ? json::Value() : image.declaration},
+      {"reason", image.reason},
+      {"base_verified", image.level >= Level::matches && image.is_base_verified},
+      {"rebuild", image.comparison ? comparison_row(*image.comparison) : json::Value()},
+      {"evidence", image.evidence ? evidence_row(*image.evidence) : json::Value()}};
 }
 
 }  // namespace
@@ -53,12 +76,28 @@ std::string render_assessment(const Assessment& image) {
   if (!image.is_base_verified) {
     add("base:", "not compared, because herd.lock does not list its layers; run `herdc lock`");
   }
+  if (!image.comparison) return text;
+
+  for (const auto& step : image.comparison->steps) {
+    add("step:", step.instruction);
+    for (const auto& file : step.files) {
+      add(file.is_volatile ? "volatile:" : "differs:",
+          fmt::format("{}: {}{}{}", file.path, file.difference, file.explanation.empty() ? "" : "; ",
+                      file.explanation));
+    }
+  }
+  for (const auto& setting : image.comparison->settings) {
+    const auto or_unset = [](const std::string& value) { return value.empty() ? "unset" : value; };
+    add("setting:", fmt::format("{:.100}: {:.1000} instead of {:.1000}", setting.name,
+                                or_unset(setting.audited), or_unset(setting.rebuilt)));
+  }
   return text;
 }
 
 std::string render_level_totals(const std::vector<Assessment>& images) {
   std::vector<std::string> parts;
-  for (const auto level : {Level::recorded, Level::matches, Level::consistent, Level::none}) {
+  for (const auto level :
+       {Level::reproduced, Level::recorded, Level::matches, Level::consistent, Level::none}) {
     if (const auto count = std::ranges::count(images, level, &Assessment::level); count > 0) {
       parts.push_back(
           fmt::format("{} {}", count,

@@ -11,12 +11,16 @@ import tarfile
 
 
 def pack(files):
+    """Returns a tar archive. A directory has the content None."""
     data = io.BytesIO()
     with tarfile.open(fileobj=data, mode="w") as archive:
         for name, content in files.items():
             entry = tarfile.TarInfo(name)
-            entry.size = len(content)
-            archive.addfile(entry, io.BytesIO(content))
+            if content is None:
+                entry.type, entry.mode = tarfile.DIRTYPE, 0o755
+            else:
+                entry.size = len(content)
+            archive.addfile(entry, io.BytesIO(content or b""))
     return data.getvalue()
 
 
@@ -26,7 +30,7 @@ def main(edit, source, target):
         config = json.load(archive.extractfile(manifest["Config"]))
         layers = [archive.extractfile(name).read() for name in manifest["Layers"]]
 
-    patch = pack({"srv/app.txt": b"patched\n"})
+    patch = pack({"srv": None, "srv/app.txt": b"patched\n"})
     if edit == "replace-layer":
         layers[-1] = patch
     elif edit == "append-layer":

@@ -79,6 +79,31 @@ audit_pet() {
   mv "$WORK/report" "$1.json"
 }
 
+# audit_rebuild STATUS LEVEL: audits the pet of the last audit_pet with --rebuild.
+audit_rebuild() {
+  herdc "$1" audit "$WORK/pet.tar" --rebuild --build-network none --format json
+  jq -e --arg level "$2" '.images[0].level == $level' "$WORK/report" >/dev/null || fail "not $2: $(<"$WORK/report")"
+}
+
+# rebuild_pet NAME: prints the column `--rebuild`. A pet that matches is also audited as the recorded build.
+rebuild_pet() {
+  local id
+  if [[ $(jq -r '.images[0].level' "$1.json") != matches ]]; then
+    audit_rebuild 1 consistent
+    echo 'not rebuilt'
+    return 0
+  fi
+
+  audit_rebuild 1 matches
+  id=$(jq -r '.images[0].id' "$1.json")
+  cp herd.lock honest.lock
+  jq --arg id "$id" '.images[][].id = $id' honest.lock >herd.lock
+  audit_rebuild 1 recorded
+  mv honest.lock herd.lock
+  jq -r '[.images[0].rebuild.steps[] | "`\(.files[].path)` of `\(.instruction | split(" ")[0])`"] | join(", ")' \
+    "$WORK/report"
+}
+
 check_pets() {
   local name reference
   local -a names
@@ -86,6 +111,7 @@ check_pets() {
   reference=$(reference_of app)
   build_and_record
   herdc 0 audit --docker "$reference" --require recorded
+  herdc 0 audit --docker "$reference" --rebuild --build-network none --require reproduced
   quietly docker tag "$reference" app:1
 
   mapfile -t names < <(declare -F | sed -n 's/^declare -f pet_//p')
@@ -95,15 +121,17 @@ check_pets() {
     "pet_$name"
     publish pet:1 "vendor/$name"
     audit_pet "$name" "$reference"
+    rebuild_pet "$name" >"$name.rebuild"
   done
 
   log "herdc lock refuses the handcrafted ones, even from a trusted publisher"
   lock_as_bases 1 "${names[@]}"
   for name in "${names[@]}"; do
-    printf '%s %s %s\n' "$name" "$(verdict_of "$name")" "$(jq -r '.images[0].level' "$name.json")"
+    echo "$name $(verdict_of "$name") $(jq -r '.images[0].level' "$name.json") $(<"$name.rebuild")"
   done | sort >found
   # shellcheck disable=SC2016 # backticks are Markdown
-  sed -n 's/^| `\([a-z_]*\)` | .* | `\([a-z-]*\)` | \(consistent\|matches\) |$/\1 \2 \3/p' "$page" | sort >documented
+  sed -n 's/^| `\([a-z_]*\)` | .* | `\([a-z-]*\)` | \(consistent\|matches\) | \(.*\) |$/\1 \2 \3 \4/p' "$page" |
+    sort >documented
   diff documented found >&2 || fail "the table in $page is out of date"
   [[ $(grep -cF "error[HERD6070]" "$WORK/errors") == "$(grep -c " handcrafted " found)" ]] ||
     fail "not every handcrafted image was refused: $(cat "$WORK/errors")"
@@ -128,13 +156,16 @@ can_build() { # BUILDER SHAPE
 # assert_no_alarm LEVEL BUILDER SHAPE…: audits the images that have the references of these shapes, and locks them.
 assert_no_alarm() {
   local shape
-  local -a references=()
+  local -a references=() options=()
   (($# - 2 >= 25)) || fail "only $(($# - 2)) honest images"
   for shape in "${@:3}"; do
     references+=("$(reference_of "$shape")")
     publish "${references[-1]}" "vendor/$shape"
   done
-  herdc 0 audit --docker "${references[@]}" --require "$1" --format json
+  if [[ $1 == reproduced ]]; then
+    options=(--rebuild --build-network none)
+  fi
+  herdc 0 audit --docker "${references[@]}" "${options[@]}" --require "$1" --format json
   # One Dockerfile copies session files on purpose, which is worth a warning.
   jq -e '(.images | length) > 0 and all(.findings[]; .code == "HERD8008" and (.message | contains("dotfiles")))' \
     "$WORK/report" >/dev/null || fail "$2: $(jq .findings "$WORK/report")"
@@ -178,6 +209,7 @@ check_honest() {
   build_and_record
   mapfile -t shapes < <(sed -n 's|.*"context/\(.*\)\.Dockerfile".*|\1|p' cluster.herd)
   assert_no_alarm recorded BuildKit "${shapes[@]}"
+  assert_no_alarm reproduced BuildKit "${shapes[@]}"
 }
 
 registry "$WORK/registry"

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+
+#include "compiler/tools/audit/expectations.h"
+#include "compiler/tools/audit/image_sources.h"
+
+namespace herdc::tools {
+
+struct RebuildSettings {
+  std::string project;               ///< The directory of the checkout.
+  std::string network;               ///< For RUN instructions; empty for the builder's default.
+  bool uses_default_engine = false;  ///< Ignores DOCKER_HOST and the current context.
+  ReadSettings read;
+};
+
+/// Builds an image and all of the project's images that it needs from scratch, and reads the result.
+///
+/// Runs a private copy of images/build.sh in which the images have temporary names, and removes them
+/// afterwards. So it neither uses nor changes an earlier build. A failure is the reason, followed by the last
+/// lines of the log. An interrupt ends the process after the clean-up.
+Result<oci::Image> rebuild_image(const ExpectedBuild& build, const RebuildSettings& settings,
+                                 platform::Environment& environment);
+
+}  // namespace herdc::tools
