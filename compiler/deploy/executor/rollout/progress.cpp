@@ -42,6 +42,7 @@ constexpr Wording wordings[] = {
     {nullptr, "Stop {}", "stopping"},
     {nullptr, "Hold the moving routes of {}", "changing the proxy"},
     {nullptr, "Confirm the routes of {}", "waiting for the health checks and the previous connections"},
+    {nullptr, "Stop {}", "stopping"},
 };
 static_assert(std::size(wordings) == std::variant_size_v<Work>);
 
