@@ -288,9 +288,9 @@ check_lock() { # FAILURES ERROR STATUS CALLS
 
 @test "apt is repeated while another program holds a lock" {
   each_row check_lock <<'END'
-    2 | E: Could not get lock /var/lib/apt/lists/lock                 | 0   | 3
-    1 | dpkg: error: dpkg frontend lock was locked by another process | 0   | 2
-    1 | E: Unable to locate package                                   | 100 | 1
+    2 | E: Could not get lock /var/lib/apt/lists/lock                  | 0   | 3
+    1 | dpkg: error: dpkg frontend lock was locked by synaptic process | 0   | 2
+    1 | E: Unable to locate package                                    | 100 | 1
 END
   run_bash common/apt 'apt-get() { echo "E: Could not get lock" >&2; ((SECONDS += 400)); return 100; }
     apt_get update'

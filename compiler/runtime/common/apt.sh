@@ -6,7 +6,7 @@ import common/messages
 readonly max_apt_wait_seconds=900
 
 # The errors of apt 1.0 to 3.0 (apt-pkg/contrib/fileutl.cc) and of dpkg 1.17 to 1.22 (lib/dpkg/file.c).
-readonly apt_lock_error='Could not get lock|locked by another process'
+readonly apt_lock_error='Could not get lock|locked by .*process'
 
 apt_get() { run_apt get "$@"; }
 apt_mark() { run_apt mark "$@"; }
