@@ -2,6 +2,7 @@
 cat >>"$source/cluster.herd" <<'END'
 service files { image = app, on = "ops100", memory = 64MiB, cpus = 1, network = "host", init = true
   allow HERD4110 because "ufw filters only such ports"
+  health { command = ["true"], interval = 1s }
   args = ["python3", "-m", "http.server", "9000"], ports { http = { listen = 9000, allow_from = "cluster" } } }
 END
 change cluster.herd '  route "*"' '  route "files.example.com" { to = files.ports.http, check = "/" }'$'\n''  route "*"'
