@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    registry.example.com:5000/host-bookworm:d0fa2418e54398bb3b7d8a6c31ac8a70
+    registry.example.com:5000/host-bookworm:fe46d86dcff4185a0dd7e7d2a92731fb
     serve
   )
 }

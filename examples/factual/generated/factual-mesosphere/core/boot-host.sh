@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    registry.example.com:5000/host:b47b685e9843ae5a43256b33ca99816f
+    registry.example.com:5000/host:c626f89e6114738414b87b2c9f6a463e
     serve
   )
 }

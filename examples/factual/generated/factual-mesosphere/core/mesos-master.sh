@@ -73,7 +73,7 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:40dadf8427eb5409483f0b56cf66a85a
+gate_image=registry.example.com:5000/zookeeper:d9e47cfa14b0c02e2a92be22a66cc6ed
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

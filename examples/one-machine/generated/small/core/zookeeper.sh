@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    small/zookeeper:40dadf8427eb5409483f0b56cf66a85a
+    small/zookeeper:d9e47cfa14b0c02e2a92be22a66cc6ed
   )
   host_names=(
     box1:192.168.1.10
@@ -59,7 +59,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=small/zookeeper:40dadf8427eb5409483f0b56cf66a85a
+gate_image=small/zookeeper:d9e47cfa14b0c02e2a92be22a66cc6ed
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

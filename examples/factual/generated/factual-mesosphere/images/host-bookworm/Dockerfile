@@ -2,6 +2,7 @@
 ARG BASE
 FROM docker.io/library/debian@sha256:88200866dfff7ea7f5cbcb6ec7c8a701889efe6fe859fe64d6990e4b07ea4171
 ARG PACKAGES
+ARG SOURCE_DATE_EPOCH=315619200
 # Every machine on the network can download the image, so it must not keep the host keys and the machine ID that these
 # packages create. Without AppArmor's parser, containers would silently run unconfined.
 RUN echo 'kexec-tools kexec-tools/load_kexec boolean false' | debconf-set-selections \
@@ -11,7 +12,9 @@ RUN echo 'kexec-tools kexec-tools/load_kexec boolean false' | debconf-set-select
       systemd systemd-sysv systemd-timesyncd udev dbus procps iproute2 openssh-server sudo \
       fdisk e2fsprogs xfsprogs dosfstools mdadm cpio zstd \
       docker.io apparmor ca-certificates curl jq $PACKAGES \
-    && rm -rf /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /var/lib/apt/lists/* && truncate --size 0 /etc/machine-id
+    && rm -rf /etc/ssh/ssh_host_* /var/lib/dbus/machine-id && truncate --size 0 /etc/machine-id \
+    && rm -rf /var/lib/apt/lists/* /var/log/apt/* /var/log/*.log /var/cache/apt/* /var/cache/debconf/*-old \
+      /var/cache/ldconfig/*
 COPY --chown=0:0 initramfs-hook.sh /usr/share/initramfs-tools/hooks/herd
 COPY --chown=0:0 initramfs-boot.sh /usr/share/initramfs-tools/scripts/herd
 COPY --chown=0:0 herd-image.sh /usr/local/sbin/herd-image

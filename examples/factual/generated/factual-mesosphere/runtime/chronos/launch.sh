@@ -10,7 +10,7 @@ launch_main() {
 
   set_default_wait 60
   remove_options rollback logs follow tail destroy restart instances monitor no-rollback force exec tty drain undrain \
-    arguments
+    arguments since timestamps previous
   add_options \
     'chronos=URL Use this Chronos address (default: $HERD_CHRONOS, or the tasks that Marathon lists)' \
     'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)' \

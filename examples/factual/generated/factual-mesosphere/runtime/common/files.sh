@@ -37,8 +37,11 @@ overwrite() {
     truncate --size="${#text}" -- "$file"
 }
 
+# rename_entry FROM TO: works like `mv -T` on one file system. Rust's mv takes a link to a directory for that directory.
+rename_entry() { perl -e 'rename $ARGV[0], $ARGV[1] or die "cannot replace $ARGV[1]: $!\n"' -- "$1" "$2"; }
+
 # replace_link TARGET LINK: creates or changes a symbolic link atomically.
-replace_link() { ln -sfn -- "$1" "$2.herd-new" && mv -T -- "$2.herd-new" "$2"; }
+replace_link() { ln -sfn -- "$1" "$2.herd-new" && rename_entry "$2.herd-new" "$2"; }
 
 # print_files FILE...: prints those of the files that exist.
 print_files() { cat -- "$@" 2>/dev/null || true; }

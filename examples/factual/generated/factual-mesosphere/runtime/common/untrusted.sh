@@ -16,13 +16,13 @@ accept_lines() {
   fi
 }
 
-# Copies the last lines of a message, which is only fit to be displayed. Drops a line that the limit has cut, because
-# half of a secret would not be recognized.
+# accept_message [BYTES]: copies the last lines of a message, which is only fit to be displayed. Drops a line that the
+# limit has cut, because half of a secret would not be recognized.
 accept_message() {
-  local LC_ALL=C text
-  text=$(LC_ALL=C tr -d '\0' | tail -c "$((max_message_bytes + 1))" && echo .) # the dot protects final newlines
+  local LC_ALL=C limit=${1:-$max_message_bytes} text
+  text=$(LC_ALL=C tr -d '\0' | tail -c "$((limit + 1))" && echo .) # the dot protects final newlines
   text=${text%.}
-  if ((${#text} > max_message_bytes)); then
+  if ((${#text} > limit)); then
     printf %s "$text" | tail -n +2
   else
     printf %s "$text"

@@ -75,3 +75,19 @@ store_record() {
     sed -i -E '1s/^([0-9]+) (stale )?/\1 stale /' -- "$file"
   fi
 }
+
+# find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for
+# one of the services, or for any other that this deployment runs here.
+find_secrets() {
+  local name service
+  local -a names
+  IFS=, read -r -a names <<<"$1"
+  for name in "${names[@]}"; do
+    for service in "${@:2}" "$owners/$deployment/services"/*; do
+      service=${service##*/}
+      if [[ -e $state_root/secrets/$service/$name || -e $state_root/env-secrets/$service/$name ]]; then
+        echo "$name" >&"$report_fd"
+      fi
+    done
+  done
+}

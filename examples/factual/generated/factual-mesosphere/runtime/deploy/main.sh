@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
 import common/messages host/adoptions
-import deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance deploy/probe
-import deploy/moving_routes deploy/outcomes deploy/proxy deploy/reboot deploy/reinstall deploy/releases deploy/scripts
-import deploy/session deploy/usage
+import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
+import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
+import deploy/connections deploy/scripts deploy/session deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -23,6 +23,11 @@ declare -gA operations=(
   ['take_over']='locked take_over'
   ['deliver']='locked deliver'
 
+  ['builds']='none print_signed_builds'
+  ['find_images']='none find_images'
+  ['save_image']='none save_image'
+  ['find_secrets']='none find_secrets'
+
   ['run']='release run_script'
   ['run_deployed']='release run_deployed'
   ['update']='concurrent update_service'
@@ -39,6 +44,7 @@ declare -gA operations=(
   ['run_script']='admitted run_sent_script'
   ['member']='admitted report_member'
   ['measure']='admitted report_usage'
+  ['connect']='admitted report_connections'
   ['count_layers']='admitted count_layers'
 
   ['routes']='admitted report_routes'

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Checking the routes of the proxies on this host, before and after a reload.
 import common/lists common/messages common/paths common/report common/waiting
-import deploy/checks deploy/haproxy_api deploy/routes docker/answers docker/containers host/inventory host/volume_files
+import deploy/checks deploy/connections deploy/haproxy_api deploy/routes docker/answers docker/containers
+import host/inventory host/volume_files
 
 readonly max_route_list_bytes=$((256 << 10)) # a longer list would fail the report of the whole host
 
@@ -30,7 +31,7 @@ require_new_servers() {
   local hint='to reload anyway, pass --service-option=--force'
   is_running_now "$proxy" || return 0
   while read -r backend targets; do
-    if ! has_listening_server "$targets"; then
+    if [[ -z $(print_listening "$targets") ]]; then
       route=$(describe_route "$proxy/$backend")
       postpone_for_proxy "$proxy" \
         "$route keeps its servers, because no new one accepts connections: $targets ($hint)"
@@ -42,13 +43,6 @@ require_new_servers() {
 print_moved_routes() {
   local proxy=$1 config=$2
   awk -f "$generated_directory/runtime/deploy/moved_routes.awk" <(print_server_records "$proxy") "$config" | sort
-}
-
-# has_listening_server "ADDRESS:PORT...": tests whether any of them accepts a connection. Tries 32 at once.
-has_listening_server() {
-  # shellcheck disable=SC2016 # the inner shell expands these
-  local connect=': <>"/dev/tcp/${0/://}" && echo "$0"'
-  [[ -n $(xargs -n 1 -P 32 timeout 3 bash -c "$connect" <<<"$1" 2>/dev/null) ]]
 }
 
 # hand_over SECONDS PROXY...: waits until no route needs the servers that it had before the last reload.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
-import common/capture common/files common/messages common/paths common/report
+import common/apt common/capture common/files common/messages common/paths common/report
 import deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
@@ -204,7 +204,7 @@ run_sent_script() { capture as_log bash "$work/tree/$1" "${@:2}"; }
 has_launch_tools() { command -v curl >/dev/null && command -v jq >/dev/null; }
 
 install_launch_tools() {
-  apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends curl jq
+  apt_get update && apt_get install --yes --no-install-recommends curl jq
 }
 
 # launch RELEASE SCHEDULER [SCRIPT ARG...]: runs a launcher, and records that a probe may now ask its scheduler.

@@ -64,8 +64,8 @@ group_main() {
         orphan_task=prune only=$2
         shift
         ;;
-      --init-volume)
-        die "$could_not_run" "--init-volume applies to a single service; pass it to the script of that service"
+      --init-volume | --stop)
+        die "$could_not_run" "$1 applies to a single service; pass it to the script of that service"
         ;;
       *) passed+=("$1") ;;
     esac

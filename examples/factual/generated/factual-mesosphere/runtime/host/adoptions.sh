@@ -4,7 +4,7 @@
 # Before an adoption changes a container, it records "ID NAME RESTART_POLICY STATE" in adopted/SERVICE, where SERVICE is
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
 # The record `replaced` keeps the IDs of those that were not restored, until the host is retired.
-import common/files common/lists common/paths common/project docker/containers host/inventory host/records
+import common/files common/lists common/paths common/project docker/containers host/inventory host/records host/removal
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {

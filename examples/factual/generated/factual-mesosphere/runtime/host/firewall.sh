@@ -1,10 +1,13 @@
 # shellcheck shell=bash
-# The firewall that enforces `allow_from`.
+# The firewall that enforces `allow_from`, and that lets containers reach the ports of their own host.
 #
-# All rules are in two chains: HERD-FORWARD for traffic to containers, and HERD-INPUT for host networking and Docker's
+# `allow_from` has two chains: HERD-FORWARD for traffic to containers, and HERD-INPUT for host networking and Docker's
 # userland proxy. They only drop packets, so they never open a port that another rule closes. They are in the table
 # `mangle`, which packets pass before `filter`, so no rule of Docker or of a firewall there can accept a packet first.
-# Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds both chains.
+#
+# The chain HERD-LOCAL is in `filter`, and accepts packets before a firewall such as ufw drops them.
+#
+# Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds the chains.
 import common/files common/messages common/paths common/project host/ownership
 
 readonly firewall_directory=$system_root/etc/herd/firewall
@@ -52,6 +55,12 @@ restrict_host_port() {
   local match=$1
   allow_only "4 -A HERD-INPUT $match" "${@:2}"
   allow_only "6 -A HERD-INPUT ${match#-d * }"
+}
+
+# admit_containers NETWORK MATCH: prints the rule that opens a port of this host to the containers on a Docker network.
+admit_containers() {
+  bridge_of "${1#herd-}"
+  echo "4 -A HERD-LOCAL -i $REPLY $2 -j ACCEPT"
 }
 
 # describe_rules RULES: prints "5432/tcp from 10.0.0.1/32 10.1.0.0/16; ...", or "none".

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The Debian packages that herdc has held on this host, unlike those that the user has. All deployments share them.
-import common/files common/paths
+import common/apt common/files common/paths
 
 readonly holds_file=$state_root/held-packages
 
@@ -13,7 +13,7 @@ release_holds() {
   [[ -e $holds_file ]] || return 0
   mapfile -t packages < <(apt-mark showhold | grep -xFf "$holds_file")
   if ((${#packages[@]} > 0)); then
-    apt-mark unhold "${packages[@]}" >/dev/null || return 1
+    apt_mark unhold "${packages[@]}" >/dev/null || return 1
   fi
   rm -f -- "$holds_file"
 }

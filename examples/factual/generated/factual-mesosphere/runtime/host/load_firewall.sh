@@ -29,7 +29,19 @@ expand_clients() {
     }'
 }
 
-# load_chains iptables|ip6tables RULES: replaces both chains, and makes them the first that packets reach, atomically.
+# load_local_chain RULES: replaces the chain that admits this host's containers, and puts it first, atomically.
+load_local_chain() {
+  local rules=$1 present
+  present=$(iptables --wait -t filter -S INPUT 2>/dev/null)
+  [[ -n $rules || $present == *HERD-LOCAL* ]] || return 0
+  {
+    printf '%s\n' '*filter' ':HERD-LOCAL - [0:0]'
+    sed -nE 's/^-A (INPUT -j HERD-LOCAL)$/-D \1/p' <<<"$present"
+    printf '%s\n' '-I INPUT -j HERD-LOCAL' "$rules" COMMIT
+  } | iptables-restore --wait --noflush
+}
+
+# load_chains iptables|ip6tables RULES: replaces the other two chains, and puts them first, atomically.
 load_chains() {
   local program=$1 rules=$2 present hook
   present=$("$program" --wait -t mangle -S 2>/dev/null)
@@ -70,13 +82,15 @@ list_chains() {
       $2 !~ /^(INPUT|FORWARD)$/ || $2 in is_reached { next }
       / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }'
   done
+  iptables --wait -t filter -S 2>/dev/null | grep -E '^-A (HERD-LOCAL |INPUT -j HERD-LOCAL$)'
   return 0
 }
 
 load_rules() {
   local rules
   rules=$(find "$rules_directory" -name '*.rules*' -print0 | sort -z | xargs -0 -r cat | expand_clients) || return
-  load_chains iptables "$(sed -n 's/^4 //p' <<<"$rules")" || return
+  load_chains iptables "$(sed -n '/HERD-LOCAL/!s/^4 //p' <<<"$rules")" || return
+  load_local_chain "$(sed -n '/HERD-LOCAL/s/^4 //p' <<<"$rules")" || return
   if [[ -e /proc/net/if_inet6 ]]; then
     load_chains ip6tables "$(sed -n 's/^6 //p' <<<"$rules")" || return
   fi

@@ -10,7 +10,9 @@
 #   adopted/NAME    see adoptions.sh
 #   replaced        the same
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
+#   kept-stopped/   has a file for each service that must stay stopped; see service/stop.sh
 #   record          the deployment record, which only herdc reads
+#   builds          see deploy/builds.sh
 import common/files common/messages common/paths
 
 owners=${HERD_OWNERS:-$state_root/owners}

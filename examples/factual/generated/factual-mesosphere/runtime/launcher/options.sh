@@ -16,6 +16,9 @@ options=(
   'logs Print the logs of an app or a job'
   'follow Keep printing new lines of the logs'
   'tail=LINES Print only the last lines of each log'
+  'since=TIME Print only the lines since a time in the format of RFC 3339'
+  'timestamps Print the time of each line'
+  'previous=1 Print the logs of the containers before their last restart'
   'prune Remove the apps and jobs that are no longer declared, unless they have persistent volumes'
   'remove=ID Launch nothing, and prune only ID'
   'destroy=ID Delete the unused or unreachable instance ID, or let --prune or --remove delete app ID, with its data'
@@ -38,7 +41,7 @@ default_wait=600
 mode=launch # or the name of the option that selects another command
 
 # The options without a value. `plan` is --dry-run.
-plan='' json='' follow='' prune='' force='' adopt='' take_over='' no_rollback='' tty=''
+plan='' json='' follow='' timestamps='' prune='' force='' adopt='' take_over='' no_rollback='' tty=''
 
 arguments=()                                     # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
@@ -141,6 +144,9 @@ parse_options() {
             (($# > 0)) || usage_error "$option requires a value"
             set_option "${option#--}" "$1"
             ;;
+          unknown:*)
+            is_supported "${option#--}" || usage_error "$server does not support $option"
+            ;&
           *) usage_error "unknown option $1" ;;
         esac
         ;;
@@ -164,6 +170,8 @@ check_options() {
   [[ $mode != remove || ${#selected[@]} == 0 ]] || usage_error "--remove launches nothing, so it takes no other names"
   [[ ${#arguments[@]} == 0 || $mode == exec ]] || { [[ $mode == run ]] && is_supported arguments; } ||
     usage_error "$server cannot pass arguments to a run; change the job's \`args\`, or run it on a host"
-  [[ $mode == logs || -z $follow ]] || usage_error "--follow requires --logs"
+  [[ $mode == logs || -z $follow$timestamps${given[since]-}${given[previous]-} ]] ||
+    usage_error "--follow, --since, --timestamps and --previous require --logs"
+  [[ ${given[previous]-1} == 1 ]] || usage_error "$server keeps the log of only one previous container"
   [[ -z $only || " ${schedulers[*]%% *} " == *" $only "* ]] || usage_error "unknown scheduler $only"
 }

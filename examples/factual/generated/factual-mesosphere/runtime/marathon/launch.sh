@@ -10,7 +10,7 @@ launch_main() {
   use_server Marathon /v2/deployments
   add_definitions marathon/normal.jq marathon/tasks.jq marathon/records.jq
 
-  remove_options run logs follow tail exec tty arguments
+  remove_options run logs follow tail since timestamps previous exec tty arguments
   add_options \
     'marathon=URL Use this Marathon address (default: $HERD_MARATHON, or the declared addresses)' \
     "credentials=FILE $credentials (default: the secret of Marathon)"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installing the Mesos package.
-import agent/log agent/values common/messages mesos/differences mesos/values
+import agent/log agent/values common/apt common/messages mesos/differences mesos/values
 
 # installed_version PACKAGE
 installed_version() {
@@ -78,7 +78,7 @@ hold_package() {
   if is_held || ! begin_change "update in place: hold the package $package_name"; then
     return 0
   fi
-  apt-mark hold "$package_name" >/dev/null || true # verified on the next line
+  apt_mark hold "$package_name" >/dev/null || true # verified on the next line
   is_held || abort "$failed" "failed to hold $package_name, so the next upgrade would replace it;" \
     "check the output of \`apt-mark hold $package_name\` and $run_again. The flags were not changed"
   unheld=''
@@ -89,7 +89,7 @@ unheld='' # set if this run released a hold
 unhold_package() {
   is_held || return 0
   unheld=yes
-  apt-mark unhold "$package_name" >/dev/null || true
+  apt_mark unhold "$package_name" >/dev/null || true
   ! is_held || abort "$failed" "failed to release the hold on $package_name, so its version cannot change;" \
     "check the output of \`apt-mark unhold $package_name\` and $run_again. The flags were not changed"
 }
@@ -97,11 +97,8 @@ unhold_package() {
 # Restores the hold after a failed installation.
 restore_hold() {
   [[ -n $unheld ]] || return 0
-  apt-mark hold "$package_name" >/dev/null || log_error "$package_name is no longer held"
+  apt_mark hold "$package_name" >/dev/null || log_error "$package_name is no longer held"
 }
-
-# Runs apt-get with the lock closed, because a daemon that a package starts would inherit it.
-run_apt() { DEBIAN_FRONTEND=noninteractive apt-get "$@" 9>&-; }
 
 # The agent runs curl for MESOS_HTTP health checks and to fetch images, and needs a SASL mechanism to authenticate.
 install_tools() {
@@ -114,8 +111,8 @@ install_tools() {
   if ((${#missing[@]} == 0)) || ! begin_change "add: the package ${missing[*]}"; then
     return 0
   fi
-  run_apt update
-  run_apt install --yes --no-install-recommends ca-certificates "${missing[@]}"
+  apt_get update
+  apt_get install --yes --no-install-recommends ca-certificates "${missing[@]}"
 }
 
 # download_package FILE: downloads the package that herd.lock pins, and verifies its checksum.
@@ -140,7 +137,7 @@ install_version() {
     options+=(--allow-downgrades)
   fi
   unhold_package
-  if ! { run_apt update && run_apt install "${options[@]}" "$target"; }; then
+  if ! { apt_get update && apt_get install "${options[@]}" "$target"; }; then
     problem='apt-get failed (see the error above)'
   elif [[ $(installed_version "$package_name") != "$package_version" ]]; then
     problem='apt-get succeeded without installing that version'

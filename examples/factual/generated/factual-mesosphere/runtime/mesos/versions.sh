@@ -12,7 +12,7 @@ import agent/log agent/values common/files mesos/differences
 # init wrapper or dpkg read.
 replace_link_in() {
   ln -sfn "$3" "$1/.$2.herd-new"
-  mv -T "$1/.$2.herd-new" "$1/$2"
+  rename_entry "$1/.$2.herd-new" "$1/$2"
 }
 
 # Starts a version in $store/new. It receives a number only when it is complete.
@@ -83,7 +83,7 @@ link() {
     if [[ -e /etc/$program && ! (-L /etc/$program && -L $new) ]]; then
       mv -T "/etc/$program" "$store/original"
     fi
-    mv -T "$new" "/etc/$program"
+    rename_entry "$new" "/etc/$program"
   fi
   if [[ $(readlink /etc/mesos/zk) != "$store/current/zk" ]]; then
     replace_link_in /etc/mesos zk "$store/current/zk"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installing Docker, and holding its packages.
-import common/messages common/paths common/report docker/client host/holds
+import common/apt common/messages common/paths common/report docker/client host/holds
 import prepare/dockerd prepare/packages prepare/steps
 
 has_docker() { command -v dockerd >/dev/null && has_docker_client; }
@@ -42,7 +42,7 @@ hold_docker_packages() {
       continue
     fi
     begin_change "update in place: hold the package $package" || continue
-    { record_hold "$package" && apt-mark hold "$package" >/dev/null; } ||
+    { record_hold "$package" && apt_mark hold "$package" >/dev/null; } ||
       die "$failed" "failed to hold the package $package"
   done
 }

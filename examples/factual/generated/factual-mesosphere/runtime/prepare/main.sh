@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
-import common/messages common/project common/report common/this_host host/conflicts host/ownership host/takeover
+import common/messages common/paths common/project common/report common/this_host
+import host/conflicts host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/firewall
 import prepare/hosts_file prepare/kernel prepare/log_limits prepare/steps
 
@@ -12,20 +13,21 @@ boot_unit=''             # the name of the unit file next to the script; empty i
 
 prepare_usage() {
   cat <<END
-Usage: $script_name [--dry-run] [--json] [--docker]
+Usage: $script_name [--dry-run] [--json] [--docker | --names]
        $script_name [--dry-run] --take-over [SERVICE...]
 
 Prepare this host to run the containers of cluster $cluster. The script is idempotent and never reboots.
 
-It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, creates the declared
-directories, installs, holds and configures Docker, sets up time synchronization, installs units that start the
-services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the cluster's hosts
-to the ports with allow_from = "cluster", and restricts the port of a Mesos agent.
+It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, now and at each boot. It
+creates the declared directories, installs, holds and configures Docker, sets up time synchronization, installs units
+that start the services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the
+cluster's hosts to the ports with allow_from = "cluster", and restricts the port of a Mesos agent.
 
 Options:
   --dry-run    Show what would be done; --plan is an alias
   --json       Print a report as JSON, and the log on the standard error
   --docker     Only install Docker if it is missing, so that images can be built here
+  --names      Only update /etc/hosts
   --take-over  Only become the owner of the deployment that has this name or the SERVICEs; nothing is restarted
   --help       Show this help and exit
 
@@ -46,6 +48,7 @@ prepare_main() {
       --dry-run | --plan) begin_dry_preparation ;;
       --json) start_reports ;;
       --docker) task=builder ;;
+      --names) task=names ;;
       --take-over) task=owner is_taking_over=yes ;;
       --help | -h) prepare_usage && return ;;
       *)
@@ -56,7 +59,11 @@ prepare_main() {
   done
 
   use_hosts_of "$group"
-  find_host
+  if [[ $task == names ]]; then
+    identify_host # at boot, the host may not have its address yet
+  else
+    find_host
+  fi
   set_log_prefix "$host"
   if [[ -z $is_dry_preparation && $EUID != 0 ]]; then
     die "$could_not_run" "run this script as root"
@@ -67,6 +74,7 @@ prepare_main() {
   case $task in
     host) prepare_host ;;
     builder) prepare_builder ;;
+    names) prepare_names ;;
     owner) prepare_owner "${service_names[@]}" ;;
   esac
   report_preparation
@@ -85,9 +93,7 @@ prepare_host() {
   prepare_firewall # after Docker, which brings iptables
   apply_log_limits
   prepare_clock
-  if [[ -n $boot_unit ]]; then
-    prepare_boot "$group" "$boot_unit"
-  fi
+  prepare_boot "$group" "$boot_unit"
   prepare_kernel
 }
 
@@ -98,6 +104,14 @@ prepare_builder() {
     prepare_daemon_json
     prepare_docker
   fi
+}
+
+# Only updates /etc/hosts. At boot, all deployments of the host do that at once.
+prepare_names() {
+  mkdir -p -- "$run_root"
+  exec 8>"$run_root/hosts.lock"
+  flock 8
+  prepare_hosts_file
 }
 
 # prepare_owner SERVICE...: only takes over from the deployment that has this name or the services.

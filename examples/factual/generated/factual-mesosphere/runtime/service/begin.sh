@@ -2,7 +2,7 @@
 # The first steps that the commands of services and jobs share.
 import common/messages common/this_host docker/client docker/containers host/ownership
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
-import service/image service/inputs service/lock service/options service/settings service/volumes
+import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -45,6 +45,7 @@ lock_and_inspect() {
 # Begins a run that changes a service. After this, its volumes exist and are safe to use.
 begin_changes() {
   lock_and_inspect
+  refuse_if_kept_stopped
   require_adoptable
   check_volumes
   require_kept_data

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Services that run once, such as one that initializes a volume. They need no field of their own, as in Compose.
 import common/paths common/project docker/containers docker/images host/records
-import service/containers service/definition service/image service/phase service/settings
+import service/containers service/definition service/image service/phase service/settings service/stop
 
 # The next two functions tell the kind of the check from the definition and the image.
 has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
@@ -32,7 +32,7 @@ may_complete() {
 }
 
 # has_completed ID: tests whether an inspected container of such a service has done its work.
-has_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container; }
+has_completed() { may_complete && has_finished "$1" && ! is_adopting_running_container && ! is_kept_stopped; }
 
 # Tests for an unfinished adoption of a container that was running, so that its successor must keep running too.
 is_adopting_running_container() { grep -qs ' running$' "$owners/$deployment/adopted/$service"; }

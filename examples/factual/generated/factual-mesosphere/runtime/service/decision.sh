@@ -84,7 +84,7 @@ find_definition_changes() {
     add_change "disk of $REPLY: unguarded -> guarded"
   fi
   find_limit_changes "$id"
-  find_firewall_drift
+  find_client_change "$(restrictions)" || true
   find_input_changes || true
 }
 

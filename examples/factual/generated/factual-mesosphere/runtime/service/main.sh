@@ -2,11 +2,11 @@
 # The command line of core/SERVICE.sh.
 import common/messages common/pins common/project common/this_host
 import service/begin service/definition service/exec service/gate service/image service/options service/print
-import service/removal service/settings service/status service/surge service/up
+import service/removal service/settings service/status service/stop service/surge service/up
 
 service_usage() {
   cat <<END
-Usage: $script_name [--dry-run | --status | --print | --pull | --leave | --break-lock] [OPTION...]
+Usage: $script_name [--dry-run | --status | --print | --pull | --stop | --leave | --break-lock] [OPTION...]
        $script_name --exec [--rm] [--tty] [-- COMMAND...]
 
 Create or update the container of service $service on this host. The script is idempotent.
@@ -24,6 +24,8 @@ Options:
   --images        List the images that the service needs
   --pull          Only fetch those images
   --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
+  --stop          Stop the container, and keep it stopped, also after a reboot
+  --start         Start it again after --stop
   --surge         Only start the new version as $service.surge, for a proxy to use during the update
   --keep-surge    Do not remove that container after the update
   --end-surge     Only remove that container
@@ -100,6 +102,7 @@ run_service_command() {
     surge) start_surge ;;
     end_surge) end_surge ;;
     execute) execute ;;
+    stop) keep_stopped ;;
     break_lock) break_rolling_lock ;;
     leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
   esac

@@ -8,7 +8,7 @@
 #             new     old         Remove the new one, and restore the old one.
 #   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
 #                     old         A rollback was interrupted. Restore the old one.
-import common/messages docker/containers
+import common/messages docker/containers host/removal
 import service/completion service/containers service/decision service/gate service/inputs service/limits
 import service/options service/phase service/rollback service/settings
 
@@ -80,14 +80,14 @@ recover_replacement() {
     fi
     enter_gate "$id" || exit "$waiting" # it never passed a health check, but the quorum may depend on it
     log "recovering from an interrupted run: removing the new container, which never passed a health check"
-    change_container stop "$service" || true
-    remove_container --force "$service" || die "$failed" "cannot remove $service"
+    set_aside_failed || die "$failed" "cannot remove $service"
   fi
 
   log "recovering from an interrupted run: restoring $service.prev"
   rename_container "$service.prev" "$service" || die "$failed" "cannot rename $service.prev"
   find_service_containers
   try_restore_previous recovery # now, so that the service runs even if the rest of this run fails
+  remove_set_aside "$id"
 }
 
 recover_adoption() {

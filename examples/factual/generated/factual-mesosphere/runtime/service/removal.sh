@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Removing a service from this host. Its data is always kept.
 import common/messages common/paths common/project common/this_host docker/containers
-import host/inventory host/names host/networks host/ownership host/records
+import host/inventory host/names host/networks host/ownership host/records host/removal
 import service/containers service/definition service/gate service/inputs service/lock service/network service/options
 import service/settings
 
@@ -93,5 +93,5 @@ release_claim() {
   done
   rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
   rm -f -- "$state_root/state/$name"{,.updated} {"$names_root","$mounted_names_root"}/"$name"
-  rm -f -- "$owners/$deployment/services/$name"
+  rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
 }

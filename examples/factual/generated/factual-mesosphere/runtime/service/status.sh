@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The commands that only look at a service: --dry-run, --status, and both with --json.
 import common/messages common/outcomes common/report common/untrusted docker/containers host/inventory
-import service/adoptable service/blockers service/completion service/containers service/data_guards service/decision
-import service/gate service/health service/options service/outcomes service/phase service/recovery service/reports
-import service/secrets service/settings service/volumes
+import service/adoptable service/blockers service/changes service/completion service/containers service/data_guards
+import service/decision service/gate service/health service/options service/outcomes service/phase service/recovery
+import service/reports service/secrets service/settings service/stop service/volumes
 
 # Finds the service's containers. In a probe, Docker has already been asked.
 look_at_containers() {
@@ -14,6 +14,7 @@ look_at_containers() {
 # Implements --dry-run.
 plan_service() {
   look_at_containers
+  refuse_if_kept_stopped
   require_adoptable
   check_volumes
   require_kept_data
@@ -81,7 +82,11 @@ describe_service() {
     report_flag adopts
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    refuse_if_kept_stopped
     require_safe_start
+  elif is_kept_stopped; then
+    forget_changes
+    add_change "stopped on request; \`herdc start $service\` starts it"
   fi
 
   if exists "$service"; then
@@ -126,6 +131,8 @@ report_container() {
 
   if has_completed "$id"; then
     report_string health completed
+  elif [[ $state == exited ]] && is_kept_stopped; then
+    report_string health stopped
   elif [[ $state == running || $state == restarting ]] && is_crashing "$id"; then
     report_string health 'crash loop'
   elif ((leader_status == over_limit)); then

@@ -5,7 +5,7 @@
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
 import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import service/begin service/containers service/copies service/create service/decision service/definition
+import host/removal service/begin service/containers service/copies service/create service/decision service/definition
 import service/health service/lock service/names service/network service/settings
 
 # The results of find_surge_flags.
@@ -40,7 +40,7 @@ prepare_surge() {
   done
   find_surge_flags
   if ((${#surge_ports[@]} > 0)); then
-    with_network_lock set_rules "$first_name.$service.surge" "$(restrict_surge_ports)" ||
+    with_network_lock set_rules "$first_name.$service.surge" "$(print_surge_rules)" ||
       die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   fi
 }
@@ -94,12 +94,13 @@ find_free_port() {
   REPLY=$port
 }
 
-restrict_surge_ports() {
+print_surge_rules() {
   local row listen surge_port
   for row in "${surge_ports[@]}"; do
     read -r _ listen surge_port <<<"$row"
     restrict "$address" tcp "$surge_port" "$listen" cluster
   done
+  admit_own_containers "${surge_flags[@]}"
 }
 
 # report_surge_endpoints ID: reports where a proxy finds the container: "local:PORT=ADDRESS:PORT" for each port on the

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths common/report common/waiting docker/containers host/adoptions host/timers
+import common/messages common/paths common/report common/waiting docker/containers
+import host/adoptions host/removal host/timers
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
 import service/names service/network service/options service/outcomes service/peers service/phase service/recovery
-import service/reload service/reports service/rollback service/settings service/surge service/volumes
+import service/reload service/reports service/rollback service/settings service/stop service/surge service/volumes
 
 up() {
   if has_gate; then
@@ -16,6 +17,7 @@ up() {
   decide
   require_safe_start
   log_decision
+  forget_stop
   prepare_action
 
   trap 'abort_on_exit "$?"' EXIT
@@ -296,8 +298,8 @@ commit_action() {
 
 remove_previous() {
   remove_timer "$service" # the previous container may be that of a job
-  remove_container "$service.prev" || die "$failed" "cannot remove $service.prev"
   if exists "$service.failed"; then
     remove_container "$service.failed" || true
   fi
+  remove_container "$service.prev" || die "$failed" "cannot remove $service.prev" # last, so that its log is the newest
 }

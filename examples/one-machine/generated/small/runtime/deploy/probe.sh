@@ -59,7 +59,8 @@ probe() {
 preview_take_over() {
   local copy=$work/owners.$$
   if [[ -d $owners ]]; then
-    cp -aT -- "$owners" "$copy"
+    mkdir -- "$copy"
+    cp -a -- "$owners/." "$copy"
   fi
   use_records "$copy"
   move_records

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Rebooting this host, and confirming that it has returned. /run/herd/DEPLOYMENT.rebooting exists in between, and
 # disappears with the rest of /run.
-import common/capture common/messages common/paths common/project deploy/lock
+import common/apt common/capture common/messages common/paths common/project deploy/lock
 
 # Where reinstall.sh assembles the installer. The new system does not have this directory.
 readonly reinstall_directory=$system_root/var/tmp/herd-reinstall
@@ -22,12 +22,12 @@ upgrade_all_packages() (
   mapfile -t held < <(apt-mark showhold | grep -xE 'docker\.io|docker-cli|containerd|runc')
   if ((${#held[@]} > 0)); then
     # shellcheck disable=SC2064 # expand the variable now, because it is local
-    trap "apt-mark hold ${held[*]@Q}" EXIT
-    apt-mark unhold "${held[@]}" || exit
+    trap "apt_mark hold ${held[*]@Q}" EXIT
+    apt_mark unhold "${held[@]}" || exit
   fi
 
-  apt-get update --error-on=any || exit
-  DEBIAN_FRONTEND=noninteractive apt-get upgrade --yes --with-new-pkgs --option=DPkg::Lock::Timeout=300 \
+  apt_get update --error-on=any || exit
+  apt_get upgrade --yes --with-new-pkgs \
     --option=Dpkg::Options::=--force-confdef --option=Dpkg::Options::=--force-confold
 )
 

@@ -17,7 +17,7 @@ container_first_line() { docker_within "$@" 2>&1 </dev/null | accept_first_line;
 # docker_within SECONDS ARG...: `docker run` passes the first signal on to its container, which can ignore it. So that
 # gets a name, by which it is removed.
 docker_within() {
-  local seconds=$1 command=$2 name='' status=0
+  local seconds=$1 command=$2 name='' status=0 start=$SECONDS
   local -a limits=(--kill-after=5 "$seconds")
   if [[ $command == run ]]; then
     name=herd-temporary-$BASHPID-$RANDOM
@@ -28,6 +28,9 @@ docker_within() {
     limits=(--foreground "${limits[@]}")
   fi
   timeout "${limits[@]}" docker "$command" ${name:+"--name=$name"} "${@:3}" || status=$?
+  if ((status == 125 && SECONDS - start >= ${seconds%.*})); then
+    status=$over_limit # with --kill-after, Rust's timeout returns the status of an error of docker
+  fi
   ((status == over_limit || status == 128 + 9)) || return "$status"
 
   if [[ -n $name ]]; then

@@ -196,7 +196,7 @@ await_container_event() {
   )
   local listener=$!
   read -r -t "$seconds" -u "$events" _ || true
-  kill "$listener" 2>/dev/null || true
+  kill -- "-$listener" "$listener" 2>/dev/null || true # the group too, because Rust's timeout passes no signal on
   exec {events}<&-
 }
 
@@ -230,11 +230,10 @@ rename_container() {
   container[$id.name]=$new_name
 }
 
-# remove_container [OPTION...] NAME: runs `docker rm`.
-remove_container() {
-  local name=${*: -1} id
+# forget_container NAME: deletes the row of a container that has been removed; see host/removal.sh.
+forget_container() {
+  local name=$1 id
   local -a remaining=()
-  docker_quiet rm "$@" || return 1
   for id in "${container_ids[@]}"; do
     if [[ $id != "${container_named[$name]-}" ]]; then
       remaining+=("$id")

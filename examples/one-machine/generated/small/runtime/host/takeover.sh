@@ -143,7 +143,8 @@ rename_boot_unit() {
   write_durably "$new" 0644 "$3"
   [[ $new != "$old" ]] || return 0
   if [[ -d $old.d ]]; then
-    cp -aT -- "$old.d" "$new.d"
+    mkdir -p -- "$new.d"
+    cp -a -- "$old.d/." "$new.d"
   fi
   if [[ -L $wanted/${old##*/} ]]; then
     replace_link "$new" "$wanted/${new##*/}"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Files in directories that a container can write to. It can put a link, a FIFO or a device there at any time, so no
 # other module opens such a file.
-import common/messages common/untrusted host/records
+import common/files common/messages common/untrusted host/records
 
 # has_entry PATH: tests whether a directory has an entry of any type, which may be a broken link.
 has_entry() { [[ -L $1 || -e $1 ]]; }
@@ -14,7 +14,8 @@ read_volume_file() { perl "$generated_directory/runtime/host/read_volume_file.pl
 # newline. Neither an exclusive creation nor a rename follows a link. Fails if the entry is a directory.
 write_volume_file() {
   local file=$1/$2 temporary=$1/$2.$$-$RANDOM
-  if ! (umask 022 && dd of="$temporary" conv=excl,fsync status=none <<<"$3") || ! mv -fT -- "$temporary" "$file"; then
+  if ! (umask 022 && dd of="$temporary" conv=excl,fsync status=none <<<"$3") ||
+    ! rename_entry "$temporary" "$file"; then
     rm -f -- "$temporary"
     return 1
   fi

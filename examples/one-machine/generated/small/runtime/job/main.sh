@@ -46,7 +46,9 @@ job_main() {
   while (($# > 0)) && [[ $1 != -- ]]; do
     case $1 in
       --run) wants_run=yes ;;
-      --leave | --break-lock | --restart* | --*surge) die "$could_not_run" "$1 does not apply to a job; see --help" ;;
+      --leave | --break-lock | --stop | --restart* | --*surge)
+        die "$could_not_run" "$1 does not apply to a job; see --help"
+        ;;
       *) words+=("$1") ;;
     esac
     shift

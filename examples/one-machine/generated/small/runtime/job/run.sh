@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Running a job and waiting for it.
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
-import job/definition job/results
+import host/removal job/definition job/results
 import service/containers service/create service/data_guards service/definition service/gate service/health
 import service/lock service/secrets service/settings
 

@@ -135,6 +135,6 @@ was_due_since() {
   while read -r due; do
     (($(date --date="$due" +%s) + 60 >= now)) || return 0
   done < <(TZ=UTC systemd-analyze calendar --base-time="@$since" "${calendar[@]}" |
-    sed -n 's/^ *Next elapse: \(.* UTC\)$/\1/p')
+    sed -n 's/^ *Next elapse: [A-Za-z]* \(.* UTC\)$/\1/p') # without the day of the week
   return 1
 }

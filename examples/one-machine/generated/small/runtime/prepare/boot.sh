@@ -1,15 +1,20 @@
 # shellcheck shell=bash
-# The boot unit, and the unit of group/watcher.sh.
+# The boot unit, the unit of group/watcher.sh, and the unit that restores /etc/hosts.
 #
 # dockerd starts the containers by itself. The boot unit then runs the group's up script, which recovers from
 # operations that a power failure interrupted and logs unhealthy services to the journal. The units reach the generated
 # directory through a symlink, so the directory can be moved.
 import common/files common/messages common/paths common/project common/this_host host/ownership prepare/steps
 
-# prepare_boot GROUP BOOT_UNIT: installs and enables both units. BOOT_UNIT is the name of a generated file.
+# prepare_boot GROUP BOOT_UNIT: installs and enables the units. BOOT_UNIT is the name of a generated file, or empty if
+# the group runs no services.
 prepare_boot() {
   local group_name=$1 unit=$2
   link_generated_directory
+  if has_systemd; then
+    prepare_names_unit "$group_name"
+  fi
+  [[ -n $unit ]] || return 0
   if ! has_systemd; then
     log "systemd is not running, so the services will not be checked at boot; Docker still starts the containers"
     return 0
@@ -19,6 +24,33 @@ prepare_boot() {
   configure_boot_host "$unit"
   enable_unit "$unit"
   prepare_watcher "$group_name" "$unit"
+}
+
+# prepare_names_unit GROUP
+prepare_names_unit() {
+  local unit=herd-$first_name.names.service
+  install_unit "$unit" "$(print_names_unit "$1")" || true
+  enable_unit "$unit"
+}
+
+# print_names_unit GROUP: cloud-init and the agents of providers may write /etc/hosts from a template at each boot,
+# before the network counts as online. The firewall reads the file when Docker or an agent starts.
+print_names_unit() {
+  cat <<END
+# Installed by machines/$1/prepare.sh. Do not edit.
+[Unit]
+Description=Hosts of cluster $cluster in /etc/hosts
+Wants=network-online.target
+After=network-online.target
+Before=docker.service mesos-agent.service mesos-slave.service nomad.service
+
+[Service]
+Type=oneshot
+ExecStart=$state_root/tree/$deployment/machines/$1/prepare.sh --names
+
+[Install]
+WantedBy=multi-user.target
+END
 }
 
 # prepare_watcher GROUP BOOT_UNIT: the unit must be running, because systemd stops no other one at shutdown.

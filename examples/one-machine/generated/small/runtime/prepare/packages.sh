@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Querying and installing Debian packages.
+import common/apt
 
 readonly docker_packages=(docker.io docker-cli containerd runc) # Docker's own docker-ce is left as it is
 readonly clock_packages=(chrony ntp ntpsec openntpd systemd-timesyncd)
@@ -24,17 +25,15 @@ is_half_installed() { [[ ${package_status[$1]-} == ?[HUFWt]* ]]; }
 # is_held PACKAGE
 is_held() { [[ ${package_status[$1]-} == h* ]]; }
 
-# install_package NAME [OPTIONAL...]: installs a package, and those of the OPTIONAL ones that apt has. It waits for
-# dpkg's lock, because a new host often runs unattended upgrades.
+# install_package NAME [OPTIONAL...]: installs a package, and those of the OPTIONAL ones that apt has.
 install_package() {
   local optional
   local -a packages=("$1")
-  apt-get update || return
+  apt_get update || return
   for optional in "${@:2}"; do
     if [[ $(apt-cache show "$optional" 2>/dev/null) == *'Package: '* ]]; then
       packages+=("$optional")
     fi
   done
-  DEBIAN_FRONTEND=noninteractive \
-    apt-get install --yes --no-install-recommends --option=DPkg::Lock::Timeout=300 "${packages[@]}"
+  apt_get install --yes --no-install-recommends "${packages[@]}"
 }

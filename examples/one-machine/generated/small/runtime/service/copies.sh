@@ -77,7 +77,7 @@ stage_input() {
     chown -- "+${owner:-$uid}" "$copy"
   elif [[ $source == */ ]]; then
     install -d -m 0755 -- "$copy"
-    (umask 022 && cp -rT --no-preserve=mode -- "$source" "$copy")
+    (umask 022 && cp -r --no-preserve=mode -- "${source}." "$copy")
   elif [[ $kind == config && -x $source ]]; then
     install -D -m 0555 -- "$source" "$copy"
   else

@@ -32,6 +32,29 @@ restrict() {
   echo "$forwarded ! --ctstate DNAT -o docker0 ! -i docker0 --dport $listen -j DROP"
 }
 
+# admit_own_containers FLAG...: prints the rules that let containers reach a container with these flags at the address
+# of their host. Docker forwards a published port past the chain INPUT, except from the networks of that container.
+admit_own_containers() {
+  local port flag at network
+  for port in "${host_network_ports[@]/-/:}"; do
+    admit_containers "herd-$first_name" "-p ${port#*/} --dport ${port%/*}"
+  done
+  for flag in "$@"; do
+    [[ $flag =~ ^--publish=([0-9.]*):([0-9-]+):[0-9-]+/([a-z]+)$ ]] || continue
+    at=${BASH_REMATCH[1]#0.0.0.0} port="-p ${BASH_REMATCH[3]} --dport ${BASH_REMATCH[2]/-/:}"
+    for network in "${joined_networks[@]}"; do
+      if [[ $network == "herd-$first_name" || $network == "herd-${first_name}_own_"* ]]; then
+        admit_containers "$network" "${at:+-d $at }$port"
+      fi
+    done
+  done
+}
+
+print_service_rules() {
+  restrictions
+  admit_own_containers "${flags[@]}"
+}
+
 # --- Before and after a start ---
 
 require_external_networks() {
@@ -55,7 +78,7 @@ prepare_network() {
       die "$could_not_run" "failed to set up network ${joined_networks[i]}"
   done
 
-  rules=$(restrictions)
+  rules=$(print_service_rules)
   rules_file_of "$service"
   if [[ -n $rules || -e $REPLY ]]; then
     with_network_lock set_rules "$first_name.$service" "$rules" ||
@@ -129,16 +152,22 @@ find_network_drift() {
   done
 }
 
+# find_client_change RULES: adds to `changes` how they change `allow_from` on this host. Fails if they do not.
+find_client_change() {
+  local present desired
+  rules_file_of "$service"
+  present=$(describe_rules "$(print_files "$REPLY" "$REPLY.old")")
+  desired=$(describe_rules "$1")
+  [[ $present != "$desired" ]] && add_change "allow_from: $present -> $desired"
+}
+
 # Adds to `changes` the differences between the desired firewall rules and those on this host.
 find_firewall_drift() {
-  local rules file
-  rules=$(restrictions)
+  local rules
+  rules=$(print_service_rules)
   rules_file_of "$service"
-  file=$REPLY
-  if ! has_contents "$file" "$rules" || [[ -e $file.old ]]; then
-    add_change "allow_from: $(describe_rules "$(print_files "$file" "$file.old")") -> $(describe_rules "$rules")"
-  elif ! has_loaded_rules "$rules"; then
-    add_change "firewall: rules missing or changed -> loaded"
+  if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
+    find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"
   fi
 }
 

@@ -3,12 +3,15 @@
 import common/messages common/report
 
 declare -gA options=(
-  [mode]=up # or help, plan, status, describe, print, images, pull, surge, end_surge, execute, leave or break_lock
+  # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave and
+  # break_lock.
+  [mode]=up
   [wait]=60 # in seconds
   [gate_wait]=''
   [restart]='' # the ID of a requested restart
   [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
   [trial]=''   # start, brief or judge
+  [start]=''
   [force]=''
   [checks]=''
   [require_peers]=''
@@ -62,7 +65,7 @@ parse_options() {
 parse_option() {
   local value=${1#*=}
   case $1 in
-    --status | --print | --images | --pull | --surge | --leave) options[mode]=${1#--} ;;
+    --status | --print | --images | --pull | --surge | --stop | --leave) options[mode]=${1#--} ;;
     --end-surge) options[mode]=end_surge ;;
     --exec) options[mode]=execute ;;
     --break-lock) options[mode]=break_lock ;;
@@ -74,6 +77,7 @@ parse_option() {
     --adopt) options[adopt]=yes ;;
     --adopt=any) options[adopt]=any ;;
     --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
+    --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
     --force) options[force]=yes ;;
     --require-peers) options[require_peers]=yes ;;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
-import common/messages common/this_host docker/client docker/containers host/adoptions
+import common/messages common/this_host docker/client docker/containers host/adoptions host/removal
 import service/containers service/copies service/create service/gate service/health service/inputs service/limits
 import service/options service/phase service/reload service/settings
 
@@ -75,11 +75,12 @@ undo_phase() {
 
 # roll_back_replacement REASON
 roll_back_replacement() {
-  local reason=$1
+  local reason=$1 new_id=''
   log_error "rolling back to the previous container"
   if exists "$service.prev"; then
     if exists "$service"; then
-      set_aside_failed "$reason"
+      new_id=${id_of[$service]}
+      set_aside_failed
     fi
     rename_container "$service.prev" "$service"
   fi
@@ -90,21 +91,35 @@ roll_back_replacement() {
   else
     log_error "no previous container $service to roll back to: $service IS NOT RUNNING on $host; $run_again"
   fi
+
+  if [[ $reason == interrupted ]]; then
+    remove_set_aside "$new_id"
+  elif is_set_aside "$new_id"; then
+    keep_log "$service.failed"
+    log_error "the new container is kept as $service.failed"
+  fi
 }
 
-# set_aside_failed REASON: stops the new container, and keeps it for debugging until the next successful replacement.
+# Stops the new container, and frees the service's name by renaming it to SERVICE.failed. Removing it now would prolong
+# the outage, because its log is read first. Fails if it still has the name.
 set_aside_failed() {
-  change_container update --restart=no "$service"
-  change_container stop "$service"
+  change_container update --restart=no "$service" || true
+  change_container stop "$service" || true
   if exists "$service.failed"; then
-    remove_container --force "$service.failed"
+    remove_container --force "$service.failed" || true
   fi
   # The first update fails if the container crashes during it. It would then start with dockerd, and take the ports.
-  if [[ $1 != interrupted ]] && change_container update --restart=no "$service" &&
-    rename_container "$service" "$service.failed"; then
-    log_error "the new container is kept as $service.failed"
-  else
+  { change_container update --restart=no "$service" && rename_container "$service" "$service.failed"; } ||
     remove_container --force "$service"
+}
+
+# is_set_aside ID: tests whether a container is SERVICE.failed. ID may be empty.
+is_set_aside() { [[ -n $1 && ${container_named[$service.failed]-} == "$1" ]]; }
+
+# remove_set_aside ID: removes a container if it is SERVICE.failed. If that fails, the next replacement does.
+remove_set_aside() {
+  if is_set_aside "$1"; then
+    remove_container --force "$service.failed" || true
   fi
 }
 
@@ -143,11 +158,12 @@ start_again() {
 
 # roll_back_adoption REASON
 roll_back_adoption() {
+  local new_id=''
   log_error "rolling back to the unmanaged container"
   if exists "$service.pre-herd"; then
     if exists "$service"; then
-      change_container stop "$service" || true
-      remove_container --force "$service"
+      new_id=${id_of[$service]}
+      set_aside_failed
     fi
     rename_container "$service.pre-herd" "$service"
   fi
@@ -157,4 +173,5 @@ roll_back_adoption() {
   is_finished || start_again "$1" ||
     log_error "failed to start the unmanaged container (see Docker's error above): $service IS NOT RUNNING on $host"
   end_adoption
+  remove_set_aside "$new_id"
 }

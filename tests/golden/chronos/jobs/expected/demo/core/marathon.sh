@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":8080:8080/tcp
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
-    demo/debian:fa83319a5631ba424d5fe9644dbe37f5
+    demo/debian:157f6292d3c07b1c63265e2e1d1e5c63
   )
   host_names=(
     ops1:10.0.0.1

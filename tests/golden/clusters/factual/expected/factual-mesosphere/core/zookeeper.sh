@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=1024
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.prod.example.com:5000/zookeeper:e107ef2de35ec384bc6b3a03db68c586
+    registry.prod.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
   )
   host_names=(
     ops100:10.0.0.100

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    demo/haproxy:41db79f1598f3b669ad504e7ad739d94
+    demo/haproxy:3d9c8624860f3eb051b73a3712de0027
   )
   host_names=(
     zk1.example.com:10.0.0.1

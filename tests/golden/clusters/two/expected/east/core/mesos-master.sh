@@ -42,7 +42,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
-    registry.east.example.com:5000/mesos:032768a40b79c899f4797ff9c9b7519a
+    registry.east.example.com:5000/mesos:7eba1c0798ed70e9e25a2793ac33451a
   )
   host_names=(
     east-ops1:10.1.0.1
@@ -67,7 +67,7 @@ ready_port=5050
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.east.example.com:5000/zookeeper:e107ef2de35ec384bc6b3a03db68c586
+gate_image=registry.east.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

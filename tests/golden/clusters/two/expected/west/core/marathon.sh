@@ -72,7 +72,7 @@ ready_port=8080
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:e107ef2de35ec384bc6b3a03db68c586
+gate_image=registry.west.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
 gate=(
   /usr/local/bin/zookeeper-roll
   'west-ops1:2181,west-ops2:2181,west-ops3:2181'

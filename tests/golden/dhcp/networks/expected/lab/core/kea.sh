@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:a63cc380ab86b1ddc9ea63071abef8e6
+    registry.example.com:5000/kea:177e72d521df79b2859b5f322d8b7d5a
   )
   host_network_ports=(
     67/udp

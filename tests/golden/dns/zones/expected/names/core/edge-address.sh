@@ -33,7 +33,7 @@ definition() {
     --env=ADDRESS=10.54.0.9
     --env=CHECKS=80
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge-address,target=/etc/hosts'
-    names/keepalived:56714828aae71a3827ecd7b7199a04c9
+    names/keepalived:36e66d3fd0e2ba6e91f521ffa26ac18b
   )
 }
 

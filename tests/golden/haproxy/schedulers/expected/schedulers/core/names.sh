@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
-    registry.example.org/bind:7bf3ae19fb14e8b87bec925971d86292
+    registry.example.org/bind:1b56496b22fc111852816bf097066ecd
   )
   host_network_ports=(
     53/tcp

@@ -34,7 +34,7 @@ definition() {
     --env=CHECKS=8000
     --env=GROUP_ID=7
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside-address,target=/etc/hosts'
-    demo/keepalived:56714828aae71a3827ecd7b7199a04c9
+    demo/keepalived:36e66d3fd0e2ba6e91f521ffa26ac18b
   )
 }
 

@@ -33,7 +33,7 @@ definition() {
     --env=ADDRESS=10.0.0.100
     --env=CHECKS='80,443'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside-address,target=/etc/hosts'
-    demo/keepalived:56714828aae71a3827ecd7b7199a04c9
+    demo/keepalived:36e66d3fd0e2ba6e91f521ffa26ac18b
   )
 }
 

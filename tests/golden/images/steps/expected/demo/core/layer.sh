@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/layer,target=/etc/hosts'
-    registry.example.com:5000/layered-app:cbb8e88e7ad3a5cd4b16009e9040f9bc
+    registry.example.com:5000/layered-app:da67495917d3adfd98e44d54e859e2a0
   )
   host_names=(
     ops1:10.0.0.1

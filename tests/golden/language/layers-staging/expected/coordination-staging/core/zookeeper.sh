@@ -39,7 +39,7 @@ definition() {
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --label=racks=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.example.com:5000/zookeeper:e107ef2de35ec384bc6b3a03db68c586
+    registry.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
   )
   host_names=(
     stage-zk1:10.1.0.11

@@ -43,7 +43,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
-    farm/mesos:032768a40b79c899f4797ff9c9b7519a
+    farm/mesos:7eba1c0798ed70e9e25a2793ac33451a
   )
   host_names=(
     ops1:10.66.0.1
@@ -68,7 +68,7 @@ ready_port=5050
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm/zookeeper:e107ef2de35ec384bc6b3a03db68c586
+gate_image=farm/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

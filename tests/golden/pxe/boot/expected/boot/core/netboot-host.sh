@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    boot/host:b47b685e9843ae5a43256b33ca99816f
+    boot/host:c626f89e6114738414b87b2c9f6a463e
     serve
   )
 }

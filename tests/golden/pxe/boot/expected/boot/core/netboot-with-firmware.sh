@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    boot/with-firmware:f1e3bd8a27e56af2e82c520b19e5a0d7
+    boot/with-firmware:29a5f772cca3726cc58cb08350bb6fc7
     serve
   )
 }

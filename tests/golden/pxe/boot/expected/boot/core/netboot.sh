@@ -34,7 +34,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8070
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/netboot,target=/etc/hosts'
-    boot/tftp:a64c8cea1eb62be36e34d8b3b3bbab31
+    boot/tftp:cc79dfd4b8fa62bd0c98847963a3c61e
   )
   host_network_ports=(
     8070/tcp

@@ -33,7 +33,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    rack/tftp:b0b0607102f11d3ba08fd8b0c3b1f6bf
+    rack/tftp:403e7d660c6c3708227d9fe9130a934c
   )
   host_network_ports=(
     8069/tcp

@@ -28,7 +28,7 @@ definition() {
     --log-opt=max-file=3
     --add-host=ops1:10.0.0.1
     --add-host=ops2:10.0.0.2
-    demo/debian:fa83319a5631ba424d5fe9644dbe37f5
+    demo/debian:157f6292d3c07b1c63265e2e1d1e5c63
     echo
     ops2
   )
@@ -48,7 +48,7 @@ service=migrate
 hosts=(ops2)
 networks=(default)
 job=once
-image_source=a75999aac1fc47f4c5682cecd23a74295524a5077066afa4acf5e3f0a8446ded # of demo/debian:fa83319a5631ba424d5fe9644dbe37f5
+image_source=23b5d088590ffb9ab7d57d9f0df7807c710897c2fff4cce9b9a3de1e0bfbb0fc # of demo/debian:157f6292d3c07b1c63265e2e1d1e5c63
 timeout_seconds=600
 
 # Directories to create if missing. Existing ones are not changed.

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:d0d04c11de63bc4d67b3ea53483cba33
+    registry.example.com:5000/postgres:b5ddc8a271a272b194de6895ffcea940
   )
   host_names=(
     ops1:10.0.0.1

@@ -118,7 +118,7 @@
       ansible.builtin.raw: >-
         test -x /usr/bin/python3 && exit 0;
         {% if not ansible_check_mode %}
-        apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy -o DPkg::Lock::Timeout=300 --no-install-recommends install python3 &&
+        export LC_ALL=C; apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install python3 &&
         {% endif %}
         exit 10
       loop: "{{ herd_targets }}"
@@ -127,6 +127,10 @@
       check_mode: false
       changed_when: herd_python.rc == 10
       failed_when: herd_python.rc not in [0, 10]
+      # A new host installs upgrades for minutes after its first boot.
+      until: "'Could not get lock' not in herd_python.stdout | default('') ~ herd_python.stderr | default('')"
+      retries: 180
+      delay: 5
 
 - name: Leave hosts without Python out of the dry run
   ansible.builtin.set_fact:

@@ -1,0 +1,41 @@
+# shellcheck shell=bash
+# Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
+# record makes every version of the service's script refuse to, until one is run with --start.
+import common/messages common/project docker/containers host/records
+import service/containers service/lock service/options service/settings
+
+stop_record() { REPLY=$deployment/kept-stopped/$service; }
+
+is_kept_stopped() { stop_record && [[ -e $owners/$REPLY ]]; }
+
+# Implements --stop. The record comes first, so that no reboot undoes a part of it.
+keep_stopped() {
+  local role
+  lock_service
+  read_service_containers
+  if ! exists "$service" && ! exists "$service.prev"; then
+    die "$could_not_run" "$service has no container on this host"
+  fi
+  stop_record
+  write_record "$REPLY"
+
+  for role in "${!id_of[@]}"; do # an unfinished update has several
+    is_managed "${id_of[$role]}" || continue
+    { change_container update --restart=no "${id_of[$role]}" && change_container stop "${id_of[$role]}"; } ||
+      die "$failed" "failed to stop $role"
+  done
+  log "stopped"
+}
+
+# Exits if the service must stay stopped. At boot, that is no failure.
+refuse_if_kept_stopped() {
+  [[ -z ${options[start]} ]] && is_kept_stopped || return 0
+  if [[ -n ${HERD_BOOT-} ]]; then
+    log "skipped, because it was stopped on request"
+    exit "$converged"
+  fi
+  die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
+    "run \`herdc start $service\` or \`herdc deploy --start\`, or deploy other services with --only")"
+}
+
+forget_stop() { stop_record && update_record "$REPLY"; }
