@@ -100,8 +100,10 @@ rebuild_pet() {
   jq --arg id "$id" '.images[][].id = $id' honest.lock >herd.lock
   audit_rebuild 1 recorded
   mv honest.lock herd.lock
-  jq -r '[.images[0].rebuild.steps[] | "`\(.files[].path)` of `\(.instruction | split(" ")[0])`"] | join(", ")' \
-    "$WORK/report"
+  # The tiny base lacks the mount points of a container, and each builder leaves other ones behind.
+  jq -r '["/dev", "/proc", "/run", "/sys", "/etc/hostname", "/etc/hosts", "/etc/resolv.conf"] as $mount_points
+    | [.images[0].rebuild.steps[] | "`\(([.files[].path] - $mount_points)[])` of `\(.instruction | split(" ")[0])`"]
+    | join(", ")' "$WORK/report"
 }
 
 check_pets() {
