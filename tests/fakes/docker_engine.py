@@ -41,6 +41,7 @@ def now():
 
 
 NEVER = "0001-01-01T00:00:00Z"
+NO_PROCESS = 2**22 + 1  # above the limit of Linux; the scripts would find the wrong mounts in any real process
 
 
 class Engine:
@@ -140,7 +141,7 @@ class Engine:
             for bindings in (container["HostConfig"].get("PortBindings") or {}).values():
                 for binding in bindings:
                     container["listeners"].append(self.listener(binding))
-        state.update(Status="running", Running=True, Pid=os.getpid(), StartedAt=now(), ExitCode=0)
+        state.update(Status="running", Running=True, Pid=NO_PROCESS, StartedAt=now(), ExitCode=0)
         health = container["Config"].get("Healthcheck") or {}  # from the request or the image
         if (health.get("Test") or ["NONE"])[0] != "NONE":
             state["Health"] = {"Status": "healthy", "FailingStreak": 0, "Log": []}
