@@ -48,9 +48,20 @@ def device(minor):
     return {"type": tarfile.CHRTYPE, "devmajor": 1, "devminor": minor}
 
 
+def header(name, kind=tarfile.REGTYPE, size=0, size_field=None):
+    """Returns a ustar header block. `size_field` replaces the 12 bytes that encode the size."""
+    member = tarfile.TarInfo(name)
+    member.type, member.size = kind, size
+    block = bytearray(member.tobuf(tarfile.USTAR_FORMAT))
+    block[124:136] = size_field or block[124:136]
+    block[148:156] = b" " * 8
+    block[148:156] = b"%06o\0 " % sum(block)
+    return bytes(block)
+
+
 def image(tool=(), web=(), site=(), **settings):
-    """Returns an image of `web` whose three layers have these members."""
-    tool, web, site = (tar(members) for members in (tool, web, site))
+    """Returns an image of `web` whose three layers have these members, or these bytes."""
+    tool, web, site = (members if isinstance(members, bytes) else tar(members) for members in (tool, web, site))
     built = (BASE.step("ARG SOURCE_DATE_EPOCH=315619200").step("RUN /bin/sh -c make tool # buildkit", tool)
              .step("RUN /bin/sh -c make web # buildkit", web).step("COPY site /state/site # buildkit", site))
     return Image(built.layers, built.history, settings)
@@ -133,6 +144,17 @@ class Files(Rebuild):
                 level, files = self.compare(image(lower, layer, {".wh.x": b"", "bin": link("usr")}), image(lower))
                 self.assertEqual(level, "matches")
                 self.assertRegex(files[path]["difference"], "^ambiguous, because .*" + reason)
+
+    def test_headers_that_docker_reads_differently(self):
+        """In each layer, libarchive finds only files that the next layer replaces, and Go finds `evil`."""
+        records = b"10 path=a\n" + b"502 uname=".ljust(501, b"u") + b"\n"
+        long_name = header("1024 uname=zz", tarfile.GNUTYPE_LONGNAME, 5) + b"evil".ljust(512, b"\0")
+        for layer in [header("x", tarfile.XHDTYPE, 512) + records + long_name + header("f"),
+                      header("a", size_field=b"\x000000001000\0") + header("b", size=512) + header("evil")]:
+            honest = {"a": b"", "b": b""}
+            level, files = self.compare(image(layer + bytes(1024), honest), image({}, honest))
+            self.assertEqual(level, "matches")
+            self.assertIn("unusual extension", files["/a"]["difference"])
 
     def test_HERD8010_names_the_files_the_steps_and_the_settings(self):
         result = self.audit(image(web={"a": b"1", "\x1b[2J": b""}, User="0", Env=["A=1"]),

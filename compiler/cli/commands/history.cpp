@@ -216,11 +216,9 @@ class RollbackCommand {
         // Unlike its ID, the digest does not let a host exchange the sources after the review.
         return Failure{fmt::format(
             "the sources of that deployment come from a host, which can forge them; review the differences "
-            "above, and repeat the command with `--to {} --trust`{}",
-            digest_of(entry),
-            is_known_commit(entry)
-                ? fmt::format(", or use `--to {:.12}`, the commit that it names", entry.commit)
-                : "")};
+            "above, and repeat the command with `--to {} --trust`; or select a reviewed commit with `--to "
+            "COMMIT`",
+            digest_of(entry))};
       }
     }
 
@@ -242,10 +240,11 @@ class RollbackCommand {
     return use_entry(entry, std::move(snapshot));
   }
 
-  /// Returns whether `entry` has deployed exactly a commit of this repository, which then needs no build.
-  bool is_known_commit(const HistoryEntry& entry) const {
-    return restoration_.signers && !entry.is_modified && !entry.commit.empty() &&
-           platform::commit_id(project_.root, entry.commit, environment_) == entry.commit;
+  /// Returns whether git alone can restore the version: its builds are on the hosts, and no host has named
+  /// its commit.
+  bool is_restorable_from_git(const HistoryEntry& entry) const {
+    const bool is_from_host = restoration_.known_builds.has_value();
+    return restoration_.signers && !is_from_host && !entry.is_modified && !entry.commit.empty();
   }
 
   static std::string digest_of(const HistoryEntry& entry) {
@@ -272,7 +271,7 @@ class RollbackCommand {
   void advise() {
     const auto& entry = restoration_.entry;
     std::vector<std::string> steps;
-    if (entry.restores.empty() || is_known_commit(entry)) {
+    if (entry.restores.empty() || is_restorable_from_git(entry)) {
       steps.push_back(fmt::format("git restore --source={:.12} -- {}", entry.commit, project_.root));
       if (!project_.files->location().empty()) {
         steps.emplace_back("# also restore any file that the project uses outside its directory");

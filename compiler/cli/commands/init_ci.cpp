@@ -11,7 +11,6 @@
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
-#include "compiler/support/platform/process.h"
 #include "compiler/support/platform/repository.h"
 #include "compiler/support/platform/state_directory.h"
 #include "compiler/support/platform/streams.h"
@@ -159,7 +158,7 @@ class CiSetup {
       const auto own = platform::read_file(
           fmt::format("{}/.ssh/id_{}.pub", environment_.variable("HOME").value_or(""), type));
       if (present || !own) continue;
-      text += signer_line(platform::this_process().user, *own);
+      text += signer_line("operator", *own);
       break;
     }
     const platform::Destination file{project_.root, deploy::signers_file};
@@ -215,7 +214,7 @@ class CiSetup {
     if (secret_variables().contains("HERD_VAULT_PASSWORD")) {
       say("  HERD_VAULT_PASSWORD: the password of the vaults");
     }
-    say("next: unless the runners have herdc, set the variables HERDC_URL and HERDC_SHA256 to its tarball");
+    say("next: unless the runners have herdc, put the URL and the digest of its tarball into ci/install.sh");
     say(fmt::format("next: run `herdc build{}`, and commit all files",
                     shell_option("--env", options_.choices.environment)));
   }

@@ -137,14 +137,9 @@ Names ImageBuilds::find_lost(std::vector<Deployment::Image> images) const {
 
 bool ImageBuilds::forget_lost_builds() {
   if (!signed_) return true;
-  // The build that herd.lock pins for a service is never replaced.
   auto deployed = images_to_deploy(hosts_());
-  std::erase_if(deployed, [&](const auto& image) {
-    const auto pinned = locked_.find(key_of(image));
-    const auto outdated = keys_of(checkout_.outdated_images());
-    return (pinned != locked_.end() && pinned->second.id == image.id) ||
-           std::ranges::count(outdated, key_of(image)) > 0;
-  });
+  const auto outdated = keys_of(checkout_.outdated_images());
+  std::erase_if(deployed, [&](const auto& image) { return std::ranges::count(outdated, key_of(image)) > 0; });
 
   // An image that no service runs is on no host. It is needed only to build another one.
   auto lost = find_lost(deployed);

@@ -30,7 +30,8 @@ class ImageBuilds {
 
   /// Makes the checkout use the signed builds of its present files.
   bool use_signed_builds();
-  /// Counts a signed build as outdated if its image is needed, but is not available anywhere.
+  /// If the project signs its builds, counts one as outdated if its image is needed, but is not available
+  /// anywhere.
   bool forget_lost_builds();
   /// Builds and audits the outdated images, on one Docker engine for each architecture, and records them.
   bool build_outdated(const BuildRequest& request);

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
+#include <tuple>
 
 #include "compiler/deploy/executor/host_client.h"
 #include "compiler/support/base/json.h"
@@ -14,6 +16,8 @@ namespace herdc::deploy {
 namespace {
 
 constexpr std::uint64_t max_signers_bytes = 1u << 20;
+/// The number of lines of one host that a search examines. Each may need two processes to be rejected.
+constexpr int max_candidates = 8;
 
 platform::ProgramResult ssh_keygen(const Words& arguments, const std::string& input) {
   return platform::run({.words = concat({{"ssh-keygen", "-Y"}, arguments}), .input = {stream_of(input)}});
@@ -60,6 +64,7 @@ std::string SignedBuilds::line_of(const Entry& entry) const {
 }
 
 void SignedBuilds::add(std::string_view lines) {
+  auto& list = lists_.emplace_back();
   for (const auto& line : split(lines, "\n")) {
     const auto value = json::parse(line);
     const auto* serial = value ? value->member("serial") : nullptr;
@@ -70,8 +75,11 @@ void SignedBuilds::add(std::string_view lines) {
                              .id = value->text_at("id"),
                              .digest = value->text_at("digest"),
                              .context = value->text_at("context")};
-    entries_.try_emplace(
-        line, Entry{value->text_at("image"), build, *serial->integer(), value->text_at("signature")});
+    const Entry entry{.key = value->text_at("image"),
+                      .build = build,
+                      .serial = *serial->integer(),
+                      .signature = value->text_at("signature")};
+    list.push_back(&entries_.try_emplace(line, entry).first->second);
   }
 }
 
@@ -99,10 +107,14 @@ std::string SignedBuilds::lines_of(const Builds& builds) {
 const SignedBuilds::Entry* SignedBuilds::find_latest(const std::string& key,
                                                      const std::function<bool(const model::Build&)>& wanted) {
   std::vector<Entry*> candidates;
-  for (auto& [line, entry] : entries_) {
-    if (entry.key == key && wanted(entry.build)) candidates.push_back(&entry);
+  for (const auto& list : lists_) {
+    const auto matches = [&](const Entry* entry) { return entry->key == key && wanted(entry->build); };
+    auto latest = list | std::views::reverse | std::views::filter(matches) | std::views::take(max_candidates);
+    std::ranges::copy(latest, std::back_inserter(candidates));
   }
-  std::ranges::stable_sort(candidates, std::greater{}, &Entry::serial);
+  // The ID breaks a tie, so that the choice does not depend on the order in which a host has stored them.
+  std::ranges::sort(candidates, std::greater{},
+                    [](const Entry* entry) { return std::tie(entry->serial, entry->build.id); });
   for (auto* entry : candidates) {
     if (!entry->is_valid) entry->is_valid = verify(message_of(*entry), entry->signature);
     if (*entry->is_valid) return entry;
@@ -124,9 +136,9 @@ std::optional<model::Build> SignedBuilds::select_one(const std::string& key, con
   const auto is_current = [&](const model::Build& build) {
     return has_reference(build) && build.context == context.checkout_digest;
   };
+  if (const auto* entry = find_latest(key, is_current)) return entry->build;
   const auto in_lock = locked.find(key);
   if (in_lock != locked.end() && is_current(in_lock->second)) return in_lock->second;
-  if (const auto* entry = find_latest(key, is_current)) return entry->build;
 
   for (const auto& [line, entry] : entries_) {
     if (entry.key == key && is_current(entry.build)) rejected_.insert(key);

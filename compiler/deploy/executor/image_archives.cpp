@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/host_client.h"
 #include "compiler/formats/oci/config.h"
 #include "compiler/formats/oci/decompress.h"
@@ -21,8 +22,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Limits the decompressed size of an archive; see `oci::Budget`.
-constexpr std::uint64_t unpack_allowance = std::uint64_t{16} << 30;
+/// Limits the decompressed size of all files in an archive.
+constexpr std::uint64_t unpack_allowance = std::uint64_t{32} << 30;
 
 /// Returns the path of a blob in an archive. The "sha256:" of `digest` is optional.
 std::string member_of(const std::string& digest) {
@@ -46,26 +47,32 @@ std::string ImageArchives::blob_path(const std::string& digest) const {
   return join_path(store_.path(), member_of(digest));
 }
 
-Status ImageArchives::store_blob(const ByteStream& contents) {
+Status ImageArchives::store_blob(const ByteStream& contents, Additions& added) {
   const auto path = blob_path("new");
   fs::create_directories(parent_path(path));
   std::ofstream file(path, std::ios::binary);
   Sha256 hash;
   auto chunk = contents();
   for (; chunk && !chunk->empty(); chunk = contents()) {
+    added.bytes += chunk->size();
+    if (added.bytes > unpack_allowance) {
+      return Failure{"the image is larger than " + format_size(unpack_allowance)};
+    }
     hash.update(*chunk);
-    file << *chunk;
+    if (!(file << *chunk)) return platform::system_failure("write", path);
   }
   if (!chunk) return chunk.failure();
   if (!file.flush()) return platform::system_failure("write", path);
-  fs::rename(path, blob_path(hash.finish()));
+  const auto destination = blob_path(hash.finish());
+  if (!fs::exists(destination)) added.paths.push_back(destination);
+  fs::rename(path, destination);
   return success();
 }
 
-Status ImageArchives::store_blobs(const Result<ByteStream>& source) {
+Status ImageArchives::store_blobs(const Result<ByteStream>& source, Additions& added) {
   const auto store = [&](const oci::TarEntry& entry, const ByteStream& contents) {
     if (entry.kind != oci::TarEntry::Kind::regular) return success();
-    return read_decompressed(contents, [&](const auto& plain) { return store_blob(plain); });
+    return read_decompressed(contents, [&](const auto& plain) { return store_blob(plain, added); });
   };
   if (!source) return source.failure();
   return read_decompressed(
@@ -115,7 +122,7 @@ std::vector<ImageArchives::Source> ImageArchives::remote_sources(const Deploymen
 }
 
 Result<ByteStream> ImageArchives::download(const std::string& host, const std::string& id) const {
-  const auto path = join_path(store_.path(), "download");
+  const auto path = download_path();
   std::ofstream file(path);
   if (const auto answer = HostClient(hosts_, host).save_image(id, file); !answer.ok()) {
     return Failure{answer.reason()};
@@ -130,9 +137,12 @@ Result<Words> ImageArchives::unpack(const Deployment::Image& image) {
   std::map<std::string, std::string> failures;  // by source
   const auto try_each = [&](const std::vector<Source>& sources) {
     for (const auto& [name, open] : sources) {
-      const auto stored = store_blobs(open());
+      Additions added{.paths = {blob_path("new")}};
+      const auto stored = store_blobs(open(), added);
       layers = stored ? layers_of(image.id) : stored.failure();
+      fs::remove(download_path());
       if (layers) return;
+      for (const auto& path : added.paths) fs::remove(path);  // the next source may need the space
       failures[name] = layers.failure().message;
     }
   };

@@ -40,10 +40,16 @@ class ImageArchives {
   std::vector<Source> local_sources(const Deployment::Image& image) const;
   std::vector<Source> remote_sources(const Deployment::Image& image) const;
   Result<ByteStream> download(const std::string& host, const std::string& id) const;
+  std::string download_path() const { return store_.path() + "/download"; }
 
   std::string blob_path(const std::string& digest) const;
-  Status store_blobs(const Result<ByteStream>& source);
-  Status store_blob(const ByteStream& contents);
+  /// What one source has put into the store.
+  struct Additions {
+    Words paths;
+    std::uint64_t bytes = 0;
+  };
+  Status store_blobs(const Result<ByteStream>& source, Additions& added);
+  Status store_blob(const ByteStream& contents, Additions& added);
   Result<Words> layers_of(const std::string& id) const;
   Status write_metadata(const std::string& directory, const std::string& id, const Words& layers) const;
 

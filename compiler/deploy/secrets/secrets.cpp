@@ -16,16 +16,20 @@
 namespace herdc::deploy {
 namespace {
 
-/// Returns the output of a program, without the final newline of a single line. A file of several lines, such
-/// as an SSH key, is invalid without it.
+/// Removes the final newline of a single line. A file of several lines, such as an SSH key, is invalid
+/// without it.
+std::string without_line_end(std::string value) {
+  if (value.ends_with('\n') && std::ranges::count(value, '\n') == 1) value.pop_back();
+  return value;
+}
+
 Result<std::string> output_of(const std::vector<std::string>& words, const std::string& directory) {
   auto [status, output, errors] = platform::run({.words = words, .directory = directory});
   if (status != 0) {
     return Failure{fmt::format("{} exited with status {}{}{}", words.front(), status,
                                errors.empty() ? "" : ": ", trim(errors, "\n"))};
   }
-  if (output.ends_with('\n') && std::ranges::count(output, '\n') == 1) output.pop_back();
-  return output;
+  return without_line_end(std::move(output));
 }
 
 Result<std::vector<std::string>> vault_passwords(const SecretSettings& settings,
@@ -53,9 +57,10 @@ Result<std::vector<std::string>> vault_passwords(const SecretSettings& settings,
   return passwords;
 }
 
-/// CI systems pass a secret that they do not have as an empty variable.
+/// Returns the value that replaces a generated file, of which the variable is a copy, or "". CI systems pass
+/// a secret that they do not have as an empty variable.
 std::string override_of(const backend::Deployment::Secret& source, const platform::Environment& environment) {
-  return environment.variable(source.variable).value_or("");
+  return without_line_end(environment.variable(source.variable).value_or(""));
 }
 
 Result<std::string> resolve(const backend::Deployment::Secret& source, const std::string& directory,

@@ -3,55 +3,108 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <optional>
+#include <set>
 
 namespace herdc::oci {
 namespace {
 
+using namespace std::string_view_literals;
+
 constexpr std::size_t block_bytes = 512;
+constexpr auto ustar_magic =
+    "ustar\0"
+    "00"sv;  ///< with the version
 
-/// Returns the type of a ustar header block, or '?' for another format.
-char ustar_type(std::string_view block) {
-  constexpr std::size_t type_offset = 156, magic_offset = 257, padding_offset = 500;
-  const bool has_magic = block.substr(magic_offset)
-                             .starts_with(std::string_view("ustar\0"
-                                                           "00",
-                                                           8));
-  const bool has_padding =
-      block.find_first_not_of('\0', padding_offset) == block.npos;  // unlike star's format
-  return has_magic && has_padding ? block[type_offset] : '?';
+struct HeaderField {
+  std::size_t offset, length;
+
+  std::string_view of(std::string_view block) const { return block.substr(offset, length); }
+};
+
+constexpr HeaderField mode_field{100, 8}, uid_field{108, 8}, gid_field{116, 8}, size_field{124, 12},
+    type_field{156, 1}, magic_field{257, 8}, major_field{329, 8}, minor_field{337, 8}, padding_field{500, 12};
+
+/// Parses octal digits that only spaces and zero bytes follow. Readers differ in what else they skip.
+std::optional<std::size_t> parse_plain_octal(std::string_view field) {
+  std::size_t value = 0;
+  const char* end = std::from_chars(field.data(), field.data() + field.size(), value, 8).ptr;
+  const auto rest = field.substr(static_cast<std::size_t>(end - field.data()));
+  return rest.find_first_not_of(" \0"sv) == rest.npos ? std::optional(value) : std::nullopt;
 }
 
-/// `record` is "KEY=VALUE\n".
-bool is_portable_record(std::string_view record) {
-  constexpr std::array<std::string_view, 10> keys = {"atime", "ctime", "gid",  "gname", "linkpath",
-                                                     "mtime", "path",  "size", "uid",   "uname"};
-  const auto key = record.substr(0, record.find('='));
-  const bool has_value = record.size() > key.size() + 2;
-  return key.starts_with("SCHILY.xattr.") || (has_value && std::ranges::count(keys, key) > 0);
+struct UstarHeader {
+  char type;
+  std::size_t size;
+};
+
+/// Returns std::nullopt for another format, such as that of star, which uses the padding.
+std::optional<UstarHeader> parse_ustar(std::string_view block) {
+  if (magic_field.of(block) != ustar_magic || padding_field.of(block).find_first_not_of('\0') != block.npos) {
+    return std::nullopt;
+  }
+  for (const auto field : {mode_field, uid_field, gid_field, size_field, major_field, minor_field}) {
+    if (!parse_plain_octal(field.of(block))) return std::nullopt;
+  }
+  return UstarHeader{type_field.of(block).front(), *parse_plain_octal(size_field.of(block))};
 }
 
-/// `records` has the form "LENGTH KEY=VALUE\n" repeatedly, and is padded with zeros.
-bool are_portable_records(std::string_view records) {
-  while (records.find_first_not_of('\0') != records.npos) {
+bool is_portable_record(std::string_view key, std::string_view value, bool is_regular) {
+  constexpr std::array string_keys = {"atime"sv, "ctime"sv, "gname"sv, "linkpath"sv,
+                                      "mtime"sv, "path"sv,  "uname"sv};
+  if (key.starts_with("SCHILY.xattr.")) return true;
+  if (value.empty()) return false;
+  if (key == "uid" || key == "gid" || (key == "size" && is_regular)) {
+    return value.find_first_not_of("0123456789") == value.npos;
+  }
+  return std::ranges::count(string_keys, key) > 0;
+}
+
+/// `records` has the form "LENGTH KEY=VALUE\n" repeatedly.
+bool are_portable_records(std::string_view records, bool is_regular) {
+  std::set<std::string_view> keys;
+  while (!records.empty()) {
     std::size_t length = 0;
-    std::from_chars(records.data(), records.data() + records.size(), length);
-    const auto space = records.find(' ');
-    if (length > records.size() || space >= length) return false;
-    if (!is_portable_record(records.substr(space + 1, length - space - 1))) return false;
+    const char* space = std::from_chars(records.data(), records.data() + records.size(), length).ptr;
+    const auto start = static_cast<std::size_t>(space - records.data()) + 1;
+    if (length > records.size() || start >= length || *space != ' ' || records[length - 1] != '\n') {
+      return false;
+    }
+
+    const auto record = records.substr(start, length - start - 1);
+    const auto equals = record.find('=');
+    if (equals == record.npos) return false;
+    const auto key = record.substr(0, equals);
+    if (!keys.insert(key).second || !is_portable_record(key, record.substr(equals + 1), is_regular)) {
+      return false;
+    }
     records.remove_prefix(length);
   }
   return true;
+}
+
+/// Returns whether `blocks` are exactly one pax header and its records.
+bool is_portable_extension(std::string_view blocks, bool is_regular) {
+  const auto header = blocks.size() < block_bytes ? std::nullopt : parse_ustar(blocks);
+  if (!header || header->type != 'x') return false;
+  blocks.remove_prefix(block_bytes);
+  const auto padded_size = (header->size + block_bytes - 1) / block_bytes * block_bytes;
+  return blocks.size() == padded_size && are_portable_records(blocks.substr(0, header->size), is_regular);
 }
 
 }  // namespace
 
 bool has_portable_headers(std::string_view blocks, bool is_directory) {
   if (blocks.size() < block_bytes) return false;
-  const std::string_view member_types = is_directory ? "5" : "012346";
-  if (member_types.find(ustar_type(blocks.substr(blocks.size() - block_bytes))) == blocks.npos) return false;
+  const auto member = parse_ustar(blocks.substr(blocks.size() - block_bytes));
+  const std::string_view types = is_directory ? "5" : "012346";
+  if (!member || types.find(member->type) == types.npos) return false;
+
+  // Readers disagree whether contents follow the header of another type.
+  const bool is_regular = member->type == '0';
+  if (!is_regular && member->size != 0) return false;
   blocks.remove_suffix(block_bytes);
-  return blocks.empty() || (ustar_type(blocks.substr(0, block_bytes)) == 'x' &&
-                            are_portable_records(blocks.substr(block_bytes)));
+  return blocks.empty() || is_portable_extension(blocks, is_regular);
 }
 
 }  // namespace herdc::oci

@@ -43,8 +43,8 @@ refused "ops110 already has token" "${on_terminal[@]}" 'herdc deploy --yes'
 change cluster.herd 'service site' 'service web'
 assert_no_file
 
-log "the variable takes the place of the file"
-expect 0 workstation env "HERD_SECRET_TOKEN=$value" herdc deploy --yes --locked
+log "the variable takes the place of the file, even with its newline"
+expect 0 workstation env "HERD_SECRET_TOKEN=$value"$'\n' herdc deploy --yes --locked
 assert_matches '^No changes\.'
 assert_equal "the secret" "$value" "$(secret_in_container)"
 

@@ -181,3 +181,17 @@ lose ops110 web
 new_clone
 expect 0 workstation "${in_clone[@]}" herdc deploy --locked --yes
 assert_equal "the pages" "second second" "$(versions)"
+
+log "with signed builds, CI can replace such a build once it is lost"
+echo "ci $(<"$home/ci.pub")" >"$source/herd.signers"
+commit "Sign the builds again"
+for host in "${machines[@]}"; do
+  on "$host" rm "$builds"
+done
+lose ops100 idle
+new_clone
+expect 0 workstation "${ci_deploy[@]}"
+assert_built "tools, shell"
+on ops100 docker exec idle true
+expect 0 workstation "${ci_deploy[@]}"
+assert_matches '^No changes\.'

@@ -66,8 +66,7 @@ run_deployment() {
 run_workflow() {
   run workstation "${in_clone[@]}" "$act" "$@" --eventpath /root/event.json --platform ubuntu-latest=-self-hosted \
     --artifact-server-addr 127.0.0.1 --no-cache-server --secret "GITHUB_TOKEN=$token" \
-    --env "GITHUB_API_URL=$forge/api/v1" --env "GITHUB_REPOSITORY=$repository" --env PATH=/usr/bin:/bin \
-    --var "HERDC_URL=file:///root/herdc.tar.gz" --var "HERDC_SHA256=$tarball_digest"
+    --env "GITHUB_API_URL=$forge/api/v1" --env "GITHUB_REPOSITORY=$repository" --env PATH=/usr/bin:/bin
 }
 
 assert_passed() { ((code == 0)) || fail "the workflow has failed: $output"; }
@@ -120,6 +119,8 @@ on workstation mv /usr/bin/herdc /root/herdc/bin/
 echo 'export PATH=$PATH:/root/herdc/bin' >"$home/environment"
 tar -C "$home" -cf - herdc | gzip --fast >"$home/herdc.tar.gz"
 read -r tarball_digest _ < <(sha256sum "$home/herdc.tar.gz")
+change ci/install.sh "url=''" url=file:///root/herdc.tar.gz
+change ci/install.sh "sha256=''" "sha256=$tarball_digest"
 
 start_forge
 on workstation git switch --quiet --create main
