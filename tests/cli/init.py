@@ -134,7 +134,7 @@ class Init(Case):
         self.assertLessEqual({"hostname bastion.example.com", "port 2222", "user guest"}, set(settings.splitlines()))
         workflow = yaml.safe_load((self.directory / "repository/.github/workflows/herdc.yml").read_text())
         self.assertEqual(workflow["defaults"]["run"]["working-directory"], "my ops")
-        self.assertNotIn("secrets.", json.dumps([workflow["env"], workflow["jobs"]["plan"]]))
+        self.assertNotIn("secrets.", json.dumps({**workflow, "jobs": workflow["jobs"]["plan"]}))
         self.assertIn("HERD_SECRET_DB_PASSWORD", workflow["jobs"]["deploy"]["steps"][-1]["env"])
         files = [path for path in project.rglob("*") if path.is_file()]
         self.assertFalse([path for path in files if b"PRIVATE KEY" in path.read_bytes()])
