@@ -6,7 +6,7 @@
 
 namespace herdc::oci {
 
-/// What an image configuration contributes to a container, as JSON texts by name, such as "Env" and "os".
+/// What an image configuration contributes to a container, as JSON values by name, such as "Env" and "os".
 using Settings = std::map<std::string, std::string>;
 
 /// Returns the platform and the members of `config`, including unknown ones. `json` must have passed

@@ -22,7 +22,7 @@ struct StepDifferences {
   std::vector<FileDifference> files;
 };
 
-/// The values are JSON texts, or empty if the setting is not set.
+/// The values are in JSON, or empty if the setting is not set.
 struct SettingDifference {
   std::string name;
   std::string audited;
