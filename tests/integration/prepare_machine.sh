@@ -169,14 +169,15 @@ cat >/usr/local/bin/systemctl <<'STUB'
 #!/bin/sh
 printf '%s\n' "$*" >>/tmp/systemctl
 case $1 in
-  is-enabled) grep -q '^enable' /tmp/systemctl ;;
+  is-enabled) test -e "/tmp/enabled-$3" ;;
+  enable) touch "/tmp/enabled-$3" ;;
 esac
 STUB
 chmod +x /usr/local/bin/systemctl
 expect "0 3" "$script"
 cmp "$unit" "/etc/systemd/system/${unit##*/}" || fail "the unit was not installed"
 grep -qx "enable --quiet ${unit##*/}" /tmp/systemctl || fail "the unit was not enabled: $(cat /tmp/systemctl)"
-rm /tmp/systemctl && echo enabled >/tmp/systemctl && sed -i s/enabled/enable/ /tmp/systemctl
+: >/tmp/systemctl
 expect "0 3" "$script"
 ! grep -q daemon-reload /tmp/systemctl || fail "a second run installed the unit again"
 rm -r /run/systemd/system

@@ -36,7 +36,7 @@ assert_matches '^No changes\.'
 
 log "not with --locked, and not once a host has it, also for a service that was renamed"
 rm -r "$source/secrets"
-refused '`--locked` writes no file' "${on_terminal[@]}" 'herdc deploy --yes --locked'
+refused "writes no file" "${on_terminal[@]}" 'herdc deploy --yes --locked'
 refused "ops110 already has token" "${on_terminal[@]}" 'herdc deploy --yes'
 change cluster.herd 'service web' 'service site'
 refused "ops110 already has token" "${on_terminal[@]}" 'herdc deploy --yes'

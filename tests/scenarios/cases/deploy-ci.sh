@@ -116,7 +116,7 @@ mv "$home/.ssh/id_ed25519" "$home/user-key"
 rm "$home/.ssh/known_hosts"
 mkdir -p "$home/herdc/bin"
 on workstation mv /usr/bin/herdc /root/herdc/bin/
-echo 'export PATH=$PATH:/root/herdc/bin' >"$home/environment"
+echo "export PATH=\$PATH:/root/herdc/bin" >"$home/environment"
 tar -C "$home" -cf - herdc | gzip --fast >"$home/herdc.tar.gz"
 read -r tarball_digest _ < <(sha256sum "$home/herdc.tar.gz")
 change ci/install.sh "url=''" url=file:///root/herdc.tar.gz
