@@ -121,10 +121,11 @@ assert_working
 assert_equal "the runs" "first compose broken adopted updated" "$(runs)"
 
 log "an update that stays unhealthy is rolled back, with the service that has joined it"
-before="$(field one Id) $(field two Config.Env)"
+variables_of() { field "$1" Config.Env | tr -d '[]' | xargs -n 1 | sort; } # their order varies between containers
+before="$(field one Id) $(variables_of two)"
 change cluster.herd '"updated"' '"broken"'
 refused "container one is unhealthy" herdc deploy --yes --wait 12 --only one,two
-assert_equal "one and two" "$before" "$(field one Id) $(field two Config.Env)"
+assert_equal "one and two" "$before" "$(field one Id) $(variables_of two)"
 change cluster.herd '"broken"' '"updated"'
 
 log "a run that fails is rolled back, and the previous one is not repeated"
