@@ -50,6 +50,27 @@ void validate_job_times(model::JobView job, DiagnosticSink& sink) {
   }
 }
 
+/// Returns why `herdc deploy --restore` could not use a job for `volume`, or "".
+std::string_view restore_obstacle(model::JobView job, model::DeclId volume) {
+  if (model::scheduler_of(*job).valid()) return "it runs on a scheduler";
+  if (model::mode_of(job) != model::JobMode::manual) return "it would also run without being asked";
+  for (const auto& [target, mount] : job.mounts()) {
+    if (*mount.volume() == volume && !mount.read_only().is_true()) return "";
+  }
+  return "it does not write to that volume";
+}
+
+void validate_restores(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
+  if (!job->valid) return;
+  for (const auto volume : job.restores()) {
+    if (const auto obstacle = restore_obstacle(job, *volume); !obstacle.empty()) {
+      sink.report(catalog::invalid_restore_job, volume.span(), job->path, model[*volume].path, obstacle)
+          .with_hint("it needs a host in `on`, `schedule = \"manual\"`, and the volume in its `mounts`");
+      return;
+    }
+  }
+}
+
 /// Reports `entry` of an `after` or `before` if `earlier` is a job that no deployment runs.
 void validate_waiting(const model::Model& model, model::DeclId later, model::DeclId earlier, Span entry,
                       DiagnosticSink& sink) {
@@ -109,12 +130,14 @@ std::vector<model::DeclId> validate_jobs(const model::Model& model, DiagnosticSi
     const auto errors = sink.errors();
     validate_job_host(model, job, sink);
     report_scheduler_fields(job, sink);
+    validate_restores(model, job, sink);
     validate_job_times(job, sink);
     if (sink.errors() != errors) invalid.push_back(id);
   }
   for (const auto job : model::all<model::JobView>(model)) {
     const auto errors = sink.errors();
     validate_scheduler(model, job, sink);
+    validate_restores(model, job, sink);
     validate_job_times(job, sink);
     if (sink.errors() != errors) invalid.push_back(model.id_of(*job));
   }

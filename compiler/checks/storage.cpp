@@ -180,13 +180,11 @@ std::vector<model::MountView> data_mounts(const Model& model, Workload workload)
   return mounts;
 }
 
-/// Returns whether the source explains why any instance can answer a request. An image that is stateless
-/// explains nothing about a volume that the workload adds.
+/// Returns whether the source explains why any instance can answer a request.
 bool explains_instances(const Model& model, Workload workload) {
   using enum model::Replication::Mode;
   const auto mode = model::replication_of(model, *workload).mode;
   if (mode == single) return instance_count(workload) > 1;  // check_single_instance reports that
-  if (mode == stateless) return workload.replication() || data_mounts(model, workload).empty();
   return mode != unknown || topology::ensemble_of(model, *workload).has_value();
 }
 

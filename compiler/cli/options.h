@@ -53,6 +53,7 @@ struct RemoteOptions {
   bool prune = false;
   bool break_lock = false;
   bool adopt = false;
+  std::vector<std::string> deleted_copies;  ///< --delete-old-copy
   std::string service;                   ///< logs, run, exec, restart
   std::string host;                      ///< logs, exec
   std::vector<std::string> arguments;    ///< the words after `--`
@@ -138,6 +139,7 @@ struct Options {
   bool update = false;                                   ///< lock
   bool outdated = false;                                 ///< lock
   bool built = false;                                    ///< lock
+  std::vector<std::string> moved_volumes, restored_volumes;  ///< plan, deploy: --move and --restore
   std::vector<std::string> changeable_volumes;           ///< plan, deploy: --allow-data-change
   AuditOptions audit;
   ImportOptions import;

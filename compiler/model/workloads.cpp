@@ -62,7 +62,7 @@ std::string docker_volume_name(const Model& model, const Declaration& declaratio
 
 bool is_data_volume(const Declaration& volume) {
   const auto path = as<VolumeView>(volume).host_path();
-  return !path || path.is_set();
+  return !path || (path.is_set() && !path.uniform().value_or("").starts_with("/var/lib/herd/data/"));
 }
 
 std::string volume_type(const Declaration& volume) {
@@ -241,12 +241,21 @@ const ImageSettings* settings_of(const Model& model, DeclId base) {
   return nullptr;
 }
 
+static bool writes_data(const Model& model, Workload workload) {
+  for (const auto& [target, mount] : workload.mounts()) {
+    if (mount.volume() && !mount.read_only().is_true() && is_data_volume(model[*mount.volume()])) return true;
+  }
+  return false;
+}
+
 Replication replication_of(const Model& model, const Declaration& workload) {
   auto declared = Workload(workload).replication();
   for (const auto id : image_lineage(model, workload)) {
     if (declared) break;
     const auto image = as<ImageView>(model[id]);
     declared = image ? image.replication() : as<BaseView>(model[id]).replication();
+    // An image that is stateless says nothing about a volume that the workload adds.
+    if (declared == "stateless" && writes_data(model, Workload(workload))) return {};
   }
   using enum Replication::Mode;
   if (!declared) {

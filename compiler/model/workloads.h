@@ -46,8 +46,8 @@ std::vector<ProbedPort> probed_ports(const Declaration& service);
 /// Compose, the name is DEPLOYMENT_VOLUME, unless the volume is `external`.
 std::string docker_volume_name(const Model& model, const Declaration& volume);
 
-/// Returns whether a volume holds data. A directory that herdc chooses holds only files that can be
-/// regenerated.
+/// Returns whether a volume holds data. The directories that herdc and its library keep in
+/// /var/lib/herd/data hold only files that can be regenerated.
 bool is_data_volume(const Declaration& volume);
 
 /// Returns "directory", "file" or "socket".

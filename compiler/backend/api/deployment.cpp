@@ -100,6 +100,7 @@ class DeploymentBuilder {
     for (auto& service : result_.services) add_dependencies(service);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     add_clients();
+    add_mounts();
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
     for (const auto secret : model::all<model::SecretView>(model_)) {
@@ -195,14 +196,14 @@ class DeploymentBuilder {
       }
     }
     service.is_replicated = service.is_ensemble || replication == replicated || replication == shared;
-    service.keeps_data = !service.is_replicated && replication != stateless && !model_.runners.contains(id) &&
-                         !writable_volumes(view).empty();
+    service.keeps_data = !service.is_replicated && replication != stateless && !service.volumes.empty();
     for (const auto& [path, mount] : view.mounts()) {
       service.mounted_volumes.insert(model_[*mount.volume()].name);
     }
 
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);
+    for (const auto volume : job.restores()) service.restores.insert(model_[*volume].name);
     if (job && !job.schedule()) {
       for (const auto& edge : model_.edges) {
         if (edge.to == id && edge.kind == model::EdgeKind::starts) {
@@ -266,6 +267,23 @@ class DeploymentBuilder {
           service.ports.push_back(
               {*number, view.network() == "host" ? std::nullopt : port.listen().optional()});
         }
+      }
+    }
+  }
+
+  void add_mounts() {
+    std::map<DeclId, Deployment::Service*> services;
+    for (auto& service : result_.services) services[service.id] = &service;
+    const auto by_host = model::mounts_by_host(model_);
+    for (std::uint32_t i = 0; i < by_host.size(); ++i) {
+      for (const auto& mount : by_host[i]) {
+        if (!services.contains(mount.service)) continue;
+        services.at(mount.service)
+            ->mounts[model_.hosts[model::HostId{i}].name]
+            .push_back({.target = mount.container,
+                        .volume = model_[mount.volume].name,
+                        .storage = mount.path,
+                        .is_writable = !mount.read_only});
       }
     }
   }

@@ -77,6 +77,14 @@ struct Deployment {
     std::optional<std::int64_t> forwarded_to = {};  ///< the container's port, unless it has host networking
   };
 
+  /// A volume in a container on one host.
+  struct Mount {
+    std::string target;   ///< the path in the container
+    std::string volume;   ///< its name in the source
+    std::string storage;  ///< the path on the host, or the name of the Docker volume
+    bool is_writable = false;
+  };
+
   /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
   struct Service {
     std::string name;
@@ -107,6 +115,8 @@ struct Deployment {
     std::vector<std::string> route_table = {};  ///< of a proxy; see `route_table_prefix`
     Names client_hosts = {};       ///< the hosts of its members and of everything that references it
     std::vector<Port> ports = {};  ///< those that all of these hosts may connect to
+    std::map<std::string, std::vector<Mount>> mounts = {};  ///< by host
+    Names restores = {};  ///< the volumes that this job fills from a backup
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }

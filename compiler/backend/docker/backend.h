@@ -52,7 +52,6 @@ inline constexpr std::array fields = {
     field::image::build_args,
     field::image::platform,
     field::image::hermetic,
-    field::image::volatile_files,  // used by `herdc audit --rebuild`, which runs images/build.sh
     field::image::env,
     field::image::labels,
     field::image::user,
