@@ -8,6 +8,7 @@ namespace herdc::cli {
 int run(const std::vector<std::string>& arguments, Environment& environment);
 
 // Each function below runs one command, prints its output to `environment` and returns the exit status.
+int run_alerts(const Options& options, Environment& environment);
 int run_audit(const Options& options, Environment& environment);
 int run_blame(const Options& options, Environment& environment);
 int run_build(const Options& options, Environment& environment);

@@ -149,6 +149,14 @@ struct Deployment {
     std::string generated_file = {};  ///< relative to the project
   };
 
+  /// The way in which commands set silences and send messages. See docs/reference/alerts.md.
+  struct Alerts {
+    std::string notifier;              ///< the service in whose containers `command` runs
+    std::vector<std::string> command;  ///< a program and its first arguments
+    std::int64_t interval_seconds;     ///< between the reports of a host
+    bool posts_deployments = false;
+  };
+
   struct Url {
     std::string text;
     std::string host = {};  ///< set if `text` has the address of this one host
@@ -170,6 +178,7 @@ struct Deployment {
   Names task_paths;       ///< the directories that apps and jobs mount from their agents
   Names secret_paths;     ///< the files of the secrets that the user has placed on the hosts
   bool has_registry = false;
+  std::optional<Alerts> alerts;
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;
