@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,8 @@ struct Edge {
   /// If known, the expression that needs the name of `to` to resolve: an entry of `links`, or a read of its
   /// `name`, of the `endpoint` of a port or of a private port.
   Span name_use{};
+  bool allows_access = false;        ///< A field that can make `from` connect to `to` reads it, unlike `on`.
+  std::set<std::string> ports = {};  ///< The names of the ports of `to` that those fields read.
 };
 
 /// A project file that is copied into the output.

@@ -82,7 +82,7 @@ class Evaluator {
   void run(Thunk& thunk, ThunkName name, Span span, const Compute& compute);
 
   /// Records that the current value reads `target` at `span`.
-  void record_read(DeclId target, Span span, bool uses_name = false);
+  void record_read(DeclId target, Span span, bool uses_name = false, const std::string& port = {});
   /// Records that the current value varies by host.
   void record_varying();
   /// Records those of another instance's `reads` that refer to services or machines. They affect the start

@@ -28,6 +28,7 @@ struct Read {
   bool unordered;  ///< inside `unordered(…)`, so it does not affect the start order
   Span span;
   bool uses_name = false;  ///< see `model::Edge::name_use`
+  std::string port = {};   ///< the name of the target's port, if one was read
 };
 
 /// Everything that an evaluation depended on.
