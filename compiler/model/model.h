@@ -2,7 +2,6 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -87,8 +86,13 @@ struct Edge {
   /// If known, the expression that needs the name of `to` to resolve: an entry of `links`, or a read of its
   /// `name`, of the `endpoint` of a port or of a private port.
   Span name_use{};
-  bool allows_access = false;        ///< A field that can make `from` connect to `to` reads it, unlike `on`.
-  std::set<std::string> ports = {};  ///< The names of the ports of `to` that those fields read.
+};
+
+/// A use of the name, the hosts or a port of a service or a proxy, with which a process can connect to it.
+struct AddressUse {
+  DeclId from, to;
+  std::string port;  ///< The name of the port; empty if the expression reads none.
+  Span span;
 };
 
 /// A project file that is copied into the output.
@@ -195,8 +199,9 @@ struct Model {
   IdVector<DeclId, Declaration> declarations;
   IdVector<HostId, Host> hosts;
   IdVector<InputFileId, InputFile> files;
-  std::vector<Edge> edges;          ///< Sorted and unique.
-  std::vector<Edge> outside_edges;  ///< Edges that start in another cluster.
+  std::vector<Edge> edges;               ///< Sorted and unique.
+  std::vector<Edge> outside_edges;       ///< Edges that start in another cluster.
+  std::vector<AddressUse> address_uses;  ///< Of all clusters; see topology/access.h.
   DeclId cluster;
   std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.
   /// With the cluster's name, these two identify a deployment to its hosts. Each is empty if there is none.

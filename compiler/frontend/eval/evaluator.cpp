@@ -86,9 +86,9 @@ void Evaluator::report_cycle(const Thunk& thunk, Span span) {
   }
 }
 
-void Evaluator::record_read(DeclId target, Span span, bool uses_name, const std::string& port) {
+void Evaluator::record_read(DeclId target, Span span, bool uses_name) {
   if (context_.dependencies != nullptr) {
-    context_.dependencies->reads.push_back({target, context_.unordered, span, uses_name, port});
+    context_.dependencies->reads.push_back({target, context_.unordered, span, uses_name});
   }
 }
 

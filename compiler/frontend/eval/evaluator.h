@@ -82,7 +82,9 @@ class Evaluator {
   void run(Thunk& thunk, ThunkName name, Span span, const Compute& compute);
 
   /// Records that the current value reads `target` at `span`.
-  void record_read(DeclId target, Span span, bool uses_name = false, const std::string& port = {});
+  void record_read(DeclId target, Span span, bool uses_name = false);
+  /// Records that the current value can tell where `target`, or its `port` unless that is empty, listens.
+  void record_address_use(DeclId target, Span span, const std::string& port = {});
   /// Records that the current value varies by host.
   void record_varying();
   /// Records those of another instance's `reads` that refer to services or machines. They affect the start

@@ -28,7 +28,8 @@ struct Read {
   bool unordered;  ///< inside `unordered(…)`, so it does not affect the start order
   Span span;
   bool uses_name = false;  ///< see `model::Edge::name_use`
-  std::string port = {};   ///< the name of the target's port, if one was read
+  /// If set, the read becomes a `model::AddressUse` with this port, instead of an edge.
+  std::optional<std::string> port = {};
 };
 
 /// Everything that an evaluation depended on.
