@@ -88,6 +88,13 @@ struct Edge {
   Span name_use{};
 };
 
+/// A use of the name, the hosts or a port of a service or a proxy, with which a process can connect to it.
+struct AddressUse {
+  DeclId from, to;
+  std::string port;  ///< The name of the port; empty if the expression reads none.
+  Span span;
+};
+
 /// A project file that is copied into the output.
 struct InputFile {
   std::string path;
@@ -192,8 +199,9 @@ struct Model {
   IdVector<DeclId, Declaration> declarations;
   IdVector<HostId, Host> hosts;
   IdVector<InputFileId, InputFile> files;
-  std::vector<Edge> edges;          ///< Sorted and unique.
-  std::vector<Edge> outside_edges;  ///< Edges that start in another cluster.
+  std::vector<Edge> edges;               ///< Sorted and unique.
+  std::vector<Edge> outside_edges;       ///< Edges that start in another cluster.
+  std::vector<AddressUse> address_uses;  ///< Of all clusters; see topology/access.h.
   DeclId cluster;
   std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.
   /// With the cluster's name, these two identify a deployment to its hosts. Each is empty if there is none.
