@@ -82,6 +82,7 @@ embed_script(herdc_transport become_with_password_script deploy/transport/script
 embed_script(herdc_transport skip_login_script deploy/transport/scripts/skip_login.sh)
 embed_script(herdc_transport start_script deploy/transport/scripts/start.sh)
 embed_script(herdc_executor pack_script deploy/executor/scripts/pack.sh)
+embed_script(herdc_executor relay_script deploy/executor/scripts/relay.sh)
 embed_script(herdc_executor tunnel_script deploy/executor/scripts/tunnel.sh)
 embed_script(herdc_import census_script tools/import/scripts/census.sh)
 embed_script(herdc_local compose_scripts tools/local/scripts/run.sh)

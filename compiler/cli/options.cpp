@@ -535,6 +535,12 @@ CLI::Option* add_names(CLI::App& app, const char* name, const char* value, std::
 }
 
 void add_data_changes(CLI::App& app, Options& options) {
+  add_names(
+      app, "--move", "VOLUME", options.moved_volumes,
+      "Take the data of these volumes to their new hosts or paths, with the other volumes of their users");
+  add_names(
+      app, "--restore", "VOLUME", options.restored_volumes,
+      "Fill these volumes from their latest backups, and continue without the hosts that cannot be reached");
   add_names(app, "--allow-data-change", "VOLUME", options.changeable_volumes,
             "Let the users of these volumes continue with other data, or with none");
 }

@@ -90,6 +90,9 @@ Remote::Remote(const Options& options, Environment& environment)
   scope_.only = {options_.only.begin(), options_.only.end()};
   scope_.prune = options_.prune;
   scope_.changeable_volumes = {options.changeable_volumes.begin(), options.changeable_volumes.end()};
+  scope_.moved_volumes = {options.moved_volumes.begin(), options.moved_volumes.end()};
+  scope_.restored_volumes = {options.restored_volumes.begin(), options.restored_volumes.end()};
+  scope_.deleted_copies = {options_.deleted_copies.begin(), options_.deleted_copies.end()};
 }
 
 Result<deploy::Names> Remote::find_hosts(const std::vector<std::string>& patterns,

@@ -171,6 +171,8 @@ void add_rollout(CLI::App& app, Options& options) {
       "--start", [&remote] { remote.service_options.emplace_back("--start"); },
       "Start the services that `herdc stop` has stopped, instead of refusing");
   add_data_changes(app, options);
+  add_names(app, "--delete-old-copy", "VOLUME", remote.deleted_copies,
+            "Delete the data that moves and restores of these volumes leave behind");
   add_names(app, "--skip-check", "CODE", remote.skipped_checks,
             "Deploy although these checks of `herdc plan` fail");
   add_secret_options(app, remote);

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The restic repository of a backup, and the four jobs that use it. The variables are the `env` of a
+# The restic repository of a backup, and the jobs that use it. The variables are the `env` of a
 # `std.backup.destination`, and BACKUP_NAME.
 #
 # The jobs of one backup share the directory /runs, which they lock, so they run one at a time.
@@ -82,8 +82,16 @@ save() { # ARGUMENT...
   restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
 }
 
-# run_job backup|first|test|restore [ARGUMENT...] [--start-over]: calls the function `back_up`, `test_latest` or
-# `restore` of the entry point.
+# Prints the time of the latest backup, as `herdc deploy --restore` expects it.
+print_backup_time() {
+  local time
+  has_backup || die "$BACKUP_NAME has no backup"
+  time=$(TZ=UTC restic snapshots --compact latest | grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
+  echo "backup-time $(date -u -d "$time" +%s)"
+}
+
+# run_job backup|first|test|restore|recover [ARGUMENT...] [--start-over|--print-time]: calls the function `back_up`,
+# `test_latest`, `restore` or `recover` of the entry point.
 run_job() {
   local action=${1-}
   shift || true
@@ -112,10 +120,14 @@ run_job() {
         die "the backups are gone; run \`herdc run $BACKUP_NAME\`"
       fi
       ;;
-    restore)
+    restore | recover)
       remove_stale_locks
-      restic snapshots
-      restore "$@"
+      if [[ ${*: -1} == --print-time ]]; then
+        print_backup_time
+      else
+        restic snapshots
+        "$action" "$@"
+      fi
       ;;
     *) die "expected backup, first, test or restore" ;;
   esac

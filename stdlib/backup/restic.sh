@@ -7,6 +7,8 @@
 #   restic-job first [FLAG...]    Back up /data, unless it has a backup
 #   restic-job test               Restore the latest backup to /scratch, and verify it
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
+#   restic-job restore --print-time
+#                                 Print the time of the latest backup
 # shellcheck disable=SC2154 # variables are shared with repository.sh
 set -euo pipefail
 # shellcheck source=/dev/null # repository.sh

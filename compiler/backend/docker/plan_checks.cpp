@@ -78,6 +78,15 @@ std::string empty_directory(const std::string& directory) {
   return fmt::format("an empty `{}`", directory);
 }
 
+/// Returns how the data in `volumes` gets to its new place.
+std::string move_hint(const model::Model& model, model::DeclId id, const std::set<std::string>& volumes) {
+  const model::ServiceView service(model[id]);
+  if (service.rolling_update() || topology::ensemble_of(model, service)) {
+    return "to keep the data, change one host at a time, so that the other members can give it their data";
+  }
+  return fmt::format("to take the data along, pass `--move {}`", fmt::join(volumes, ","));
+}
+
 /// Reports a mount point whose host directory changed. Returns whether it did.
 bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
   const auto& old_name = context.service_renames.old_name(mount.service());
@@ -102,7 +111,7 @@ bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
                   : fmt::format("the data of `{}` in `{}`", mount.before.model[previous_user->service].name,
                                 mount.now.path),
               fmt::format("in `{}`", old_mount->path))
-      .with_hint("to keep the data, stop the service on each host and move the directory")
+      .with_hint(move_hint(mount.after.model, mount.now.service, volumes))
       .with_hint(backend::data_change_hint(volumes));
   return true;
 }
@@ -184,9 +193,9 @@ std::span<const HostMount> mounts_on(const DataMounts& new_mounts, const std::st
   return found == new_mounts.end() ? std::span<const HostMount>() : found->second;
 }
 
-/// The host paths of one mount point on the old and on the new host.
+/// One mount point of a service that changes its host.
 struct DirectoryMove {
-  std::string from, to;
+  std::string to;      ///< the path on the new host
   std::string volume;  ///< its name in the old revision
 };
 
@@ -212,7 +221,7 @@ std::vector<DirectoryMove> moved_directories(const backend::Revision& before, co
     if (const auto old = old_mounts.find(mounted.container);
         after.model[mounted.service].name == service.now && old != old_mounts.end() &&
         !taken.contains(mounted.path)) {
-      directories.push_back({old->second.path, mounted.path, before.model[old->second.volume].name});
+      directories.push_back({mounted.path, before.model[old->second.volume].name});
     }
   }
   return directories;
@@ -231,19 +240,17 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
     }
     const auto directories = moved_directories(before, after, mounts, {service->name, old_name}, hosts);
     std::set<std::string> volumes;
-    std::vector<std::string> empty, copies;
-    for (const auto& [from, to, volume] : directories) {
+    std::vector<std::string> empty;
+    for (const auto& [to, volume] : directories) {
       volumes.insert(volume);
       empty.push_back(empty_directory(to));
-      copies.push_back(fmt::format("`{}` to `{}`", from, to));
     }
     if (!protects_data(context.scope, service->name, volumes)) continue;
     const auto added = describe_hosts(hosts.added), removed = describe_hosts(hosts.removed);
     context.sink
         .report(catalog::data_left_behind, service.on().span(), service->name,
                 fmt::format("{} on {}", enumerate(empty), added), "on " + removed)
-        .with_hint(fmt::format("to keep the data, stop `{}` on {} and copy {} on {}", old_name, removed,
-                               enumerate(copies), added))
+        .with_hint(move_hint(after.model, after.model.id_of(*service), volumes))
         .with_hint(backend::data_change_hint(volumes));
   }
 }

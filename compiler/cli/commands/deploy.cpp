@@ -181,7 +181,9 @@ class DeployCommand {
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
     if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
-    auto identities = remote_.identify();
+    // Which host has lost the data is known only from the record on the others.
+    auto identities =
+        remote_.identify(options_.restored_volumes.empty() ? deploy::Names{} : remote_.scope().hosts);
     if (identities) identities_ = std::move(*identities);
     return identities.has_value();
   }
@@ -257,6 +259,7 @@ class DeployCommand {
         .entry = entry,
         .confirm =
             [this] { return confirm("Apply these changes to " + checkout_.cluster().tree.name + "?"); },
+        .ask = [this](const std::string& question) { return confirm(question); },
         .suppliers = builds_.suppliers(),
         .builds = builds_.signed_lines(),
         .skipped_checks = {skipped.begin(), skipped.end()},

@@ -178,7 +178,10 @@ int run_plan(const Options& options, Environment& environment) {
        {hash_contexts(*baseline, *before.run, true), hash_contexts(*project, *now.run, false)}) {
     if (!status) return report_fatal(status.failure().message, environment);
   }
-  const auto cluster_plans = compare(before, now, options.changeable_volumes);
+  auto accounted = options.changeable_volumes;
+  accounted.insert(accounted.end(), options.moved_volumes.begin(), options.moved_volumes.end());
+  accounted.insert(accounted.end(), options.restored_volumes.begin(), options.restored_volumes.end());
+  const auto cluster_plans = compare(before, now, accounted);
   environment.out << show({cluster_plans, notes, all_findings(*before.run, *now.run)}, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_plan_diagnostics(*run, options, environment);
   const int code = exit_code_of(*now.run);

@@ -33,6 +33,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Release
                         .suppliers = release.suppliers,
                         .is_dry_run = settings.is_dry_run,
                         .confirm = release.confirm,
+                        .ask = release.ask,
                         .entry = release.entry,
                         .snapshot = write_snapshot(for_hosts),
                         .builds = release.builds,

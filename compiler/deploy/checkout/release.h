@@ -8,7 +8,8 @@ namespace herdc::deploy {
 struct ReleaseRequest {
   Identities identities;
   HistoryEntry entry;
-  std::function<bool()> confirm;  ///< see `Request`
+  std::function<bool()> confirm;                         ///< see `Request`
+  std::function<bool(const std::string& question)> ask;  ///< see `Request`
   ImageSuppliers suppliers;
   std::string builds;         ///< see `Request`
   Names skipped_checks = {};  ///< see `Target`

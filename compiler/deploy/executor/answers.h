@@ -68,6 +68,10 @@ struct PullAnswer : Answer {
   std::map<std::string, std::string> missing = {};  ///< why each image was not pulled, by its reference
 };
 
+struct TransferAnswer : Answer {
+  std::int64_t bytes = 0;  ///< that a volume occupies, or that a pass has sent
+};
+
 struct LayersAnswer : Answer {
   std::size_t count = 0;  ///< never more than were asked for
 };

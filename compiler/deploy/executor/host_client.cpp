@@ -137,6 +137,12 @@ HostClient HostClient::tolerating(int interrupts) const {
   return client;
 }
 
+HostClient HostClient::with_options(Words options) const {
+  auto client = *this;
+  client.script_options_ = std::move(options);
+  return client;
+}
+
 HostClient HostClient::showing_waits(LogHandler on_wait) const {
   auto client = *this;
   // See `log_waiting` in runtime/common/messages.sh.
@@ -172,6 +178,8 @@ std::chrono::seconds HostClient::time_limit(Duration duration) const {
     case Duration::job:
       // A job may have no time limit, and a launcher waits for each of its jobs and tasks.
       return 24h + for_waits;
+    case Duration::transfer:
+      return 7 * 24h;
   }
   HERDC_UNREACHABLE("each duration has a time limit");
 }
@@ -274,8 +282,9 @@ Words HostClient::probe_entries(ProbeMode mode) const {
   auto entries = word_if(mode == ProbeMode::checks, "--checks");
   entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--plan"}));
   for (const auto* service : scope.services_on(name())) {
-    entries.push_back(probe_entry("service", service->name,
-                                  concat({{script_path(*service), option}, hosts_.service_options()})));
+    entries.push_back(probe_entry(
+        "service", service->name,
+        concat({{script_path(*service), option}, hosts_.service_options(), hosts_.moving_options(name())})));
     if (mode == ProbeMode::plan && std::ranges::count(service->files, members_path(*service)) > 0) {
       entries.push_back(probe_entry("members", service->name, {members_path(*service), option}));
     }
@@ -398,7 +407,8 @@ PullAnswer HostClient::pull(const std::vector<const Service*>& services) const {
     secrets.insert(service->secrets.begin(), service->secrets.end());
   }
   const auto answer =
-      in_release("pull", concat({names, hosts_.service_options()}), hosts_.secret_files(secrets));
+      in_release("pull", concat({names, hosts_.service_options(), hosts_.moving_options(name())}),
+                 hosts_.secret_files(secrets));
   PullAnswer pulled{answer};
   for (const auto* image : answer.report.all<ImageReport>()) pulled.missing[image->resource] = image->summary;
   return pulled;
@@ -441,6 +451,7 @@ Words HostClient::update_options(const Service& service) const {
   // The gate's wait is short, because the next round repeats a step that it refuses.
   return concat({{fmt::format("--wait={}", hosts_.settings.wait_seconds), "--gate-wait=2"},
                  hosts_.service_options(),
+                 script_options_,
                  word_if(service.is_ensemble, "--require-peers")});
 }
 
@@ -649,7 +660,7 @@ Answer HostClient::mark_agent(const Launcher& launcher, const std::string& agent
 
 Answer HostClient::run_job(const JobRun& run) const {
   const auto& files = hosts_.scope.service(run.name).files;
-  return call(Duration::job, {concat({{"run_job", run.name}, job_options(run)}),
+  return call(Duration::job, {concat({{"run_job", run.name}, script_options_, job_options(run)}),
                               {{"SHA256SUMS", {hosts_.checksums({files.begin(), files.end()})}}}});
 }
 

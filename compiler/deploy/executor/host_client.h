@@ -24,6 +24,9 @@ class HostClient {
   /// Returns a client that calls `on_wait` when a running operation starts to wait, as for the lock of dpkg.
   HostClient showing_waits(LogHandler on_wait) const;
 
+  /// Returns a client that passes further options to the scripts of services and jobs.
+  HostClient with_options(Words options) const;
+
   // --- Ownership and the lock ---
 
   IdentityAnswer identify() const;
@@ -136,6 +139,27 @@ class HostClient {
   Answer end_adoptions(AdoptionEnd end) const;
   Answer prune_adopted() const;
 
+  // --- Moving data; see runtime/deploy/moves.sh ---
+
+  /// Creates a volume that no service may use yet, and returns its storage.
+  TextAnswer receive(const DataMove::Volume& volume) const;
+  /// Each prepares a host for `copy_from`. The first one measures the volume.
+  TransferAnswer offer_volume(const std::string& storage) const;
+  Answer expect_volume(const std::string& storage, std::int64_t bytes) const;
+  enum class Pass { first, last, repair, verify };
+  /// Relays one pass from `source` to this host, and calls `on_progress` with texts such as "40%". The answer
+  /// is waiting if the first pass has missed files, or the verification finds differences.
+  TransferAnswer copy_from(const HostClient& source, const DataMove::Volume& volume, Pass pass,
+                           const LogHandler& on_progress) const;
+  Answer freeze(const DataMove& move) const;
+  Answer seal_volumes(const DataMove& move) const;
+  Answer leave_volumes(const DataMove& move) const;
+  Answer thaw_volumes(const DataMove& move) const;
+  Answer test_service(const Service& service) const;
+  Answer open_volumes(const DataMove& move) const;
+  Answer forget_lost_host(const std::string& host, const std::string& storage) const;
+  Answer delete_copy(const std::string& storage) const;
+
   // --- Proxies ---
 
   RoutesAnswer routes(const std::string& proxy) const;
@@ -223,6 +247,7 @@ class HostClient {
     locking,  ///< it waits only for the lock
     change,
     job,
+    transfer,  ///< of a volume, which may have any size
   };
   std::chrono::seconds time_limit(Duration duration) const;
   Command limited(Duration duration, Command command) const;
@@ -255,6 +280,7 @@ class HostClient {
   const Deployment::Host& host_;
   int tolerated_interrupts_ = 0;
   LogHandler on_wait_;
+  Words script_options_;
 };
 
 /// Calls `operation` for each host, on as many at once as the settings allow. Returns the answers by host.

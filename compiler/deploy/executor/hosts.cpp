@@ -86,6 +86,13 @@ Result<platform::ProgramResult> Hosts::run(const std::string& host, Command comm
   return transport_.run(hosts_.at(host), command);
 }
 
+std::string Hosts::stream_command(const std::string& host, const Words& operation) const {
+  const auto script = fmt::format("/var/lib/herd/tree/{}/{}", scope.cluster.name, backend::host_script);
+  const Words call = {
+      "env", "HERD_CALLER=herdc", "bash", script, scope.cluster.name, scope.cluster.identity, host, token_};
+  return transport_.shell_command(hosts_.at(host), concat({call, operation}));
+}
+
 Result<platform::ProgramResult> Hosts::run_locally(const std::string& host, Command command) const {
   command.user = Command::User::any;
   return transport_.run(hosts_.at(host), command);
@@ -154,6 +161,21 @@ Words Hosts::service_options() const {
   auto options = settings.service_options;
   if (settings.adopts) options.emplace_back("--adopt=any");
   for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
+  return options;
+}
+
+Words Hosts::moving_options(const std::string& host) const {
+  if (scope.moved_volumes.empty() && scope.restored_volumes.empty() && scope.deleted_copies.empty()) {
+    return {};
+  }
+  Words options = {"--moving"};
+  for (const auto* job : scope.services_on(host)) {
+    for (const auto& mount : mounts_on(*job, host)) {
+      if (job->restores.contains(mount.volume) && scope.restored_volumes.contains(mount.volume)) {
+        options.push_back("--restoring=" + mount.storage);
+      }
+    }
+  }
   return options;
 }
 

@@ -60,6 +60,10 @@ class Hosts {
     return transport_.shell_command(hosts_.at(host), {"docker", "system", "dial-stdio"});
   }
 
+  /// Returns a Bash command that runs an operation of the host script in the delivered release, with the
+  /// standard streams of its caller.
+  std::string stream_command(const std::string& host, const Words& operation) const;
+
   /// Returns what the deployment claims on a host, for `identify` and `take_over`.
   Words claims(const std::string& host) const;
   /// Returns the name of a host's release.
@@ -82,6 +86,8 @@ class Hosts {
   Words take_over_option(const std::string& host) const;
   /// Returns the user's options for each core/SERVICE.sh.
   Words service_options() const;
+  /// Returns the options with which those scripts accept the volumes that the scope moves or restores.
+  Words moving_options(const std::string& host) const;
   /// Returns the call of provision.sh, or nothing if the scope has no work for it on this host.
   Words provision_command(const std::string& host) const;
   /// Returns the relative path of a launcher, with the options that each of its calls needs.

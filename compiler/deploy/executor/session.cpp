@@ -189,7 +189,8 @@ class Session {
   Survey survey_{hosts_, known_, emit_};
   RecordStore records_{hosts_, known_, emit_};
   const Hooks hooks_{.between_batches = [this] { lock_.refresh(); },
-                     .redeploy = [this](const std::string& host) { return redeploy(host); }};
+                     .redeploy = [this](const std::string& host) { return redeploy(host); },
+                     .confirm = request_.ask};
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;
   Clock::time_point start_ = Clock::now();

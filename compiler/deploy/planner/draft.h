@@ -12,6 +12,9 @@ struct Draft {
   const Record& record;
   std::vector<Step> steps = {};
   Plan plan = {};
+  std::vector<DataMove> moves = {};
+  /// The volumes whose data this deployment or an earlier one takes to its new place, by their old host.
+  std::map<std::string, Names> moved = {};
 
   /// Returns a line of a host's report, as `HostReport::find` does. The host need not have reported.
   template <class Kind>
@@ -23,9 +26,21 @@ struct Draft {
   bool is_healthy(const std::string& host, const std::string& service) const;
   /// Returns the hosts that are drained. The proxies remember those outside the scope.
   Names drained_hosts() const;
-  /// Refuses the deployment because of `problem`, unless the user has allowed a change of all `volumes`.
-  void guard_data(const Names& volumes, const std::string& problem);
+  /// Refuses the deployment, unless that has been done for the same reason.
+  void refuse(std::string reason);
+
+  /// The option that a refusal names besides --allow-data-change.
+  enum class Remedy { none, move, restore };
+  /// Refuses the deployment because of `problem`, unless each of `volumes` on `host` moves, or may change.
+  /// `host` is empty for the data on a scheduler.
+  void guard_data(const std::string& host, Names volumes, const std::string& problem,
+                  Remedy remedy = Remedy::none);
 };
+
+/// Returns how the data of a service can get to another place.
+inline Draft::Remedy remedy_for(const Deployment::Service& service) {
+  return service.is_gated || service.is_ensemble ? Draft::Remedy::none : Draft::Remedy::move;
+}
 
 /// Adds the steps of one host: its files, its setup, its services and its agent.
 void plan_host(const Deployment::Host& host, Draft& draft);

@@ -197,7 +197,7 @@ class HandoverOrder {
         "{0} needs {1} of {2}, but {2} cannot be updated before {0}, because of another port or volume or a "
         "job\nLet {2} give it up in a deployment of its own, for example by moving to a free port.",
         transfer.taker, transfer.resource, transfer.giver);
-    if (std::ranges::count(draft_.plan.refusals, refusal) == 0) draft_.plan.refusals.push_back(refusal);
+    draft_.refuse(refusal);
   }
 
   void require_new_targets(const PlacedProxy& proxy) {

@@ -37,11 +37,7 @@ class HandoverPlanner {
     return scope_.includes(name) && scope_.hosts.contains(host);
   }
 
-  void refuse(std::string reason) {
-    if (std::ranges::count(draft_.plan.refusals, reason) == 0) {
-      draft_.plan.refusals.push_back(std::move(reason));
-    }
-  }
+  void refuse(std::string reason) { draft_.refuse(std::move(reason)); }
 
   /// Returns how to make the deployment update or remove a service on a host.
   std::string hint_for(const std::string& name, const std::string& host) const {

@@ -57,7 +57,7 @@ class HostPlanner {
     plan_removals();
     for (const auto& [app, workload] : apps_for(host_, draft_)) {
       if (app->tasks_on(host_.name, host_.address) > 0) {
-        draft_.guard_data(workload->volumes,
+        draft_.guard_data(host_.name, workload->volumes,
                           fmt::format("{} would continue without its data on {}", app->resource, host_.name));
       }
     }
@@ -111,8 +111,8 @@ class HostPlanner {
     for (const auto& image : service.images) absent.missing_images.push_back(image.reference);
     const auto* line = needs_docker ? &absent : require<ServiceReport>(name, name);
     if (line == nullptr) return;
-    draft_.guard_data({line->abandons.begin(), line->abandons.end()},
-                      name + " would no longer have the data that it has now");
+    draft_.guard_data(host_.name, {line->abandons.begin(), line->abandons.end()},
+                      name + " would no longer have the data that it has now", remedy_for(service));
     if (line->needs_image) need_images_.push_back(&service);
     missing_images_.insert(line->missing_images.begin(), line->missing_images.end());
     const auto action = line->action;
@@ -141,11 +141,22 @@ class HostPlanner {
     update.stops = is_running && (line->unfinished || action == Action::replace || action == Action::restart);
     update.is_last = line->leader;
     update.adopts = line->adopts;
+    if (service.job && action == Action::add) update.last_success = last_success_elsewhere(name);
     update.is_urgent = line->unfinished || !is_healthy;
     update.is_parallel = !line->unfinished && (action == keep || !is_running);
     // A new host would take the address, unless the present holder already sends its advertisements there.
     update.is_last |= action == Action::add && holds_address(scope_.cluster, service);
     add(update, label, line->changes);
+  }
+
+  std::string last_success_elsewhere(const std::string& job) const {
+    std::string latest;
+    for (const auto& [host, report] : draft_.reports) {
+      if (const auto* container = report.find<ContainerReport>(job)) {
+        latest = std::max(latest, container->last_success);
+      }
+    }
+    return latest;
   }
 
   /// Makes the deployment wait for the `dead` backends of an unchanged proxy. The step changes nothing, but

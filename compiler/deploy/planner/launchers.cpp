@@ -140,7 +140,7 @@ class LauncherPlanner {
         draft_.reports.at(host).workloads_on(to.name),
         [&](const auto* line) { return line->resource == name && line->action != Report::Action::add; });
     if (stops || !has_started) {
-      draft_.guard_data(to.workloads.at(name).volumes,
+      draft_.guard_data("", to.workloads.at(name).volumes,
                         fmt::format("{} would run on {} without its data on {}", name, to.name, from.name));
     }
     if (stops) launch(to);  // it waits until the successor is healthy, even if that is up to date

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "compiler/deploy/planner/concurrency.h"
+#include "compiler/deploy/planner/data_moves.h"
 #include "compiler/deploy/planner/handovers.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
@@ -17,7 +18,9 @@ namespace {
 /// The parts of a deployment, in order. Each has one stage per service or scheduler. Handovers may reorder
 /// the stages from `deleted_services` to `proxies`.
 enum class Phase {
+  outdated_copies,  ///< a host that was lost must not serve any longer
   hosts,
+  first_copies,      ///< of all moves, before one of them stops a service
   former_addresses,  ///< before the other holders of a virtual IP address stop talking to one that leaves
   deleted_services,  ///< first, because a successor may need their memory
   services,
@@ -30,6 +33,7 @@ enum class Phase {
   agent_pruning,  ///< until the apps have stopped, they may need their secrets and permissions
   retired_agents,
   retired_services,  ///< in reverse start order
+  old_copies,
   retirement,
   cleanup,
 };
@@ -94,6 +98,15 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
       [&](const StopWorkloads& stop) { return StageKey{Phase::former_apps, -position(stop.launcher), ""}; },
       [&](const MarkAgent& mark) { return StageKey{Phase::retired_agents, position(mark.launcher), ""}; },
       [&](const AwaitApps& wait) { return StageKey{Phase::retired_agents, position(wait.launcher), "wait"}; },
+      [&](const FenceData& fence) {
+        return StageKey{Phase::outdated_copies, 0, step.host + fence.restored_storage};
+      },
+      [&](const PrepareMove& one) {
+        return StageKey{Phase::first_copies, 1, step.host + one.move.volumes.front().name};
+      },
+      [&](const DeleteCopy& deletion) {
+        return StageKey{deletion.makes_room ? Phase::first_copies : Phase::old_copies, 0, deletion.storage};
+      },
       [](const Retire&) { return StageKey{Phase::retirement, 0, ""}; },
       [](const RemoveOldImages&) { return StageKey{Phase::cleanup, 0, ""}; },
       [](const auto&) { return StageKey{Phase::hosts, 0, ""}; }};
@@ -104,10 +117,14 @@ bool may_remove_from(const Scope& scope, const std::string& host) {
   return scope.prune || scope.cluster.is_retired(host);
 }
 
+bool is_confirmed(const Scope& scope, const Step& removal) {
+  return may_remove_from(scope, removal.host) || removal.as<RemoveService>()->follows_data;
+}
+
 /// Replaces the removals that need --prune with notes.
 void drop_unconfirmed_removals(Draft& draft) {
   const auto is_unconfirmed = [&](const Step& step) {
-    return step.is<RemoveService>() && !may_remove_from(draft.scope, step.host);
+    return step.is<RemoveService>() && !is_confirmed(draft.scope, step);
   };
   for (const auto& step : draft.steps | std::views::filter(is_unconfirmed)) {
     draft.plan.notes.push_back(
@@ -131,7 +148,7 @@ std::vector<Stage> order_steps(Draft& draft) {
   }
   std::ranges::move(order_handovers(std::move(movable), handovers, draft), std::back_inserter(stages));
   std::ranges::move(last, std::back_inserter(stages));
-  return stages;
+  return insert_switches(std::move(stages), draft);
 }
 
 /// Returns the hosts of the steps of one type and name.
@@ -211,13 +228,16 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   for (const auto& [host, volumes] : locate_data(service, draft)) {
     const auto* identity = draft.find<IdentityReport>(host);
     if (!service.runs_on(host)) {
-      draft.guard_data(volumes, fmt::format("{} would start on {} without its data on {}", service.name,
-                                            backend::describe_hosts(new_hosts), host));
+      draft.guard_data(host, volumes,
+                       fmt::format("{} would start on {} without its data on {}", service.name,
+                                   backend::describe_hosts(new_hosts), host),
+                       remedy_for(service));
     } else if (std::ranges::count(new_hosts, host) > 0 && identity != nullptr && identity->record.empty()) {
       draft.guard_data(
-          volumes,
+          host, volumes,
           fmt::format("{} would start without its data, because {} is another machine now or was reinstalled",
-                      service.name, host));
+                      service.name, host),
+          Draft::Remedy::restore);
     }
   }
 }
@@ -225,10 +245,10 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
 /// Refuses to remove an instance whose data the remaining instances do not have.
 void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
   if (!service.keeps_data || service.is_gated) return;
-  for (const auto& host : hosts_with<RemoveService>(draft, service.name)) {
-    if (may_remove_from(draft.scope, host)) {
-      draft.guard_data(reported_volumes(draft, host, service.name),
-                       fmt::format("{} would continue without its data on {}", service.name, host));
+  for (const auto& step : draft.steps) {
+    if (step.is<RemoveService>() && step.name() == service.name && is_confirmed(draft.scope, step)) {
+      draft.guard_data(step.host, reported_volumes(draft, step.host, service.name),
+                       fmt::format("{} would continue without its data on {}", service.name, step.host));
     }
   }
 }
@@ -326,7 +346,9 @@ void run_plan_checks(const Target& target, Draft& draft) {
   for (const auto& [name, hosts] : hosts_by_name(draft.scope)) {
     if (draft.scope.includes(name) && is_selected(draft.scope, hosts)) deployed.insert(name);
   }
-  std::ranges::move(check_against_record(draft.record, target, deployed, draft.scope.changeable_volumes),
+  auto accounted = draft.scope.changeable_volumes;
+  for (const auto& [host, volumes] : draft.moved) accounted.insert(volumes.begin(), volumes.end());
+  std::ranges::move(check_against_record(draft.record, target, deployed, accounted),
                     std::back_inserter(draft.plan.findings));
   if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error)) {
     draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");
@@ -409,17 +431,33 @@ Names Draft::drained_hosts() const {
   return drained;
 }
 
-void Draft::guard_data(const Names& volumes, const std::string& problem) {
+void Draft::refuse(std::string reason) {
+  if (std::ranges::count(plan.refusals, reason) == 0) plan.refusals.push_back(std::move(reason));
+}
+
+void Draft::guard_data(const std::string& host, Names volumes, const std::string& problem, Remedy remedy) {
+  std::erase_if(volumes, [&](const auto& volume) { return moved[host].contains(volume); });
   if (std::ranges::includes(scope.changeable_volumes, volumes)) return;
-  auto refusal =
-      fmt::format("{}\nUndo the change, or put the data in place and pass `--allow-data-change {}`.", problem,
-                  fmt::join(volumes, ","));
-  if (std::ranges::count(plan.refusals, refusal) == 0) plan.refusals.push_back(std::move(refusal));
+  const auto names = fmt::format("{}", fmt::join(volumes, ","));
+  std::string advice;
+  if (remedy == Remedy::move) {
+    advice = fmt::format("To take the data along, pass `--move {}`.\n", names);
+  }
+  if (remedy == Remedy::move && !scope.hosts.contains(host)) {
+    advice +=
+        fmt::format("That needs {0}. If {0} is lost, `--restore {1}` uses the latest backup.\n", host, names);
+  } else if (remedy == Remedy::restore) {
+    advice = fmt::format("To use the latest backup, pass `--restore {}`.\n", names);
+  }
+  refuse(fmt::format("{}\n{}{} the change, or put the data in place and pass `--allow-data-change {}`.",
+                     problem, advice, advice.empty() ? "Undo" : "Otherwise undo", names));
 }
 
 Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record,
                      const Target* target) {
   Draft draft{scope, reports, record};
+  find_finished_moves(draft);
+  find_moves(draft);
   for (const auto& host : scope.cluster.hosts) {
     if (!scope.hosts.contains(host.name)) continue;
     if (host.is_retired) {
@@ -428,13 +466,16 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
       plan_host(host, draft);
     }
   }
+  plan_moves(draft);
+  plan_old_copies(draft);
   plan_launchers(draft);
   plan_exclusions(draft);
   choose_surges(draft);
   for (const auto& service : scope.cluster.services) {
     guard_members(service, draft);
+    const auto refusals = draft.plan.refusals.size();
     guard_new_hosts(service, draft);
-    guard_former_hosts(service, draft);
+    if (draft.plan.refusals.size() == refusals) guard_former_hosts(service, draft);  // one refusal per cause
     guard_drained_hosts(service, draft);
   }
   guard_excluded_jobs(draft);

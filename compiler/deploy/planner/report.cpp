@@ -108,7 +108,23 @@ void read_members(MemberReader& read, ServiceReport& line) {
 void read_members(MemberReader& read, ContainerReport& line) {
   read("service", line.service);
   read("image", line.image);
+  read("last_success", line.last_success);
   read("volumes", line.volumes);
+}
+
+void read_members(MemberReader& read, MountReport& line) {
+  read("service", line.service);
+  read("target", line.target);
+  read("storage", line.storage);
+  read("is_writable", line.is_writable);
+}
+
+void read_members(MemberReader& read, VolumeReport& line) {
+  read("state", line.state);
+  read("service", line.service);
+  read("storage", line.storage);
+  read("peers", line.peers);
+  read("peer_storage", line.peer_storage);
 }
 
 void read_members(MemberReader& read, CheckReport& line) {
@@ -183,7 +199,8 @@ constexpr LineKind line_kinds[] = {
     {"routes", read_line<RoutesReport>},       {"route_table", read_line<RouteTableReport>},
     {"image", read_line<ImageReport>},         {"agent", read_line<AgentReport>},
     {"launcher", read_line<LauncherReport>},   {"app", read_line<WorkloadReport>},
-    {"job", read_line<WorkloadReport>},
+    {"job", read_line<WorkloadReport>},        {"mount", read_line<MountReport>},
+    {"volume", read_line<VolumeReport>},
 };
 
 /// Adds the number of the line's list items to `items`. Returns std::nullopt if it is invalid.

@@ -75,8 +75,20 @@ struct ServiceReport : Report {
 };
 
 struct ContainerReport : Report {
-  std::string service, image;
+  std::string service, image, last_success;
   Strings volumes;
+};
+
+/// A volume of a container. `resource` is its name.
+struct MountReport : Report {
+  std::string service, target, storage;
+  bool is_writable = false;
+};
+
+/// The state of a volume whose data is moving or has moved. `resource` is its name.
+struct VolumeReport : Report {
+  std::string state, service, storage, peer_storage;
+  Strings peers;
 };
 
 /// The result of a check of an outcome. `resource` is the service, or empty for the host itself.
@@ -124,9 +136,10 @@ struct WorkloadReport : Report {
   std::size_t tasks_on(const std::string& name, const std::string& address) const;
 };
 
-using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
-                                ContainerReport, CheckReport, UsageReport, MembersReport, RoutesReport,
-                                RouteTableReport, ImageReport, AgentReport, LauncherReport, WorkloadReport>;
+using ReportLine =
+    std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
+                 ContainerReport, MountReport, VolumeReport, CheckReport, UsageReport, MembersReport,
+                 RoutesReport, RouteTableReport, ImageReport, AgentReport, LauncherReport, WorkloadReport>;
 
 /// Returns the members of a line that do not depend on its kind.
 const Report& common_part(const ReportLine& line);

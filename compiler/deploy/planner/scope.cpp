@@ -169,6 +169,11 @@ std::vector<const Deployment::AgentSecrets*> Scope::agent_secrets_on(const Deplo
   return entries;
 }
 
+std::span<const Deployment::Mount> mounts_on(const Deployment::Service& service, const std::string& host) {
+  const auto found = service.mounts.find(host);
+  return found == service.mounts.end() ? std::span<const Deployment::Mount>() : found->second;
+}
+
 bool holds_address(const Deployment& cluster, const Deployment::Service& service) {
   constexpr std::string_view suffix = "-address";
   const auto* proxy = service.name.ends_with(suffix)

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <span>
+
 #include "compiler/backend/api/deployment.h"
 #include "compiler/support/base/result.h"
 
@@ -16,6 +18,9 @@ struct Scope {
   bool prune = false;             ///< --prune
   Names changeable_volumes = {};  ///< --allow-data-change
   Names take_over = {};           ///< the hosts of --take-over
+  Names moved_volumes = {};       ///< --move
+  Names restored_volumes = {};    ///< --restore
+  Names deleted_copies = {};      ///< --delete-old-copy
 
   /// Returns a service that the cluster is known to have, such as the proxy of a route.
   const Deployment::Service& service(const std::string& name) const;
@@ -39,6 +44,9 @@ struct Scope {
   /// Returns the secrets that are installed on an agent.
   std::vector<const Deployment::AgentSecrets*> agent_secrets_on(const Deployment::Host& host) const;
 };
+
+/// Returns the mounts of a service on a host, or none if it does not run there.
+std::span<const Deployment::Mount> mounts_on(const Deployment::Service& service, const std::string& host);
 
 /// Returns whether `service` is the one that holds the virtual IP address of a proxy.
 bool holds_address(const Deployment& cluster, const Deployment::Service& service);

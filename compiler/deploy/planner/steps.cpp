@@ -1,6 +1,24 @@
 #include "compiler/deploy/planner/steps.h"
 
+#include <algorithm>
+
 namespace herdc::deploy {
+
+bool DataMove::is_restore() const {
+  return std::ranges::any_of(volumes, [](const Volume& volume) { return volume.restorer != nullptr; });
+}
+
+bool DataMove::has_old_copy() const {
+  return std::ranges::any_of(volumes, [](const Volume& volume) { return !volume.old_storage.empty(); });
+}
+
+Names DataMove::frozen_storage() const {
+  Names storage;
+  for (const auto& volume : volumes) {
+    storage.insert(volume.old_storage.empty() ? volume.storage : volume.old_storage);
+  }
+  return storage;
+}
 
 std::string Step::name() const {
   if (const auto* scheduler = launcher()) return scheduler->name;
@@ -13,6 +31,9 @@ std::string Step::name() const {
                                [](const StopService& stop) { return stop.name; },
                                [](const HoldRoutes& hold) { return hold.proxy; },
                                [](const ConfirmRoutes& confirmation) { return confirmation.proxy->name; },
+                               [](const PrepareMove& one) { return one.move.volumes.front().service->name; },
+                               [](const SwitchData& one) { return one.move.volumes.front().service->name; },
+                               [](const FenceData& fence) { return fence.service; },
                                [](const ProvisionAgent& agent) { return agent.pool; },
                                [](const PruneAgent& agent) { return agent.pool; },
                                [](const auto&) { return std::string(); }},

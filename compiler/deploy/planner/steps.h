@@ -53,6 +53,7 @@ struct UpdateService {
   bool was_running =
       false;  ///< in a handover: undoing it restores the previous version instead of stopping it
   bool precedes_targets = false;       ///< of a proxy: some routes cannot work until a later step
+  std::string last_success = {};       ///< of a job, on its previous host
   bool adopts = false;                 ///< it replaces one of several containers of a Compose project
   HealthWait wait = HealthWait::full;  ///< set by the executor
 };
@@ -75,6 +76,57 @@ struct ChangeMembers {
 struct RemoveService {
   std::string name;
   const Deployment::Service* declared;  ///< null unless the source still has it on other hosts
+  bool follows_data = false;            ///< its data has moved, so this needs no --prune
+};
+
+// --- Data ---
+
+/// The volumes that change their host or their paths at the same time, because services share them.
+struct DataMove {
+  struct Volume {
+    std::string name;                              ///< of an anonymous volume, its `target`
+    const Deployment::Service* service = nullptr;  ///< one that writes to it; null in a `FenceData`
+    std::string target = {};                       ///< the path in that container
+    std::string storage = {};                      ///< empty if the new host has yet to name it
+    /// What the old host reports. `old_storage` is empty if there is no old copy.
+    std::string old_name = {}, old_service = {}, old_storage = {};
+    const Deployment::Service* restorer = nullptr;  ///< the job that fills it; null if it is copied
+  };
+
+  std::string from;  ///< the host of the containers to stop; empty if there are none
+  std::string to;
+  std::vector<Volume> volumes = {};
+  std::vector<std::string> stopped = {};                  ///< those that use them on `from`, in start order
+  std::vector<const Deployment::Service*> services = {};  ///< those that use them on `to`, in start order
+  Names lost_hosts = {};      ///< those that do not know yet that their copies are outdated
+  bool is_committed = false;  ///< an interrupted deployment has already marked the old copy
+
+  bool is_restore() const;
+  bool has_old_copy() const;
+  /// Returns the directories and Docker volumes that nothing may use on `from` during the switch.
+  Names frozen_storage() const;
+};
+
+/// Makes the first copy while the services run, and has the user confirm the backups to restore.
+struct PrepareMove {
+  DataMove move;
+};
+
+/// Stops the services, and makes the new copy the valid one. Starts them again on the old one if that fails.
+struct SwitchData {
+  DataMove move;
+};
+
+/// Stops the users of a volume on a host that was lost during its restore, and marks their copy as old.
+struct FenceData {
+  DataMove move;  ///< has no volume if the host has no such container
+  std::string service;
+  std::string restored_storage;
+};
+
+struct DeleteCopy {
+  std::string storage;
+  bool makes_room = false;  ///< this deployment puts other data there
 };
 
 // --- Proxies ---
@@ -184,7 +236,7 @@ using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, Rest
                           AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
                           PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
                           AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes,
-                          ConfirmRoutes, KeepStopped>;
+                          ConfirmRoutes, KeepStopped, PrepareMove, SwitchData, FenceData, DeleteCopy>;
 
 /// Some work on one host.
 struct Step {

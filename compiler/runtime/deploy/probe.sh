@@ -7,8 +7,8 @@
 import common/capture common/cluster_hosts common/lists common/messages common/paths common/project common/report
 import common/this_host docker/client docker/containers docker/volumes
 import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/space host/takeover
-import deploy/lock deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall deploy/releases deploy/scripts
-import deploy/session
+import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
+import deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -46,6 +46,8 @@ probe() {
   report_os
   run_probe_commands "$@"
   if [[ -z $probe_needs_docker ]]; then
+    read_volume_states
+    report_volume_states
     report_containers
     report_proxies
     report_route_tables
@@ -205,7 +207,9 @@ report_containers() {
     state=${container[$id.state]}
     if [[ -n ${service_of[$id]-} ]]; then
       inspect_containers "$id" 2>/dev/null || continue # a job has replaced its container in the meantime
+      report_mounts "$id"
       report_string service "${service_of[$id]}"
+      report_last_success "${service_of[$id]}"
       report_volumes "$id" "${service_of[$id]}"
     elif [[ $state != running || -n ${owner_of[$id]-} ]] || is_scheduled "$id"; then
       continue
@@ -219,7 +223,15 @@ report_containers() {
   done
 }
 
-# report_volumes ID SERVICE: adds the volumes of an inspected container that hold data.
+# report_last_success SERVICE: adds the time at which it has last succeeded, if it is a job.
+report_last_success() {
+  local file=$state_root/jobs/$1/last-success
+  if [[ -r $file ]]; then
+    report_string last_success "$(<"$file")"
+  fi
+}
+
+# report_volumes ID SERVICE: adds the volumes of an inspected container that hold valid data.
 report_volumes() {
   local id=$1 name=$2 number storage
   local -a filled=()
@@ -227,7 +239,9 @@ report_volumes() {
     [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
     mounted_storage "$id" "$number"
     storage=$REPLY
-    if find_data "$name" "$storage"; then
+    if has_state "$storage" old incoming complete; then
+      continue
+    elif find_data "$name" "$storage"; then
       filled+=("$REPLY")
     elif is_anonymous "$storage" && [[ -e $owners/$deployment/anonymous/$name ]]; then # those of jobs are not kept
       if has_files "${container[$id.mount.$number.source]}"; then

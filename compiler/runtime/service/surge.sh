@@ -5,8 +5,8 @@
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
 import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import host/removal service/begin service/containers service/copies service/create service/decision service/definition
-import service/health service/lock service/names service/network service/settings
+import host/removal service/anonymous_volumes service/begin service/containers service/copies service/create service/decision
+import service/definition service/health service/lock service/names service/network service/options service/settings
 
 # The results of find_surge_flags.
 surge_flags=()
@@ -23,7 +23,7 @@ start_surge() {
   if [[ $action == replace || $action == restart ]] && is_running "$id" && [[ -z ${container[$id.mounts]} ]]; then
     trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
     prepare_surge
-    run_surge_container
+    run_surge_container || die "$failed" "the existing container was not changed"
     log "the new version is healthy as $service.surge"
     report_surge_endpoints "${id_of[$service.surge]}"
   fi
@@ -45,7 +45,7 @@ prepare_surge() {
   fi
 }
 
-# Starts the surge container and waits until it is healthy, or exits.
+# Starts the surge container and waits until it is healthy. Otherwise removes it, and fails.
 run_surge_container() {
   local name=$service.surge
   if create_container "$name" "${surge_flags[@]}" --restart=no && start_container "$name"; then
@@ -59,15 +59,17 @@ run_surge_container() {
   fi
   show_log "$name" || true
   remove_surge_after_failure
-  die "$failed" "the existing container was not changed"
+  return 1
 }
 
-# Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it.
+# Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it. For
+# --test, it gets no ports either.
 find_surge_flags() {
   local flag kind port listen
   surge_flags=() surge_ports=()
+  anonymous_mount_flags anonymous_volumes surge_flags
   for flag in "${plain_flags[@]}"; do
-    if [[ $flag =~ ^--publish=[0-9.]*:([0-9]+):([0-9]+)/tcp$ ]]; then
+    if [[ ${options[mode]} == surge && $flag =~ ^--publish=[0-9.]*:([0-9]+):([0-9]+)/tcp$ ]]; then
       port=${BASH_REMATCH[1]} listen=${BASH_REMATCH[2]}
       find_free_port
       surge_ports+=("$port $listen $REPLY")
@@ -134,6 +136,10 @@ remove_surge() {
 # The failed command may have created a container that the table lacks.
 remove_surge_after_failure() {
   read_service_containers
+  if [[ ${options[mode]} == test ]] && exists "$service.surge"; then
+    # Its data is discarded. On an orderly stop, a database would add that data to its archive.
+    change_container kill "$service.surge" 2>/dev/null || true
+  fi
   remove_surge
 }
 

@@ -7,6 +7,7 @@
 #   main.sh first                     Do that unless there is a backup
 #   main.sh test [SERVER_FLAG...]     Load the latest backup into a temporary server
 #   main.sh restore [ID] [--replace]  Load a backup into the server, which must have no tables without --replace
+#   main.sh recover [SERVER_FLAG...]  Load the latest backup into the volumes of the server, which must be empty
 #
 # postgres.sh and mysql.sh each define these functions:
 #
@@ -16,6 +17,8 @@
 #   write_dump             Write its databases to files in the working directory
 #   load_dump              Replace its databases with those in these files, and fail at the first error
 #   run_scratch FLAG...    Run an empty server in /scratch that listens on 127.0.0.1, and accepts `log_in_scratch`
+#   run_server FLAG...     Run a server that listens on 127.0.0.1, with the variables and the volumes of the real one
+#   data_directory         Print where that keeps its data
 # shellcheck disable=SC2154 # variables are shared with repository.sh
 # shellcheck source=/dev/null
 set -euo pipefail
@@ -82,6 +85,21 @@ test_latest() { # SERVER_FLAG...
   log_in_scratch
   await_server "$!"
   load latest
+}
+
+recover() { # SERVER_FLAG...
+  local server
+  # A second server would damage the data of one that is running.
+  [[ -z $(find "$(data_directory)" ! -type d ! -name '.herd-volume*' 2>/dev/null | head -n 1) ]] ||
+    die "the volume of $BACKUP_SERVER is not empty; use \`herdc deploy --restore\`"
+  rm -rf /docker-entrypoint-initdb.d/*
+  (umask 022 && cd / && run_server "$@") &>/tmp/scratch.log 9>&- &
+  server=$!
+  log_in 127.0.0.1
+  await_server "$server"
+  load latest
+  kill "$server"
+  wait "$server"
 }
 
 restore() { # [ID] [--replace]

@@ -64,3 +64,10 @@ run_scratch() { # FLAG...
   MYSQL_ROOT_PASSWORD=scratch MYSQL_INITDB_SKIP_TZINFO=yes exec docker-entrypoint.sh --datadir=/scratch/data \
     --bind-address=127.0.0.1 "--port=$port" --max-allowed-packet=1G --skip-log-bin --event-scheduler=OFF "$@"
 }
+
+run_server() { # FLAG...
+  exec docker-entrypoint.sh --bind-address=127.0.0.1 "--port=${MYSQL_TCP_PORT:-3306}" --max-allowed-packet=1G \
+    --event-scheduler=OFF "$@"
+}
+
+data_directory() { echo /var/lib/mysql; }

@@ -44,3 +44,7 @@ run_scratch() { # FLAG...
   PGDATA=/scratch/data POSTGRES_INITDB_WALDIR='' \
     exec docker-entrypoint.sh postgres -c listen_addresses=127.0.0.1 -c fsync=off "$@"
 }
+
+run_server() { exec docker-entrypoint.sh postgres -c listen_addresses=127.0.0.1 "$@"; } # FLAG...
+
+data_directory() { echo "$PGDATA"; }

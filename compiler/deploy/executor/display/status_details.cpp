@@ -13,15 +13,6 @@ std::string format_cpus(std::int64_t thousandths) {
   return fmt::format("{:.2f}", static_cast<double>(thousandths) / 1000);
 }
 
-/// Formats a size in the units of the language, such as "1.5GiB".
-std::string format_bytes(std::int64_t bytes) {
-  constexpr std::array units = {"KiB", "MiB", "GiB", "TiB"};
-  auto amount = static_cast<double>(bytes) / 1024;
-  std::size_t unit = 0;
-  for (; amount >= 1024 && unit + 1 < units.size(); ++unit) amount /= 1024;
-  return replace_all(fmt::format("{:.1f}", amount), ".0", "") + units.at(unit);
-}
-
 /// Formats a measurement, such as "48MiB of 64MiB (75%)".
 std::string describe(const UsageReport& usage) {
   const auto format = usage.name == "cpu" ? format_cpus : format_bytes;
@@ -41,6 +32,14 @@ std::string usage_cell(const StatusRow& row, std::string_view name) {
 }
 
 }  // namespace
+
+std::string format_bytes(std::int64_t bytes) {
+  constexpr std::array units = {"KiB", "MiB", "GiB", "TiB"};
+  auto amount = static_cast<double>(bytes) / 1024;
+  std::size_t unit = 0;
+  for (; amount >= 1024 && unit + 1 < units.size(); ++unit) amount /= 1024;
+  return replace_all(fmt::format("{:.1f}", amount), ".0", "") + units.at(unit);
+}
 
 Table failed_checks_table(const std::vector<StatusRow>& rows) {
   Table table = {{"HOST", "SERVICE", "FAILED CHECK", "MESSAGE"}};

@@ -7,6 +7,9 @@
 /// The failed checks and the usage in the output of `herdc status`.
 namespace herdc::deploy {
 
+/// Formats a size in the units of the language, such as "1.5GiB".
+std::string format_bytes(std::int64_t bytes);
+
 /// Each returns a table that has only its heading if no row has such details.
 Table failed_checks_table(const std::vector<StatusRow>& rows);
 Table usage_table(const std::vector<StatusRow>& rows);

@@ -43,6 +43,10 @@ constexpr Wording wordings[] = {
     {nullptr, "Hold the moving routes of {}", "changing the proxy"},
     {nullptr, "Confirm the routes of {}", "waiting for the health checks and the previous connections"},
     {nullptr, "Stop {}", "stopping"},
+    {nullptr, "Prepare the data of {}", "checking the volumes and the free space"},
+    {nullptr, "Switch {} to its new volumes", "checking the volumes"},
+    {nullptr, "Stop the outdated {}", "stopping, and marking its data as old"},
+    {"old copy", "Delete the {}", "deleting"},
 };
 static_assert(std::size(wordings) == std::variant_size_v<Work>);
 

@@ -7,6 +7,7 @@ namespace herdc::deploy {
 struct Hooks {
   std::function<void()> between_batches = [] {};               ///< is called regularly
   std::function<bool(const std::string& host)> redeploy = {};  ///< carries out a `Redeploy`
+  std::function<bool(const std::string& question)> confirm = [](const std::string&) { return true; };
 };
 
 struct RolloutResult {

@@ -82,7 +82,10 @@ void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
 
 /// The script itself restores the previous container if the new one does not become healthy.
 Outcome run(const UpdateService& update, const Attempt& attempt) {
-  const auto answer = attempt.host.update(script_of(update), {.is_kept = update.surges}, update.wait);
+  const auto host = update.last_success.empty()
+                        ? attempt.host
+                        : attempt.host.with_options({"--last-success=" + update.last_success});
+  const auto answer = host.update(script_of(update), {.is_kept = update.surges}, update.wait);
   if (answer.is_waiting() && update.wait == HealthWait::resumed) return Outcome::of(answer);
   if (answer.is_waiting() && update.wait != HealthWait::full && answer.service &&
       answer.service->unfinished) {

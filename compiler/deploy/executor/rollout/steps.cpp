@@ -60,6 +60,7 @@ void run_step(Step& step, Rollout& rollout, int tolerated_interrupts) {
   const auto outcome =
       std::visit([&](const auto& work) { return run(work, {step, host, rollout}); }, step.work);
   conclude(step, outcome, rollout.progress);
+  if (outcome.state == Outcome::State::done) rollout.move_times.note_done(step);
 }
 
 void run_steps(const Batch& batch, Rollout& rollout, int tolerated_interrupts) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/deploy/executor/rollout/failed_launches.h"
+#include "compiler/deploy/executor/rollout/move_times.h"
 #include "compiler/deploy/executor/rollout/rollout.h"
 #include "compiler/deploy/executor/rollout/updates.h"
 
@@ -20,6 +21,7 @@ struct Rollout {
   RouteMonitor routes{hosts, plan, progress};
   Updates updates{hosts, progress, traffic, routes};
   FailedLaunches failed_launches{hosts.scope};
+  MoveTimes move_times = {};
 };
 
 /// One run of a step.
@@ -96,6 +98,13 @@ Outcome run(const ConfirmRoutes& confirmation, const Attempt& attempt);
 void undo_handovers(Rollout& rollout, const Names& broken = {});
 /// Adds a note for each proxy that still holds routes.
 void note_held_routes(Rollout& rollout);
+
+// --- data_steps.cpp ---
+
+Outcome run(const PrepareMove& preparation, const Attempt& attempt);
+Outcome run(const SwitchData& change, const Attempt& attempt);
+Outcome run(const FenceData& fence, const Attempt& attempt);
+Outcome run(const DeleteCopy& deletion, const Attempt& attempt);
 
 // --- scheduler_steps.cpp ---
 

@@ -1,0 +1,135 @@
+// The operations of `HostClient` that move data. runtime/deploy/moves.sh describes their order.
+
+#include <fmt/format.h>
+#include <herdc/embedded_relay_script.h>
+
+#include <ranges>
+
+#include "compiler/deploy/executor/host_client.h"
+#include "compiler/support/base/regex.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+/// Returns an operation with its first arguments, followed by `storage`.
+template <class Storage>
+Words with_storage(Words words, const Storage& storage) {
+  words.insert(words.end(), storage.begin(), storage.end());
+  return words;
+}
+
+Words new_storage(const DataMove& move) {
+  Words storage;
+  for (const auto& volume : move.volumes) storage.push_back(volume.storage);
+  return storage;
+}
+
+/// Reads the log of `receive_volume`.
+struct TransferLog {
+  const HostClient::LogHandler& on_progress;
+  TransferAnswer answer = {};
+  bool has_finished = false;
+
+  void add(std::string_view line) {
+    static const Regex percentage(R"(\d{1,3}%)"), summary(R"(sent \d+ bytes +received \d+ bytes.*)");
+    constexpr std::string_view received = "received ";
+    if (percentage.matches(line)) {
+      on_progress(line);
+    } else if (summary.matches(line)) {
+      line.remove_prefix(line.find(received) + received.size());
+      answer.bytes = parse_integer(line.substr(0, line.find(' '))).value_or(0);
+    } else if (line == "finished") {
+      has_finished = true;
+    } else {
+      answer.log.append(line).append("\n");
+      platform::keep_end_of_log(answer.log);
+    }
+  }
+};
+
+}  // namespace
+
+TextAnswer HostClient::receive(const DataMove::Volume& volume) const {
+  const Script script{*volume.service};
+  const auto words = concat({{"core/" + script.service.name + ".sh", "--receive=" + volume.target},
+                             hosts_.service_options(),
+                             hosts_.moving_options(name())});
+  const auto answer = in_release("run", words, secrets_for(script));
+  if (const auto* line = answer.report.find<VolumeReport>()) return {answer, line->storage};
+  return {answer.ok() ? Answer::failure("the host did not report the volume") : Answer(answer)};
+}
+
+TransferAnswer HostClient::offer_volume(const std::string& storage) const {
+  const auto answer = call(Duration::change, {{"offer_volume", storage}});
+  const auto* size = answer.report.find<UsageReport>();
+  return {answer, size == nullptr ? 0 : size->used};
+}
+
+Answer HostClient::expect_volume(const std::string& storage, std::int64_t bytes) const {
+  return call(Duration::change, {{"expect_volume", storage, std::to_string(bytes)}});
+}
+
+TransferAnswer HostClient::copy_from(const HostClient& source, const DataMove::Volume& volume, Pass pass,
+                                     const LogHandler& on_progress) const {
+  constexpr std::array passes = {"first", "last", "repair", "verify"};  // in the order of `Pass`
+  const auto sender = hosts_.stream_command(source.name(), {"send_volume", volume.old_storage});
+  const auto receiver = hosts_.stream_command(
+      name(), {"receive_volume", passes.at(static_cast<std::size_t>(pass)), volume.storage});
+
+  TransferLog log{on_progress};
+  const auto result =
+      platform::run({.words = {"bash", "-c", std::string(embedded::relay_script.front().bytes)},
+                     .input = {stream_of(sender + '\0' + receiver + '\0')},
+                     .on_line = [&](bool, std::string_view line) { log.add(line); },
+                     .keeps_input_open = true,
+                     .blocks_sigint = true,
+                     .tolerated_interrupts = tolerated_interrupts_,
+                     .limits = {.time = time_limit(Duration::transfer)}});
+  if (platform::InterruptCounter::count() > tolerated_interrupts_) return {{.log = "interrupted"}};
+  log.answer.log += result.errors;
+  // The status passes through sudo and the login shell, so it proves nothing by itself.
+  log.answer.status = result.exit_code == 0 && !log.has_finished ? 1 : result.exit_code;
+  return log.answer;
+}
+
+Answer HostClient::freeze(const DataMove& move) const {
+  const Words last_first(move.stopped.rbegin(), move.stopped.rend());
+  return call(Duration::change,
+              {with_storage({"freeze_volumes", join(last_first, ",")}, move.frozen_storage())});
+}
+
+Answer HostClient::seal_volumes(const DataMove& move) const {
+  return call(Duration::change, {with_storage({"seal_volumes"}, new_storage(move))});
+}
+
+Answer HostClient::leave_volumes(const DataMove& move) const {
+  Words words = {"leave_volumes", move.to};
+  for (const auto& volume : move.volumes) {
+    words.insert(words.end(), {volume.old_storage, volume.old_name, volume.old_service, volume.storage});
+  }
+  return call(Duration::change, {std::move(words)});
+}
+
+Answer HostClient::thaw_volumes(const DataMove& move) const {
+  return call(Duration::change, {with_storage({"thaw_volumes"}, move.frozen_storage())});
+}
+
+Answer HostClient::test_service(const Service& service) const {
+  return run_script({service}, concat({update_options(service), {"--test"}}), secrets_for({service}));
+}
+
+Answer HostClient::open_volumes(const DataMove& move) const {
+  const auto lost_hosts = join({move.lost_hosts.begin(), move.lost_hosts.end()}, ",");
+  return call(Duration::change, {with_storage({"open_volumes", lost_hosts}, new_storage(move))});
+}
+
+Answer HostClient::forget_lost_host(const std::string& host, const std::string& storage) const {
+  return call(Duration::change, {{"forget_lost_host", host, storage}});
+}
+
+Answer HostClient::delete_copy(const std::string& storage) const {
+  return call(Duration::transfer, {{"delete_copy", storage}});
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,288 @@
+// The steps that move, restore and delete the data of volumes. runtime/deploy/moves.sh describes their order.
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <ranges>
+
+#include "compiler/deploy/executor/display/status_details.h"
+#include "compiler/deploy/executor/rollout/steps.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Pass = HostClient::Pass;
+
+/// Returns the result of a restore job's `--print-time`, in seconds since 1970.
+std::optional<std::int64_t> parse_backup_time(const std::string& log) {
+  constexpr std::string_view prefix = "backup-time ";
+  constexpr std::int64_t year_3000 = 32'503'680'000;
+  for (const auto& line : split(log, "\n")) {
+    const auto time = line.starts_with(prefix) ? parse_integer(line.substr(prefix.size())) : std::nullopt;
+    if (time && *time > 0 && *time < year_3000) return time;
+  }
+  return std::nullopt;
+}
+
+/// Formats a time as "2027-01-01 03:00:00 UTC, 9 h 5 min ago".
+std::string describe_backup_time(std::time_t time) {
+  const auto minutes = std::max<std::int64_t>(0, (std::time(nullptr) - time) / 60);
+  const auto age = minutes < 60        ? fmt::format("{} min", minutes)
+                   : minutes < 48 * 60 ? fmt::format("{} h {} min", minutes / 60, minutes % 60)
+                                       : fmt::format("{} days", minutes / (24 * 60));
+  return fmt::format("{:%F %T} UTC, {} ago", fmt::gmtime(time), age);
+}
+
+/// Carries out one move. Its copy of that learns the names of the anonymous volumes.
+class Mover {
+ public:
+  Mover(DataMove move, const Attempt& attempt)
+      : move_(std::move(move)), attempt_(attempt), rollout_(attempt.rollout), new_host_(attempt.host) {}
+
+  Answer prepare() {
+    for (auto& volume : move_.volumes | std::views::filter(is_copied)) {
+      if (auto answer = copy_first(volume); !answer.ok()) return answer;
+    }
+    for (const auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
+      if (auto answer = confirm_backup(volume); !answer.ok()) return answer;
+    }
+    return Answer::success();
+  }
+
+  Answer switch_over() {
+    // Other steps may have taken long, so this catches up while the services still run.
+    for (auto& volume : move_.volumes | std::views::filter(is_copied)) {
+      if (move_.is_committed) break;
+      if (auto answer = receive(volume); !answer.ok()) return answer;
+      if (auto answer = copy_live(volume); !answer.ok()) return answer;
+    }
+
+    if (!move_.is_committed && !move_.from.empty()) {
+      show("stopping " + join(move_.stopped, ", "));
+      const auto start = MoveTimes::Clock::now();
+      const auto answer = old_host().freeze(move_);
+      if (answer.is_waiting()) return answer;
+      rollout_.move_times.begin_downtime(move_, start);
+      if (!answer.ok()) return go_back(answer);
+    }
+    auto answer = move_.is_committed ? Answer::success() : commit();
+    if (answer.ok()) answer = test_services();
+    if (!answer.ok()) return go_back(answer);
+
+    // From here on, a client may reach the new copy.
+    const auto opened = new_host_.tolerating(platform::InterruptCounter::count()).open_volumes(move_);
+    return opened.ok() ? answer : opened;
+  }
+
+ private:
+  static bool is_copied(const DataMove::Volume& volume) { return volume.restorer == nullptr; }
+
+  HostClient old_host() const { return {rollout_.hosts, move_.from}; }
+
+  /// Returns a client whose jobs may use the volumes before they are complete.
+  HostClient restoring_host() const {
+    return new_host_.with_options(rollout_.hosts.moving_options(move_.to));
+  }
+
+  void show(const std::string& activity) const {
+    rollout_.progress.tell(attempt_.step, Event::progress(activity));
+  }
+
+  /// Makes a script's request to wait, which no later round would help, a failure.
+  static Answer as_failure(Answer answer, const std::string& reason) {
+    if (answer.is_waiting()) answer = Answer::failure(reason + ":\n" + answer.log);
+    return answer;
+  }
+
+  // --- Copying ---
+
+  Answer receive(DataMove::Volume& volume) const {
+    const auto answer = new_host_.receive(volume);
+    if (answer.ok()) volume.storage = answer.text;
+    return answer;
+  }
+
+  TransferAnswer transfer(const DataMove::Volume& volume, Pass pass, const std::string& activity) const {
+    show(fmt::format("{} {}", activity, volume.name));
+    return new_host_.copy_from(old_host(), volume, pass, [&](std::string_view percentage) {
+      rollout_.hooks.between_batches();
+      show(fmt::format("{} {}: {}", activity, volume.name, percentage));
+    });
+  }
+
+  /// Copies a volume that is in use. A file that shrinks while it is read makes an attempt fail.
+  Answer copy_live(const DataMove::Volume& volume) const {
+    constexpr int max_attempts = 3;
+    auto answer = transfer(volume, Pass::first, "copying");
+    for (int attempt = 1; answer.is_waiting() && attempt < max_attempts; ++attempt) {
+      answer = transfer(volume, Pass::first, "copying");
+    }
+    return as_failure(answer, "some files of " + volume.name + " cannot be copied");
+  }
+
+  Answer copy_first(DataMove::Volume& volume) const {
+    const auto size = old_host().offer_volume(volume.old_storage);
+    if (!size.ok()) return size;
+    if (auto answer = receive(volume); !answer.ok()) return answer;
+    if (auto answer = new_host_.expect_volume(volume.storage, size.bytes); !answer.ok()) return answer;
+
+    const auto start = MoveTimes::Clock::now();
+    const auto answer = copy_live(volume);
+    if (answer.ok()) {
+      rollout_.move_times.add(fmt::format("{}: the first copy of {} took {}", volume.name,
+                                          format_bytes(size.bytes),
+                                          format_seconds(start, MoveTimes::Clock::now())));
+    }
+    return answer;
+  }
+
+  /// Copies the changes of a frozen volume, and compares the contents. A change can escape the last pass,
+  /// because a program may keep the size and the time of a file.
+  Answer copy_last(const DataMove::Volume& volume) const {
+    std::int64_t sent = 0;
+    Answer comparison;
+    for (const auto pass : {Pass::last, Pass::repair}) {
+      const auto copy = transfer(volume, pass, "copying the last changes of");
+      if (!copy.ok()) return copy;
+      sent += copy.bytes;
+      comparison = transfer(volume, Pass::verify, "verifying");
+      if (!comparison.is_waiting()) break;
+    }
+    if (comparison.ok()) {
+      rollout_.move_times.add(fmt::format("{}: the last pass sent {}, and the contents are equal",
+                                          volume.name, format_bytes(sent)));
+    }
+    return as_failure(comparison, "the copy of " + volume.name + " differs");
+  }
+
+  // --- Restoring ---
+
+  /// Deploys the job that restores a volume, and the jobs outside the move that it waits for.
+  Answer deploy_restorer(const Deployment::Service& restorer) const {
+    for (const auto& name : restorer.after) {
+      const auto& needed = rollout_.hosts.scope.service(name);
+      if (!needed.job || !needed.runs_on(move_.to) || std::ranges::count(move_.services, &needed) > 0) {
+        continue;
+      }
+      if (auto answer = new_host_.update({needed}, {}); !answer.ok()) return answer;
+    }
+    return restoring_host().update({restorer}, {});
+  }
+
+  Answer confirm_backup(const DataMove::Volume& volume) const {
+    show("looking for the latest backup of " + volume.name);
+    if (auto answer = deploy_restorer(*volume.restorer); !answer.ok()) return answer;
+    const auto answer = restoring_host().run_job({volume.restorer->name, {"--print-time"}});
+    if (!answer.ok()) return answer;
+    const auto time = parse_backup_time(answer.log);
+    if (!time) {
+      return Answer::failure(
+          fmt::format("job {} has not printed the time of a backup", volume.restorer->name));
+    }
+
+    rollout_.emit(Event::summary(
+        fmt::format("The latest backup of {} is from {}.", volume.name, describe_backup_time(*time))));
+    return rollout_.hooks.confirm("Restore it?") ? Answer::success()
+                                                 : Answer::failure("the restore was declined");
+  }
+
+  Answer restore() {
+    std::set<const Deployment::Service*> jobs;  // one may fill several volumes
+    for (auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
+      if (auto answer = receive(volume); !answer.ok()) return answer;
+      jobs.insert(volume.restorer);
+    }
+    for (const auto* job : jobs) {
+      show("restoring the backup with job " + job->name);
+      if (auto answer = restoring_host().run_job({job->name}); !answer.ok()) {
+        return as_failure(answer, "an earlier restore is still running");
+      }
+    }
+    return Answer::success();
+  }
+
+  // --- Switching ---
+
+  /// Completes the new copy, and makes it the valid one.
+  Answer commit() {
+    for (const auto& volume : move_.volumes | std::views::filter(is_copied)) {
+      if (auto answer = copy_last(volume); !answer.ok()) return answer;
+    }
+    if (auto answer = restore(); !answer.ok()) return answer;
+    if (auto answer = new_host_.seal_volumes(move_); !answer.ok()) return answer;
+    return move_.has_old_copy() ? old_host().leave_volumes(move_) : Answer::success();
+  }
+
+  /// Tests the services that need no other one of the move, which they could not reach. A restore is not
+  /// undone, because the user has given up the old copy. Returns the notes of the tests.
+  Answer test_services() const {
+    auto result = Answer::success();
+    if (move_.is_restore()) return result;
+    for (const auto* service : move_.services) {
+      const auto is_needed = [&](const auto* other) {
+        return !other->job && service->after.contains(other->name);
+      };
+      if (service->job || std::ranges::any_of(move_.services, is_needed)) continue;
+      if (was_interrupted()) return Answer::failure("interrupted");
+      show(fmt::format("testing {} where no client can reach it", service->name));
+      // A test that passes may have had effects elsewhere, so an interrupt does not undo it.
+      const auto answer = new_host_.tolerating(1).test_service(*service);
+      if (!answer.ok()) return as_failure(answer, service->name + " has not become healthy");
+      result.notes.insert(result.notes.end(), answer.notes.begin(), answer.notes.end());
+    }
+    return result;
+  }
+
+  /// Makes the old copy the valid one again, and starts its services. Returns `failure`.
+  Answer go_back(Answer failure) const {
+    if (!move_.has_old_copy()) return failure;
+    show("returning to the old copy");
+    const auto host = old_host().tolerating(platform::InterruptCounter::count());
+    if (const auto answer = host.thaw_volumes(move_); !answer.ok()) {
+      rollout_.progress.note(move_.from,
+                             fmt::format("{} MAY NOT BE RUNNING; repeat the command to finish the move: {}",
+                                         join(move_.stopped, ", "), answer.reason()));
+      return failure;
+    }
+    for (const auto& name : move_.stopped) {
+      const auto* service = rollout_.hosts.scope.cluster.find_service(name);
+      if (service != nullptr && service->job) continue;
+      const auto answer = host.start_stopped(name);
+      rollout_.progress.note(move_.from, answer.ok() ? name + " is running on its old copy again"
+                                                     : name + " IS NOT RUNNING: " + answer.reason());
+    }
+    return failure;
+  }
+
+  DataMove move_;
+  const Attempt& attempt_;
+  Rollout& rollout_;
+  const HostClient& new_host_;
+};
+
+}  // namespace
+
+Outcome run(const PrepareMove& preparation, const Attempt& attempt) {
+  return Outcome::of(Mover(preparation.move, attempt).prepare());
+}
+
+Outcome run(const SwitchData& change, const Attempt& attempt) {
+  return Outcome::repeating_if_waiting(Mover(change.move, attempt).switch_over());
+}
+
+Outcome run(const FenceData& fence, const Attempt& attempt) {
+  const auto& move = fence.move;
+  if (move.has_old_copy()) {
+    if (auto answer = attempt.host.freeze(move); !answer.ok()) return Outcome::repeating_if_waiting(answer);
+    if (auto answer = attempt.host.leave_volumes(move); !answer.ok()) return Outcome::of(answer);
+  }
+  return Outcome::of(
+      HostClient(attempt.rollout.hosts, move.to).forget_lost_host(move.from, fence.restored_storage));
+}
+
+Outcome run(const DeleteCopy& deletion, const Attempt& attempt) {
+  return Outcome::of(attempt.host.delete_copy(deletion.storage));
+}
+
+}  // namespace herdc::deploy

@@ -1,0 +1,416 @@
+#include "compiler/deploy/planner/data_moves.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Service = Deployment::Service;
+using Mount = Deployment::Mount;
+
+/// A volume of a container, which the source declares in another place.
+struct Departure {
+  std::string from, to;  ///< `to` is empty unless the service has exactly one new host
+  DataMove::Volume volume;
+  bool is_committed = false;
+};
+
+/// Returns the first writable mount of a service on a host whose `member` has a value, or null.
+const Mount* find_writable(const Service& service, const std::string& host, std::string Mount::* member,
+                           const std::string& value) {
+  for (const auto& mount : mounts_on(service, host)) {
+    if (mount.is_writable && mount.*member == value) return &mount;
+  }
+  return nullptr;
+}
+
+/// Returns the first service that writes to a volume, or else the first such job. If `host` is not empty, it
+/// must run there.
+const Service* writer_of(const Deployment& cluster, const std::string& volume, const std::string& host = "") {
+  const Service* job = nullptr;
+  for (const auto& service : cluster.services) {
+    if (!service.volumes.contains(volume) || (!host.empty() && !service.runs_on(host))) continue;
+    if (!service.job) return &service;
+    if (job == nullptr) job = &service;
+  }
+  return job;
+}
+
+bool has_name(const DataMove::Volume& volume, const std::string& name) {
+  return volume.name == name || volume.old_name == name;
+}
+
+class MoveFinder {
+ public:
+  explicit MoveFinder(Draft& draft) : draft_(draft), scope_(draft.scope), cluster_(scope_.cluster) {
+    for (const auto& [host, report] : draft.reports) {
+      if (!scope_.hosts.contains(host)) continue;
+      for (const auto* mount : report.all<MountReport>()) add_departure(host, *mount);
+    }
+    // The container of a job has its earlier mounts until it runs again, so those of services come first.
+    std::ranges::stable_partition(departures_, [](const auto& one) { return !one.volume.service->job; });
+  }
+
+  void run() {
+    for (const auto& name : scope_.moved_volumes) {
+      if (!is_known(name)) refuse(fmt::format("`--move`: no service writes to a volume `{}`", name));
+      take_departures(name);
+    }
+    for (const auto& name : scope_.restored_volumes) add_restore(name);
+    for (auto& move : draft_.moves) finish(move);
+  }
+
+ private:
+  void refuse(std::string reason) { draft_.refuse(std::move(reason)); }
+
+  bool is_known(const std::string& name) const {
+    return name.starts_with('/') || writer_of(cluster_, name) != nullptr || is_departing(name) ||
+           std::ranges::any_of(draft_.moved, [&](const auto& entry) { return entry.second.contains(name); });
+  }
+
+  bool is_departing(const std::string& name) const {
+    const auto is_named = [&](const DataMove::Volume& volume) { return has_name(volume, name); };
+    return std::ranges::any_of(departures_, is_named, &Departure::volume) ||
+           std::ranges::any_of(draft_.moves,
+                               [&](const auto& move) { return std::ranges::any_of(move.volumes, is_named); });
+  }
+
+  // --- What has to move ---
+
+  std::string new_host_of(const Service& service) const {
+    auto hosts = service.hosts;
+    if (hosts.size() > 1) {
+      std::erase_if(hosts, [&](const auto& host) {
+        const auto* line = draft_.find<ServiceReport>(host, service.name);
+        return !scope_.hosts.contains(host) || (line != nullptr && !line->image.empty());
+      });
+    }
+    return hosts.size() == 1 ? hosts.front() : "";
+  }
+
+  bool was_restored_without(const std::string& host, const std::string& volume) const {
+    for (const auto& report : draft_.reports | std::views::values) {
+      for (const auto* line : report.all<VolumeReport>()) {
+        if (line->state == "restored" && line->resource == volume &&
+            std::ranges::count(line->peers, host) > 0) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  void add_departure(const std::string& host, const MountReport& mount) {
+    const auto* state = state_of(draft_, host, mount.storage);
+    const bool is_committed = state != nullptr && state->state == "old" && is_unfinished(draft_, *state);
+    if (!mount.is_writable || (state != nullptr && state->state != "restored" && !is_committed)) return;
+    if (was_restored_without(host, mount.resource)) return;
+    const auto* service = cluster_.find_service(mount.service);
+    if (service == nullptr) service = writer_of(cluster_, mount.resource);  // it may have been renamed
+    if (service == nullptr || service->hosts.empty()) return;
+
+    const auto to = service->runs_on(host) ? host : new_host_of(*service);
+    const auto& example_host = to.empty() ? service->hosts.front() : to;
+    const auto* declared = find_writable(*service, example_host, &Mount::target, mount.target);
+    if (declared == nullptr) declared = find_writable(*service, example_host, &Mount::volume, mount.resource);
+    const bool is_anonymous = mount.resource == mount.target && !mount.storage.starts_with('/');
+    if (declared == nullptr ? !is_anonymous || to == host
+                            : to == host && declared->storage == mount.storage) {
+      return;
+    }
+
+    DataMove::Volume volume{.name = declared == nullptr ? mount.target : declared->volume,
+                            .service = service,
+                            .target = declared == nullptr ? mount.target : declared->target,
+                            .storage = declared == nullptr ? "" : declared->storage,
+                            .old_name = mount.resource,
+                            .old_service = mount.service,
+                            .old_storage = mount.storage};
+    if (is_committed) {
+      // Any other destination is refused by `plan_old_copies`.
+      if (state->peers.front() != to || (declared != nullptr && state->peer_storage != volume.storage)) {
+        return;
+      }
+      volume.storage = state->peer_storage;
+    }
+    departures_.push_back({host, to, std::move(volume), is_committed});
+  }
+
+  // --- What moves together ---
+
+  /// Makes a move for each host that the volume `name` leaves.
+  void take_departures(const std::string& name) {
+    const auto is_named = [&](const Departure& departure) { return has_name(departure.volume, name); };
+    for (auto first = std::ranges::find_if(departures_, is_named); first != departures_.end();
+         first = std::ranges::find_if(departures_, is_named)) {
+      const auto departure = *first;
+      departures_.erase(first);
+      if (departure.to.empty()) {
+        refuse(fmt::format(
+            "the data of {} on {} can move only if exactly one of the selected hosts is new to it",
+            departure.volume.service->name, departure.from));
+        continue;
+      }
+      DataMove move{.from = departure.from, .to = departure.to, .is_committed = departure.is_committed};
+      add_volume(move, departure.volume);
+      while (take_companion(move)) continue;
+      draft_.moves.push_back(std::move(move));
+    }
+  }
+
+  /// Adds another volume of one of the move's services. Returns false if there is none.
+  bool take_companion(DataMove& move) {
+    const auto found = std::ranges::find_if(departures_, [&](const Departure& other) {
+      return other.from == move.from && other.to == move.to && other.is_committed == move.is_committed &&
+             std::ranges::count(move.services, other.volume.service) > 0 && !is_left_behind(other.volume);
+    });
+    if (found == departures_.end()) return false;
+    add_volume(move, found->volume);
+    departures_.erase(found);
+    return true;
+  }
+
+  bool is_left_behind(const DataMove::Volume& volume) const {
+    const auto is_named = [&](const std::string& name) { return has_name(volume, name); };
+    return std::ranges::any_of(scope_.changeable_volumes, is_named) &&
+           std::ranges::none_of(scope_.moved_volumes, is_named) &&
+           std::ranges::none_of(scope_.restored_volumes, is_named);
+  }
+
+  static bool has_same_place(const DataMove::Volume& one, const DataMove::Volume& other) {
+    return one.storage.empty() ? one.service == other.service && one.target == other.target
+                               : one.storage == other.storage;
+  }
+
+  void add_volume(DataMove& move, const DataMove::Volume& volume) {
+    const auto same =
+        std::ranges::find_if(move.volumes, [&](auto& one) { return has_same_place(one, volume); });
+    if (same == move.volumes.end()) {
+      move.volumes.push_back(volume);
+    } else if (same->old_storage != volume.old_storage && !volume.service->job) {
+      refuse(fmt::format("both {} and {} would move to {}", same->old_storage, volume.old_storage,
+                         volume.storage));
+    }
+
+    const auto is_user = [&](const Service& service) {
+      return &service == volume.service || std::ranges::count(move.services, &service) > 0 ||
+             std::ranges::count(mounts_on(service, move.to), volume.storage, &Mount::storage) > 0;
+    };
+    std::vector<const Service*> services;
+    for (const auto& service : cluster_.services | std::views::filter(is_user)) services.push_back(&service);
+    move.services = std::move(services);
+  }
+
+  // --- Restoring ---
+
+  void add_restore(const std::string& name) {
+    const auto job =
+        std::ranges::find_if(cluster_.services, [&](auto& one) { return one.restores.contains(name); });
+    if (job == cluster_.services.end()) {
+      return refuse(fmt::format(
+          "no job restores a volume `{}`; declare a backup of it, or a job with `restores`", name));
+    }
+
+    take_departures(name);
+    const auto& host = job->hosts.front();
+    for (auto& move : draft_.moves) {
+      const auto volume = std::ranges::find(move.volumes, name, &DataMove::Volume::name);
+      if (volume == move.volumes.end()) continue;
+      if (move.to == host) {
+        volume->restorer = &*job;
+        return;
+      }
+      return refuse(fmt::format("job {} restores {} on {}, but that volume moves to {}", job->name, name,
+                                host, move.to));
+    }
+    add_restore_without_source(*job, name);
+  }
+
+  /// Plans to restore a volume whose host is lost, or which has become empty.
+  void add_restore_without_source(const Service& job, const std::string& name) {
+    const auto& host = job.hosts.front();
+    const auto& service = *writer_of(cluster_, name, host);
+    const auto& mount = *find_writable(service, host, &Mount::volume, name);
+    const auto recorded = recorded_hosts(service, name);
+    const auto is_moved = [&](const std::string& other) { return draft_.moved[other].contains(name); };
+    if (!recorded.contains(host) && std::ranges::any_of(recorded, is_moved)) {
+      return;  // an interrupted deployment has restored it
+    }
+    if (has_data(host, name)) {
+      return refuse(
+          fmt::format("volume {} on {} has data\nIf its restore has finished, leave out `--restore`. To "
+                      "restore beside that data, which then stays as an old copy, change the volume's path.",
+                      name, host));
+    }
+
+    DataMove move{.from = users_of(draft_, host, {mount.storage}).empty() ? "" : host, .to = host};
+    add_volume(move, {.name = name,
+                      .service = &service,
+                      .target = mount.target,
+                      .storage = mount.storage,
+                      .old_name = name,
+                      .restorer = &job});
+    for (const auto& other : recorded) {
+      if (other != host && service.runs_on(other)) continue;  // it has data of its own
+      draft_.moved[other].insert(name);
+      if (other != host) move.lost_hosts.insert(other);
+    }
+    draft_.moves.push_back(std::move(move));
+  }
+
+  /// Returns the hosts on which the deployment record has a volume of a service, or of a former one.
+  Names recorded_hosts(const Service& service, const std::string& volume) const {
+    Names hosts;
+    for (const auto& [name, by_host] : draft_.record.data) {
+      if (name != service.name && cluster_.find_service(name) != nullptr) continue;
+      for (const auto& [host, volumes] : by_host) {
+        if (volumes.contains(volume)) hosts.insert(host);
+      }
+    }
+    return hosts;
+  }
+
+  bool has_data(const std::string& host, const std::string& volume) const {
+    return draft_.reports.contains(host) &&
+           std::ranges::any_of(draft_.reports.at(host).all<ContainerReport>(), [&](const auto* container) {
+             return std::ranges::count(container->volumes, volume) > 0;
+           });
+  }
+
+  // --- Checking ---
+
+  void finish(DataMove& move) {
+    for (const auto& volume : move.volumes) {
+      draft_.moved[move.from.empty() ? move.to : move.from].insert({volume.name, volume.old_name});
+      if (const auto* state = state_of(draft_, move.from, volume.old_storage);
+          state && state->state == "restored") {
+        move.lost_hosts.insert(state->peers.begin(), state->peers.end());
+      }
+      guard_place(move, volume);
+    }
+    move.lost_hosts.erase(move.to);
+    move.stopped = users_of(draft_, move.from, move.frozen_storage());
+
+    const auto& name = move.volumes.front().name;
+    if (!scope_.hosts.contains(move.to)) {
+      refuse(fmt::format("{} moves to {}, which is not selected", name, move.to));
+    }
+    for (const auto* service : move.services) {
+      if (service->is_gated || service->is_ensemble) {
+        refuse(
+            fmt::format("the data of {} cannot move, because it is an ensemble or has a gate; replace one "
+                        "member at a time, and the others give it their data",
+                        service->name));
+      } else if (!scope_.includes(service->name)) {
+        refuse(fmt::format("{} mounts volume {} too; deploy it as well", service->name, name));
+      }
+    }
+  }
+
+  void guard_place(const DataMove& move, const DataMove::Volume& volume) {
+    if (volume.old_storage.empty()) return;
+    for (const auto& service : cluster_.services) {
+      if (std::ranges::count(mounts_on(service, move.from), volume.old_storage, &Mount::storage) > 0) {
+        refuse(fmt::format("{} on {} would continue with the old copy of volume {}; move it too",
+                           service.name, move.from, volume.old_name));
+      }
+    }
+
+    const auto is_within = [](const std::string& one, const std::string& other) {
+      return one.starts_with(other + "/") && other.starts_with('/');
+    };
+    if (move.from == move.to &&
+        (is_within(volume.storage, volume.old_storage) || is_within(volume.old_storage, volume.storage))) {
+      refuse(fmt::format("{} cannot move to {}, because one contains the other", volume.old_storage,
+                         volume.storage));
+    }
+    for (const auto& other : draft_.moves) {
+      const auto is_same = [&](const DataMove::Volume& one) { return has_same_place(one, volume); };
+      if (&other < &move && other.to == move.to && std::ranges::any_of(other.volumes, is_same)) {
+        refuse(fmt::format("volume {} would come to {} from both {} and {}; remove one host at a time",
+                           volume.name, move.to, other.from, move.from));
+      }
+    }
+  }
+
+  Draft& draft_;
+  const Scope& scope_;
+  const Deployment& cluster_;
+  std::vector<Departure> departures_;  ///< those that are not part of a move yet
+};
+
+std::vector<std::string> describe(const DataMove& move) {
+  std::vector<std::string> lines;
+  for (const auto& volume : move.volumes) {
+    const auto place = volume.storage.empty() ? "an anonymous volume" : volume.storage;
+    if (volume.restorer == nullptr) {
+      lines.push_back(fmt::format("{}: {}:{} -> {}", volume.name, move.from, volume.old_storage, place));
+    } else {
+      lines.push_back(fmt::format("{}: the latest backup -> {}", volume.name, place));
+    }
+  }
+  if (move.is_restore()) {
+    lines.emplace_back("what was written after the backup is lost; its time is shown first");
+  }
+  return lines;
+}
+
+bool starts_user(const Step& step, const DataMove& move) {
+  const auto* update = step.as<UpdateService>();
+  return update != nullptr && step.host == move.to && std::ranges::count(move.services, update->service) > 0;
+}
+
+}  // namespace
+
+void find_moves(Draft& draft) {
+  if (draft.scope.moved_volumes.empty() && draft.scope.restored_volumes.empty()) return;
+  MoveFinder(draft).run();
+}
+
+void plan_moves(Draft& draft) {
+  for (const auto& move : draft.moves) {
+    if (!move.is_committed) {
+      draft.steps.push_back(
+          {PrepareMove{move}, move.to, move.is_restore() ? "restore" : "copy", describe(move)});
+    }
+    // The switch stops each of them, even one that was up to date.
+    for (const auto* service : move.services) {
+      const auto step = std::ranges::find_if(draft.steps, [&](const Step& one) {
+        return starts_user(one, move) && one.name() == service->name;
+      });
+      if (step != draft.steps.end()) {
+        step->as<UpdateService>()->stops = false;
+      } else if (!service->job || service == move.volumes.front().service) {
+        draft.steps.push_back({UpdateService{service}, move.to, "start"});
+      }
+    }
+  }
+}
+
+std::vector<Stage> insert_switches(std::vector<Stage> stages, const Draft& draft) {
+  for (const auto& move : draft.moves) {
+    const auto is_start = [&](const Step& step) { return starts_user(step, move); };
+    auto stage =
+        std::ranges::find_if(stages, [&](const Stage& one) { return std::ranges::any_of(one, is_start); });
+    if (stage->size() > 1) {  // its other hosts keep serving until it is back
+      const auto start = std::ranges::find_if(*stage, is_start);
+      Stage alone = {std::move(*start)};
+      stage->erase(start);
+      stage = stages.insert(stage, std::move(alone));
+    }
+
+    Step step{SwitchData{move}, move.to, move.is_committed ? "finish the move" : "switch"};
+    if (!move.stopped.empty()) {
+      step.details = {fmt::format("stops {} on {}", join(move.stopped, ", "), move.from)};
+    }
+    stages.insert(stage, {std::move(step)});
+  }
+  return stages;
+}
+
+}  // namespace herdc::deploy
