@@ -37,6 +37,8 @@ start_light_hosts() {
   start_switch
   start_light_workstation
   for host in "${machines[@]}"; do
+    mkdir -p "$WORK/$host" "$disks/$host"
+    copy_images "$disks/$host"
     boot_light_host "$host"
   done
   for host in workstation "${machines[@]}"; do
@@ -45,13 +47,12 @@ start_light_hosts() {
   log "the machines are up"
 }
 
-# boot_light_host HOST: starts an overlay of the real host with a dockerd, and does not wait for that to respond.
+# boot_light_host HOST: starts an overlay of the real host with a dockerd, and does not wait for that to respond. The
+# host keeps its files after `power_off`, but runs no boot unit.
 boot_light_host() {
   local host=$1
-  mkdir -p "$WORK/$host" "$disks/$host"
-  copy_images "$disks/$host"
   start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
-    --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" "${host_options[@]}" -- \
+    --work "$WORK/$host" --disk "$disks/$host-root" --bind "$disks/$host:/var/lib/docker" "${host_options[@]}" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
   machine_process["$host"]=$started
   wait_for 20 "host $host" booted "$host"
@@ -63,6 +64,12 @@ boot_light_host() {
   write_file "$host" /etc/docker/daemon.json <<<'{ "live-restore": true, "log-opts": { "max-size": "10m" } }'
   write_file "$host" /root/environment <<<"export PATH=/run/bin:\$PATH"
   start "$host-dockerd" on "$host" dockerd --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
+}
+
+# power_on HOST: boots a host again, and waits for its dockerd.
+power_on() {
+  boot_light_host "$1"
+  wait_for 60 "dockerd on $1" on "$1" docker version
 }
 
 # The workstation shares the test's processes, so that its `ssh` can enter the hosts, and the network of the switch.
@@ -119,6 +126,31 @@ assert_replaced() {
   for id in $present; do
     [[ $2 != *"$id"* ]] || fail "container $id was not replaced"
   done
+}
+
+# --- A server for backups ---
+
+# Creates secrets/ssh and known_hosts in the source, for sftp://admin@10.77.0.130/backups.
+create_sftp_keys() {
+  require ssh-keygen
+  mkdir -p "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
+  ssh-keygen -q -t ed25519 -N '' -f "$source/secrets/ssh"
+  ssh-keygen -q -t ed25519 -N '' -f "$WORK/host_key"
+  echo "$(address_of ops130) $(<"$WORK/host_key.pub")" >"$source/known_hosts"
+}
+
+# Starts that server, whose files are in $backups.
+start_sftp_server() {
+  prepare_server
+  backups=$WORK/ops130/backups
+  mkdir -p "$backups"
+  cp "$WORK/host_key" "$source/secrets/ssh.pub" "$WORK/ops130/"
+  # shellcheck disable=SC2016 # the inner shell expands these
+  start ops130 "$here/machine.sh" --name ops130 --address "$(address_of ops130)/24" --switch "$switch" \
+    --work "$WORK/ops130" --tree "$server/root" --disk "$disks/ops130" --bind "$backups:/backups" -- sh -ec '
+      mkdir /run/sshd
+      chown admin /backups
+      exec /usr/sbin/sshd -De -h "$0/host_key" -o "AuthorizedKeysFile $0/ssh.pub" -o "StrictModes no"' "$WORK/ops130"
 }
 
 # --- A service with a page, a secret, and a row in each kind of volume ---

@@ -392,6 +392,19 @@ void plan_moves(Draft& draft) {
   }
 }
 
+Names moving_services(const Draft& draft) {
+  Names names;
+  for (const auto& move : draft.moves) {
+    for (const auto* service : move.services) {
+      if (!service->job) names.insert(service->name);
+    }
+  }
+  for (const auto& service : draft.scope.cluster.services | std::views::reverse) {
+    if (names.contains(service.name)) names.insert(service.after.begin(), service.after.end());
+  }
+  return names;
+}
+
 std::vector<Stage> insert_switches(std::vector<Stage> stages, const Draft& draft) {
   for (const auto& move : draft.moves) {
     const auto is_start = [&](const Step& step) { return starts_user(step, move); };
@@ -404,7 +417,7 @@ std::vector<Stage> insert_switches(std::vector<Stage> stages, const Draft& draft
       stage = stages.insert(stage, std::move(alone));
     }
 
-    Step step{SwitchData{move}, move.to, move.is_committed ? "finish the move" : "switch"};
+    Step step{SwitchData{move}, move.to, move.is_committed ? "finish the move" : "switch over"};
     if (!move.stopped.empty()) {
       step.details = {fmt::format("stops {} on {}", join(move.stopped, ", "), move.from)};
     }

@@ -15,6 +15,10 @@ void find_moves(Draft& draft);
 /// Adds the steps that prepare the moves, and adapts those of their services.
 void plan_moves(Draft& draft);
 
+/// Returns the services whose data moves, and all that they wait for. Any other one may be a client, which
+/// must keep the old address until the move has succeeded.
+Names moving_services(const Draft& draft);
+
 /// Inserts the switch of each move before the first update of one of its services.
 std::vector<Stage> insert_switches(std::vector<Stage> stages, const Draft& draft);
 
@@ -28,6 +32,9 @@ bool is_unfinished(const Draft& draft, const VolumeReport& old);
 
 /// Returns the services with a container on `host` that mounts one of `storage`, in start order.
 std::vector<std::string> users_of(const Draft& draft, const std::string& host, const Names& storage);
+
+/// Returns the note for a host that keeps old or incomplete copies of `volumes`.
+std::string describe_unused_copies(const Names& volumes);
 
 /// Adds to `Draft::moved` the volumes that earlier deployments have taken to where the source declares them.
 void find_finished_moves(Draft& draft);

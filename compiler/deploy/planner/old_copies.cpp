@@ -56,15 +56,13 @@ class OldCopyPlanner {
       for (const auto& volume : move.volumes) {
         if (volume.old_storage.empty()) continue;
         retire_users(move.from, volume.old_storage, move.to);
-        delete_or_keep(move.from, volume.old_name, volume.old_storage);
+        if (scope_.deleted_copies.contains(volume.old_name)) {
+          add_deletion(move.from, volume.old_name, {.storage = volume.old_storage});
+        }
       }
     }
 
-    for (const auto& [host, names] : kept_) {
-      draft_.plan.notes.push_back(
-          fmt::format("{}: keeps an unused copy of {}; `herdc deploy --delete-old-copy {}` deletes it", host,
-                      join({names.begin(), names.end()}, ", "), fmt::join(names, ",")));
-    }
+    for (const auto& [host, names] : kept_) draft_.plan.notes.push_back(host + ": " + describe_unused_copies(names));
     for (const auto& name : scope_.deleted_copies) {
       if (!deleted_.contains(name)) {
         draft_.plan.notes.push_back("no selected host has an old copy of " + name);
@@ -242,6 +240,10 @@ std::vector<std::string> users_of(const Draft& draft, const std::string& host, c
   }
   ordered.insert(ordered.end(), users.begin(), users.end());
   return ordered;
+}
+
+std::string describe_unused_copies(const Names& volumes) {
+  return fmt::format("keeps unused data; `herdc deploy --delete-old-copy {}` deletes it", fmt::join(volumes, ","));
 }
 
 void find_finished_moves(Draft& draft) {

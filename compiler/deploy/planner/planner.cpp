@@ -138,7 +138,15 @@ std::vector<Stage> order_steps(Draft& draft) {
   const auto handovers = plan_handovers(draft);
   std::ranges::stable_sort(draft.steps, {}, [](const Step& step) { return step.work.index(); });
   std::map<StageKey, Stage> by_key;
-  for (const auto& step : draft.steps) by_key[stage_of(draft.scope.cluster, step)].push_back(step);
+  const auto& cluster = draft.scope.cluster;
+  const auto early = moving_services(draft);
+  for (const auto& step : draft.steps) {
+    auto key = stage_of(cluster, step);
+    if (std::get<Phase>(key) == Phase::services && early.contains(step.name())) {
+      std::get<std::ptrdiff_t>(key) -= std::ssize(cluster.services);
+    }
+    by_key[key].push_back(step);
+  }
 
   std::vector<Stage> stages, movable, last;
   for (auto& [key, stage] : by_key) {

@@ -1,27 +1,15 @@
 # The real PostgreSQL, Patroni, pgBackRest, etcd and Valkey of the standard library. `db` is a cluster that has its
 # backups on the SFTP server ops130, and `solo` is a single server that has them in a directory.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
-require openssl ssh-keygen
-mkdir -p "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
+require openssl
+create_sftp_keys
 openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
 echo hunter2 | tee "$source/secrets/db" >"$source/secrets/backup"
-ssh-keygen -q -t ed25519 -N '' -f "$source/secrets/ssh"
-ssh-keygen -q -t ed25519 -N '' -f "$WORK/host_key"
-echo "$(address_of ops130) $(<"$WORK/host_key.pub")" >"$source/known_hosts"
 use_library <"$light/cases/databases/cluster.herd"
 start_light_hosts ops100 ops110 ops120
 on workstation git init --quiet
 
-prepare_server
-backups=$WORK/ops130/backups
-mkdir -p "$backups"
-cp "$WORK/host_key" "$source/secrets/ssh.pub" "$WORK/ops130/"
-# shellcheck disable=SC2016 # the inner shell expands these
-start ops130 "$here/machine.sh" --name ops130 --address "$(address_of ops130)/24" --switch "$switch" \
-  --work "$WORK/ops130" --tree "$server/root" --disk "$disks/ops130" --bind "$backups:/backups" -- sh -ec '
-    mkdir /run/sshd
-    chown admin /backups
-    exec /usr/sbin/sshd -De -h "$0/host_key" -o "AuthorizedKeysFile $0/ssh.pub" -o "StrictModes no"' "$WORK/ops130"
+start_sftp_server
 
 slow=(--wait 300)
 # sql HOST SERVICE STATEMENT…

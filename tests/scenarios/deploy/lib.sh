@@ -80,10 +80,12 @@ commit() { on workstation git add --all && on workstation git commit --quiet --m
 # deploy OPTION…: runs `herdc deploy`, which must succeed. Sets $output.
 deploy() { expect 0 workstation herdc deploy --yes "$@"; }
 
-# Starts `herdc deploy` in a process group of its own. A background job inherits an ignored SIGINT, unlike a terminal's.
+# start_deployment [OPTION…]: starts `herdc deploy` in a process group of its own. A background job inherits an ignored
+# SIGINT, unlike a terminal's.
 start_deployment() {
+  # shellcheck disable=SC2016 # the inner shell expands these
   start deployment on workstation setsid --wait env --default-signal sh -c \
-    'echo $$ >/root/group; exec herdc deploy --yes'
+    'echo $$ >/root/group; exec herdc deploy --yes "$@"' - "$@"
   deployment=$started
 }
 

@@ -7,6 +7,7 @@
 
 #include "compiler/deploy/executor/display/status_details.h"
 #include "compiler/deploy/executor/rollout/steps.h"
+#include "compiler/deploy/planner/data_moves.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -72,7 +73,9 @@ class Mover {
 
     // From here on, a client may reach the new copy.
     const auto opened = new_host_.tolerating(platform::InterruptCounter::count()).open_volumes(move_);
-    return opened.ok() ? answer : opened;
+    if (!opened.ok()) return opened;
+    note_old_copies();
+    return answer;
   }
 
  private:
@@ -105,8 +108,11 @@ class Mover {
 
   TransferAnswer transfer(const DataMove::Volume& volume, Pass pass, const std::string& activity) const {
     show(fmt::format("{} {}", activity, volume.name));
+    auto shown = MoveTimes::Clock::now();
     return new_host_.copy_from(old_host(), volume, pass, [&](std::string_view percentage) {
       rollout_.hooks.between_batches();
+      if (MoveTimes::Clock::now() - shown < std::chrono::seconds(2)) return;
+      shown = MoveTimes::Clock::now();
       show(fmt::format("{} {}: {}", activity, volume.name, percentage));
     });
   }
@@ -232,6 +238,15 @@ class Mover {
       result.notes.insert(result.notes.end(), answer.notes.begin(), answer.notes.end());
     }
     return result;
+  }
+
+  void note_old_copies() const {
+    Names kept;
+    for (const auto& volume : move_.volumes) {
+      const bool is_deleted = rollout_.hosts.scope.deleted_copies.contains(volume.old_name);
+      if (!volume.old_storage.empty() && !is_deleted) kept.insert(volume.old_name);
+    }
+    if (!kept.empty()) rollout_.progress.note(move_.from, describe_unused_copies(kept));
   }
 
   /// Makes the old copy the valid one again, and starts its services. Returns `failure`.

@@ -43,8 +43,8 @@ constexpr Wording wordings[] = {
     {nullptr, "Hold the moving routes of {}", "changing the proxy"},
     {nullptr, "Confirm the routes of {}", "waiting for the health checks and the previous connections"},
     {nullptr, "Stop {}", "stopping"},
-    {nullptr, "Prepare the data of {}", "checking the volumes and the free space"},
-    {nullptr, "Switch {} to its new volumes", "checking the volumes"},
+    {"first copy", "Make the {}", "checking the volumes and the free space"},
+    {"volumes", "Switch to the new {}", "checking the volumes"},
     {nullptr, "Stop the outdated {}", "stopping, and marking its data as old"},
     {"old copy", "Delete the {}", "deleting"},
 };
@@ -52,6 +52,7 @@ static_assert(std::size(wordings) == std::variant_size_v<Work>);
 
 constexpr Wording job_wording = {nullptr, "Run {}", "waiting until it has finished"};
 constexpr Wording restart_wording = {nullptr, "Restart {}", "restarting, and waiting until it is healthy"};
+constexpr Wording restore_wording = {"backup", "Find the {}", "checking the volumes"};
 constexpr Wording trial_wording = {nullptr, "Check {}", "waiting until it is healthy"};
 
 const Wording& wording_of(const Step& step) {
@@ -61,6 +62,7 @@ const Wording& wording_of(const Step& step) {
   }
   if (step.is<UpdateService>() && step.action == to_text(Report::Action::run)) return job_wording;
   if (step.is<UpdateService>() && step.action == to_text(Report::Action::restart)) return restart_wording;
+  if (step.is<PrepareMove>() && step.as<PrepareMove>()->move.is_restore()) return restore_wording;
   return wordings[step.work.index()];
 }
 
