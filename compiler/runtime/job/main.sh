@@ -123,6 +123,7 @@ begin_job_changes() {
   require_kept_data
   require_usable_external_data
   create_volumes
+  remove_outdated_containers
 }
 
 deploy_job() {
