@@ -82,6 +82,7 @@ nav:
       - Operate:
           - how-to/deploy.md
           - how-to/operations.md
+          - how-to/move-data.md
           - how-to/replace-machine.md
           - how-to/zookeeper.md
           - how-to/upgrade-debian.md

@@ -58,4 +58,4 @@ assert_serves_on() {
   wait_for 20 "the route" page ops100
 }
 
-sections failures hosts paths retirement
+sections failures hostile hosts paths retirement

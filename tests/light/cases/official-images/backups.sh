@@ -36,6 +36,19 @@ for service in db maria; do
 done
 assert_equal "the other database" 7 "$(in_db 'SET ROLE reader; SELECT * FROM more' "dbname='the other=one'")"
 
+log "a deployment restores the dumps into new volumes"
+change cluster.herd '"/srv/\(name)"' '"/srv/new/\(name)"'
+deploy --restore data-db,data-maria
+assert_output "The latest backup of data-db is from"
+for service in db maria; do
+  assert_notes "$service"
+  refused "is not empty" herdc run "$service-backup-recover"
+done
+sed -i 's|/srv/new/|/srv/|' "$source/cluster.herd"
+deploy --move data-db,data-maria --delete-old-copy data-db,data-maria
+assert_notes db
+assert_notes maria
+
 log "the test fails for a dump that cannot be loaded"
 in_db "CREATE FUNCTION allowed() RETURNS bool LANGUAGE sql RETURN true; ALTER TABLE notes ADD CHECK (allowed());
   CREATE OR REPLACE FUNCTION allowed() RETURNS bool LANGUAGE sql RETURN false"
