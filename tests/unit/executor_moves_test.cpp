@@ -1,0 +1,161 @@
+#include <ranges>
+
+#include "compiler/support/base/text.h"
+#include "tests/unit/catch.h"
+#include "tests/unit/shop.h"
+
+namespace herdc::deploy {
+namespace {
+
+using Catch::ContainsSubstring;
+using Action = Report::Action;
+
+/// A shop whose `db` has its volume `rows` on h1, and is declared on h2. The job `fill` can restore it.
+struct MovingShop : Shop {
+  MovingShop() {
+    cluster.services.push_back({.name = "fill", .job = model::JobMode::manual, .restores = {"rows"}});
+    for (const auto* name : {"db", "fill"}) declare(name, "h2");
+    report_data("h1", "db");
+    record.data["db"]["h1"] = {"rows"};
+  }
+
+  void declare(const std::string& name, const std::string& host) {
+    auto& declared = service(name);
+    declared.hosts = {host};
+    declared.volumes = {"rows"};
+    declared.mounts = {{host, {{.target = "/data", .volume = "rows", .storage = "/srv", .is_writable = true}}}};
+    report(host, name, Action::add);
+  }
+
+  void report_data(const std::string& host, const std::string& name) {
+    report_container(host, name).volumes = {"rows"};
+    auto& mount = add<MountReport>(host, "rows");
+    mount.service = name;
+    mount.target = "/data";
+    mount.storage = "/srv";
+    mount.is_writable = true;
+  }
+
+  void report_state(const std::string& host, const std::string& state, const Report::Strings& peers = {}) {
+    auto& line = add<VolumeReport>(host, "rows");
+    line.state = state;
+    line.service = "db";
+    line.storage = line.peer_storage = "/srv";
+    line.peers = peers;
+  }
+
+  void lose(const std::string& host) {
+    scope.hosts.erase(host);
+    reports.erase(host);
+  }
+
+  std::string refusals() const { return join(plan(record).refusals, "\n"); }
+
+  std::string steps() const {
+    REQUIRE(refusals() == "");
+    const auto result = plan(record);
+    std::vector<std::string> texts;
+    for (const auto& step : result.stages | std::views::join) {
+      texts.push_back(step.action + " " + step.name() + "@" + step.host);
+    }
+    return join(texts, "; ");
+  }
+
+  Record record;
+};
+
+TEST_CASE("a move precedes its clients, and removes the old container last") {
+  MovingShop shop;
+  CHECK_THAT(shop.refusals(), ContainsSubstring("pass `--move rows`"));
+
+  shop.scope.moved_volumes = {"rows"};
+  std::ranges::rotate(shop.cluster.services, shop.cluster.services.begin() + 1);  // `db` starts last
+  shop.report("h3", "web", Action::update_in_place);
+  CHECK(shop.steps() == "copy db@h2; switch over db@h2; add db@h2; update in place web@h3; add fill@h2; remove db@h1");
+}
+
+TEST_CASE("a move that is ambiguous or incomplete is refused") {
+  MovingShop shop;
+  shop.scope.moved_volumes = {"rows"};
+  SECTION("two hosts have data") {
+    shop.report_data("h3", "db");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("from both h1 and h3"));
+  }
+  SECTION("two hosts are new") {
+    shop.service("db").hosts = {"h2", "h3"};
+    shop.report("h3", "db", Action::add);
+    CHECK_THAT(shop.refusals(), ContainsSubstring("exactly one of the selected hosts"));
+  }
+  SECTION("a user of the volume stays") {
+    shop.declare("fill", "h1");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("fill on h1 would continue with the old copy"));
+  }
+  SECTION("the old host cannot be reached") {
+    shop.lose("h1");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("If h1 is lost, `--restore rows`"));
+  }
+  SECTION("a further host with data cannot be reached") {
+    shop.record.data["db"]["gone"] = {"rows"};
+    CHECK_THAT(shop.refusals(), ContainsSubstring("without its data on gone"));
+  }
+  SECTION("the service has a gate") {
+    shop.service("db").is_gated = true;
+    CHECK_THAT(shop.refusals(), ContainsSubstring("cannot move"));
+  }
+}
+
+TEST_CASE("the states of both copies decide how an interrupted move continues") {
+  MovingShop shop;
+  shop.scope.moved_volumes = {"rows"};
+  SECTION("a complete copy may be outdated until the old one is marked") {
+    shop.report_state("h2", "complete");
+    CHECK_THAT(shop.steps(), ContainsSubstring("copy db@h2; switch over db@h2"));
+  }
+  SECTION("afterwards, nothing is copied, and neither can be deleted") {
+    shop.report_state("h1", "old", {"h2"});
+    shop.report_state("h2", "complete");
+    CHECK(shop.steps() == "finish the move db@h2; add db@h2; add fill@h2; remove db@h1");
+    shop.scope.moved_volumes = {};
+    shop.scope.deleted_copies = {"rows"};
+    CHECK_THAT(shop.refusals(), ContainsSubstring("is unfinished"));
+  }
+  SECTION("once the new copy is open, no option is needed") {
+    shop.report_state("h1", "old", {"h2"});
+    shop.scope.moved_volumes = {};
+    CHECK(shop.steps() == "add db@h2; add fill@h2; remove db@h1");
+  }
+}
+
+TEST_CASE("a restore replaces only what is lost") {
+  MovingShop shop;
+  shop.lose("h1");
+  shop.scope.restored_volumes = {"rows"};
+  SECTION("the volume is new") {
+    CHECK(shop.steps() == "restore db@h2; switch over db@h2; add db@h2; add fill@h2");
+  }
+  SECTION("a move has completed it") {
+    shop.report_state("h2", "complete");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("may be newer than the backup"));
+  }
+  SECTION("an interrupted deployment has restored it") {
+    shop.report_state("h2", "restored", {"h1"});
+    CHECK(shop.steps() == "add db@h2; add fill@h2");
+  }
+  SECTION("it has data") {
+    shop.report_data("h2", "db");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("volume rows on h2 has data"));
+  }
+}
+
+TEST_CASE("a lost host that returns is stopped first, and its data never moves") {
+  MovingShop shop;
+  shop.report_state("h2", "restored", {"h1"});
+  shop.scope.moved_volumes = {"rows"};
+  CHECK(shop.steps() == "stop db@h1; add db@h2; add fill@h2; remove db@h1");
+
+  shop.declare("db", "h1");
+  CHECK_THAT(shop.refusals(), ContainsSubstring("its copy of rows is outdated"));
+}
+
+}  // namespace
+}  // namespace herdc::deploy
