@@ -27,6 +27,7 @@ enum class Phase {
   agents,
   launches,
   proxies,        ///< their new routes may need the new services and apps
+  late_jobs,      ///< after a move; a first backup must not prolong the outage
   drained_hosts,  ///< a new proxy does not know them yet
   former_hosts,   ///< of routed services, once the new hosts have the traffic
   former_apps,    ///< once the proxies no longer use them
@@ -133,6 +134,15 @@ void drop_unconfirmed_removals(Draft& draft) {
   std::erase_if(draft.steps, is_unconfirmed);
 }
 
+/// Returns whether `name` is a job that only other jobs wait for.
+bool is_late_job(const Deployment& cluster, const std::string& name) {
+  const auto is_job = [&](const std::string& one) {
+    const auto* service = cluster.find_service(one);
+    return service != nullptr && service->job;
+  };
+  return is_job(name) && std::ranges::all_of(waiting_for(cluster, name), is_job);
+}
+
 std::vector<Stage> order_steps(Draft& draft) {
   drop_unconfirmed_removals(draft);
   const auto handovers = plan_handovers(draft);
@@ -142,8 +152,9 @@ std::vector<Stage> order_steps(Draft& draft) {
   const auto early = moving_services(draft);
   for (const auto& step : draft.steps) {
     auto key = stage_of(cluster, step);
-    if (std::get<Phase>(key) == Phase::services && early.contains(step.name())) {
-      std::get<std::ptrdiff_t>(key) -= std::ssize(cluster.services);
+    if (auto& phase = std::get<Phase>(key); phase == Phase::services && !draft.moves.empty()) {
+      if (early.contains(step.name())) std::get<std::ptrdiff_t>(key) -= std::ssize(cluster.services);
+      if (step.is<UpdateService>() && is_late_job(cluster, step.name())) phase = Phase::late_jobs;
     }
     by_key[key].push_back(step);
   }

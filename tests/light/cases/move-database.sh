@@ -24,7 +24,8 @@ insert_rows() {
   local number
   for ((number = 0; ; ++number)); do
     if sql "INSERT INTO notes VALUES ($number)" 2>/dev/null; then echo "$number"; fi
-    sleep 0.2
+    sql "UPDATE bulk SET number = 0 WHERE ctid = '($((RANDOM * 4)),1)'" 2>/dev/null || true # its file must change too
+    sleep 0.5
   done
 }
 assert_no_lost_row() {
@@ -40,7 +41,7 @@ count_snapshots() { on "$1" ls /srv/backups/uploads-backup/snapshots | wc -l; } 
 sql 'CREATE TABLE notes (number int)' 'CREATE UNLOGGED TABLE bulk (number int, payload text)' \
   'ALTER TABLE bulk ALTER payload SET STORAGE PLAIN' \
   "INSERT INTO bulk SELECT n, repeat(md5(n::text), 16) || repeat(md5((-n)::text), 15) FROM generate_series(1, 1e6) n" \
-  CHECKPOINT
+  'VACUUM (FREEZE) bulk' CHECKPOINT
 start inserts insert_rows
 inserts=$started
 start_writes
@@ -51,7 +52,7 @@ change cluster.herd 'let place = "ops110"' 'let place = "ops120"'
 deploy --move db-data,uploads --wait 300
 report "$(grep -E 'first copy of|last pass sent|was down for' <<<"$output")"
 assert_matches 'db-data: the first copy of 1(\.[0-9])?GiB'
-assert_matches 'db-data: the last pass sent [0-9.]+KiB'
+assert_matches 'db-data: the last pass sent ([0-9.]+KiB|[0-9](\.[0-9])?MiB)'
 wait_for 30 "a row" has_more_rows "$(wc -l <"$WORK/inserts.log")"
 assert_equal "the hosts that run db" ops120 "$(running_on db)"
 assert_no_lost_row

@@ -52,11 +52,8 @@ class Mover {
   }
 
   Answer switch_over() {
-    // Other steps may have taken long, so this catches up while the services still run.
-    for (auto& volume : move_.volumes | std::views::filter(is_copied)) {
-      if (move_.is_committed) break;
-      if (auto answer = receive(volume); !answer.ok()) return answer;
-      if (auto answer = copy_live(volume); !answer.ok()) return answer;
+    if (!move_.is_committed) {
+      if (auto answer = catch_up(); !answer.ok()) return answer;
     }
 
     if (!move_.is_committed && !move_.from.empty()) {
@@ -118,13 +115,13 @@ class Mover {
   }
 
   /// Copies a volume that is in use. A file that shrinks while it is read makes an attempt fail.
-  Answer copy_live(const DataMove::Volume& volume) const {
+  TransferAnswer copy_live(const DataMove::Volume& volume) const {
     constexpr int max_attempts = 3;
     auto answer = transfer(volume, Pass::first, "copying");
     for (int attempt = 1; answer.is_waiting() && attempt < max_attempts; ++attempt) {
       answer = transfer(volume, Pass::first, "copying");
     }
-    return as_failure(answer, "some files of " + volume.name + " cannot be copied");
+    return {as_failure(answer, "some files of " + volume.name + " cannot be copied"), answer.bytes};
   }
 
   Answer copy_first(DataMove::Volume& volume) const {
@@ -141,6 +138,26 @@ class Mover {
                                           format_seconds(start, MoveTimes::Clock::now())));
     }
     return answer;
+  }
+
+  /// Copies what has changed since the first copy, while the services still run. Much can change during a long
+  /// round, so another one follows it.
+  Answer catch_up() {
+    constexpr int max_rounds = 3;
+    constexpr std::int64_t few_bytes = 8 << 20;
+    for (auto& volume : move_.volumes | std::views::filter(is_copied)) {
+      if (auto answer = receive(volume); !answer.ok()) return answer;
+    }
+    for (int round = 0; round < max_rounds; ++round) {
+      std::int64_t sent = 0;
+      for (const auto& volume : move_.volumes | std::views::filter(is_copied)) {
+        const auto answer = copy_live(volume);
+        if (!answer.ok()) return answer;
+        sent += answer.bytes;
+      }
+      if (sent < few_bytes) break;
+    }
+    return Answer::success();
   }
 
   /// Copies the changes of a frozen volume, and compares the contents. A change can escape the last pass,
