@@ -89,6 +89,7 @@ Remote::Remote(const Options& options, Environment& environment)
   }
   scope_.only = {options_.only.begin(), options_.only.end()};
   scope_.prune = options_.prune;
+  scope_.starts_stopped = std::ranges::count(options_.service_options, "--start") > 0;
   scope_.changeable_volumes = {options.changeable_volumes.begin(), options.changeable_volumes.end()};
   scope_.moved_volumes = {options.moved_volumes.begin(), options.moved_volumes.end()};
   scope_.restored_volumes = {options.restored_volumes.begin(), options.restored_volumes.end()};

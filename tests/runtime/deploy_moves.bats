@@ -40,7 +40,7 @@ setup_file() {
   save_host incoming
 
   succeeds deploy freeze_volumes db "$data"
-  succeeds deploy seal_volumes "$new_data"
+  succeeds deploy seal_volumes ops1 "$new_data" "$data"
   succeeds deploy leave_volumes ops1 "$data" rows db "$new_data"
   save_host committed
 }
@@ -55,6 +55,7 @@ setup() { restore_host incoming; }
   restore_host committed
   refuses 'is unfinished' db
   succeeds db --test
+  succeeds db --end-surge
   succeeds deploy open_volumes '' "$new_data"
   succeeds db
   assert_containers db:running:always:db:1
@@ -99,6 +100,13 @@ setup() { restore_host incoming; }
   refuses 'mount its disk' deploy offer_volume "$data"
   refuses 'mount its disk' deploy send_volume "$data"
   refuses 'mount its disk' deploy delete_copy "$data"
+}
+
+@test "an old copy that someone has deleted is forgotten" {
+  restore_host committed
+  rm -r "$data"
+  succeeds deploy delete_copy "$data"
+  assert_equal "$(cut -f 2 "$OWNER/states")" complete
 }
 
 @test "only a copy that is not in use can be filled or deleted" {

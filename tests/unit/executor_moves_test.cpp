@@ -23,7 +23,8 @@ struct MovingShop : Shop {
     auto& declared = service(name);
     declared.hosts = {host};
     declared.volumes = {"rows"};
-    declared.mounts = {{host, {{.target = "/data", .volume = "rows", .storage = "/srv", .is_writable = true}}}};
+    declared.mounts = {
+        {host, {{.target = "/data", .volume = "rows", .storage = "/srv", .is_writable = true}}}};
     report(host, name, Action::add);
   }
 
@@ -71,7 +72,8 @@ TEST_CASE("a move precedes its clients, and removes the old container last") {
   shop.scope.moved_volumes = {"rows"};
   std::ranges::rotate(shop.cluster.services, shop.cluster.services.begin() + 1);  // `db` starts last
   shop.report("h3", "web", Action::update_in_place);
-  CHECK(shop.steps() == "copy db@h2; switch over db@h2; add db@h2; update in place web@h3; add fill@h2; remove db@h1");
+  CHECK(shop.steps() ==
+        "copy db@h2; switch over db@h2; add db@h2; update in place web@h3; add fill@h2; remove db@h1");
 }
 
 TEST_CASE("a move that is ambiguous or incomplete is refused") {
@@ -98,6 +100,10 @@ TEST_CASE("a move that is ambiguous or incomplete is refused") {
     shop.record.data["db"]["gone"] = {"rows"};
     CHECK_THAT(shop.refusals(), ContainsSubstring("without its data on gone"));
   }
+  SECTION("the service was stopped on request") {
+    shop.report_container("h1", "db").is_kept_stopped = true;
+    CHECK_THAT(shop.refusals(), ContainsSubstring("pass `--start`"));
+  }
   SECTION("the service has a gate") {
     shop.service("db").is_gated = true;
     CHECK_THAT(shop.refusals(), ContainsSubstring("cannot move"));
@@ -113,11 +119,24 @@ TEST_CASE("the states of both copies decide how an interrupted move continues") 
   }
   SECTION("afterwards, nothing is copied, and neither can be deleted") {
     shop.report_state("h1", "old", {"h2"});
-    shop.report_state("h2", "complete");
+    shop.report_state("h2", "complete", {"h1"});
     CHECK(shop.steps() == "finish the move db@h2; add db@h2; add fill@h2; remove db@h1");
     shop.scope.moved_volumes = {};
     shop.scope.deleted_copies = {"rows"};
     CHECK_THAT(shop.refusals(), ContainsSubstring("is unfinished"));
+  }
+  SECTION("the mark of an earlier move does not commit this one") {
+    shop.report_state("h3", "old", {"h2"});
+    shop.report_state("h2", "complete", {"h1"});
+    CHECK_THAT(shop.steps(), ContainsSubstring("copy db@h2; switch over db@h2"));
+  }
+  SECTION("without the new host, the old copy and its container stay") {
+    shop.report_state("h1", "old", {"h2"});
+    shop.lose("h2");
+    shop.scope.moved_volumes = {};
+    CHECK(shop.steps() == "");
+    shop.scope.deleted_copies = {"rows"};
+    CHECK_THAT(shop.refusals(), ContainsSubstring("may be unfinished"));
   }
   SECTION("once the new copy is open, no option is needed") {
     shop.report_state("h1", "old", {"h2"});
@@ -134,8 +153,9 @@ TEST_CASE("a restore replaces only what is lost") {
     CHECK(shop.steps() == "restore db@h2; switch over db@h2; add db@h2; add fill@h2");
   }
   SECTION("a move has completed it") {
-    shop.report_state("h2", "complete");
-    CHECK_THAT(shop.refusals(), ContainsSubstring("may be newer than the backup"));
+    shop.report_state("h2", "complete", {"h1"});
+    shop.scope.deleted_copies = {"rows"};
+    CHECK_THAT(shop.refusals(), ContainsSubstring("may be better than the backup"));
   }
   SECTION("an interrupted deployment has restored it") {
     shop.report_state("h2", "restored", {"h1"});
@@ -155,6 +175,20 @@ TEST_CASE("a lost host that returns is stopped first, and its data never moves")
 
   shop.declare("db", "h1");
   CHECK_THAT(shop.refusals(), ContainsSubstring("its copy of rows is outdated"));
+}
+
+TEST_CASE("a third host cannot have the only copy given up") {
+  MovingShop shop;
+  shop.report_state("h3", "restored", {"h1"});
+  CHECK_THAT(shop.refusals(), ContainsSubstring("without its data on h1"));
+  shop.scope.moved_volumes = {"rows"};
+  CHECK_THAT(shop.steps(), ContainsSubstring("copy db@h2; switch over db@h2"));
+}
+
+TEST_CASE("no string of a report can end a command early") {
+  const auto report = parse_report(R"({"kind":"mount","storage":"/srv\u0000touch pwned"})");
+  REQUIRE(report);
+  CHECK(report->find<MountReport>()->storage == "/srv?touch pwned");
 }
 
 }  // namespace

@@ -155,7 +155,9 @@ class HostClient {
   Answer seal_volumes(const DataMove& move) const;
   Answer leave_volumes(const DataMove& move) const;
   Answer thaw_volumes(const DataMove& move) const;
+  /// Leaves the container running, until `end_surge` stops it or `discard_test` kills it.
   Answer test_service(const Service& service) const;
+  Answer discard_test(const Service& service) const;
   Answer open_volumes(const DataMove& move) const;
   Answer forget_lost_host(const std::string& host, const std::string& storage) const;
   Answer delete_copy(const std::string& storage) const;

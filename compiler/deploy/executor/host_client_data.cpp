@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "compiler/deploy/executor/host_client.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
@@ -77,6 +78,8 @@ TransferAnswer HostClient::copy_from(const HostClient& source, const DataMove::V
   const auto receiver = hosts_.stream_command(
       name(), {"receive_volume", passes.at(static_cast<std::size_t>(pass)), volume.storage});
 
+  HERDC_ASSERT((sender + receiver).find('\0') == std::string::npos, "a NUL byte would start another command");
+
   TransferLog log{on_progress};
   const auto result =
       platform::run({.words = {"bash", "-c", std::string(embedded::relay_script.front().bytes)},
@@ -100,7 +103,9 @@ Answer HostClient::freeze(const DataMove& move) const {
 }
 
 Answer HostClient::seal_volumes(const DataMove& move) const {
-  return call(Duration::change, {with_storage({"seal_volumes"}, new_storage(move))});
+  Words words = {"seal_volumes", move.has_old_copy() ? move.from : ""};
+  for (const auto& volume : move.volumes) words.insert(words.end(), {volume.storage, volume.old_storage});
+  return call(Duration::change, {std::move(words)});
 }
 
 Answer HostClient::leave_volumes(const DataMove& move) const {
@@ -117,6 +122,10 @@ Answer HostClient::thaw_volumes(const DataMove& move) const {
 
 Answer HostClient::test_service(const Service& service) const {
   return run_script({service}, concat({update_options(service), {"--test"}}), secrets_for({service}));
+}
+
+Answer HostClient::discard_test(const Service& service) const {
+  return run_script({service}, {"--end-surge", "--force"});
 }
 
 Answer HostClient::open_volumes(const DataMove& move) const {

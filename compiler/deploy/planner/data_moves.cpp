@@ -93,23 +93,12 @@ class MoveFinder {
     return hosts.size() == 1 ? hosts.front() : "";
   }
 
-  bool was_restored_without(const std::string& host, const std::string& volume) const {
-    for (const auto& report : draft_.reports | std::views::values) {
-      for (const auto* line : report.all<VolumeReport>()) {
-        if (line->state == "restored" && line->resource == volume &&
-            std::ranges::count(line->peers, host) > 0) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
   void add_departure(const std::string& host, const MountReport& mount) {
     const auto* state = state_of(draft_, host, mount.storage);
-    const bool is_committed = state != nullptr && state->state == "old" && is_unfinished(draft_, *state);
+    const bool is_committed =
+        state != nullptr && state->state == "old" && is_unfinished(draft_, host, *state);
     if (!mount.is_writable || (state != nullptr && state->state != "restored" && !is_committed)) return;
-    if (was_restored_without(host, mount.resource)) return;
+    if (was_restored_without(draft_, host, mount.resource)) return;
     const auto* service = cluster_.find_service(mount.service);
     if (service == nullptr) service = writer_of(cluster_, mount.resource);  // it may have been renamed
     if (service == nullptr || service->hosts.empty()) return;
@@ -145,7 +134,11 @@ class MoveFinder {
 
   /// Makes a move for each host that the volume `name` leaves.
   void take_departures(const std::string& name) {
-    const auto is_named = [&](const Departure& departure) { return has_name(departure.volume, name); };
+    // A host could call any volume by the name of a declared one.
+    const bool is_declared = writer_of(cluster_, name) != nullptr;
+    const auto is_named = [&](const Departure& departure) {
+      return is_declared ? departure.volume.name == name : has_name(departure.volume, name);
+    };
     for (auto first = std::ranges::find_if(departures_, is_named); first != departures_.end();
          first = std::ranges::find_if(departures_, is_named)) {
       const auto departure = *first;
@@ -248,7 +241,8 @@ class MoveFinder {
                       name, host));
     }
 
-    DataMove move{.from = users_of(draft_, host, {mount.storage}).empty() ? "" : host, .to = host};
+    auto& move = restore_by(job);
+    if (!users_of(draft_, host, {mount.storage}).empty()) move.from = host;
     add_volume(move, {.name = name,
                       .service = &service,
                       .target = mount.target,
@@ -260,7 +254,14 @@ class MoveFinder {
       draft_.moved[other].insert(name);
       if (other != host) move.lost_hosts.insert(other);
     }
-    draft_.moves.push_back(std::move(move));
+  }
+
+  /// Returns the move without a source in which `job` fills all of its volumes at once. Adds it if necessary.
+  DataMove& restore_by(const Service& job) {
+    for (auto& move : draft_.moves) {
+      if (!move.has_old_copy() && move.volumes.front().restorer == &job) return move;
+    }
+    return draft_.moves.emplace_back(DataMove{.from = "", .to = job.hosts.front()});
   }
 
   /// Returns the hosts on which the deployment record has a volume of a service, or of a former one.
@@ -295,6 +296,13 @@ class MoveFinder {
     }
     move.lost_hosts.erase(move.to);
     move.stopped = users_of(draft_, move.from, move.frozen_storage());
+
+    for (const auto& stopped : move.stopped) {
+      const auto* container = draft_.find<ContainerReport>(move.from, stopped);
+      if (container != nullptr && container->is_kept_stopped && !scope_.starts_stopped) {
+        refuse(stopped + " was stopped on request, and a move starts it; pass `--start`");
+      }
+    }
 
     const auto& name = move.volumes.front().name;
     if (!scope_.hosts.contains(move.to)) {

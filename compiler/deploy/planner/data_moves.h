@@ -27,8 +27,11 @@ std::vector<Stage> insert_switches(std::vector<Stage> stages, const Draft& draft
 /// Returns the state of a storage on a host, or null if it is an ordinary volume.
 const VolumeReport* state_of(const Draft& draft, const std::string& host, const std::string& storage);
 
-/// Returns whether `old`, a line in the state `old`, belongs to a move that can still be undone.
-bool is_unfinished(const Draft& draft, const VolumeReport& old);
+/// Returns whether a line of `host` is either side of a move that is committed, but can still be undone.
+bool is_unfinished(const Draft& draft, const std::string& host, const VolumeReport& line);
+
+/// Returns whether `volume` was restored on another host while `host` was lost.
+bool was_restored_without(const Draft& draft, const std::string& host, const std::string& volume);
 
 /// Returns the services with a container on `host` that mounts one of `storage`, in start order.
 std::vector<std::string> users_of(const Draft& draft, const std::string& host, const Names& storage);

@@ -39,6 +39,22 @@ Names declared_users(const Draft& draft, const VolumeReport& line, const std::st
   return users;
 }
 
+bool writes_to(const Deployment::Service& service, const std::string& host, const std::string& volume) {
+  return service.runs_on(host) && service.volumes.contains(volume);
+}
+
+/// Returns whether a host may say that it has restored a volume. It could otherwise have the only copy on
+/// another host marked as old.
+bool is_credible_restore(const Draft& draft, const Copy& copy) {
+  const auto is_declared = [&](const Deployment::Mount& mount) {
+    return mount.is_writable && mount.volume == copy.line->resource && mount.storage == copy.line->storage;
+  };
+  return copy.line->state == "restored" &&
+         std::ranges::any_of(draft.scope.cluster.services, [&](const auto& service) {
+           return std::ranges::any_of(mounts_on(service, copy.host), is_declared);
+         });
+}
+
 class OldCopyPlanner {
  public:
   explicit OldCopyPlanner(Draft& draft) : draft_(draft), scope_(draft.scope) {}
@@ -62,7 +78,9 @@ class OldCopyPlanner {
       }
     }
 
-    for (const auto& [host, names] : kept_) draft_.plan.notes.push_back(host + ": " + describe_unused_copies(names));
+    for (const auto& [host, names] : kept_) {
+      draft_.plan.notes.push_back(host + ": " + describe_unused_copies(names));
+    }
     for (const auto& name : scope_.deleted_copies) {
       if (!deleted_.contains(name)) {
         draft_.plan.notes.push_back("no selected host has an old copy of " + name);
@@ -85,33 +103,47 @@ class OldCopyPlanner {
     return nullptr;
   }
 
-  /// Returns whether a complete copy has become the valid one, or may have.
-  bool may_be_valid(const Copy& copy) const {
-    return std::ranges::any_of(reported_copies(draft_), [&](const Copy& other) {
-      return other.line->state == "old" && other.line->peers == Report::Strings{copy.host} &&
-             other.line->peer_storage == copy.line->storage;
-    });
+  /// Returns whether the other side of a move is a host of the cluster that has not reported.
+  bool has_unknown_peer(const VolumeReport& line) const {
+    return !line.peers.empty() && !scope_.hosts.contains(line.peers.front()) &&
+           std::ranges::count(scope_.cluster.hosts, line.peers.front(), &Deployment::Host::name) > 0;
   }
 
   void plan_copy(const Copy& copy) {
     const auto& line = *copy.line;
-    if (line.state == "old" && is_unfinished(draft_, line)) {
-      if (find_move(copy, &DataMove::from, &DataMove::Volume::old_storage) == nullptr &&
-          scope_.includes(line.service)) {
-        draft_.refuse(
-            fmt::format("the move of {0} from {1} to {2}:{3} is unfinished; deploy that change with "
-                        "`--move {0}` first",
-                        line.resource, copy.host, line.peers.front(), line.peer_storage));
-      }
+    if (is_unfinished(draft_, copy.host, line)) {
+      if (line.state == "old") require_continuation(copy);
       return;
     }
-    if (line.state == "complete" && may_be_valid(copy)) return;
-    if (line.state == "old" && !line.peers.empty()) retire_users(copy.host, line.storage, line.peers.front());
 
     const auto users = declared_users(draft_, line, copy.host, line.storage);
-    if (users.empty()) return delete_or_keep(copy.host, line.resource, line.storage);
     if (std::ranges::any_of(users, [&](const auto& name) { return scope_.includes(name); })) {
       guard_start(copy);
+    }
+    if (has_unknown_peer(line)) return guard_unknown_move(copy);
+    if (line.state == "old" && !line.peers.empty()) retire_users(copy.host, line.storage, line.peers.front());
+    if (users.empty()) delete_or_keep(copy.host, line.resource, line.storage);
+  }
+
+  void require_continuation(const Copy& old) {
+    const auto& line = *old.line;
+    if (find_move(old, &DataMove::from, &DataMove::Volume::old_storage) == nullptr &&
+        scope_.includes(line.service)) {
+      draft_.refuse(fmt::format(
+          "the move of {0} from {1} to {2}:{3} is unfinished; deploy that change with `--move {0}` first",
+          line.resource, old.host, line.peers.front(), line.peer_storage));
+    }
+  }
+
+  /// Keeps what a move would need to finish, because only the other host knows whether it has.
+  void guard_unknown_move(const Copy& copy) {
+    const auto& line = *copy.line;
+    const bool removes_users = scope_.prune && !users_of(draft_, copy.host, {line.storage}).empty();
+    if (removes_users || scope_.deleted_copies.contains(line.resource)) {
+      draft_.refuse(
+          fmt::format("{}: this deployment would remove a part of the move of {}, which may be unfinished; "
+                      "it needs {} too",
+                      copy.host, line.resource, line.peers.front()));
     }
   }
 
@@ -120,28 +152,29 @@ class OldCopyPlanner {
     const auto& line = *copy.line;
     const auto& name = line.resource;
     const auto* move = find_move(copy, &DataMove::to, &DataMove::Volume::storage);
-    if (scope_.deleted_copies.contains(name) &&
-        (move != nullptr || scope_.changeable_volumes.contains(name))) {
+    const bool has_source = move != nullptr && !move->is_restore();
+    if (scope_.deleted_copies.contains(name) && (has_source || scope_.changeable_volumes.contains(name))) {
       return add_deletion(copy.host, name, {.storage = line.storage, .makes_room = true});
     }
 
-    if (line.state == "old") {
-      draft_.refuse(
-          fmt::format("{0}: {1} is an old copy of {2}, whose data has moved to {3}:{4}\nUse the current "
-                      "source, or move the "
-                      "data back with `--move {2} --delete-old-copy {2}`.",
-                      copy.host, line.storage, name, join(line.peers, ", "), line.peer_storage));
+    if (move != nullptr && move->is_restore() &&
+        (line.state == "old" || (line.state == "complete" && !line.peers.empty() && move->from.empty()))) {
+      draft_.refuse(fmt::format(
+          "{}: {} has a copy of {}, which may be better than the backup\nRestore to another path.", copy.host,
+          line.storage, name));
+    } else if (line.state == "old") {
+      const auto advice =
+          has_unknown_peer(line)
+              ? "If that host is lost, see \"Moving data\" in the limitations."
+              : fmt::format("To move the data back, pass `--move {0} --delete-old-copy {0}`.", name);
+      draft_.refuse(fmt::format(
+          "{}: {} is an old copy of {}, whose data has moved to {}:{}; use the current source\n{}", copy.host,
+          line.storage, name, join(line.peers, ", "), line.peer_storage, advice));
     } else if (move == nullptr) {
       draft_.refuse(
           fmt::format("{0}: the move or the restore of {1} to {2} is unfinished\nPass `--move {1}` or "
                       "`--restore {1}` again.",
                       copy.host, name, line.storage));
-    } else if (line.state == "complete" && move->from.empty()) {
-      draft_.refuse(
-          fmt::format("{0}: {1} has a complete copy of {2}, which may be newer than the backup\nFinish its "
-                      "move when the old "
-                      "host is back, or pass `--delete-old-copy {2}`.",
-                      copy.host, line.storage, name));
     }
   }
 
@@ -176,30 +209,29 @@ class OldCopyPlanner {
   void plan_return(const Copy& copy, const std::string& host) {
     const auto& line = *copy.line;
     if (!scope_.hosts.contains(host) || !draft_.reports.contains(host)) return;
-    const auto* service = scope_.cluster.find_service(line.service);
-    if (service != nullptr && service->runs_on(host)) {
+    const auto stays = [&](const auto& service) { return writes_to(service, host, line.resource); };
+    if (std::ranges::any_of(scope_.cluster.services, stays)) {
       return draft_.refuse(
-          fmt::format("{0}: its copy of {1} is outdated, because that volume was restored on {2}; first "
-                      "deploy a source in "
-                      "which {3} does not run on {0}",
-                      host, line.resource, copy.host, line.service));
+          fmt::format("{0}: its copy of {1} is outdated, because that volume was restored on {2}; "
+                      "first deploy a source that does not use it on {0}",
+                      host, line.resource, copy.host));
     }
+    if (!is_credible_restore(draft_, copy)) return;
 
+    // That copy has writes which the backup lacks, so only a later deployment can delete it.
     DataMove move{.from = host, .to = copy.host};
+    Names storage;
     for (const auto* mount : draft_.reports.at(host).all<MountReport>()) {
-      if (mount->service != line.service || mount->resource != line.resource) continue;
-      move.volumes = {{.name = line.resource,
-                       .storage = line.storage,
-                       .old_name = line.resource,
-                       .old_service = line.service,
-                       .old_storage = mount->storage}};
-      move.stopped = users_of(draft_, host, {mount->storage});
+      if (mount->resource != line.resource || !storage.insert(mount->storage).second) continue;
+      move.volumes.push_back({.name = line.resource,
+                              .storage = line.storage,
+                              .old_name = line.resource,
+                              .old_service = mount->service,
+                              .old_storage = mount->storage});
       retire_users(host, mount->storage, copy.host);
-      if (state_of(draft_, host, mount->storage) == nullptr) {
-        delete_or_keep(host, line.resource, mount->storage);
-      }
-      break;
+      kept_[host].insert(line.resource);
     }
+    move.stopped = users_of(draft_, host, storage);
     draft_.steps.push_back(
         {FenceData{.move = move, .service = line.service, .restored_storage = line.storage},
          host,
@@ -223,9 +255,17 @@ const VolumeReport* state_of(const Draft& draft, const std::string& host, const 
   return nullptr;
 }
 
-bool is_unfinished(const Draft& draft, const VolumeReport& old) {
-  const auto* copy = old.peers.empty() ? nullptr : state_of(draft, old.peers.front(), old.peer_storage);
-  return copy != nullptr && copy->state == "complete";
+bool is_unfinished(const Draft& draft, const std::string& host, const VolumeReport& line) {
+  const auto* other = line.peers.empty() ? nullptr : state_of(draft, line.peers.front(), line.peer_storage);
+  return other != nullptr && other->peers == Report::Strings{host} && other->peer_storage == line.storage &&
+         Names{line.state, other->state} == Names{"complete", "old"};
+}
+
+bool was_restored_without(const Draft& draft, const std::string& host, const std::string& volume) {
+  return std::ranges::any_of(reported_copies(draft), [&](const Copy& copy) {
+    return copy.line->resource == volume && std::ranges::count(copy.line->peers, host) > 0 &&
+           is_credible_restore(draft, copy);
+  });
 }
 
 std::vector<std::string> users_of(const Draft& draft, const std::string& host, const Names& storage) {
@@ -243,7 +283,8 @@ std::vector<std::string> users_of(const Draft& draft, const std::string& host, c
 }
 
 std::string describe_unused_copies(const Names& volumes) {
-  return fmt::format("keeps unused data; `herdc deploy --delete-old-copy {}` deletes it", fmt::join(volumes, ","));
+  return fmt::format("keeps unused data; `herdc deploy --delete-old-copy {}` deletes it",
+                     fmt::join(volumes, ","));
 }
 
 void find_finished_moves(Draft& draft) {
@@ -251,7 +292,7 @@ void find_finished_moves(Draft& draft) {
     if (line->state == "old" && !line->peers.empty() &&
         !declared_users(draft, *line, line->peers.front(), line->peer_storage).empty()) {
       draft.moved[host].insert(line->resource);
-    } else if (line->state == "restored" && !declared_users(draft, *line, host, line->storage).empty()) {
+    } else if (is_credible_restore(draft, {host, line})) {
       for (const auto& lost : line->peers) draft.moved[lost].insert(line->resource);
     }
   }

@@ -118,14 +118,11 @@ bool may_remove_from(const Scope& scope, const std::string& host) {
   return scope.prune || scope.cluster.is_retired(host);
 }
 
-bool is_confirmed(const Scope& scope, const Step& removal) {
-  return may_remove_from(scope, removal.host) || removal.as<RemoveService>()->follows_data;
-}
-
 /// Replaces the removals that need --prune with notes.
 void drop_unconfirmed_removals(Draft& draft) {
   const auto is_unconfirmed = [&](const Step& step) {
-    return step.is<RemoveService>() && !is_confirmed(draft.scope, step);
+    return step.is<RemoveService>() && !step.as<RemoveService>()->follows_data &&
+           !may_remove_from(draft.scope, step.host);
   };
   for (const auto& step : draft.steps | std::views::filter(is_unconfirmed)) {
     draft.plan.notes.push_back(
@@ -264,10 +261,10 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
 /// Refuses to remove an instance whose data the remaining instances do not have.
 void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
   if (!service.keeps_data || service.is_gated) return;
-  for (const auto& step : draft.steps) {
-    if (step.is<RemoveService>() && step.name() == service.name && is_confirmed(draft.scope, step)) {
-      draft.guard_data(step.host, reported_volumes(draft, step.host, service.name),
-                       fmt::format("{} would continue without its data on {}", service.name, step.host));
+  for (const auto& host : hosts_with<RemoveService>(draft, service.name)) {
+    if (may_remove_from(draft.scope, host)) {
+      draft.guard_data(host, reported_volumes(draft, host, service.name),
+                       fmt::format("{} would continue without its data on {}", service.name, host));
     }
   }
 }
@@ -392,6 +389,11 @@ void plan_exclusions(Draft& draft) {
   }
 }
 
+bool has_mount(const HostReport& report, const Names& volumes) {
+  return std::ranges::any_of(report.all<MountReport>(),
+                             [&](const auto* mount) { return volumes.contains(mount->resource); });
+}
+
 /// The order of the hosts within a round. A host that is already down is `urgent`, so that no other one is
 /// taken down beside it.
 enum class Turn { parallel, urgent, normal, last };
@@ -465,6 +467,9 @@ void Draft::guard_data(const std::string& host, Names volumes, const std::string
   if (remedy == Remedy::move && !scope.hosts.contains(host)) {
     advice +=
         fmt::format("That needs {0}. If {0} is lost, `--restore {1}` uses the latest backup.\n", host, names);
+  } else if (remedy == Remedy::move && reports.contains(host) && !has_mount(reports.at(host), volumes)) {
+    advice += fmt::format(
+        "That needs a container that mounts it, so first deploy the previous source to {}.\n", host);
   } else if (remedy == Remedy::restore) {
     advice = fmt::format("To use the latest backup, pass `--restore {}`.\n", names);
   }

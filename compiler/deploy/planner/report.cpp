@@ -18,7 +18,9 @@ constexpr std::size_t max_string_bytes = 8192;
 constexpr std::array action_names = {"keep",    "add", "update", "update in place", "reload",   "restart",
                                      "replace", "run", "remove", "provision",       "take over"};
 
-std::string shortened(std::string text) {
+/// Limits the length of a string, and replaces each NUL byte, which would end an argument early.
+std::string accepted(std::string text) {
+  std::ranges::replace(text, '\0', '?');
   if (text.size() <= max_string_bytes) return text;
   auto end = max_string_bytes;
   while ((text[end] & 0xC0) == 0x80) {
@@ -33,13 +35,13 @@ struct MemberReader {
   std::size_t items = 0;
 
   void operator()(const char* key, bool& flag) const { flag = object.is_true_at(key); }
-  void operator()(const char* key, std::string& text) const { text = shortened(object.text_at(key)); }
+  void operator()(const char* key, std::string& text) const { text = accepted(object.text_at(key)); }
   void operator()(const char* key, std::int64_t& number) const {
     number = parse_integer(object.text_at(key)).value_or(0);
   }
   void operator()(const char* key, Report::Strings& list) {
     list = object.texts_at(key);
-    for (auto& item : list) item = shortened(std::move(item));
+    for (auto& item : list) item = accepted(std::move(item));
     items += list.size();
   }
 };
@@ -110,6 +112,7 @@ void read_members(MemberReader& read, ContainerReport& line) {
   read("image", line.image);
   read("last_success", line.last_success);
   read("volumes", line.volumes);
+  read("is_kept_stopped", line.is_kept_stopped);
 }
 
 void read_members(MemberReader& read, MountReport& line) {

@@ -77,6 +77,7 @@ struct ServiceReport : Report {
 struct ContainerReport : Report {
   std::string service, image, last_success;
   Strings volumes;
+  bool is_kept_stopped = false;
 };
 
 /// A volume of a container. `resource` is its name.
@@ -182,7 +183,7 @@ using HostReports = std::map<std::string, HostReport>;
 std::string_view to_text(Report::Action action);
 
 /// Parses JSON lines. Fails on anything that it cannot interpret, so that no change is overlooked, and on
-/// more than 100,000 lines and list items. Shortens each string to 8 KiB.
+/// more than 100,000 lines and list items. Shortens each string to 8 KiB, and replaces its NUL bytes.
 Result<HostReport> parse_report(std::string_view text);
 
 }  // namespace herdc::deploy

@@ -21,6 +21,7 @@ struct Scope {
   Names moved_volumes = {};       ///< --move
   Names restored_volumes = {};    ///< --restore
   Names deleted_copies = {};      ///< --delete-old-copy
+  bool starts_stopped = false;    ///< --start
 
   /// Returns a service that the cluster is known to have, such as the proxy of a route.
   const Deployment::Service& service(const std::string& name) const;

@@ -62,15 +62,18 @@ add_users() {
   done
 }
 
-# seal_volumes STORAGE...: makes the data of incoming volumes durable, and then marks them as complete.
+# seal_volumes OLD_HOST [STORAGE OLD_STORAGE]...: makes the data of incoming volumes durable, and then marks them as
+# complete. The old host and its storage are empty for a restore that has none.
 seal_volumes() {
-  local storage
+  local old_host=$1
+  shift
   read_volume_states
-  for storage in "$@"; do
-    has_state "$storage" incoming || die "$could_not_run" "$storage is not being filled"
-    directory_of "$storage"
-    sync --file-system "$REPLY" || die "$failed" "cannot write $storage to its disk"
-    change_volume_state "$storage" complete
+  while (($# > 0)); do
+    has_state "$1" incoming || die "$could_not_run" "$1 is not being filled"
+    directory_of "$1"
+    sync --file-system "$REPLY" || die "$failed" "cannot write $1 to its disk"
+    change_volume_state "$1" complete "$old_host" "$2"
+    shift 2
   done
   save_volume_states
 }
@@ -136,10 +139,12 @@ delete_copy() {
   has_state "$storage" old incoming complete || die "$could_not_run" "$storage is not an old copy"
   require_inventory
   require_no_writer "$storage"
-  directory_of "$storage"
-  change_volume_state "$storage" incoming # a part of it must never count as a copy
-  save_volume_states
-  empty_storage "$storage"
+  if ! is_gone "$storage"; then
+    directory_of "$storage"
+    change_volume_state "$storage" incoming # a part of it must never count as a copy
+    save_volume_states
+    empty_storage "$storage"
+  fi
   change_volume_state "$storage" ''
   save_volume_states
 }

@@ -209,7 +209,7 @@ report_containers() {
       inspect_containers "$id" 2>/dev/null || continue # a job has replaced its container in the meantime
       report_mounts "$id"
       report_string service "${service_of[$id]}"
-      report_last_success "${service_of[$id]}"
+      report_records "${service_of[$id]}"
       report_volumes "$id" "${service_of[$id]}"
     elif [[ $state != running || -n ${owner_of[$id]-} ]] || is_scheduled "$id"; then
       continue
@@ -223,11 +223,14 @@ report_containers() {
   done
 }
 
-# report_last_success SERVICE: adds the time at which it has last succeeded, if it is a job.
-report_last_success() {
+# report_records SERVICE: adds what must follow a service or a job to another host.
+report_records() {
   local file=$state_root/jobs/$1/last-success
   if [[ -r $file ]]; then
     report_string last_success "$(<"$file")"
+  fi
+  if [[ -e $owners/$deployment/kept-stopped/$1 ]]; then
+    report_flag is_kept_stopped
   fi
 }
 

@@ -68,7 +68,7 @@ receive_volume() {
   directory_of "$storage"
   directory=$REPLY
   case $pass in
-    first | last) copy_files "$directory" || status=$? ;;
+    first | last) copy_files "$directory" --timeout=900 || status=$? ;;
     repair) copy_files "$directory" --checksum || status=$? ;;
     verify) compare_files "$directory" || status=$? ;;
     *) die "$could_not_run" "unknown pass $pass" ;;
@@ -102,10 +102,11 @@ compare_files() {
 
 # run_receiver DIRECTORY [OPTION...]: runs rsync, which can write only to that directory. Without --modify-window, it
 # would skip a file that has changed within a second of its last copy. Without --compress, it would send holes as zeros.
+# --checksum needs unlimited time, because the sender is silent while it reads.
 run_receiver() {
   # shellcheck disable=SC2261 # descriptor 4 is that of the reports, whose own number is then closed
   unshare --mount --net --pid --ipc --fork --kill-child bash "$generated_directory/runtime/deploy/transfer_jail.sh" \
     "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
-    --modify-window=-1 --compress --compress-level=1 --timeout=900 --exclude='/.herd-volume*' --exclude=/lost+found \
+    --modify-window=-1 --compress --compress-level=1 --exclude='/.herd-volume*' --exclude=/lost+found \
     "${@:2}" 3<&0 4>&"$report_fd" </dev/null 9>&- {report_fd}>&-
 }

@@ -21,6 +21,16 @@ directory_of() {
   REPLY=$(realpath -- "$storage")
 }
 
+# is_gone STORAGE: tests whether it has been deleted, as opposed to being on a disk that is missing.
+is_gone() {
+  local -a markers
+  if [[ $1 == /* ]]; then
+    [[ ! -e $1 ]] && find_markers "$1" markers
+  else
+    ! inspect_volumes "$1"
+  fi
+}
+
 # empty_storage STORAGE: deletes its data, and keeps the files that identify its disk. Exits if that fails.
 empty_storage() {
   directory_of "$1"

@@ -5,8 +5,8 @@
 # states are:
 #
 #   incoming   A move or a restore is filling it.
-#   complete   It has all data, but no client has had access, so the move can still be undone.
-#   old        Its data has moved to `peer_storage` on the host in `peers`. Nothing may start on it.
+#   complete   It has all data of `peer_storage` on the host in `peers`. No client has had access yet.
+#   old        Its data has moved to that place. Nothing may start on it.
 #   restored   It is in use. The hosts in `peers` were lost before its restore, and do not know of that yet.
 import common/lists common/messages common/paths common/project host/records
 
@@ -28,11 +28,15 @@ read_volume_states() {
   done <"$file"
 }
 
-# set_volume_state STORAGE STATE NAME SERVICE [PEERS [PEER_STORAGE]]: changes the variables above. Exits if the record
-# could not hold one of the values.
+# require_printable STORAGE VALUE...: exits if the record could not hold one of them.
+require_printable() {
+  [[ $* != *[[:cntrl:]]* ]] || die "$could_not_run" "cannot move $1, because a name has a control character"
+}
+
+# set_volume_state STORAGE STATE NAME SERVICE [PEERS [PEER_STORAGE]]: changes the variables above.
 set_volume_state() {
   local storage=$1 field
-  [[ $* != *[[:cntrl:]]* ]] || die "$could_not_run" "cannot move $storage, because a name has a control character"
+  require_printable "$@"
   is_listed "$storage" "${marked_storage[@]}" || marked_storage+=("$storage")
   for field in "${state_fields[@]}"; do
     state_of[$storage.$field]=${2:--}
@@ -40,10 +44,13 @@ set_volume_state() {
   done
 }
 
-# change_volume_state STORAGE STATE [PEERS]: does the same for a storage that has a line. The empty STATE deletes that.
+# change_volume_state STORAGE STATE [PEERS [PEER_STORAGE]]: does the same for a storage that has a line. The empty
+# STATE deletes that.
 change_volume_state() {
+  require_printable "$@"
   state_of[$1.state]=$2
   state_of[$1.peers]=${3:--}
+  state_of[$1.peer_storage]=${4:--}
 }
 
 # Writes the variables above to the record, which stays even if it is empty: only then does that survive a power loss.

@@ -10,7 +10,7 @@ import service/description service/image service/options service/settings servic
 receive_volume_here() {
   local target=${options[receive]} storage name
   lock_and_inspect
-  remove_surge # the test of an earlier attempt
+  remove_surge kill # the test of an earlier attempt
   check_declared_volumes
   mount_source "$target"
   storage=$REPLY
@@ -82,8 +82,8 @@ require_vacant() {
 
 # --- The test ---
 
-# Implements --test: starts the service on its complete volumes, waits until it is healthy, and stops it again. It runs
-# as the surge container, without ports and aliases, so the move can be undone if it fails.
+# Implements --test: starts the service on its complete volumes, and waits until it is healthy. It runs as the surge
+# container, without ports and aliases, so the move can still be undone. --end-surge stops it, and with --force kills it.
 test_service() {
   begin_changes
   remove_surge
@@ -98,7 +98,6 @@ test_service() {
     run_surge_container ||
       die "$failed" "$service does not work in its new place. If it only needs its ports, its name or a service that" \
         "starts later, pass $service_option--skip-test; the move then cannot be undone"
-    remove_surge
   fi
   print_report service "$service"
 }

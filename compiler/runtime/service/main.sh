@@ -28,9 +28,9 @@ Options:
   --start         Start it again after --stop
   --surge         Only start the new version as $service.surge, for a proxy to use during the update
   --keep-surge    Do not remove that container after the update
-  --end-surge     Only remove that container
+  --end-surge     Only remove that container; with --force, without an orderly stop
   --receive=PATH  For a move: create the volume at PATH in the container, and keep the service from starting on it
-  --test          For a move: start the service where no client can reach it, wait until it is healthy, and stop it
+  --test          For a move: start the service as $service.surge, where no client can reach it
   --skip-test     For a move: let --test succeed without starting anything
   --moving        For a move: with --dry-run, assume that the data will be in place
   --restoring=STORAGE

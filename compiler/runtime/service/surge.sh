@@ -122,10 +122,11 @@ report_surge_endpoints() {
   report_list endpoints "${endpoints[@]}"
 }
 
-# Removes the surge container, its files and its rules, if they exist.
+# remove_surge [kill]: removes the surge container, its files and its rules, if they exist.
 remove_surge() {
   if exists "$service.surge"; then
-    change_container stop "$service.surge" || true
+    # On an orderly stop, a database would add the writes of a test that is discarded to its archive.
+    [[ ${1-} == kill ]] || change_container stop "$service.surge" || true
     remove_container --force --volumes "$service.surge" || die "$failed" "cannot remove $service.surge"
     find_service_containers
   fi
@@ -136,16 +137,12 @@ remove_surge() {
 # The failed command may have created a container that the table lacks.
 remove_surge_after_failure() {
   read_service_containers
-  if [[ ${options[mode]} == test ]] && exists "$service.surge"; then
-    # Its data is discarded. On an orderly stop, a database would add that data to its archive.
-    change_container kill "$service.surge" 2>/dev/null || true
-  fi
-  remove_surge
+  remove_surge kill
 }
 
 # Implements --end-surge.
 end_surge() {
   lock_service
   read_service_containers
-  remove_surge
+  remove_surge ${options[force]:+kill}
 }

@@ -19,7 +19,7 @@ deploy
 start_writes
 
 steps=('--receive=' 'receive_volume first' freeze_volumes 'receive_volume last' 'receive_volume verify' seal_volumes
-  leave_volumes ' --test' open_volumes ' update [0-9a-f]+ web')
+  leave_volumes ' --test' ' --end-surge' open_volumes ' update [0-9a-f]+ web')
 old=ops110 new=ops100 round=0
 
 # Declares the service on the other host. The path changes too, so that no old copy is in the way.
@@ -63,11 +63,13 @@ done
 
 log "after Ctrl-C, the service continues on its old host"
 declare_next_place
-deploy_until freeze_volumes --move rows
-send INT
-resume
-finish_deployment 130
-assert_writes_on "$old"
+for step in freeze_volumes ' --test'; do
+  deploy_until "$step" --move rows
+  send INT
+  resume
+  finish_deployment 130
+  assert_writes_on "$old"
+done
 
 log "the previous source undoes a move that was killed before its commit, but not after it"
 deploy_until seal_volumes --move rows

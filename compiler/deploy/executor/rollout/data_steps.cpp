@@ -68,11 +68,13 @@ class Mover {
     if (answer.ok()) answer = test_services();
     if (!answer.ok()) return go_back(answer);
 
-    // From here on, a client may reach the new copy.
-    const auto opened = new_host_.tolerating(platform::InterruptCounter::count()).open_volumes(move_);
-    if (!opened.ok()) return opened;
-    note_old_copies();
-    return answer;
+    // There is no way back from here, because a test that ends in order may have effects elsewhere.
+    const auto host = new_host_.tolerating(1);
+    for (const auto* service : tested_services()) {
+      if (auto ended = host.end_surge({*service}); !ended.ok()) return ended;
+    }
+    const auto opened = host.open_volumes(move_);
+    return opened.ok() ? answer : opened;
   }
 
  private:
@@ -140,8 +142,8 @@ class Mover {
     return answer;
   }
 
-  /// Copies what has changed since the first copy, while the services still run. Much can change during a long
-  /// round, so another one follows it.
+  /// Copies what has changed since the first copy, while the services still run. Much can change during a
+  /// long round, so another one follows it.
   Answer catch_up() {
     constexpr int max_rounds = 3;
     constexpr std::int64_t few_bytes = 8 << 20;
@@ -237,40 +239,43 @@ class Mover {
     return move_.has_old_copy() ? old_host().leave_volumes(move_) : Answer::success();
   }
 
-  /// Tests the services that need no other one of the move, which they could not reach. A restore is not
-  /// undone, because the user has given up the old copy. Returns the notes of the tests.
-  Answer test_services() const {
-    auto result = Answer::success();
-    if (move_.is_restore()) return result;
-    for (const auto* service : move_.services) {
+  /// Returns the services that need no other one of the move, which their test could not reach. A restore has
+  /// no tests, because the user has given up the old copy.
+  std::vector<const Deployment::Service*> tested_services() const {
+    auto services = move_.services;
+    std::erase_if(services, [&](const auto* service) {
       const auto is_needed = [&](const auto* other) {
         return !other->job && service->after.contains(other->name);
       };
-      if (service->job || std::ranges::any_of(move_.services, is_needed)) continue;
-      if (was_interrupted()) return Answer::failure("interrupted");
+      return move_.is_restore() || service->job || std::ranges::any_of(move_.services, is_needed);
+    });
+    return services;
+  }
+
+  /// Returns the notes of the tests, or the first failure.
+  Answer test_services() {
+    auto result = Answer::success();
+    for (const auto* service : tested_services()) {
       show(fmt::format("testing {} where no client can reach it", service->name));
-      // A test that passes may have had effects elsewhere, so an interrupt does not undo it.
-      const auto answer = new_host_.tolerating(1).test_service(*service);
+      has_tests_ = true;
+      const auto answer = new_host_.test_service(*service);
       if (!answer.ok()) return as_failure(answer, service->name + " has not become healthy");
       result.notes.insert(result.notes.end(), answer.notes.begin(), answer.notes.end());
     }
     return result;
   }
 
-  void note_old_copies() const {
-    Names kept;
-    for (const auto& volume : move_.volumes) {
-      const bool is_deleted = rollout_.hosts.scope.deleted_copies.contains(volume.old_name);
-      if (!volume.old_storage.empty() && !is_deleted) kept.insert(volume.old_name);
-    }
-    if (!kept.empty()) rollout_.progress.note(move_.from, describe_unused_copies(kept));
-  }
-
   /// Makes the old copy the valid one again, and starts its services. Returns `failure`.
   Answer go_back(Answer failure) const {
-    if (!move_.has_old_copy()) return failure;
+    if (move_.from.empty()) return failure;
     show("returning to the old copy");
-    const auto host = old_host().tolerating(platform::InterruptCounter::count());
+    const int interrupts = platform::InterruptCounter::count();
+    for (const auto* service : tested_services()) {
+      if (has_tests_) {
+        new_host_.tolerating(interrupts).discard_test(*service);  // no client reaches one that stays
+      }
+    }
+    const auto host = old_host().tolerating(interrupts);
     if (const auto answer = host.thaw_volumes(move_); !answer.ok()) {
       rollout_.progress.note(move_.from,
                              fmt::format("{} MAY NOT BE RUNNING; repeat the command to finish the move: {}",
@@ -291,7 +296,17 @@ class Mover {
   const Attempt& attempt_;
   Rollout& rollout_;
   const HostClient& new_host_;
+  bool has_tests_ = false;
 };
+
+void note_old_copies(const DataMove& move, Rollout& rollout) {
+  Names kept;
+  for (const auto& volume : move.volumes) {
+    const bool is_deleted = rollout.hosts.scope.deleted_copies.contains(volume.old_name);
+    if (!volume.old_storage.empty() && !is_deleted) kept.insert(volume.old_name);
+  }
+  if (!kept.empty()) rollout.progress.note(move.from, describe_unused_copies(kept));
+}
 
 }  // namespace
 
@@ -311,6 +326,24 @@ Outcome run(const FenceData& fence, const Attempt& attempt) {
   }
   return Outcome::of(
       HostClient(attempt.rollout.hosts, move.to).forget_lost_host(move.from, fence.restored_storage));
+}
+
+void conclude_moves(Rollout& rollout, bool has_succeeded) {
+  for (const auto& step : rollout.plan.stages | std::views::join) {
+    if (!step.is<SwitchData>() || !step.is_done) continue;
+    const auto& move = step.as<SwitchData>()->move;
+    if (has_succeeded) {
+      note_old_copies(move, rollout);
+    } else {
+      rollout.progress.note(
+          move.to,
+          fmt::format("has the data of {} now, which MAY BE DOWN or unreachable until you deploy again",
+                      step.name()));
+    }
+  }
+  if (const auto lines = rollout.move_times.summary(); has_succeeded && !lines.empty()) {
+    rollout.emit(Event::summary("Moved:", lines));
+  }
 }
 
 Outcome run(const DeleteCopy& deletion, const Attempt& attempt) {

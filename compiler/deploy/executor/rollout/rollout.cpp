@@ -112,9 +112,7 @@ RolloutResult execute(Plan& plan, const Hosts& hosts, ImageArchives& archives, c
   judge_trials(rollout, [&](const Step&) { return may_continue(); });
 
   const bool has_succeeded = verify_result(rollout);
-  if (auto lines = rollout.move_times.summary(); has_succeeded && !lines.empty()) {
-    emit(Event::summary("Moved:", lines));
-  }
+  conclude_moves(rollout, has_succeeded);
   if (!has_succeeded) roll_back(rollout);
   const auto is_finished = [](const Stage& stage) { return std::ranges::all_of(stage, &Step::is_done); };
   HERDC_ASSERT(!has_succeeded || std::ranges::all_of(plan.stages, is_finished),

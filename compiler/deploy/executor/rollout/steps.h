@@ -106,6 +106,9 @@ Outcome run(const SwitchData& change, const Attempt& attempt);
 Outcome run(const FenceData& fence, const Attempt& attempt);
 Outcome run(const DeleteCopy& deletion, const Attempt& attempt);
 
+/// Reports what the moves have cost and have left behind, or that their services may be down.
+void conclude_moves(Rollout& rollout, bool has_succeeded);
+
 // --- scheduler_steps.cpp ---
 
 Outcome run(const ProvisionAgent&, const Attempt& attempt);
