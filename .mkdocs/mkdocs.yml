@@ -123,6 +123,7 @@ nav:
       - concepts/dockerfile-only.md
       - concepts/images.md
       - concepts/networking.md
+      - concepts/isolation.md
       - concepts/rolling-updates.md
       - concepts/guarantees.md
       - concepts/pulled-configuration.md

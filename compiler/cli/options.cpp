@@ -201,6 +201,10 @@ void add_check(CLI::App& app, Options& options) {
                  "Simulate every failure of up to N hosts or racks, and list the affected services")
       ->check(CLI::Range(1, 9))
       ->type_name("N");
+  app.add_option("--breach", options.breach,
+                 "List the ports, secrets and volumes that an intruder in a service, a job or an app gets")
+      ->type_name("NAME")
+      ->excludes("--survive");
 }
 
 void add_test(CLI::App& app, Options& options) {
@@ -303,6 +307,10 @@ void add_graph(CLI::App& app, Options& options) {
                  "Show only the dependencies and dependents of a declaration, or the workloads of a host")
       ->type_name("NAME");
   app.add_flag("--all", options.everything, "Include images, base images, volumes and secrets");
+  app.add_option("--breach", options.breach, "Show only what an intruder in a service, a job or an app gets")
+      ->type_name("NAME")
+      ->excludes("--around")
+      ->excludes("--all");
   add_picture_options(app, options);
 }
 

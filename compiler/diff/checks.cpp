@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/diff/access.h"
 #include "compiler/diff/moves.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
@@ -323,7 +324,8 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   }
   drop_steps_on_deleted_hosts(context, steps);
-  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves)};
+  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves),
+          compare_access(before, after)};
 }
 
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {

@@ -63,11 +63,20 @@ struct Move {
   std::vector<std::string> locations = {};  ///< of their `on` fields
 };
 
+/// A difference in the ports that a service or a job can connect to.
+struct AccessChange {
+  std::string client;
+  std::string verb;         ///< "gains", "loses", or "keeps" if it had access to all ports
+  std::string destination;  ///< "db:5432"
+  std::string location;     ///< of the reference
+};
+
 /// The steps for one cluster.
 struct ClusterPlan {
   std::string cluster;
   std::vector<Step> steps;
   std::vector<Move> moves = {};
+  std::vector<AccessChange> access = {};
 };
 
 /// Compares two revisions, and runs the general plan checks and those of the backends. This is all that

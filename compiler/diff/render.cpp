@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/diff/access.h"
 #include "compiler/diff/excerpts.h"
 #include "compiler/diff/groups.h"
 #include "compiler/diff/moves.h"
@@ -63,6 +64,10 @@ std::string cluster_text(const ClusterPlan& cluster_plan) {
   for (const auto& move : cluster_plan.moves) add_move(move, details);
   for (const auto& group : group_steps(cluster_plan.steps)) add_group(group, details);
   if (details.empty()) return text;
+  if (!cluster_plan.access.empty()) text += "\n";
+  for (const auto& change : cluster_plan.access) {
+    text += fmt::format("{}  ({})\n", describe(change), change.location);
+  }
   text += "\n" + details + "\n";
   for (const auto& line : counts_by_host(cluster_plan.steps)) text += line + "\n";
   return text;
@@ -129,6 +134,10 @@ std::string cluster_markdown(const ClusterPlan& cluster_plan) {
   for (const auto& move : cluster_plan.moves) add_row(move, rows);
   for (const auto& group : group_steps(cluster_plan.steps)) add_row(group, rows);
   if (rows.empty()) return text;
+  if (!cluster_plan.access.empty()) text += "\n";
+  for (const auto& change : cluster_plan.access) {
+    text += fmt::format("- {} {}\n", code_span(describe(change)), change.location);
+  }
   text += "\n| action | resource | hosts | details |\n|---|---|---|---|\n" + rows;
   text += "\n<details><summary>by host</summary>\n\n";
   for (const auto& line : counts_by_host(cluster_plan.steps)) text += "- " + line + "\n";
@@ -192,10 +201,17 @@ json::Value cluster_value(const ClusterPlan& cluster_plan) {
       steps.push_back(step_value(step));
     }
   }
-  return json::Value::Object{{"cluster", cluster_plan.cluster},
+  json::Value::Object object{{"cluster", cluster_plan.cluster},
                              {"keep", kept},
                              {"steps", std::move(steps)},
                              {"summary", join(summary(cluster_plan), "; ")}};
+  json::Value::Array access;
+  for (const auto& [client, verb, destination, location] : cluster_plan.access) {
+    access.emplace_back(json::Value::Object{
+        {"client", client}, {"change", verb}, {"destination", destination}, {"place", location}});
+  }
+  if (!access.empty()) object["access"] = std::move(access);
+  return object;
 }
 
 json::Value finding_value(const Finding& finding) {

@@ -50,6 +50,7 @@ herdc_cli_tests(
   importing
   installation
   inventory
+  isolation
   jobs
   kubernetes
   large_tree

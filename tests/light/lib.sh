@@ -2,6 +2,7 @@
 
 images=''       # the cache entry with the images that each dockerd starts with; see use_library
 host_options=() # further options of machine.sh for each host, such as --bind
+keeps_disks=''  # `yes` if the files of a host survive power_off, so that boot_light_host reboots it
 
 # Makes the standard input the source, instead of the usual project, and builds its images or takes them from the cache.
 # Call it before start_light_hosts. The source can use the standard library.
@@ -51,7 +52,8 @@ boot_light_host() {
   mkdir -p "$WORK/$host" "$disks/$host"
   copy_images "$disks/$host"
   start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
-    --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" "${host_options[@]}" -- \
+    --work "$WORK/$host" --bind "$disks/$host:/var/lib/docker" "${host_options[@]}" \
+    ${keeps_disks:+--disk "$disks/$host.root"} -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'
   machine_process["$host"]=$started
   wait_for 20 "host $host" booted "$host"
@@ -62,6 +64,7 @@ boot_light_host() {
     'Description: none' | write_file "$host" /var/lib/dpkg/status
   write_file "$host" /etc/docker/daemon.json <<<'{ "live-restore": true, "log-opts": { "max-size": "10m" } }'
   write_file "$host" /root/environment <<<"export PATH=/run/bin:\$PATH"
+  on "$host" sh -c '[ ! -e /etc/herd/firewall/load ] || /etc/herd/firewall/load' # as Docker's unit does
   start "$host-dockerd" on "$host" dockerd --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
 }
 

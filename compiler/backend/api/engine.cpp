@@ -13,9 +13,9 @@ namespace {
 using schema::BlockType;
 
 /// The fields that no engine supports, although its table need not list them.
-constexpr schema::FieldId host_only_fields[] = {schema::field::job::after_start,
-                                                schema::field::secret::mount_as, schema::field::secret::owner,
-                                                schema::field::secret::mode};
+constexpr schema::FieldId host_only_fields[] = {
+    schema::field::job::after_start, schema::field::job::host_links, schema::field::secret::mount_as,
+    schema::field::secret::owner, schema::field::secret::mode};
 
 /// Searches apps and jobs for the fields that one engine does not support.
 class SupportCheck {

@@ -6,6 +6,7 @@
 
 #include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/container.h"
+#include "compiler/backend/docker/isolation.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
 #include "compiler/images/users.h"
@@ -205,6 +206,10 @@ class Emitter {
       put(group_entry(service), fmt::format("core/{}-up.d/{}.conf", machines.name, service.name),
           service.owner, false);
     }
+    if (has_isolation(model_, id)) {
+      script.isolation_span = cluster_.isolation().span();
+      put(isolation_settings(model_, access_), isolation_path(machines.name), owner, false);
+    }
     put(prepare_script(script), directory + "prepare.sh", owner);
     import_module("prepare/main");
   }
@@ -281,6 +286,7 @@ class Emitter {
   const SourceMap& sources_;
   model::ClusterView cluster_;
   Identity identity_;
+  const topology::AccessMatrix access_ = enforced_access(model_);
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
 };

@@ -406,6 +406,7 @@ Container build_container(const model::Model& model, const image::Contexts& imag
   // The flags appear in the script in this order.
   add_runtime_flags(builder);
   add_networking(builder);
+  add_isolation(builder);
   add_options(builder);
   add_storage(builder);
   add_env(builder);

@@ -158,6 +158,7 @@ struct Container {
   Span ports_span;
   Span network_span;  ///< Unknown if `network` is not set.
   Span ready_span;
+  Span isolation_span;  ///< Unknown unless the container is isolated.
   std::vector<Row> rows;
   std::vector<std::string> former_hosts;  ///< Hosts that must stop the service.
   std::string ready_port;                 ///< The TCP port to wait for; empty if there is none.

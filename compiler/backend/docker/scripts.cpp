@@ -309,6 +309,7 @@ void add_container(artifact::Lines& lines, const Container& container, const art
   add_definition(lines, container, command);
   add_table(lines, command.rows);
   add_names(lines.add(""), container);
+  if (container.isolation_span.known()) lines.add("is_isolated=yes", container.isolation_span);
   lines.append(settings);
   if (container.configuration) add_configuration(lines, *container.configuration);
   if (!container.secrets.empty()) add_secrets(lines, container.secrets);
@@ -455,6 +456,7 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
     std::ranges::copy(host_setup.boot_origins, std::back_inserter(origins));
     lines.add("boot_unit=" + literal(host_setup.boot_unit), origins);
   }
+  if (host_setup.isolation_span.known()) lines.add("is_isolated=yes", host_setup.isolation_span);
   lines.add("directories=(");
   for (const auto& directory : host_setup.directories) {
     lines.add("  " + literal(directory.path), directory.span);

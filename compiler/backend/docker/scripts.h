@@ -100,6 +100,7 @@ struct HostSetup {
   std::vector<Directory> directories = {};
   std::string boot_unit = {};           ///< The unit's file name; empty if the group runs no services.
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
+  Span isolation_span = {};             ///< Unknown unless the hosts isolate their containers.
 };
 /// Renders machines/GROUP/prepare.sh.
 artifact::Lines prepare_script(const HostSetup& host_setup);

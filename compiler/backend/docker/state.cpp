@@ -6,6 +6,7 @@
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/flag_table.h"
+#include "compiler/backend/docker/isolation.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/backend/docker/scripts.h"
@@ -337,12 +338,19 @@ bool differs(const Container& container, const backend::TreeDiff& compared) {
                              [&](const std::string& path) { return compared.differs(path); });
 }
 
+/// The part of a service that is generated into isolation.conf.
+struct ServiceAccess {
+  bool may_differ;
+  std::optional<Property> property;
+};
+
 void add_service(const Container& container, const image::Context* image, const std::vector<Word>& cluster,
-                 const backend::TreeDiff& compared, backend::State& state) {
-  const bool changed = differs(container, compared) ||
+                 const ServiceAccess& access, const backend::TreeDiff& compared, backend::State& state) {
+  const bool changed = access.may_differ || differs(container, compared) ||
                        (image != nullptr && (image->source != nullptr || !image->parents.empty()));
   const Flags flags(container);
-  const auto restrictions = changed ? restriction_properties(container, cluster) : std::vector<Property>();
+  auto restrictions = changed ? restriction_properties(container, cluster) : std::vector<Property>();
+  if (access.property) restrictions.push_back(*access.property);
   for (const auto& row : container.rows) {
     Resource resource{"service", container.service, row.host, container.span, container.gate.has_value(), {}};
     if (changed) resource.properties = properties_at(container, image, flags, restrictions, row, compared);
@@ -465,7 +473,7 @@ std::optional<Property> boot_unit_property(const model::Declaration& machines, c
   bool exists = false;
   for (auto file = tree.artifacts.lower_bound(directory);
        file != tree.artifacts.end() && file->first.starts_with(directory); ++file) {
-    if (file->first.ends_with(".sh")) continue;
+    if (!file->first.ends_with(".service")) continue;
     exists = true;
     const auto all = split(file->second.bytes, "\n");
     for (std::size_t i = 0; i < all.size(); ++i) {
@@ -496,6 +504,9 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
       properties.push_back(backend::property("allow_from", join(agent->clients, " "), Effect::update_in_place,
                                              agent->origins));
     }
+    if (const auto mode = model::ClusterView(model[model.cluster]).isolation(); has_isolation(model, group)) {
+      properties.push_back({"isolation", *mode, Effect::update_in_place, mode.span()});
+    }
     if (auto unit = boot_unit_property(machines, compared.tree)) properties.push_back(std::move(*unit));
   }
   const auto up = "core/" + machines.name + "-up";
@@ -517,11 +528,14 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
   const auto& model = input.model;
   DiagnosticSink ignored;  // `emit` has already reported these.
   const auto cluster = cluster_clients(model);
+  const auto matrix = enforced_access(model);
+  const bool has_other_access = std::ranges::any_of(
+      groups(model), [&](auto group) { return compared.differs(isolation_path(model[group].name)); });
   for (const auto id : model.of_kind(schema::BlockType::service)) {
     const auto container = build_container(model, input.images, id, ignored);
     const auto image = input.images.contexts.find(*model::ServiceView(model[id]).image());
-    add_service(container, image == input.images.contexts.end() ? nullptr : &image->second, cluster, compared,
-                state);
+    add_service(container, image == input.images.contexts.end() ? nullptr : &image->second, cluster,
+                {has_other_access, access_property(matrix, model[id])}, compared, state);
     if (const auto job = model::job_of(model, model[id])) {
       state.back() = job_resource(std::move(state.back()), job, input.images);
     }

@@ -97,10 +97,16 @@ class StatusTable {
     return row;
   }
 
-  /// Adds the failed checks and the usage of a service to its row, or those of the host if `service` is
-  /// empty.
+  /// Adds the failed checks, the unreferenced connections and the usage of a service to its row, or those of
+  /// the host if `service` is empty.
   void add_outcomes(const std::string& service, StatusRow& row) const {
     row.failed_checks = failed_checks(scope_, report_, service);
+    for (const auto* check : report_.all<CheckReport>()) {
+      if (check->resource == service && check->name == "connection" && !check->failed &&
+          !check->subject.empty()) {
+        row.unreferenced.push_back(*check);
+      }
+    }
     for (const auto* usage : report_.all<UsageReport>()) {
       if (usage->resource == service) row.usage.push_back(*usage);
     }

@@ -14,6 +14,7 @@ struct StatusRow {
   bool is_job = false, is_healthy = false;
   std::vector<CheckReport> failed_checks = {};
   std::vector<UsageReport> usage = {};
+  std::vector<CheckReport> unreferenced = {};  ///< the connections that the isolation has recorded
 
   bool is_fine() const { return is_healthy && drift.empty() && failed_checks.empty(); }
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <ranges>
 
 #include "compiler/frontend/eval/assignments.h"
@@ -282,9 +283,21 @@ EvalResult read_attribute(Evaluator& ev, DeclId id, const std::string& name, Spa
   return report_unknown_attribute(ev, id, name, span, frame);
 }
 
+/// Records the read of the member `name`, or of its entry `key`, if that tells where `id` listens.
+void record_address_use(Evaluator& ev, DeclId id, std::string_view name, const std::string& key, Span span) {
+  constexpr std::array<std::string_view, 7> members = {"name",  "aliases", "hosts", "on",
+                                                       "ports", "port",    "vip"};
+  const auto kind = ev.instance(id).kind();
+  if ((kind == schema::BlockType::service || kind == schema::BlockType::proxy) &&
+      std::ranges::count(members, name) > 0) {
+    ev.record_address_use(id, span, key);
+  }
+}
+
 EvalResult instance_attribute(Evaluator& ev, DeclId id, const std::string& name, Span span,
                               const Frame& frame) {
   if (!check_header_read(ev, id, name, span, frame)) return std::nullopt;
+  record_address_use(ev, id, name, "", span);
   const auto read = [&] { return read_attribute(ev, id, name, span, frame); };
   return id == frame.instance ? read() : read_other_instance(ev, id, name, span, frame, read);
 }
@@ -332,6 +345,7 @@ EvalResult read_entry(Evaluator& ev, DeclId id, const schema::Field& field, cons
 EvalResult instance_entry(Evaluator& ev, DeclId id, const schema::Field& field, const std::string& key,
                           Span span, const Frame& frame) {
   if (!check_header_read(ev, id, field.name, span, frame)) return std::nullopt;
+  record_address_use(ev, id, field.name, key, span);
   const auto read = [&] { return read_entry(ev, id, field, key, span, frame); };
   if (id == frame.instance) return read();
   return read_other_instance(ev, id, fmt::format("{}[\"{}\"]", field.name, key), span, frame, read);

@@ -92,6 +92,17 @@ void Evaluator::record_read(DeclId target, Span span, bool uses_name) {
   }
 }
 
+void Evaluator::record_address_use(DeclId target, Span span, const std::string& port) {
+  if (context_.dependencies == nullptr) return;
+  // A loop over hosts repeats the same few uses, and each reader copies them.
+  constexpr std::size_t compared = 8;
+  auto& reads = context_.dependencies->reads;
+  const auto is_same = [&](const Read& read) { return read.target == target && read.port == port; };
+  if (std::ranges::none_of(std::span(reads).last(std::min(compared, reads.size())), is_same)) {
+    reads.push_back({.target = target, .unordered = true, .span = span, .port = port});
+  }
+}
+
 void Evaluator::record_varying() {
   if (context_.dependencies != nullptr) context_.dependencies->varies = true;
 }
@@ -104,7 +115,7 @@ void Evaluator::inherit_reads(const std::vector<Read>& reads) {
   }
   for (const auto& read : reads) {
     context_.dependencies->reads.push_back(
-        {read.target, read.unordered || context_.unordered, read.span, read.uses_name});
+        {read.target, read.unordered || context_.unordered, read.span, read.uses_name, read.port});
   }
 }
 
@@ -116,7 +127,7 @@ void Evaluator::inherit_start_order(const std::vector<Read>& reads) {
   for (const auto& read : reads) {
     if (read.target.valid() && schema::hosts_field(instances_[read.target].kind())) {
       context_.dependencies->reads.push_back(
-          {read.target, read.unordered || context_.unordered, read.span, read.uses_name});
+          {read.target, read.unordered || context_.unordered, read.span, read.uses_name, read.port});
     }
   }
 }

@@ -399,6 +399,8 @@ bool is_retired_group(Evaluator& ev, DeclId id) {
 std::vector<HostId> read_hosts(Evaluator& ev, DeclId id) {
   Dependencies dependencies;
   auto hosts = evaluate_host_list(ev, id, dependencies);
+  // A service that only runs on the hosts of another one does not lead its clients to that one.
+  std::erase_if(dependencies.reads, [](const Read& read) { return read.port.has_value(); });
   ev.inherit_start_order(dependencies.reads);
   return hosts;
 }

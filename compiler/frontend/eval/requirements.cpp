@@ -99,7 +99,7 @@ void check_requirement(Evaluator& ev, const ast::Require& require, const Frame& 
   const auto mark = ev.sink().mark();
   auto result = evaluate_requirement(ev, require, frame);
   const auto is_invalid = [&](const Read& read) {
-    return read.target.valid() && !(*ev.features().model)[read.target].valid;
+    return read.target.valid() && !read.port && !(*ev.features().model)[read.target].valid;
   };
   if (std::ranges::any_of(result.dependencies.reads, is_invalid)) {
     ev.sink().take_since(mark);  // The invalid declaration has its own error.

@@ -20,13 +20,14 @@ using model::EdgeKind;
 using model::Model;
 using schema::BlockType;
 
-/// Calls `visit(field, read)` for each read of a declaration by a field of `instance`, in schema order.
+/// Calls `visit(field, read)` for each read of a declaration by a field of `instance`, in schema order. These
+/// are either the uses of addresses, or all others.
 template <class Visit>
-void for_each_field_read(const Instance& instance, const Visit& visit) {
+void for_each_field_read(const Instance& instance, const Visit& visit, bool of_addresses = false) {
   for (const auto& [key, thunk] : instance.thunks) {
     if (const auto* field = std::get_if<schema::FieldId>(&key.subject)) {
       for (const auto& read : thunk.dependencies.reads) {
-        if (read.target.valid()) visit(*field, read);
+        if (read.target.valid() && read.port.has_value() == of_addresses) visit(*field, read);
       }
     }
   }
@@ -44,6 +45,13 @@ bool configures_process(schema::FieldId field) {
   return std::ranges::count(names, schema::info(field).name) > 0;
 }
 
+/// Returns whether the field can make a container connect to an address.
+bool can_hold_address(schema::FieldId field) {
+  constexpr std::array<std::string_view, 7> names = {"drift_check", "leader_check", "extra_hosts", "dns",
+                                                     "route",       "tls",          "haproxy"};
+  return configures_process(field) || std::ranges::count(names, schema::info(field).name) > 0;
+}
+
 /// Reading a value orders only what runs on hosts. On a scheduler, it would make one job trigger another.
 bool runs_on_hosts(const model::Declaration& declaration) {
   return declaration.kind == BlockType::service ||
@@ -57,6 +65,7 @@ class EdgeBuilder {
   void run() {
     for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_waits_for_jobs(id);
     for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_field_edges(id);
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) add_address_uses(id);
     add_dockerfile_edges();
     add_indirect_start_edges();
     for (auto& edge : model_.edges) {
@@ -108,6 +117,16 @@ class EdgeBuilder {
         service_reads_.emplace(from, Read{read.target, false, read.span, uses_name});
       }
     });
+  }
+
+  void add_address_uses(DeclId from) {
+    std::set<std::pair<DeclId, std::string>> seen;
+    const auto add_use = [&](schema::FieldId field, const Read& read) {
+      if (read.target != from && can_hold_address(field) && seen.emplace(read.target, *read.port).second) {
+        model_.address_uses.push_back({from, read.target, *read.port, read.span});
+      }
+    };
+    for_each_field_read(ev_.instance(from), add_use, true);
   }
 
   std::optional<EdgeKind> edge_kind(DeclId from, const Read& read, schema::FieldId id) const {

@@ -29,6 +29,12 @@ Span find_mention(const std::vector<Setting>& settings, ServiceView target) {
 
 /// Returns the service that an edge leads to, or an absent view if its name cannot resolve at all.
 ServiceView target_of(const Model& model, const model::Edge& edge) {
+  if (model[edge.to].kind == schema::BlockType::proxy) {
+    const auto linked = model::as<ServiceView>(model[edge.from]).links().to_vector();
+    for (const auto& [runner, block] : model.runners) {
+      if (block == edge.to && std::ranges::count(linked, block) > 0) return ServiceView(model[runner]);
+    }
+  }
   const bool is_service = model[edge.to].in_use && !model.jobs.contains(edge.to);
   return is_service ? model::as<ServiceView>(model[edge.to]) : ServiceView();
 }

@@ -4,11 +4,11 @@
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/lists common/messages common/paths common/project common/report
-import common/this_host docker/client docker/containers docker/volumes
-import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/space host/takeover
-import deploy/lock deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall deploy/releases deploy/scripts
-import deploy/session
+import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths common/project
+import common/report common/this_host docker/client docker/containers docker/volumes
+import host/conflicts host/data host/firewall host/inventory host/isolation host/ownership host/records host/space
+import host/takeover deploy/lock deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall deploy/releases
+import deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -51,6 +51,7 @@ probe() {
     report_route_tables
     if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
       for_each_docker_directory check_space ''
+      check_isolation
     fi
   fi
 }
@@ -236,6 +237,13 @@ report_volumes() {
     fi
   done
   report_list volumes "${filled[@]}"
+}
+
+check_isolation() {
+  local name
+  for name in $(print_exempt_services); do
+    report_check '' isolation "$name" "it is suspended on this host until $name is deployed with it, or pruned"
+  done
 }
 
 report_proxies() {

@@ -3,8 +3,8 @@
 import common/messages common/outcomes common/paths common/pins common/project common/report
 import job/decision job/definition job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
-import service/inputs service/network service/options service/print service/reports service/settings service/status
-import service/volumes
+import service/inputs service/isolation service/network service/options service/print service/reports service/settings
+import service/status service/volumes
 
 job_usage() {
   cat <<END
@@ -165,8 +165,20 @@ install_job() {
   if [[ $job_action != run && ($run_state == absent || $run_state == service) ]]; then
     create_job_container # through its container, --prune finds a job that has never run
   fi
+  update_job_access
   install_timer
   write_job_file definition "$job_description"
+}
+
+# A run that is in progress keeps its rules until the next one starts.
+update_job_access() {
+  if has_current_access; then
+    return 0
+  fi
+  prepare_network
+  if [[ $run_state != running ]]; then
+    commit_network
+  fi
 }
 
 update_job_inputs() {
@@ -226,6 +238,7 @@ describe_job_state() {
   check_job_volumes
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
     require_usable_external_data
+    require_identity_support
   fi
   decide_job
   report_string health "$(print_job_health)"

@@ -3,7 +3,7 @@
 import common/messages common/paths common/project common/report common/this_host
 import host/conflicts host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/firewall
-import prepare/hosts_file prepare/kernel prepare/log_limits prepare/steps
+import prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/steps
 
 # Set by the script, like the variables of the agent in firewall.sh.
 group=''                 # the name of the group of machines
@@ -21,7 +21,8 @@ Prepare this host to run the containers of cluster $cluster. The script is idemp
 It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, now and at each boot. It
 creates the declared directories, installs, holds and configures Docker, sets up time synchronization, installs units
 that start the services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the
-cluster's hosts to the ports with allow_from = "cluster", and restricts the port of a Mesos agent.
+cluster's hosts to the ports with allow_from = "cluster", restricts the port of a Mesos agent, and switches the
+isolation of containers on or off.
 
 Options:
   --dry-run    Show what would be done; --plan is an alias
@@ -91,6 +92,7 @@ prepare_host() {
   prepare_daemon_json # first, so that a newly installed dockerd starts with these settings
   prepare_docker
   prepare_firewall # after Docker, which brings iptables
+  prepare_isolation
   apply_log_limits
   prepare_clock
   prepare_boot "$group" "$boot_unit"

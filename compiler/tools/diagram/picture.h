@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "compiler/model/model.h"
+#include "compiler/model/topology/breach.h"
 
 /// The format-independent content of `herdc graph`: dependencies, and the resources allocated on each
 /// machine. `herdc lineage` uses only the nodes and edges.
@@ -32,6 +33,7 @@ enum class Dependency {
   reads,
   extends,  ///< In a lineage: the image is built on the other one.
   needs,    ///< In a lineage: the build uses the other image, but the result lacks its layers.
+  reaches,  ///< In a breach: the intruder gets it.
 };
 std::string_view to_text(Dependency need);
 
@@ -97,6 +99,9 @@ struct Picture {
 /// Builds the picture of the services, proxies, apps and agent pools of a valid model.
 /// If `everything` is set, images, bases, volumes and secrets are included too.
 Picture make(const model::Model& model, bool everything);
+
+/// Builds the picture of the ports, secrets and volumes that an intruder gets.
+Picture make(const model::Model& model, const topology::Breach& breach);
 
 /// Reduces the picture to `name`, its transitive dependencies and dependents, and their machines.
 ///

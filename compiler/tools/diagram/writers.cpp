@@ -76,6 +76,8 @@ std::string dot_escaped(std::string_view text) {
 
 std::string_view edge_style(Dependency kind) {
   switch (kind) {
+    case Dependency::reaches:
+      return "color=\"#dc2626\"";
     case Dependency::routes:
       return "color=\"#2563eb\"";
     case Dependency::starts:
@@ -196,6 +198,7 @@ std::string mermaid_escaped(std::string_view raw) {
 std::string_view arrow(Dependency kind) {
   switch (kind) {
     case Dependency::routes:
+    case Dependency::reaches:
       return "==>";
     case Dependency::starts:
     case Dependency::relies:

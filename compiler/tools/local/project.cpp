@@ -34,7 +34,7 @@ using model::DeclId;
 /// The fields of services, jobs and apps that apply locally. Any other field that is set is reported.
 constexpr std::string_view applied_fields =
     " adopts after after_start aliases args before capabilities cmd config ensemble entrypoint env "
-    "extra_hosts group health hostname "
+    "extra_hosts group health host_links hostname "
     "image init instances labels links log memory mounts name network on pids ports read_only replication "
     "restart secrets settings shm_size stop_signal stop_timeout swap sysctls tmpfs ulimits user workdir ";
 

@@ -52,6 +52,16 @@ Table failed_checks_table(const std::vector<StatusRow>& rows) {
   return table;
 }
 
+Table unreferenced_table(const std::vector<StatusRow>& rows) {
+  Table table = {{"HOST", "SERVICE", "UNREFERENCED CONNECTION", "TO ALLOW IT"}};
+  for (const auto& row : rows) {
+    for (const auto& note : row.unreferenced) {
+      table.push_back({row.host, row.service, note.subject, note.summary});
+    }
+  }
+  return table;
+}
+
 Table usage_table(const std::vector<StatusRow>& rows) {
   Table table = {{"HOST", "SERVICE", "CPUS", "MEMORY", "DISK"}};
   for (const auto& row : rows) {
@@ -63,10 +73,13 @@ Table usage_table(const std::vector<StatusRow>& rows) {
 }
 
 void add_details_as_json(const StatusRow& row, json::Value::Object& object) {
-  json::Value::Array checks, measurements;
+  json::Value::Array checks, connections, measurements;
   for (const auto& check : row.failed_checks) {
     checks.emplace_back(
         json::Value::Object{{"name", check.name}, {"subject", check.subject}, {"message", check.summary}});
+  }
+  for (const auto& note : row.unreferenced) {
+    connections.emplace_back(json::Value::Object{{"destination", note.subject}, {"hint", note.summary}});
   }
   for (const auto& usage : row.usage) {
     measurements.emplace_back(json::Value::Object{{"name", usage.name},
@@ -75,6 +88,7 @@ void add_details_as_json(const StatusRow& row, json::Value::Object& object) {
                                                   {"limit", usage.limit == 0 ? json::Value() : usage.limit}});
   }
   if (!checks.empty()) object["failed_checks"] = std::move(checks);
+  if (!connections.empty()) object["unreferenced"] = std::move(connections);
   if (!measurements.empty()) object["usage"] = std::move(measurements);
 }
 

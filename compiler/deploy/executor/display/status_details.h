@@ -4,14 +4,16 @@
 #include "compiler/deploy/planner/status.h"
 #include "compiler/support/base/json.h"
 
-/// The failed checks and the usage in the output of `herdc status`.
+/// The failed checks, the unreferenced connections and the usage in the output of `herdc status`.
 namespace herdc::deploy {
 
 /// Each returns a table that has only its heading if no row has such details.
 Table failed_checks_table(const std::vector<StatusRow>& rows);
+Table unreferenced_table(const std::vector<StatusRow>& rows);
 Table usage_table(const std::vector<StatusRow>& rows);
 
-/// Adds the members `failed_checks` and `usage` to the JSON object of a row, unless they would be empty.
+/// Adds the members `failed_checks`, `unreferenced` and `usage` to the JSON object of a row, unless they
+/// would be empty.
 void add_details_as_json(const StatusRow& row, json::Value::Object& object);
 
 }  // namespace herdc::deploy

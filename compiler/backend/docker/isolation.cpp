@@ -1,0 +1,180 @@
+#include "compiler/backend/docker/isolation.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <bit>
+
+#include "compiler/backend/docker/container_builder.h"
+#include "compiler/backend/docker/scripts.h"
+#include "compiler/model/instances.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/model/topology/networks.h"
+#include "compiler/runtime/runtime.h"
+
+namespace herdc::docker {
+namespace {
+
+using runtime::literal;
+using topology::Isolation;
+
+/// Returns the fewest CIDR blocks that hold exactly these IPv4 addresses, so that a pool of hundreds of
+/// agents needs only a few rules.
+std::vector<std::string> cidr_blocks(const std::set<std::string>& addresses) {
+  std::vector<std::uint32_t> numbers;
+  for (const auto& address : addresses) numbers.push_back(topology::address_number(address));
+  std::ranges::sort(numbers);
+  std::vector<std::string> blocks;
+  for (std::size_t i = 0, size = 1; i < numbers.size(); i += size) {
+    const auto is_block = [&](std::size_t count) {
+      return numbers[i] % count == 0 && i + count <= numbers.size() &&
+             numbers[i + count - 1] - numbers[i] == count - 1;
+    };
+    size = 1;
+    while (is_block(2 * size)) size *= 2;
+    blocks.push_back(fmt::format("{}/{}", topology::address_text(numbers[i]), 32 - std::countr_zero(size)));
+  }
+  return blocks;
+}
+
+/// Returns the addresses of a socket as the PLACEs of runtime/host/isolation.sh.
+std::vector<std::string> host_places(const topology::Socket& socket) {
+  auto places = cidr_blocks(socket.addresses);
+  for (const auto& block : cidr_blocks(socket.open_hosts)) places.push_back("local:" + block);
+  return places;
+}
+
+void add_destinations(artifact::Lines& lines, const model::Model& model,
+                      const topology::AccessMatrix& matrix) {
+  lines.add("").add("# The name, the protocol, the ports, and where they are open.");
+  for (const auto& [name, destination] : matrix.destinations) {
+    for (const auto& socket : destination.sockets) {
+      const auto places = socket.is_in_container ? "container:" + model[destination.service].name
+                                                 : join(host_places(socket), " ");
+      if (places.empty()) continue;  // it is published on a loopback address
+      lines.add(fmt::format("destination {} {} {}:{} {}", literal(name), socket.protocol, socket.first,
+                            socket.last, places),
+                destination.origins);
+    }
+  }
+}
+
+void add_link_names(artifact::Lines& lines, const model::Model& model) {
+  lines.add("").add("# The names for `links`, which `herdc status` suggests.");
+  for (const auto id : model.of_kind(schema::BlockType::service)) {
+    const auto runner = model.runners.find(id), replica = model.replicas.find(id);
+    const bool is_server =
+        runner != model.runners.end() && model[runner->second].kind != schema::BlockType::proxy;
+    if (is_server || model.jobs.contains(id)) continue;
+    const auto& declared = model[replica == model.replicas.end() ? id : replica->second];
+    lines.add(fmt::format("link_of[{}]={}", literal(model[id].name), literal(declared.path)), declared.span);
+  }
+}
+
+void add_client(artifact::Lines& lines, const model::Model& model, model::ServiceView client,
+                const topology::AccessMatrix::Grants& grants) {
+  const auto key = literal(client->name);
+  std::vector<std::string> hosts;
+  for (const auto id : client.on()) hosts.push_back(model.hosts[*id].name);
+  lines.add("", client->span);
+  lines.add(fmt::format("client_hosts[{}]={}", key, literal(join(hosts, " "))),
+            {client->span, client.on().span()});
+  for (const auto name : client.networks()) {
+    const auto network = model::ClusterView(model[model.cluster]).networks()[*name];
+    if (*name == topology::default_network || network.external().is_true()) continue;
+    const auto entry = fmt::format(" {}:{}", network.internal().is_true() ? "internal" : "own", *name);
+    lines.add(fmt::format("client_networks[{}]+={}", key, literal(entry)), {name.span(), network.span()});
+  }
+  for (const auto& [name, span] : grants) {
+    lines.add(fmt::format("client_access[{}]+={}", key, literal(" " + name)), {span, client->span});
+  }
+}
+
+}  // namespace
+
+void add_isolation(ContainerBuilder& builder) {
+  const auto& model = builder.model();
+  const auto service = builder.service();
+  const bool is_enforced = topology::isolation_of(model) == Isolation::enforce;
+  if (is_enforced) {
+    const auto mark = builder.sink().mark();
+    for (const auto& [reason, span] : topology::bypasses_of(model, service)) {
+      builder.sink()
+          .report(catalog::escapes_isolation, span, service->path, reason)
+          .with_hint("remove the setting; an intruder in this container could otherwise connect to any port");
+    }
+    model::attach_owner(service, mark, builder.sink());
+  }
+  if (!topology::is_isolated(model, service)) return;
+
+  const auto span = model::ClusterView(model[model.cluster]).isolation().span();
+  builder.container.isolation_span = span;
+  // The script adds the MAC address, so this label makes it a part of the definition.
+  builder.flag("label", "org.herdc.isolated=true", {span});
+  for (const auto flag : service.docker_flags()) {
+    if (!flag->starts_with("--mac-address")) continue;
+    builder.sink()
+        .report(catalog::unusable_docker_flag, flag.span(), "--mac-address",
+                "`isolation` identifies a container by its MAC address")
+        .with_hint("remove the flag");
+  }
+  const auto is_raw = [](auto name) { return name == "NET_RAW" || name == "ALL"; };
+  if (is_enforced && std::ranges::none_of(service.capabilities().add(), is_raw) &&
+      std::ranges::none_of(service.capabilities().drop(), is_raw)) {
+    builder.flag("cap-drop", "NET_RAW", {span});
+  }
+}
+
+topology::AccessMatrix enforced_access(const model::Model& model) {
+  return topology::isolation_of(model) == Isolation::off ? topology::AccessMatrix()
+                                                         : topology::access_matrix(model);
+}
+
+bool has_isolation(const model::Model& model, model::DeclId group) {
+  if (topology::isolation_of(model) == Isolation::off) return false;
+  const auto is_in_group = [&](auto host) { return model.hosts[*host].machines == group; };
+  return model[group].kind == schema::BlockType::machines ||
+         std::ranges::any_of(model::all<model::ServiceView>(model),
+                             [&](auto service) { return std::ranges::any_of(service.on(), is_in_group); });
+}
+
+artifact::Lines isolation_settings(const model::Model& model, const topology::AccessMatrix& matrix) {
+  const auto mode = model::ClusterView(model[model.cluster]).isolation();
+  auto lines = entry_head(mode.span(), "The ports in the cluster that each container may connect to.");
+  lines.add("isolation_mode=" + *mode);
+  std::vector<Span> address_origins;
+  for (const auto& host : cluster_clients(model)) address_origins.push_back(host.origins.back());
+  address_origins.erase(std::ranges::unique(address_origins).begin(), address_origins.end());
+  lines.add("isolated_blocks=" + runtime::literals(cidr_blocks(matrix.addresses)), address_origins);
+  add_destinations(lines, model, matrix);
+  add_link_names(lines, model);
+  for (const auto client : model::all<model::ServiceView>(model)) {
+    const auto grants = matrix.clients.find(client->name);
+    if (grants != matrix.clients.end()) add_client(lines, model, client, grants->second);
+  }
+  return lines;
+}
+
+std::optional<backend::Property> access_property(const topology::AccessMatrix& matrix,
+                                                 const model::Declaration& service) {
+  const auto grants = matrix.clients.find(service.name);
+  if (grants == matrix.clients.end()) return std::nullopt;
+  backend::LineList lines;
+  lines.add("outside the cluster", {&service.span, 1});
+  for (const auto& [name, span] : grants->second) {
+    const auto& destination = matrix.destinations.at(name);
+    auto text = name;
+    for (const auto& socket : destination.sockets) {
+      if (socket.is_in_container && destination.is_declared) {
+        text += fmt::format(", port {} of its container", socket.first);
+      }
+      for (const auto& block : cidr_blocks(socket.addresses)) text += ", " + block;
+    }
+    auto origins = destination.origins;
+    origins.insert(origins.begin(), span);
+    lines.add(text, origins);
+  }
+  return backend::property("access", std::move(lines), backend::Effect::update_in_place, service.span);
+}
+
+}  // namespace herdc::docker

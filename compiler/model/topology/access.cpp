@@ -1,0 +1,396 @@
+#include "compiler/model/topology/access.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/model/schedulers.h"
+#include "compiler/model/topology/engines/marathons.h"
+#include "compiler/model/topology/ensemble.h"
+#include "compiler/model/topology/links.h"
+#include "compiler/model/topology/mentions.h"
+#include "compiler/model/topology/overlap.h"
+#include "compiler/model/topology/ports.h"
+#include "compiler/model/topology/routes.h"
+#include "compiler/model/workloads.h"
+#include "compiler/support/base/decimal.h"
+
+namespace herdc::topology {
+namespace {
+
+using model::DeclId;
+using model::Model;
+using model::PortView;
+using model::ServiceView;
+using schema::BlockType;
+
+constexpr std::int64_t dns_port = 53;
+constexpr std::int64_t first_surge_port = 61000;  // see runtime/service/surge.sh
+
+bool is_external_network(const Model& model, const std::string& name) {
+  return model::ClusterView(model[model.cluster]).networks()[name].external().is_true();
+}
+
+/// Returns the service of which `id` is a replica, or `id` itself.
+DeclId original_of(const Model& model, DeclId id) {
+  const auto found = model.replicas.find(id);
+  return found == model.replicas.end() ? id : found->second;
+}
+
+bool is_ipv4(const std::string& address) {
+  return !address.empty() && address.find_first_not_of("0123456789.") == std::string::npos;
+}
+
+/// Returns "db:5432", "dns:53/udp" or "media:10000-10020/udp".
+std::string destination_name(ServiceView service, PortView port) {
+  const auto first = *reachable_number(port);
+  const auto range = port.last() ? fmt::format("-{}", first + *port.last() - *port.listen()) : "";
+  return fmt::format("{}:{}{}{}", service->name, first, range, port.protocol() == "udp" ? "/udp" : "");
+}
+
+class MatrixBuilder {
+ public:
+  explicit MatrixBuilder(const Model& model) : model_(model) {}
+
+  AccessMatrix build() && {
+    const auto services = model_.of_kind(BlockType::service);
+    for (const auto kind : {BlockType::machines, BlockType::slaves}) {
+      for (const auto group : model_.of_kind(kind)) add_hosts(group);
+    }
+    for (const auto id : services) add_service(id);
+    for (const auto& use : model_.address_uses) uses_[use.from].push_back(&use);
+    for (const auto id : services) {
+      if (is_isolated(model_, ServiceView(model_[id]))) add_client(id);
+    }
+    return std::move(result_);
+  }
+
+ private:
+  // Destinations
+
+  void add_hosts(DeclId group) {
+    for (const auto id : model_.hosts_of(group)) {
+      const auto& host = model_.hosts[id];
+      if (!is_ipv4(host.address)) continue;
+      address_of_[host.name] = host.address;
+      host_addresses_.insert(host.address);
+      result_.addresses.insert(host.address);
+      if (is_ipv4(host.public_address)) result_.addresses.insert(host.public_address);
+      if (model_[group].kind == BlockType::slaves) agent_addresses_.insert(host.address);
+    }
+  }
+
+  /// Returns the proxy that a service runs; absent for any other service.
+  model::ProxyView proxy_of(DeclId service) const {
+    const auto runner = model_.runners.find(service);
+    return runner == model_.runners.end() ? model::ProxyView()
+                                          : model::as<model::ProxyView>(model_[runner->second]);
+  }
+
+  void add_service(DeclId id) {
+    if (model_.jobs.contains(id)) return;
+    const ServiceView service(model_[id]);
+    const auto proxy = proxy_of(id);
+    instances_[original_of(model_, id)].push_back(id);
+    if (proxy) instances_[model_.id_of(proxy)].push_back(id);
+    service_named_[service->name] = id;
+    if (service.network() == "bridge") {
+      result_.destinations[service->name + ":*"] = {id, false, {{.is_in_container = true}}, {service->span}};
+    }
+    for (const auto& [key, port] : service.ports()) {
+      if (port.listen()) add_port(service, port);
+    }
+  }
+
+  void add_port(ServiceView service, PortView port) {
+    auto& destination = result_.destinations[destination_name(service, port)];
+    destination.service = model_.id_of(service);
+    destination.is_declared = true;
+    destination.origins.insert(destination.origins.end(), {port.span(), service->span, service.on().span()});
+    const auto listen = *port.listen(), last = port.last().value_or(listen);
+    if (service.network() == "bridge") destination.sockets.push_back({*port.protocol(), listen, last, true});
+    if (is_private(port)) return;
+
+    const auto published = *reachable_number(port);
+    Socket socket{*port.protocol(), published, published + last - listen};
+    for (const auto id : service.on()) {
+      const auto& host = model_.hosts[*id];
+      const auto address = model::taken_port(model_, service, *port.raw(), *id).value().address;
+      std::vector addresses{address};
+      if (address == model::everywhere && is_ipv4(host.address)) {
+        socket.open_hosts.insert(host.address);
+        addresses = {host.address, host.public_address,
+                     proxy_of(destination.service).vip().address().value_or("")};
+      }
+      std::ranges::copy_if(addresses, std::inserter(socket.addresses, socket.addresses.end()),
+                           [](const auto& one) { return is_ipv4(one) && !one.starts_with("127."); });
+    }
+    result_.addresses.insert(socket.addresses.begin(), socket.addresses.end());
+    destination.sockets.push_back(std::move(socket));
+  }
+
+  // Granting
+
+  void grant(const std::string& name, Span span) {
+    if (result_.destinations.contains(name)) grants_->emplace(name, span);
+  }
+
+  /// Grants a socket that is not a declared port.
+  void grant_socket(const std::string& name, DeclId service, Socket socket, Span span) {
+    result_.destinations.try_emplace(name, Destination{service, false, {std::move(socket)}, {span}});
+    grant(name, span);
+  }
+
+  /// Grants the declared ports of a service or a proxy, and of its replicas, that `selects` accepts.
+  template <class Selects>
+  void grant_ports(DeclId target, Span span, const Selects& selects) {
+    for (const auto id : instances_[target]) {
+      const ServiceView service(model_[id]);
+      for (const auto& [key, port] : service.ports()) {
+        if (port.listen() && selects(port)) grant(destination_name(service, port), span);
+      }
+    }
+  }
+
+  void grant_port(DeclId target, const std::string& key, Span span) {
+    narrowed_.insert(target);
+    grant_ports(target, span, [&](PortView port) { return port->key == key; });
+  }
+
+  /// Grants the declared ports, and all others in the containers.
+  void grant_everything(DeclId target, Span span) {
+    grant_ports(target, span, [](PortView) { return true; });
+    for (const auto id : instances_[target]) grant(model_[id].name + ":*", span);
+  }
+
+  /// Grants the ports that a client may mean if it names none.
+  void grant_client_ports(DeclId target, Span span) {
+    const auto service = model::as<ServiceView>(model_[target]);
+    if (service && service.ports().empty()) return grant_everything(target, span);
+    const auto ensemble = service ? ensemble_of(model_, service).value_or(Ensemble{}) : Ensemble{};
+    grant_ports(target, span, [&](PortView port) {
+      return std::ranges::none_of(ensemble.peer_ports,
+                                  [&](const auto& peer) { return peer.first == port->key; });
+    });
+  }
+
+  /// Grants a port on an address of the cluster. If a service declares it, that counts as a reference to it.
+  void grant_address(const std::string& address, std::int64_t number, Span span) {
+    if (!result_.addresses.contains(address)) return;
+    const Socket wanted{.first = number, .last = number, .addresses = {address}};
+    bool is_declared = false;
+    for (const auto& [name, destination] : result_.destinations) {
+      if (destination.is_declared &&
+          std::ranges::any_of(destination.sockets, [&](const auto& one) { return wanted.overlaps(one); })) {
+        is_declared = true;
+        narrowed_.insert(original_of(model_, destination.service));
+        grant(name, span);
+      }
+    }
+    if (!is_declared) grant_socket(fmt::format("{}:{}", address, number), {}, wanted, span);
+  }
+
+  /// Grants each "HOST:PORT" in `text` whose HOST is an address, a host or a service of the cluster.
+  void grant_endpoints(std::string_view text, Span span) {
+    if (text.find(':') == std::string_view::npos) return;
+    const auto domain = "." + model::ClusterView(model_[model_.cluster]).domain().value_or("");
+    const auto words = words_in(text);
+    for (std::size_t i = 1; i < words.size(); ++i) {
+      const auto* end = words[i - 1].data() + words[i - 1].size();
+      const auto number = *end == ':' && end + 1 == words[i].data() ? parse_integer(words[i]) : std::nullopt;
+      if (!number || *number < Socket().first || *number > Socket().last) continue;
+      std::string host(words[i - 1]);
+      if (host.ends_with(domain) && !address_of_.contains(host)) host.resize(host.size() - domain.size());
+      grant_address(address_of_.contains(host) ? address_of_.at(host) : host, *number, span);
+      if (!service_named_.contains(host)) continue;
+      const auto target = service_named_.at(host);
+      for (const auto& [key, port] : ServiceView(model_[target]).ports()) {
+        if (port.listen() == *number || port.host_port() == *number) grant_port(target, key, span);
+      }
+    }
+  }
+
+  /// A scheduler chooses the hosts and the ports of its tasks.
+  void grant_agents(Span span) {
+    if (!agent_addresses_.empty()) grant_socket("(agents):*", {}, {.addresses = agent_addresses_}, span);
+  }
+
+  // Clients
+
+  void add_client(DeclId id) {
+    const ServiceView client(model_[id]);
+    grants_ = &result_.clients[client->name];
+    narrowed_.clear();
+
+    grant_everything(original_of(model_, id), client->span);
+    for (const auto entry : client.links()) grant_everything(*entry, entry.span());
+    for (const auto number : client.host_links()) {
+      grant_socket(fmt::format("*:{}", *number), {},
+                   {"any", *number, *number, false, result_.addresses, host_addresses_}, number.span());
+    }
+    for (const auto& setting : settings_of(model_, client)) grant_endpoints(setting.text, setting.span);
+    for (const auto& [label, route] : proxy_of(id).route()) add_route(route);
+    add_references(id);
+    add_name_servers(client);
+    add_schedulers(id);
+  }
+
+  /// Grants what the fields of a service and of its images read. A client that names a port of a service gets
+  /// no other.
+  void add_references(DeclId id) {
+    auto readers = model::image_lineage(model_, model_[id]);
+    readers.push_back(proxy_of(id) ? model_.id_of(proxy_of(id)) : original_of(model_, id));
+    std::map<DeclId, Span> targets;
+    for (const auto reader : readers) {
+      for (const auto* use : uses_[reader]) {
+        if (!use->port.empty()) grant_port(use->to, use->port, use->span);
+        targets.emplace(use->to, use->span);
+      }
+    }
+    for (const auto& link : links_of(model_, ServiceView(model_[id]))) {
+      targets.emplace(model_.id_of(link.target), link.span);
+    }
+    for (const auto& [target, span] : targets) {
+      if (!narrowed_.contains(target)) grant_client_ports(target, span);
+    }
+  }
+
+  void add_route(model::RouteView route) {
+    const auto check_number = route.check_port().as<std::int64_t>();
+    for (const auto server : servers_of(route)) {
+      grant_endpoints(*server, server.span());
+      if (!check_number) continue;
+      grant_endpoints(fmt::format("{}:{}", server->substr(0, server->rfind(':')), *check_number),
+                      check_number.span());
+    }
+    for (const auto port : ports_of(route)) {
+      if (const auto service = model::as<ServiceView>(model_[port->owner])) {
+        grant_port(port->owner, port->key, route.span());
+        add_check_port(route, service, port);
+        add_surge_ports(service, port, route.span());
+      } else {
+        add_app(port->owner, route.span());
+      }
+    }
+  }
+
+  /// Grants the port of a route's health check; see backend/haproxy/targets.cpp.
+  void add_check_port(model::RouteView route, ServiceView service, PortView routed) {
+    const auto own = route.check_port();
+    const auto number = own.as<std::int64_t>();
+    if (!number) {
+      const auto key = own            ? own.text()
+                       : route.only() ? service.leader_check().port().optional()
+                                      : std::nullopt;
+      if (key) grant_port(routed->owner, *key, route.span());
+    } else if (!is_private(routed)) {
+      for (const auto id : service.on()) {
+        grant_address(routed.address().at(*id).value_or(model_.hosts[*id].address), *number, own.span());
+      }
+    } else {
+      for (const auto id : instances_[routed->owner]) {
+        grant_socket(fmt::format("{}:{}", model_[id].name, *number), id, {"tcp", *number, *number, true},
+                     own.span());
+      }
+    }
+  }
+
+  /// During an update, a second container of the service may get the requests, on ports that the host
+  /// chooses.
+  void add_surge_ports(ServiceView service, PortView routed, Span span) {
+    if (is_private(routed) || !overlap_obstacle(model_, service).empty()) return;
+    Socket socket{.protocol = "tcp", .first = first_surge_port};
+    for (const auto id : service.on()) socket.addresses.insert(model_.hosts[*id].address);
+    const auto name = fmt::format("{}.surge:{}-{}", service->name, socket.first, socket.last);
+    grant_socket(name, routed->owner, std::move(socket), span);
+  }
+
+  /// A proxy asks the schedulers for the tasks of an app.
+  void add_app(DeclId app, Span span) {
+    const auto named = model::schedulers_of(model_[app]);
+    for (const auto id : named.empty() ? marathons_of(model_) : named) grant_client_ports(id, span);
+    grant_agents(span);
+  }
+
+  /// Docker forwards the queries of a container from that container's own address.
+  void add_name_servers(ServiceView client) {
+    for (const auto& [id, block] : model_.runners) {
+      if (model_[block].kind != BlockType::dns) continue;
+      grant_ports(id, model_[block].span, [](PortView port) { return port.listen() == dns_port; });
+    }
+    for (const auto server : client.dns()) {
+      for (const auto address : server.variants()) grant_address(*address, dns_port, address.span());
+    }
+  }
+
+  /// The parts of a scheduler connect to each other and to the agents. So do the clients of an app.
+  void add_schedulers(DeclId id) {
+    if (const auto role = ServiceView(model_[id]).provides()) {
+      grant_agents(role.span());
+      for (const auto other : model::all<ServiceView>(model_)) {
+        if (other.provides()) grant_client_ports(model_.id_of(other), role.span());
+      }
+    }
+    for (const auto& edge : model_.edges) {
+      if (edge.from == id && model_[edge.to].kind == BlockType::app) grant_agents(edge.span);
+    }
+  }
+
+  const Model& model_;
+  AccessMatrix result_;
+  std::map<std::string, std::string> address_of_;  ///< by the name of a host
+  std::set<std::string> host_addresses_, agent_addresses_;
+  std::map<std::string, DeclId> service_named_;
+  std::map<DeclId, std::vector<DeclId>> instances_;  ///< the services that run a declared service or proxy
+  std::map<DeclId, std::vector<const model::AddressUse*>> uses_;  ///< by their reader
+
+  AccessMatrix::Grants* grants_ = nullptr;  ///< those of the current client
+  std::set<DeclId> narrowed_;               ///< the services of which it names a port
+};
+
+}  // namespace
+
+Isolation isolation_of(const Model& model) {
+  if (!model.cluster.valid()) return Isolation::off;
+  const auto mode = model::ClusterView(model[model.cluster]).isolation();
+  return mode == "enforce" ? Isolation::enforce : mode == "report" ? Isolation::report : Isolation::off;
+}
+
+bool is_isolated(const Model& model, ServiceView service) {
+  const auto is_managed = [&](const auto& name) { return !is_external_network(model, name); };
+  return isolation_of(model) != Isolation::off && std::ranges::any_of(networks_of(service), is_managed);
+}
+
+std::vector<Bypass> bypasses_of(const Model& model, ServiceView service) {
+  std::vector<Bypass> found;
+  if (service.network() != "bridge") return found;
+  if (service.privileged().is_true()) found.push_back({"is privileged", service.privileged().span()});
+  for (const auto name : service.capabilities().add()) {
+    if (name == "NET_RAW" || name == "NET_ADMIN" || name == "ALL") {
+      found.push_back({fmt::format("can forge its address with the capability `{}`", *name), name.span()});
+    }
+  }
+  for (const auto name : service.networks()) {
+    if (is_external_network(model, *name)) {
+      found.push_back({fmt::format("joins the external network `{}`", *name), name.span()});
+    }
+  }
+  return found;
+}
+
+bool Socket::overlaps(const Socket& other) const {
+  const bool has_protocol = protocol == other.protocol || protocol == "any" || other.protocol == "any";
+  return has_protocol && first <= other.last && other.first <= last &&
+         std::ranges::any_of(addresses,
+                             [&](const auto& address) { return other.addresses.contains(address); });
+}
+
+AccessMatrix access_matrix(const Model& model) {
+  return MatrixBuilder(model).build();
+}
+
+bool is_own(const Model& model, const Destination& destination, DeclId service) {
+  return original_of(model, destination.service) == original_of(model, service);
+}
+
+}  // namespace herdc::topology

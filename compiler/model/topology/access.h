@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "compiler/model/views.h"
+
+/// The ports in the cluster that the source of each container references. The firewall, `herdc plan`,
+/// `herdc check --breach` and `herdc graph` all read this. docs/concepts/isolation.md describes the rules.
+namespace herdc::topology {
+
+enum class Isolation { off, report, enforce };
+
+Isolation isolation_of(const model::Model& model);
+
+/// Returns whether the isolation is on, and `service` joins a Docker network that herdc manages.
+bool is_isolated(const model::Model& model, model::ServiceView service);
+
+/// A setting with which an isolated container can send packets that the firewall does not attribute to it.
+struct Bypass {
+  std::string reason;  ///< continues "because it": "is privileged"
+  Span span;
+};
+std::vector<Bypass> bypasses_of(const model::Model& model, model::ServiceView service);
+
+/// A range of ports, either in the containers of a service or on addresses of the hosts.
+struct Socket {
+  std::string protocol = "any";  ///< "tcp", "udp", or "any" for both
+  std::int64_t first = 1, last = 65535;
+  bool is_in_container = false;           ///< only a client on the same host and network can reach it
+  std::set<std::string> addresses = {};   ///< empty if `is_in_container`
+  std::set<std::string> open_hosts = {};  ///< the `address` of each host that has it on all of its addresses
+
+  bool overlaps(const Socket& other) const;
+};
+
+/// Something that a container can be allowed to connect to.
+struct Destination {
+  model::DeclId service;     ///< invalid for ports that no service declares
+  bool is_declared = false;  ///< it is an entry of the service's `ports`
+  std::vector<Socket> sockets = {};
+  std::vector<Span> origins = {};
+};
+
+struct AccessMatrix {
+  /// The names of the destinations that one client may connect to, each with the reference that allows it.
+  using Grants = std::map<std::string, Span, NaturalLess>;
+
+  /// By name: "db:5432", "dns:53/udp", "db:*" for all ports of its containers, "*:22" for a port of all
+  /// hosts, and "10.0.0.1:22" for that of one.
+  std::map<std::string, Destination, NaturalLess> destinations;
+  std::map<std::string, Grants> clients;  ///< by the name of each service and job that `is_isolated`
+  std::set<std::string> addresses;        ///< all IPv4 addresses of the cluster
+};
+
+/// Computes the matrix of a valid model, after the backends have added their services. It has no clients if
+/// the isolation is off.
+AccessMatrix access_matrix(const model::Model& model);
+
+/// Returns whether a destination belongs to `service` or to one of its replicas.
+bool is_own(const model::Model& model, const Destination& destination, model::DeclId service);
+
+}  // namespace herdc::topology

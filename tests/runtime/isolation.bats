@@ -1,0 +1,89 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154 # snippets are expanded later, and harness.bash sets the results of a run
+# The order in which the rules of the isolation come and go. light/isolation tests what the kernel does with them.
+load service
+
+rules=$HERD_ROOT/etc/herd/firewall
+without_loader='activate_firewall() { :; }; firewall_is_active() { :; }'
+plain="networks=(default); $without_loader"
+isolated="is_isolated=yes; $plain"
+run_flags='--restart=always --network=herd-shop'
+
+# allow_web DESTINATION
+allow_web() {
+  write_file "$GENERATED/machines/ops/isolation.conf" 'isolation_mode=enforce' 'isolated_blocks=(10.0.0.0/30)' \
+    'destination db:5432 tcp 5432:5432 container:db 10.0.0.2/32' 'link_of[db]=db' \
+    'destination node:9100 tcp 9100:9100 local:10.0.0.0/31' 'link_of[node]=node' \
+    'client_hosts[web]=ops1' "client_access[web]=$1"
+}
+
+# prepare yes|'': runs the part of prepare.sh that switches the isolation on or off.
+prepare() {
+  run_bash prepare/isolation "$without_loader"'
+    load_project; use_hosts_of ops; find_host; require_ownership; is_isolated=$1; prepare_isolation' "$1"
+  assert_status 0
+}
+
+open_ports() { cat "$rules"/shop.web.access.rules* | grep -oE 'dport [0-9]+' | sort -u | cut -c 7- | xargs; }
+
+setup_file() {
+  new_host
+  add_images
+  allow_web db:5432
+  deploy "$run_flags web:1" "$plain"
+  prepare yes
+  save_host switching
+  deploy "$run_flags --label=isolated=true web:1" "$isolated"
+  save_host isolated
+}
+
+setup() { restore_host isolated; }
+
+@test "a container from before the isolation suspends it until it is replaced" {
+  refute_file "$rules/shop.web.exempt.rules"
+  restore_host switching
+  write_service web "$run_flags --env=FAKE=no-start web:2" "$isolated"
+  web
+  assert_status 1
+  [[ -e $rules/shop.web.exempt.rules ]]
+}
+
+@test "a rollback to a release without isolation suspends it too, and switching it off ends that" {
+  deploy "$run_flags web:1" "$plain"
+  [[ -e $rules/shop.web.exempt.rules ]]
+  refute_file "$rules/shop.web.access.rules"
+  prepare ''
+  refute_file "$rules/shop.web.exempt.rules"
+  refute_file "$rules/shop.isolation.host.rules"
+}
+
+@test "the host grants new access at once, and the service gives up the previous one after its update" {
+  allow_web node:9100
+  prepare yes
+  assert_equal "$(open_ports)" '5432 9100'
+  web
+  assert_log 'update in place' 'isolation: rules missing or changed -> loaded' healthy
+  assert_equal "$(open_ports)" 9100
+}
+
+@test "several networks need Docker 25, and an external one gets no MAC address" {
+  docker network create lan
+  write_service web "$run_flags --network-alias=www web:2" "$isolated; networks+=(own:back external:lan)"
+  docker fake info ServerVersion 20.10.24
+  web
+  assert_status 2
+  assert_output 'needs Docker 25, but this host has 20.10.24'
+  assert_untouched
+  web --print
+  assert_output '--network=name=lan,alias=www' ':00:00,alias=www'
+  refute_output 'network connect'
+}
+
+@test "the status names each recorded connection, and does not fail" {
+  table=$(grep -o 'herd-[0-9a-f]*-tcp' "$rules/shop.web.access.rules")
+  write_file "$HERD_ROOT/proc/net/ipt_hashlimit/$table" '9 0.0.0.0:0->'{10.0.0.1:9100,10.0.0.3:22,172.18.0.9:80}' 1 1 1'
+  web --status
+  assert_status 0
+  assert_output 'connection node:9100: links = [node]' 'connection 10.0.0.3:22: host_links = [22]' \
+    'connection 172.18.0.9:80: no service has this address'
+}
