@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Running a command in the service's container, or in a temporary one like it.
 import common/messages common/this_host
-import service/begin service/containers service/data_guards service/definition service/image service/network
+import service/begin service/containers service/data_guards service/definition service/image service/isolation
+import service/network
 import service/options service/secrets service/settings service/volumes
 
 # Implements --exec. The command gets the standard streams of this script, and decides its exit status.
@@ -38,6 +39,7 @@ execute_in_new_container() {
     esac
   done
   guard_flags words
+  identity_flags words temporary
   words+=(--rm --interactive ${options[tty]:+--tty} --no-healthcheck --log-driver=none "--entrypoint=$1")
 
   create_with_secrets "${words[@]}" "$image_id" "${@:2}" </dev/null >/dev/null ||
