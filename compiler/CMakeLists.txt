@@ -31,7 +31,7 @@ herdc_layer(checks FOLDERS products INCLUDES topology validation)
 herdc_layer(images INCLUDES graph topology artifact)
 herdc_layer(runtime INCLUDES images)
 herdc_layer(launcher INCLUDES runtime)
-herdc_layer(backend/api INCLUDES images)
+herdc_layer(backend/api INCLUDES images checks)
 add_subdirectory(backend)
 herdc_layer(output INCLUDES artifact diagnostics platform)
 
@@ -60,7 +60,8 @@ target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSI
 # Embedded files: the standard library, the pages of `herdc explain`, and the template of `herdc init`.
 file(GLOB_RECURSE standard_library CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/stdlib/*.herd ${CMAKE_SOURCE_DIR}/stdlib/*.sh
   ${CMAKE_SOURCE_DIR}/stdlib/*Dockerfile ${CMAKE_SOURCE_DIR}/stdlib/*.pl
-  ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk ${CMAKE_SOURCE_DIR}/stdlib/*.xml)
+  ${CMAKE_SOURCE_DIR}/stdlib/*.jq ${CMAKE_SOURCE_DIR}/stdlib/*.awk ${CMAKE_SOURCE_DIR}/stdlib/*.xml
+  ${CMAKE_SOURCE_DIR}/stdlib/*.yml ${CMAKE_SOURCE_DIR}/stdlib/*.tmpl)
 herdc_embed(herdc_pipeline standard_library ${CMAKE_SOURCE_DIR}/stdlib ${standard_library})
 herdc_embed(herdc_model official_images ${CMAKE_SOURCE_DIR}/stdlib ${CMAKE_SOURCE_DIR}/stdlib/official_images.yaml)
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)

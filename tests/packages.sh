@@ -78,15 +78,16 @@ boot_set=(qemu-system-x86 qemu-utils ovmf ipxe ipxe-qemu tftpd-hpa)
 
 if [[ $(system) == 'debian 12' ]]; then
   build_set+=(catch2)
+  integration_set+=(prometheus) # promtool
 else
   build_set+=(libcatch2-dev)
-  integration_set+=(docker-cli docker-buildx)
+  integration_set+=(docker-cli docker-buildx promtool)
 fi
 
 # Units that installing these packages would enable.
 units=(
   haproxy.service postgresql.service docker.service docker.socket containerd.service docker-registry.service
-  named.service named-resolvconf.service kea-dhcp4-server.service nginx.service
+  named.service named-resolvconf.service kea-dhcp4-server.service nginx.service prometheus.service
 )
 
 fail() {

@@ -31,14 +31,6 @@ struct FailureDomain {
   std::vector<HostId> hosts;
 };
 
-/// An effect on some workloads that occurs when `threshold` hosts of a certain set have failed.
-struct Outage {
-  enum class Effect { stopped, no_quorum, cut_off };
-  std::vector<DeclId> workloads;
-  std::size_t threshold;
-  Effect effect;
-};
-
 /// The number of an outage's hosts that are in one failure domain.
 struct Contribution {
   std::size_t outage;
@@ -56,7 +48,9 @@ std::vector<model::Edge> runtime_dependencies(const Model& model) {
                        [&](const auto& edge) { return is_dependency(edge) && model[edge.from].in_use; });
   std::ranges::copy_if(model.outside_edges, std::back_inserter(edges), is_dependency);
   std::erase_if(edges, [&](const auto& edge) {
-    return topology::is_server(model, edge.from) || model::keyword_of(model, model[edge.from]) == "job" ||
+    const bool is_monitor = model::as<ServiceView>(model[edge.from]).alerts().exists();
+    return is_monitor || topology::is_server(model, edge.from) ||
+           model::keyword_of(model, model[edge.from]) == "job" ||
            model::keyword_of(model, model[edge.to]) == "job";
   });
   return edges;
@@ -131,6 +125,12 @@ class FailureSearch {
     return std::move(losses_);
   }
 
+  FailureModel failure_model() const {
+    FailureModel result{outages_, {}};
+    for (const auto& [id, direct] : dependents_) result.dependents[id] = dependents_of({id});
+    return result;
+  }
+
  private:
   using Effect = Outage::Effect;
 
@@ -179,6 +179,7 @@ class FailureSearch {
 
   void add_outage(Outage outage, const std::vector<HostId>& hosts) {
     for (const auto host : hosts) outages_on_[host].push_back(outages_.size());
+    outage.hosts = hosts;
     outages_.push_back(std::move(outage));
   }
 
@@ -290,27 +291,26 @@ class FailureSearch {
     collect(Effect::stopped, loss.lost);
     collect(Effect::no_quorum, loss.no_majority);
     collect(Effect::cut_off, loss.cut_off);
-    add_dependents(std::move(affected), loss.cut_off);
+    for (const auto id : dependents_of(affected)) loss.cut_off.push_back(model_[id].path);
     for (auto* paths : {&loss.lost, &loss.no_majority, &loss.cut_off}) {
       std::ranges::sort(*paths, NaturalLess{});
     }
     return loss;
   }
 
-  /// Appends the paths of the other workloads that depend on the `affected` ones, directly or indirectly.
-  void add_dependents(std::set<DeclId> affected, std::vector<std::string>& paths) const {
+  /// Returns the other workloads that depend on the `affected` ones, directly or indirectly.
+  std::set<DeclId> dependents_of(const std::set<DeclId>& affected) const {
+    std::set<DeclId> found;
     std::vector<DeclId> pending(affected.begin(), affected.end());
     while (!pending.empty()) {
       const auto dependents = dependents_.find(pending.back());
       pending.pop_back();
       if (dependents == dependents_.end()) continue;
       for (const auto id : dependents->second) {
-        if (affected.insert(id).second) {
-          pending.push_back(id);
-          paths.push_back(model_[id].path);
-        }
+        if (!affected.contains(id) && found.insert(id).second) pending.push_back(id);
       }
     }
+    return found;
   }
 
   const Model& model_;
@@ -354,6 +354,10 @@ std::vector<Risk> find_risks(const Model& model) {
   }
   std::ranges::sort(risks, NaturalLess{}, &Risk::app);
   return risks;
+}
+
+FailureModel describe_failures(const Model& model) {
+  return FailureSearch(model, 1).failure_model();
 }
 
 Result<std::vector<Loss>> find_losses(const Model& model, std::size_t max_failures) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -8,6 +10,24 @@
 
 /// The failure analysis behind `herdc check --survive`.
 namespace herdc::checks {
+
+/// An effect on some workloads that occurs when `threshold` of `hosts` have failed.
+struct Outage {
+  enum class Effect { stopped, no_quorum, cut_off };
+  std::vector<model::DeclId> workloads;
+  std::size_t threshold;
+  Effect effect;
+  std::vector<model::HostId> hosts = {};
+};
+
+/// The facts from which `find_losses` derives the effects of each failure.
+struct FailureModel {
+  std::vector<Outage> outages;
+  /// The workloads that are cut off when a declaration is lost, directly or indirectly.
+  std::map<model::DeclId, std::set<model::DeclId>> dependents;
+};
+
+FailureModel describe_failures(const model::Model& model);
 
 /// A set of hosts and racks that fail together, and the effect on the workloads. All names are sorted.
 struct Loss {

@@ -32,6 +32,7 @@ void add_undrain(CLI::App& app, Options& options);
 void add_reboot(CLI::App& app, Options& options);
 void add_reinstall(CLI::App& app, Options& options);
 void add_status(CLI::App& app, Options& options);
+void add_alerts(CLI::App& app, Options& options);
 void add_logs(CLI::App& app, Options& options);
 void add_run(CLI::App& app, Options& options);
 void add_up(CLI::App& app, Options& options);

@@ -412,6 +412,8 @@ void add_verify(CLI::App& app, Options& options) {
 }
 
 constexpr std::array commands = {
+    Command{Topic::operate, "alerts", "Send a test message through the deployed alerts", add_alerts,
+            run_alerts, true},
     Command{Topic::review, "audit", "Check that built images come from their Dockerfiles and from herd.lock",
             add_audit, run_audit},
     Command{Topic::review, "blame", "Show which source lines produced a generated line", add_blame,

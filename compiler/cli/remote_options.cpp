@@ -324,6 +324,14 @@ void add_status(CLI::App& app, Options& options) {
   add_format(app, options, "Output format");
 }
 
+void add_alerts(CLI::App& app, Options& options) {
+  app.add_option("ACTION", "What to do; `test` sends a message from the report of a host to each receiver")
+      ->check(one_of({"test"}))
+      ->required();
+  add_remote(app, options);
+  add_host_limit(app, options);
+}
+
 void add_logs(CLI::App& app, Options& options) {
   auto& remote = options.remote;
   auto& logs = options.logs;

@@ -16,6 +16,7 @@
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/mesos/backend.h"
 #include "compiler/backend/nomad/backend.h"
+#include "compiler/backend/prometheus/backend.h"
 #include "compiler/backend/pxe/backend.h"
 #include "compiler/support/base/assert.h"
 
@@ -23,9 +24,9 @@ namespace herdc::backend {
 namespace {
 
 constexpr std::array registered = {
-    docker::backend, mesos::backend,      marathon::backend, chronos::backend,
-    nomad::backend,  kubernetes::backend, haproxy::backend,  dns::backend,
-    dhcp::backend,   pxe::backend,        ansible::backend,
+    docker::backend, mesos::backend,      marathon::backend,   chronos::backend,
+    nomad::backend,  kubernetes::backend, haproxy::backend,    dns::backend,
+    dhcp::backend,   pxe::backend,        prometheus::backend, ansible::backend,
 };
 
 /// Returns the subject of the sentence "… ignores this field", or "" if the field is honoured.

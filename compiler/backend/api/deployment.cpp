@@ -8,6 +8,7 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/start_order.h"
+#include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/model/topology/engines/marathons.h"
@@ -100,6 +101,12 @@ class DeploymentBuilder {
     for (auto& service : result_.services) add_dependencies(service);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     add_clients();
+    if (const auto alerts = topology::evaluator_of(model_).alerts()) {
+      result_.alerts = {.notifier = model_[*alerts.notifier()].name,
+                        .command = alerts.command().to_vector(),
+                        .interval_seconds = alerts.interval()->milliseconds / 1000,
+                        .posts_deployments = alerts.posts_deployments().is_true()};
+    }
     add_mounts();
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);

@@ -10,6 +10,7 @@
 #include "compiler/backend/docker/scripts.h"
 #include "compiler/images/users.h"
 #include "compiler/model/start_order.h"
+#include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
@@ -218,6 +219,7 @@ class Emitter {
                      .architecture = std::string(topology::architecture_of(model_[id])),
                      .architecture_span = topology::architecture_field(model_[id]).span(),
                      .agent = agent_restriction(model_, id)};
+    result.report_interval = topology::evaluator_of(model_).alerts().interval();
     for (const auto path : directories_of(model_[id])) result.directories.push_back({*path, path.span()});
     return result;
   }

@@ -455,6 +455,9 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
     std::ranges::copy(host_setup.boot_origins, std::back_inserter(origins));
     lines.add("boot_unit=" + literal(host_setup.boot_unit), origins);
   }
+  if (const auto interval = host_setup.report_interval) {
+    lines.add(fmt::format("report_seconds={}", interval->milliseconds / 1000), interval.span());
+  }
   lines.add("directories=(");
   for (const auto& directory : host_setup.directories) {
     lines.add("  " + literal(directory.path), directory.span);

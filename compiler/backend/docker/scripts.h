@@ -100,6 +100,8 @@ struct HostSetup {
   std::vector<Directory> directories = {};
   std::string boot_unit = {};           ///< The unit's file name; empty if the group runs no services.
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
+  /// Absent unless the cluster has alerts.
+  model::Typed<model::Duration> report_interval = {};
 };
 /// Renders machines/GROUP/prepare.sh.
 artifact::Lines prepare_script(const HostSetup& host_setup);

@@ -657,6 +657,19 @@ Answer HostClient::run_job(const Launcher& launcher, const JobRun& run) const {
   return run_sent_launcher(launcher, concat({{"--run", run.name}, job_options(run)}));
 }
 
+// --- Alerts ---
+
+Answer HostClient::notify(const Words& arguments) const {
+  const auto& alerts = hosts_.scope.cluster.alerts.value();
+  return call(Duration::hint, {concat({{"notify", "15", alerts.notifier}, alerts.command, arguments})});
+}
+
+Answer HostClient::test_alerts(std::chrono::seconds limit) const {
+  const auto& alerts = hosts_.scope.cluster.alerts.value();
+  return call(Duration::change,
+              {concat({{"test_alerts", std::to_string(limit.count()), alerts.notifier}, alerts.command})});
+}
+
 // --- Maintenance ---
 
 Answer HostClient::mark(HostState state) const {

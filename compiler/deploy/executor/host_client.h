@@ -198,6 +198,13 @@ class HostClient {
   /// Runs the deployed version of a job on a scheduler.
   Answer run_job(const Launcher& launcher, const JobRun& run) const;
 
+  // --- Alerts ---
+
+  /// Runs the command of the cluster's alerts. Exits with status 3 if the notifier is not running here.
+  Answer notify(const Words& arguments) const;
+  /// Adds a test alert to the host's report, and waits for its message. The log describes each receiver.
+  Answer test_alerts(std::chrono::seconds limit) const;
+
   // --- Maintenance ---
 
   Answer mark(HostState state) const;

@@ -2,6 +2,7 @@
 
 #include <ranges>
 
+#include "compiler/deploy/executor/alerts.h"
 #include "compiler/deploy/executor/blocked_ports.h"
 #include "compiler/deploy/executor/display/summary.h"
 #include "compiler/deploy/executor/images.h"
@@ -86,6 +87,9 @@ class Session {
     }
     record_and_unlock();
     ending_.seconds = std::chrono::duration<double>(Clock::now() - start_).count();
+    if (is_in_history() && !request_.maintenance) {
+      post_deployment(hosts_, end_entry(history_entry(), ending_.has_succeeded), ending_, emit_);
+    }
     Summary(hosts_.scope, plan_, ending_, emit_).show();
     return ending_.has_succeeded && !ending_.has_failed_checks;
   }
@@ -124,6 +128,7 @@ class Session {
       append_entry(hosts_, lock_.first_host(), history_entry(), emit_);
     }
 
+    const Silence silence(hosts_, plan_, request_.entry, emit_);
     auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks_);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;

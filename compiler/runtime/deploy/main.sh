@@ -3,7 +3,7 @@
 import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
-import deploy/connections deploy/scripts deploy/session deploy/usage
+import deploy/alerts deploy/connections deploy/scripts deploy/session deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -66,6 +66,9 @@ declare -gA operations=(
   ['read_os']='admitted read_os'
   ['fetch_os']='exclusive fetch_os'
   ['reinstall']='exclusive reinstall_host'
+
+  ['notify']='admitted run_notifier'
+  ['test_alerts']='admitted test_alerts'
 
   ['log_command']='admitted log_command'
   ['read_log']='admitted read_log'

@@ -1,0 +1,171 @@
+#include "compiler/backend/prometheus/backend.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/backend/prometheus/cluster.h"
+#include "compiler/model/topology/alerts.h"
+#include "compiler/runtime/runtime.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::prometheus {
+namespace {
+
+constexpr std::size_t tested_failures = 2;
+
+// The files of `config` in stdlib/prometheus/prometheus.herd.
+constexpr std::string_view common_rules = "/etc/prometheus/herd-alerts.yml";
+constexpr std::string_view cluster_rules = "/etc/prometheus/herd-cluster.yml";
+constexpr std::string_view notifier_config = "/etc/alertmanager/alertmanager.yml";
+
+Document to_document(model::AnyView value, DiagnosticSink& sink) {
+  const auto span = value.span();
+  if (const auto flag = value.as<bool>(); flag.exists()) return Document::boolean(*flag, span);
+  if (const auto number = value.as<std::int64_t>()) return Document::integer(*number, span);
+  if (const auto text = value.as_string()) return Document::string(*text, span);
+
+  auto result = value.as_list() ? Document::array(span) : Document::object(span);
+  for (const auto item : value.as_list()) result.add(to_document(item, sink));
+  for (const auto& [key, member] : value.as_map()) {
+    if (member) result.put(key, to_document(member, sink));
+  }
+  if (!value.as_list() && !value.as_map()) {
+    sink.report(catalog::invalid_alerts, span,
+                "a setting must be a string, an integer, a bool, a list or a map")
+        .with_hint(
+            "write a duration as \"5m\"; list a secret in `secrets`, and read /run/secrets/NAME with a "
+            "key that ends in `_file`");
+  }
+  return result;
+}
+
+class Emitter {
+ public:
+  Emitter(const Cluster& cluster, artifact::Tree& tree, DiagnosticSink& sink)
+      : cluster_(cluster), model_(cluster.model), tree_(tree), sink_(sink) {}
+
+  void run() {
+    for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
+      for (const auto id : model_.of_kind(kind)) add_report_script(model_[id]);
+    }
+
+    const auto& notifier = model_[*cluster_.alerts().notifier()];
+    replace(notifier, notifier_config, notifier_settings());
+    replace(cluster_.evaluator, cluster_rules, describe_cluster(cluster_));
+    add_tests();
+  }
+
+ private:
+  static std::string path_of(const model::Declaration& service, std::string_view file) {
+    return fmt::format("core/{}{}", service.name, file);
+  }
+
+  void add(const Document& document, const std::string& path, const std::string& owner) {
+    artifact::Lines lines(cluster_.alerts().span());
+    lines.add(image::banner).append(artifact::print_yaml(document));
+    tree_.add(std::move(lines).finish(path, owner, false));
+  }
+
+  /// Replaces the contents of a file in the `config` of a service.
+  void replace(const model::Declaration& service, std::string_view file, const Document& document) {
+    if (const auto found = tree_.artifacts.find(path_of(service, file)); found != tree_.artifacts.end()) {
+      add(document, found->first, found->second.owner);
+    } else if (!tree_.is_too_large() && !sink_.has_errors()) {
+      sink_
+          .report(catalog::invalid_alerts, cluster_.alerts().span(),
+                  fmt::format("the `config` of `{}` lacks {}", service.name, file))
+          .with_hint("declare the alerts with `std.prometheus.alerts`");
+    }
+  }
+
+  Document notifier_settings() {
+    auto settings = to_document(model::AnyView(cluster_.alerts().notifier_settings()), sink_);
+    auto rules = Document{settings.array_at("inhibit_rules"), settings.span};
+    for (auto& rule : inhibitions(cluster_)) rules.add(std::move(rule));
+    settings.put("inhibit_rules", std::move(rules));
+    return settings;
+  }
+
+  void add_report_script(const model::Declaration& group) {
+    const auto span = cluster_.alerts().span();
+    auto lines = runtime::script_head(fmt::format("Publishes the report of a host of group {}.", group.name),
+                                      {group.span, span});
+    runtime::add_import(lines, "prometheus/report", 2);
+    lines.add("").add("group=" + runtime::literal(group.name)).add("").add("report_main \"$@\"");
+    tree_.add(std::move(lines).finish("machines/" + group.name + "/report.sh", cluster_owner(), true));
+    runtime::add_module(tree_, "prometheus/report", model_[model_.cluster]);
+  }
+
+  /// The tests need the deployed cluster. There are none if `herdc check --survive` cannot list the failures.
+  void add_tests() {
+    const auto losses = checks::find_losses(model_, tested_failures);
+    if (!losses || !cluster_.deployment.unpinned.empty()) return;
+    const std::vector rule_files = {"../" + path_of(cluster_.evaluator, cluster_rules),
+                                    "../" + path_of(cluster_.evaluator, common_rules)};
+    add(rule_tests(cluster_, *losses, rule_files), "alerts/tests.yml", cluster_owner());
+  }
+
+  std::string cluster_owner() const { return "cluster " + model_[model_.cluster].name; }
+
+  const Cluster& cluster_;
+  const model::Model& model_;
+  artifact::Tree& tree_;
+  DiagnosticSink& sink_;
+};
+
+/// Reports the first failure of one host or rack that affects a workload, and leaves nothing to report it.
+void check_blind_spots(const model::Model& model, model::ServiceView evaluator, DiagnosticSink& sink) {
+  const auto alerts = evaluator.alerts();
+  const auto losses = checks::find_losses(model, 1);
+  if (alerts.has_heartbeat().is_true() || !losses) return;
+  const Names reporters = {evaluator->path, model[*alerts.notifier()].path};
+  const auto is_reporter = [&](const std::string& path) { return reporters.contains(path); };
+  const auto is_workload = [&](const std::string& path) {
+    return !is_reporter(path) && path != model[*alerts.exporter()].path;
+  };
+
+  for (const auto& loss : *losses) {
+    const auto reporter = std::ranges::find_if(loss.lost, is_reporter);
+    if (reporter == loss.lost.end()) continue;
+    for (const auto* affected : {&loss.lost, &loss.no_majority, &loss.cut_off}) {
+      const auto workload = std::ranges::find_if(*affected, is_workload);
+      if (workload == affected->end()) continue;
+      const auto& owner = evaluator->owner.valid() ? model[evaluator->owner] : *evaluator;
+      sink.report(catalog::unreported_failure, owner.span,
+                  loss.racks.empty() ? loss.machines.front() : "rack " + loss.racks.front(), *workload,
+                  *reporter)
+          .with_hint(
+              "set `heartbeat` to the URL of a monitor outside the cluster, or add a host to `on` that does "
+              "not fail with it");
+      return;
+    }
+  }
+}
+
+}  // namespace
+
+void check_alerts(const model::Model& model, DiagnosticSink& sink) {
+  const auto evaluator = topology::evaluator_of(model);
+  if (!evaluator) return;
+  for (const auto service : model::all<model::ServiceView>(model)) {
+    if (service.alerts() && &*service != &*evaluator) {
+      sink.report(catalog::invalid_alerts,
+                  service->owner.valid() ? model[service->owner].span : service->span,
+                  fmt::format("`{}` already evaluates those of the cluster", evaluator->path))
+          .with_hint("declare the alerts once; `settings` can route them to further receivers");
+      return;
+    }
+  }
+  check_blind_spots(model, evaluator, sink);
+}
+
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
+  const auto evaluator = topology::evaluator_of(input.model);
+  if (!evaluator) return;
+  const Cluster cluster{input.model, input.sources, evaluator, backend::describe_deployment(input, tree),
+                        checks::describe_failures(input.model)};
+  Emitter(cluster, tree, sink).run();
+}
+
+}  // namespace herdc::prometheus

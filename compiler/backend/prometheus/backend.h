@@ -1,0 +1,28 @@
+#pragma once
+
+#include <array>
+
+#include "compiler/backend/api/backend.h"
+
+/// Generates the parts of the alerts that depend on the cluster. stdlib/prometheus/ has all others, and
+/// docs/reference/alerts.md describes how they fit together.
+namespace herdc::prometheus {
+
+/// Completes the configuration of the services in `alerts`, and adds the reports of the hosts and the tests.
+/// The Docker backend must have added its files to `tree`.
+void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
+
+/// Reports a second service with `alerts`, and a failure that stops the alerts together with a service.
+void check_alerts(const model::Model& model, DiagnosticSink& sink);
+
+inline constexpr std::array rules = {topology::Rule{"alerts", &check_alerts}};
+
+inline constexpr backend::Backend backend = {
+    .name = "prometheus",
+    .summary = "Alerting rules, their inhibitions and their tests",
+    .honours = {},
+    .emit = &emit,
+    .rules = rules,
+};
+
+}  // namespace herdc::prometheus

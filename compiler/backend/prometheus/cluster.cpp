@@ -1,0 +1,41 @@
+#include "compiler/backend/prometheus/cluster.h"
+
+#include <fmt/format.h>
+
+#include "compiler/support/base/text.h"
+
+namespace herdc::prometheus {
+
+bool Cluster::is_monitor(DeclId id) const {
+  return id == model.id_of(evaluator) || alerts().exporter() == id || alerts().notifier() == id;
+}
+
+std::string Cluster::source_of(DeclId id) const {
+  while (model[id].owner.valid() && sources.place(model[id].span).starts_with(standard_prefix)) {
+    id = model[id].owner;
+  }
+  return sources.place(model[id].span);
+}
+
+std::string one_of(std::string_view label, const Names& values) {
+  std::vector<std::string> patterns;
+  for (const auto& value : values) {
+    // Among the characters of names, only the dot is special. Both programs read brackets alike.
+    patterns.push_back(replace_all(value, ".", "[.]"));
+  }
+  return fmt::format("{}=~\"{}\"", label, join(patterns, "|"));
+}
+
+Document strings(const std::vector<std::string>& values, Span span) {
+  auto array = Document::array(span);
+  for (const auto& value : values) array.add(Document::string(value, span));
+  return array;
+}
+
+Document members(const std::map<std::string, std::string>& values, Span span) {
+  auto object = Document::object(span);
+  for (const auto& [name, value] : values) object.put(name, Document::string(value, span));
+  return object;
+}
+
+}  // namespace herdc::prometheus

@@ -1,0 +1,144 @@
+// The inhibition rules of Alertmanager. Their sources are the outages of stdlib/prometheus/alerts.yml.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/backend/prometheus/cluster.h"
+#include "compiler/model/workloads.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::prometheus {
+namespace {
+
+class InhibitionBuilder {
+ public:
+  explicit InhibitionBuilder(const Cluster& cluster) : cluster_(cluster), model_(cluster.model) {}
+
+  Document::Array build() && {
+    for (const auto kind : {schema::BlockType::service, schema::BlockType::app}) {
+      for (const auto id : model_.of_kind(kind)) add_dependents(id);
+    }
+    for (const auto& service : cluster_.deployment.services) {
+      add_peer_checks(service);
+      add_local_routes(service);
+    }
+    for (const auto& [route, targets] : cluster_.deployment.backends) add_servers(route, targets);
+    return std::move(rules_);
+  }
+
+ private:
+  using Matchers = std::vector<std::string>;
+  using Route = std::pair<std::string, std::string>;  ///< the names of a proxy and of its backend
+
+  struct Inhibition {
+    Matchers outage, failure;
+    bool is_on_same_host = false;
+  };
+
+  void add(Inhibition inhibition, Span span) {
+    inhibition.outage.emplace_back("alertname=\"Outage\"");
+    inhibition.failure.emplace_back("alertname=\"Failure\"");
+    auto& rule = rules_.emplace_back(Document::object(span));
+    rule.put("source_matchers", strings(inhibition.outage, span));
+    rule.put("target_matchers", strings(inhibition.failure, span));
+    if (inhibition.is_on_same_host) rule.put("equal", strings({"instance"}, span));
+  }
+
+  bool depends_on(DeclId client, DeclId server) const {
+    const auto found = cluster_.failures.dependents.find(server);
+    return found != cluster_.failures.dependents.end() && found->second.contains(client);
+  }
+
+  /// Returns the workloads that cannot work without `server`. In a cycle, either one may be the cause.
+  Names clients_of(DeclId server) const {
+    Names names;
+    if (const auto found = cluster_.failures.dependents.find(server);
+        found != cluster_.failures.dependents.end()) {
+      for (const auto client : found->second) {
+        if (!depends_on(server, client)) names.insert(model_[client].name);
+      }
+    }
+    for (const auto& edge : model_.edges) {
+      if (model_.jobs.contains(edge.from) && (edge.to == server || depends_on(edge.to, server))) {
+        names.insert(model_[edge.from].name);
+      }
+    }
+    return names;
+  }
+
+  /// While a workload is unavailable, so are its clients, and the routes to all of them.
+  void add_dependents(DeclId id) {
+    if (model_.jobs.contains(id)) return;
+    const auto& server = model_[id];
+    const Matchers outage = {"scope=\"service\"", one_of("service", {server.name})};
+    auto affected = clients_of(id);
+    if (!affected.empty()) {
+      add({.outage = outage, .failure = {"kind=~\"service|check\"", one_of("service", affected)}},
+          server.span);
+    }
+
+    affected.insert(server.name);
+    std::map<std::string, Names> routes;  // by proxy
+    for (const auto& [route, targets] : cluster_.deployment.backends) {
+      if (std::ranges::any_of(targets, [&](const auto& name) { return affected.contains(name); })) {
+        routes[route.first].insert(route.second);
+      }
+    }
+    for (const auto& [proxy, backends] : routes) {
+      add({.outage = outage, .failure = {one_of("service", {proxy}), one_of("route", backends)}},
+          server.span);
+    }
+  }
+
+  void add_peer_checks(const Deployment::Service& service) {
+    Names names;
+    for (const auto& [name, check] : model::checks_of(model_, model_[service.id])) {
+      if (check.covers_peers().is_true()) names.insert(name);
+    }
+    if (names.empty()) return;
+    const auto own = one_of("service", {service.name});
+    add({.outage = {"scope=\"member\"", own}, .failure = {own, one_of("check", names)}},
+        model_[service.id].span);
+  }
+
+  /// A proxy that reaches only the container on its own host loses the route with that container.
+  void add_local_routes(const Deployment::Service& service) {
+    for (const auto& route : service.routes) {
+      if (!route.is_local) continue;
+      const auto backend = split(route.server_prefix, "/")[1];
+      add({.outage = {"scope=\"member\"", one_of("service", {service.name})},
+           .failure = {one_of("service", {route.proxy}), one_of("route", {backend})},
+           .is_on_same_host = true},
+          model_[service.id].span);
+    }
+  }
+
+  /// A proxy marks the server of a lost member down. The task of an app may have been on any host.
+  void add_servers(const Route& route, const Names& targets) {
+    if (targets.empty()) return;
+    const auto is_app = [&](const auto& name) { return cluster_.deployment.find_service(name) == nullptr; };
+    const Matchers failure = {"check=\"server\"", one_of("service", {route.first}),
+                              one_of("route", {route.second})};
+    auto services = targets;
+    for (const auto& service : cluster_.deployment.services) {
+      if (targets.contains(service.declared_name())) services.insert(service.name);
+    }
+    const auto span = cluster_.alerts().span();
+    if (std::erase_if(services, is_app) > 0) add({.outage = {"scope=\"host\""}, .failure = failure}, span);
+    if (!services.empty())
+      add({.outage = {"scope=\"member\"", one_of("service", services)}, .failure = failure}, span);
+  }
+
+  const Cluster& cluster_;
+  const model::Model& model_;
+  Document::Array rules_;
+};
+
+}  // namespace
+
+Document::Array inhibitions(const Cluster& cluster) {
+  return InhibitionBuilder(cluster).build();
+}
+
+}  // namespace herdc::prometheus

@@ -1,0 +1,111 @@
+#include "compiler/deploy/executor/alerts.h"
+
+#include <fmt/format.h>
+
+#include <condition_variable>
+
+#include "compiler/deploy/executor/rollout/progress.h"
+#include "compiler/deploy/planner/silences.h"
+#include "compiler/support/base/text.h"
+
+namespace herdc::deploy {
+namespace {
+
+// In intervals of the alerts.
+constexpr int silence_length = 8, renewal_period = 2, test_length = 4;
+constexpr std::chrono::seconds slowest_report(120);
+
+/// Returns the hosts of the notifier. Those outside the scope may be down, so they are the last resort.
+Names notifier_hosts(const Scope& scope) {
+  const auto& all = scope.service(scope.cluster.alerts.value().notifier).hosts;
+  Names selected(all.begin(), all.end());
+  std::erase_if(selected, [&](const auto& host) { return !scope.hosts.contains(host); });
+  return selected.empty() ? Names(all.begin(), all.end()) : selected;
+}
+
+/// Runs the notifier's command on its hosts, of which one is enough. Returns the best answer.
+Answer notify(const Hosts& hosts, const Words& arguments) {
+  const int interrupts = platform::InterruptCounter::count();
+  const auto call = [&](const HostClient& host) { return host.tolerating(interrupts).notify(arguments); };
+  std::optional<Answer> best;
+  for (const auto& [host, answer] : on_each(hosts, notifier_hosts(hosts.scope), call)) {
+    if (!best || answer.ok() || best->is_waiting()) best = answer;
+  }
+  return best.value();
+}
+
+std::string describe_command(const HistoryEntry& entry) {
+  return fmt::format("`{}` by {}@{}", entry.command, entry.user, entry.machine);
+}
+
+}  // namespace
+
+Silence::Silence(const Hosts& hosts, const Plan& plan, const HistoryEntry& entry, const EventSink& emit)
+    : hosts_(hosts) {
+  const auto& alerts = hosts.scope.cluster.alerts;
+  const auto subjects = disturbed_by(plan, hosts.scope);
+  if (!alerts || subjects.empty()) return;
+  arguments_ = concat({{"silence", std::to_string(silence_length * alerts->interval_seconds),
+                        fmt::format("{} at {}", describe_command(entry), entry.id)},
+                       {subjects.begin(), subjects.end()}});
+
+  // If the notifier has yet to be deployed, a renewal reaches it before its first message.
+  if (const auto answer = notify(hosts, arguments_); !answer.ok() && !answer.is_waiting()) {
+    emit(Event::finding("warning: cannot silence the alerts: " + answer.reason()));
+  }
+  renewals_ = std::jthread([this](const std::stop_token& stop) { renew_until_stopped(stop); });
+}
+
+Silence::~Silence() {
+  if (!renewals_.joinable()) return;
+  renewals_.request_stop();
+  renewals_.join();
+  if (!was_interrupted()) notify(hosts_, arguments_);
+}
+
+void Silence::renew_until_stopped(const std::stop_token& stop) const {
+  const std::chrono::seconds period(renewal_period * hosts_.scope.cluster.alerts.value().interval_seconds);
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  const auto is_stopped = [&] { return stop.stop_requested(); };
+  while (!std::condition_variable_any().wait_for(lock, stop, period, is_stopped)) notify(hosts_, arguments_);
+}
+
+void post_deployment(const Hosts& hosts, const HistoryEntry& entry, const Summary::Ending& ending,
+                     const EventSink& emit) {
+  const auto& alerts = hosts.scope.cluster.alerts;
+  if (!alerts || !alerts->posts_deployments) return;
+  auto text = fmt::format("{} {} after {:.0f} s", describe_command(entry),
+                          entry.result == "interrupted" ? "was interrupted" : entry.result, ending.seconds);
+  if (ending.has_failed_checks) text += ", but not all checks have passed";
+  if (!entry.commit.empty()) {
+    text += fmt::format(" (commit {}{})", entry.commit.substr(0, 12), entry.is_modified ? ", modified" : "");
+  }
+
+  if (const auto answer = notify(hosts, {"post", entry.id, text}); !answer.ok()) {
+    emit(Event::finding("warning: cannot send the result as a message: " + answer.reason()));
+  }
+}
+
+bool test_alerts(const Hosts& hosts, const EventSink& emit) {
+  const auto& alerts = hosts.scope.cluster.alerts.value();
+  const auto limit = std::chrono::seconds(test_length * alerts.interval_seconds) + slowest_report;
+  for (const auto& host : notifier_hosts(hosts.scope)) {
+    emit(Event::phase(fmt::format("Add a test alert to the report of {}, and wait for its message", host)));
+    const auto answer = HostClient(hosts, host).test_alerts(limit);
+    const auto lines = split(answer.reason(), "\n");
+    if (answer.ok()) {
+      emit(Event::summary("The test message was sent.", lines));
+      return true;
+    }
+
+    emit(Event::error("the test message was not sent", lines).on(host));
+    if (!answer.is_lost() && !answer.is_waiting()) {
+      emit(Event::note(fmt::format("see `herdc logs {}` and `herdc status`", alerts.notifier)));
+      break;
+    }
+  }
+  return false;
+}
+
+}  // namespace herdc::deploy

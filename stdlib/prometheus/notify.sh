@@ -1,0 +1,86 @@
+#!/bin/bash
+# The `command` of std.prometheus.alerts; docs/reference/alerts.md describes the protocol.
+#
+#   alertmanager-notify CLUSTER silence SECONDS COMMENT SUBJECT...
+#   alertmanager-notify CLUSTER post ID TEXT
+#   alertmanager-notify CLUSTER await-test SECONDS
+#
+# SERVERS has the ADDRESS:PORT of each Alertmanager, separated by spaces.
+# Source: https://github.com/prometheus/alertmanager/blob/v0.28.1/api/v2/openapi.yaml
+set -euo pipefail
+
+readonly api=http://127.0.0.1:9093/api/v2
+
+request() { curl --silent --show-error --fail --max-time 10 --header @/tmp/login "$@"; }
+
+# Alertmanager does not send the resolution of a silenced alert, so the silence leaves out those that are being sent.
+# An earlier silence with the same comment is replaced.
+silence() { # SECONDS COMMENT SUBJECT...
+  local reported silences
+  reported=$(request "$api/alerts?silenced=false&inhibited=false&filter=alertname%3DFailure")
+  silences=$(request "$api/silences")
+  jq --slurp --argjson seconds "$1" --arg comment "$2" '
+    def quoted: gsub("(?<c>[][\\\\.+*?()|{}^$])"; "\\\(.c)");
+    . as [$reported, $silences]
+    | ($ARGS.positional | map(quoted | sub("^/"; "[^/]*/")) | join("|")) as $subjects
+    | {
+      id: ($silences | map(select(.comment == $comment and .status.state == "active")) | .[0].id),
+      matchers: [
+        { name: "id", isRegex: true, value: "(\($subjects))/.*" },
+        { name: "id", isRegex: true, isEqual: false, value: ($reported | map(.labels.id | quoted) | sort | join("|")) }
+      ],
+      startsAt: (now | todate),
+      endsAt: (now + $seconds | todate),
+      createdBy: "herdc",
+      comment: $comment
+    }' --args "${@:3}" <<<"$reported $silences" | request --json @- --output /dev/null "$api/silences"
+}
+
+post() { # ID TEXT
+  jq --null-input --arg cluster "$cluster" --arg id "$1" --arg text "$2" \
+    '[{ labels: { alertname: "Deployment", cluster: $cluster, deployment: $id }, annotations: { summary: $text } }]' |
+    request --json @- "$api/alerts"
+}
+
+# Prints "SERVER/CHANNEL SENT FAILED" with the counts of test messages. Any one of the servers may send a message.
+count_tests() {
+  local server
+  for server in $SERVERS; do
+    { request --max-time 3 "http://$server/metrics" 2>/dev/null || true; } | awk -v server="$server" -F '[{"} ]+' '
+      $5 == "test" && $1 == "alertmanager_notification_requests_total" { requests[$3] = $6 }
+      $5 == "test" && $1 == "alertmanager_notification_requests_failed_total" { failed[$3] = $6 }
+      END { for (name in requests) print server "/" name, requests[name] - failed[name], failed[name] + 0 }'
+  done
+}
+
+# Prints "CHANNEL sent|failed|waiting" for each channel, from the counts at two times.
+compare_counts() { # BEFORE AFTER
+  awk '
+    FNR == NR { sent[$1] = $2; failed[$1] = $3; next }
+    $1 in sent { split($1, key, "/"); new_sent[key[2]] += $2 - sent[$1]; new_failed[key[2]] += $3 - failed[$1] }
+    END { for (name in new_sent) print name, (new_sent[name] > 0 ? "sent" : new_failed[name] > 0 ? "failed" : "waiting") }
+  ' <(echo "$1") <(echo "$2") | sort
+}
+
+await_test() { # SECONDS
+  local before states=''
+  before=$(count_tests)
+  while ((SECONDS < $1)); do
+    sleep 1
+    states=$(compare_counts "$before" "$(count_tests)")
+    [[ -z $states || $states == *waiting* ]] || break
+  done
+
+  sed 's/\(.*\) sent/\1: the receiver has accepted the message/
+    s/\(.*\) failed/\1: the receiver cannot be reached, or has rejected the message/
+    s/\(.*\) waiting/\1: the alert has not arrived from Prometheus/' <<<"${states:-Alertmanager does not respond}"
+  [[ -n $states && ! $states =~ failed|waiting ]]
+}
+
+readonly cluster=${1-}
+case ${2-} in
+  silence) silence "${@:3}" ;;
+  post) post "${@:3}" ;;
+  await-test) await_test "${@:3}" ;;
+  *) echo "expected a cluster, and silence, post or await-test" >&2 && exit 2 ;;
+esac

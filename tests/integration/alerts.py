@@ -1,0 +1,257 @@
+#!/usr/bin/python3
+"""Runs the rules of the alerts in promtool: the generated tests of each example that has alerts, and timelines of
+failures. For those, further rules apply the generated inhibitions as Alertmanager would, and count the messages.
+light/alerts and scenarios/deploy-alerts run Alertmanager itself. Exits with status 77 without promtool.
+"""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import yaml
+
+ROOT = Path(__file__).resolve().parents[2]
+INTERVAL = 30  # seconds; all other times are in intervals
+END = 50
+GROUP_WAIT = 4
+
+
+def run(*words, **options):
+    result = subprocess.run(words, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, **options)
+    if result.returncode != 0:
+        raise AssertionError(result.stdout)
+    return result.stdout
+
+
+def load(path):
+    return yaml.load(path.read_text(), yaml.CSafeLoader)
+
+
+def selector(name, labels):
+    return name + "{" + ", ".join(f"{key}={json.dumps(value)}" for key, value in labels.items()) + "}"
+
+
+class Project:
+    """A compiled copy of a project."""
+
+    def __init__(self, source):
+        directory = Path(tempfile.mkdtemp(dir=WORK.name)) / "project"
+        shutil.copytree(source, directory, ignore=shutil.ignore_patterns("generated"))
+        if not (directory / "herd.lock").exists():
+            shutil.copy(ROOT / "tests/support/herd.lock", directory)
+        run(os.environ["HERDC"], "build", cwd=directory)
+        survival = run(os.environ["HERDC"], "check", "--survive", "2", "--format", "json", cwd=directory)
+        self.losses = json.loads(survival)["clusters"][0]["losses"]
+        self.tests = next(directory.glob("generated/*/alerts/tests.yml"))
+        self.rule_files = [self.tests.parent / path for path in load(self.tests)["rule_files"]]
+        self.inhibitions = load(next(directory.glob("generated/*/core/**/alertmanager.yml")))["inhibit_rules"]
+        self.members = [
+            (host, rule["labels"]["service"]) for rule in load(self.rule_files[0])["groups"][0]["rules"]
+            if rule["record"] == "herd:member" for host in re.search(r'instance=~"(.*)"', rule["expr"])[1].split("|")]
+
+    def message_rules(self):
+        """Returns rules for which `test:message` exists once for each message about a new cause."""
+        def firing(matchers):
+            return 'ALERTS{alertstate="firing", ' + ", ".join(matchers) + "}"
+
+        failures = firing(['alertname="Failure"'])
+        inhibited = [f"{firing(rule['target_matchers'])} and on ({', '.join(rule.get('equal', []))}) "
+                     f"{firing(rule['source_matchers'])}" for rule in self.inhibitions]
+        rules = {
+            "test:sent": f"group by (cause) ({failures} and {failures} offset {GROUP_WAIT * INTERVAL}s "
+                         f"unless ({' or '.join(inhibited)}))",
+            "test:message": f"test:sent unless test:sent offset {INTERVAL}s",
+        }
+        return {"groups": [{"name": "test", "rules": [{"record": name, "expr": rules[name]} for name in rules]}]}
+
+
+class Timeline:
+    """The metrics of a healthy cluster, to which a test adds failures. Each lasts for a range of intervals."""
+
+    def __init__(self, project):
+        self.project, self.series, self.outages = project, {}, []
+        for host, service in project.members:
+            self.put(host, "up", range(END))
+            self.put(host, "node_time_seconds", range(END))
+            self.put(host, "herd_report_time_seconds", range(END))
+            self.put(host, "herd_host_drained", range(END), 0)
+            self.put(host, "herd_healthy", range(END), service=service)
+
+    def put(self, host, name, times, value=1, **labels):
+        key = selector(name, {"job": "node", "instance": host, **labels})
+        values = self.series.setdefault((host, key), [None] * END)
+        values[times.start:times.stop] = [value] * len(times)
+        return self
+
+    def power_off(self, host, times):
+        self.outages.append((host, times))
+        return self.put(host, "up", times, 0)
+
+    def fail(self, service, times, hosts=None, problem="is unhealthy"):
+        for host, name in self.project.members:
+            if name == service and host in (hosts or [host]):
+                self.put(host, "herd_healthy", times, None, service=service)
+                self.put(host, "herd_healthy", times, 0, service=service, message=f"{service} {problem}")
+        return self
+
+    def stop(self, host, service, times):
+        self.put(host, "herd_healthy", times, None, service=service)
+        return self.put(host, "herd_stopped", times, service=service)
+
+    def fail_check(self, service, check, times, hosts=None, subject="", message="it fails"):
+        for host in hosts or [host for host, name in self.project.members if name == service]:
+            self.put(host, "herd_check_failed", times, service=service, check=check, subject=subject, message=message)
+        return self
+
+    def input_series(self):
+        for (host, key), values in self.series.items():
+            down = {time for name, times in self.outages if name == host and not key.startswith("up{") for time in times}
+            words = ["stale" if value is None or time in down else str(value) for time, value in enumerate(values)]
+            yield {"series": key, "values": " ".join(words)}
+
+    def check(self, **assertions):
+        rules, file = self.project.tests.with_name("messages.yml"), self.project.tests.with_name("timeline.yml")
+        rules.write_text(json.dumps(self.project.message_rules()))
+        file.write_text(json.dumps({
+            "rule_files": [str(path) for path in [*self.project.rule_files, rules]],
+            "evaluation_interval": f"{INTERVAL}s",
+            "group_eval_order": ["herd-cluster", "herd", "test"],
+            "tests": [{"interval": f"{INTERVAL}s", "input_series": list(self.input_series()), **assertions}]}))
+        run("promtool", "test", "rules", file)
+
+    def assert_messages(self, *causes, still_firing=()):
+        """Asserts that each cause has had one message, and that the others have been resolved."""
+        def one_each(expression, names):
+            return {"expr": expression, "eval_time": f"{(END - 1) * INTERVAL}s",
+                    "exp_samples": [{"labels": selector("", {"cause": name}), "value": 1} for name in names]}
+
+        self.check(promql_expr_test=[one_each("sum_over_time(test:message[1d])", [*causes, *still_firing]),
+                                     one_each("1 * test:sent", still_firing)])
+
+    def assert_alert(self, labels, **annotations):
+        """Asserts the only failure that is firing in the end."""
+        key = "/".join(labels.get(name, "") for name in ["instance", "service", "route", "kind", "check", "subject"])
+        self.check(alert_rule_test=[{"alertname": "Failure", "eval_time": f"{(END - 1) * INTERVAL}s", "exp_alerts": [
+            {"exp_labels": {"id": key, **labels}, "exp_annotations": annotations}]}])
+
+
+# The effects of a cause can be seen before it, and take some time to recover after it.
+CAUSE, EFFECT, LASTING = range(6, 22), range(3, 29), range(3, END)
+
+
+def line_of(text):
+    lines = (ROOT / "examples/database/cluster.herd").read_text().splitlines()
+    return f"cluster.herd:{next(number for number, line in enumerate(lines, 1) if text in line)}"
+
+
+class Alerts(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        examples = [path.parent for path in sorted(ROOT.glob("examples/*/cluster.herd"))
+                    if "std.prometheus.alerts" in path.read_text()]
+        cls.projects = {path.name: Project(path) for path in [*examples, ROOT / "tests/integration/alerts"]}
+
+    def setUp(self):
+        self.shop, self.demo = Timeline(self.projects["database"]), Timeline(self.projects["alerts"])
+
+    def test_the_generated_tests_cover_each_loss_and_pass(self):
+        for name, project in self.projects.items():
+            with self.subTest(name):
+                self.assertEqual(len(load(project.tests)["tests"]), len(project.losses))
+                run("promtool", "test", "rules", project.tests)
+
+    def test_each_loss_has_one_message_despite_its_effects(self):
+        project = self.projects["database"]
+        for loss in project.losses:
+            timeline = Timeline(project)
+            for service in loss["no_majority"] + loss["cut_off"]:
+                timeline.fail(service, EFFECT)
+            for host in loss["machines"]:
+                timeline.power_off(host, CAUSE)
+                timeline.fail("db", range(CAUSE.stop, EFFECT.stop), [host], "is starting")
+            timeline.fail_check("db", "replication", EFFECT)
+            timeline.fail_check("edge", "route", EFFECT, subject="www.example.com")
+            with self.subTest(loss["machines"]):
+                timeline.assert_messages("hosts")
+
+    def test_a_crash_loop_on_several_hosts_has_one_message(self):
+        for delay, host in enumerate(["ops100", "ops110", "ops120"]):
+            self.shop.fail("db", range(CAUSE.start + delay, CAUSE.stop + 3 * delay), [host], "is in a crash loop")
+        self.shop.fail("web", EFFECT).fail("db-backup", EFFECT).fail_check("db", "archive", range(4, EFFECT.stop))
+        self.shop.fail_check("edge", "route", EFFECT, subject="port:5000")
+        self.shop.assert_messages("service db")
+
+    def test_a_lost_member_hides_only_the_checks_that_it_explains(self):
+        self.shop.fail("db", CAUSE, ["ops110"]).fail_check("db", "replication", EFFECT, ["ops100"])
+        self.shop.fail("web", CAUSE, ["ops110"]).fail_check("edge", "server", EFFECT, subject="www.example.com/ops110")
+        self.shop.assert_messages("service db", "service web")
+        self.shop.fail_check("db", "archive", CAUSE, ["ops100"]).fail_check("edge", "route", CAUSE, subject="port:5000")
+        self.shop.assert_messages("service db", "service web", "checks of service db", "routes")
+
+    def test_an_effect_that_outlasts_its_cause_is_reported(self):
+        self.shop.fail("cache", CAUSE).fail("web", LASTING)
+        self.shop.assert_messages("service cache", still_firing=["service web"])
+
+    def test_a_short_failure_has_no_message_and_a_flapping_one_has_one(self):
+        self.shop.power_off("ops100", range(3, 8)).fail("web", range(20, 25))
+        self.shop.fail("etcd", range(3, 14), ["ops110"]).fail("etcd", range(15, 30), ["ops110"])
+        self.shop.assert_messages("service etcd")
+
+    def test_a_failure_is_not_resolved_by_the_loss_of_its_host(self):
+        self.shop.fail_check("", "space", LASTING, ["ops110"], "/var/lib/docker").power_off("ops110", range(15, 28))
+        self.shop.assert_messages("hosts", still_firing=["disks of ops110"])
+
+    def test_what_is_stopped_or_drained_on_request_has_no_message(self):
+        self.shop.stop("ops100", "cache", LASTING).fail("web", LASTING)
+        self.shop.fail_check("edge", "route", LASTING, subject="www.example.com")
+        self.shop.put("ops120", "herd_host_drained", LASTING).power_off("ops120", range(5, END))
+        self.shop.assert_messages()
+
+    def test_a_host_that_stops_publishing_has_one_message(self):
+        self.shop.put("ops100", "node_time_seconds", LASTING, 1000)
+        self.shop.assert_alert(
+            {"instance": "ops100", "service": "alerts-node", "kind": "report", "cause": "reports"},
+            summary="ops100 has stopped reporting", source=line_of("machines servers"),
+            next="herdc status --limit ops100")
+
+    def test_a_message_has_the_cause_the_effects_the_source_and_the_next_command(self):
+        self.shop.fail("etcd", LASTING, ["ops110"], "has exited")
+        self.shop.assert_alert(
+            {"instance": "ops110", "service": "etcd", "kind": "service", "cause": "service etcd"},
+            summary="etcd has exited (on ops110): etcd tolerates no further failure", source=line_of("service etcd"),
+            next="herdc logs etcd --host ops110")
+
+    def test_a_host_cannot_speak_for_another_or_put_markup_into_a_message(self):
+        self.shop.stop("ops110", "cache", LASTING).put("ops110", "herd_healthy", LASTING, 0, service="other")
+        self.shop.put("ops110", "herd_report_time_seconds", LASTING, twice="yes")
+        subject = 'a"}) or vector(1)'
+        self.shop.fail_check("edge", "route", LASTING, ["ops110"], subject, "<!channel>\n{{ 1 }}" + 600 * "x")
+        self.shop.assert_alert(
+            {"instance": "ops110", "service": "edge", "kind": "route", "cause": "routes", "check": "route",
+             "subject": subject, "route": subject},
+            summary="‹!channel>?{{ 1 }}" + 482 * "x" + " (on ops110)", source="", next="herdc status --limit ops110")
+
+    def test_services_in_a_cycle_do_not_hide_each_other(self):
+        self.demo.fail("ping", CAUSE).fail("pong", CAUSE).assert_messages("service ping", "service pong")
+
+    def test_replicas_share_a_message_and_a_route_in_maintenance_has_none(self):
+        self.demo.fail("web", CAUSE, ["ops3"]).fail("web-2", CAUSE, ["ops3"])
+        self.demo.fail_check("edge", "route", LASTING, subject="old.example.com")
+        self.demo.assert_messages("service web")
+
+    def test_an_app_is_covered_by_its_route(self):
+        self.demo.fail_check("edge", "route", CAUSE, subject="shop.example.com").assert_messages("routes")
+        self.demo.power_off("cow1", CAUSE).power_off("cow2", CAUSE).assert_messages("hosts")
+
+
+if __name__ == "__main__":
+    if shutil.which("promtool") is None:
+        print("SKIP: promtool is not installed (tests/packages.sh integration)")
+        sys.exit(77)
+    WORK = tempfile.TemporaryDirectory()
+    unittest.main()
