@@ -82,6 +82,7 @@ nav:
       - Operate:
           - how-to/deploy.md
           - how-to/operations.md
+          - how-to/alerts.md
           - how-to/replace-machine.md
           - how-to/zookeeper.md
           - how-to/upgrade-debian.md
@@ -106,6 +107,7 @@ nav:
       - reference/reports.md
       - reference/deployment.md
       - reference/host-reports.md
+      - reference/alerts.md
       - reference/scripts.md
       - reference/launchers.md
       - reference/ansible.md

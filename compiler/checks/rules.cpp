@@ -1,5 +1,7 @@
 #include "compiler/checks/rules.h"
 
+#include "compiler/checks/alerts.h"
+
 namespace herdc::checks {
 
 std::span<const topology::Rule> rules() {
@@ -19,6 +21,7 @@ std::span<const topology::Rule> rules() {
       {"inherited-check", check_inherited_checks},
       {"startup-cycle", check_startup_cycles},
       {"ineffective-after", check_ineffective_after},
+      {"unreported-failure", check_unreported_failures},
       // Network
       {.name = "closed-port", .run = check_closed_ports, .superseded_by = catalog::member_list_mismatch.code},
       {"localhost-port", check_localhost_ports},

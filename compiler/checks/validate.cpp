@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "compiler/checks/alerts.h"
 #include "compiler/checks/generated_secrets.h"
 #include "compiler/checks/jobs.h"
 #include "compiler/checks/queries.h"
@@ -555,6 +556,7 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) validate_one(service, validate_service);
   for (const auto service : all<ServiceView>(model)) validate_replicas(model, service, sink);
   for (const auto id : validate_jobs(model, sink)) invalid.push_back(id);
+  for (const auto id : validate_alerts(model, sink)) invalid.push_back(id);
   validate_fit(model, "memory", [](auto view) { return view.memory(); }, invalid, sink);
   validate_fit(model, "cpus", [](auto view) { return view.cpus(); }, invalid, sink);
   for (const auto app : all<AppView>(model)) validate_one(app, validate_app);

@@ -143,6 +143,14 @@ class Commands(Remote):
     def assert_marked(self, state):
         self.assertEqual([(call["host"], call["arguments"]) for call in self.calls("mark")], [("ops1", [state])])
 
+    def test_alerts(self):
+        self.assertIn("the cluster has no alerts", self.run_command("alerts", "test", status=2).err)
+        with open(self.directory / "cluster.herd", "a") as source:
+            source.write('secret url { file = "/etc/url" }\n'
+                         'group alerts from std.prometheus.alerts { on = "ops1", webhook = url, heartbeat = url }\n')
+        self.run_command("alerts", "test")
+        self.assertEqual([call["host"] for call in self.calls("test_alerts")], ["ops1"])
+
     def test_drain(self):
         self.deploy()
         self.run_command("drain", "ops1")

@@ -2,12 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "compiler/backend/prometheus/cluster.h"
 #include "compiler/model/topology/alerts.h"
 #include "compiler/runtime/runtime.h"
-#include "compiler/support/base/text.h"
 
 namespace herdc::prometheus {
 namespace {
@@ -23,6 +20,7 @@ Document to_document(model::AnyView value, DiagnosticSink& sink) {
   const auto span = value.span();
   if (const auto flag = value.as<bool>(); flag.exists()) return Document::boolean(*flag, span);
   if (const auto number = value.as<std::int64_t>()) return Document::integer(*number, span);
+  if (const auto number = value.as<Decimal>()) return Document::number(*number, span);
   if (const auto text = value.as_string()) return Document::string(*text, span);
 
   auto result = value.as_list() ? Document::array(span) : Document::object(span);
@@ -31,11 +29,8 @@ Document to_document(model::AnyView value, DiagnosticSink& sink) {
     if (member) result.put(key, to_document(member, sink));
   }
   if (!value.as_list() && !value.as_map()) {
-    sink.report(catalog::invalid_alerts, span,
-                "a setting must be a string, an integer, a bool, a list or a map")
-        .with_hint(
-            "write a duration as \"5m\"; list a secret in `secrets`, and read /run/secrets/NAME with a "
-            "key that ends in `_file`");
+    sink.report(catalog::invalid_alerts, span, "a setting of the notifier is a size or a duration")
+        .with_hint("write it as a string, such as \"5m\"");
   }
   return result;
 }
@@ -114,51 +109,7 @@ class Emitter {
   DiagnosticSink& sink_;
 };
 
-/// Reports the first failure of one host or rack that affects a workload, and leaves nothing to report it.
-void check_blind_spots(const model::Model& model, model::ServiceView evaluator, DiagnosticSink& sink) {
-  const auto alerts = evaluator.alerts();
-  const auto losses = checks::find_losses(model, 1);
-  if (alerts.has_heartbeat().is_true() || !losses) return;
-  const Names reporters = {evaluator->path, model[*alerts.notifier()].path};
-  const auto is_reporter = [&](const std::string& path) { return reporters.contains(path); };
-  const auto is_workload = [&](const std::string& path) {
-    return !is_reporter(path) && path != model[*alerts.exporter()].path;
-  };
-
-  for (const auto& loss : *losses) {
-    const auto reporter = std::ranges::find_if(loss.lost, is_reporter);
-    if (reporter == loss.lost.end()) continue;
-    for (const auto* affected : {&loss.lost, &loss.no_majority, &loss.cut_off}) {
-      const auto workload = std::ranges::find_if(*affected, is_workload);
-      if (workload == affected->end()) continue;
-      const auto& owner = evaluator->owner.valid() ? model[evaluator->owner] : *evaluator;
-      sink.report(catalog::unreported_failure, owner.span,
-                  loss.racks.empty() ? loss.machines.front() : "rack " + loss.racks.front(), *workload,
-                  *reporter)
-          .with_hint(
-              "set `heartbeat` to the URL of a monitor outside the cluster, or add a host to `on` that does "
-              "not fail with it");
-      return;
-    }
-  }
-}
-
 }  // namespace
-
-void check_alerts(const model::Model& model, DiagnosticSink& sink) {
-  const auto evaluator = topology::evaluator_of(model);
-  if (!evaluator) return;
-  for (const auto service : model::all<model::ServiceView>(model)) {
-    if (service.alerts() && &*service != &*evaluator) {
-      sink.report(catalog::invalid_alerts,
-                  service->owner.valid() ? model[service->owner].span : service->span,
-                  fmt::format("`{}` already evaluates those of the cluster", evaluator->path))
-          .with_hint("declare the alerts once; `settings` can route them to further receivers");
-      return;
-    }
-  }
-  check_blind_spots(model, evaluator, sink);
-}
 
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto evaluator = topology::evaluator_of(input.model);

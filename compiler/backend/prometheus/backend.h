@@ -1,7 +1,5 @@
 #pragma once
 
-#include <array>
-
 #include "compiler/backend/api/backend.h"
 
 /// Generates the parts of the alerts that depend on the cluster. stdlib/prometheus/ has all others, and
@@ -12,17 +10,11 @@ namespace herdc::prometheus {
 /// The Docker backend must have added its files to `tree`.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
-/// Reports a second service with `alerts`, and a failure that stops the alerts together with a service.
-void check_alerts(const model::Model& model, DiagnosticSink& sink);
-
-inline constexpr std::array rules = {topology::Rule{"alerts", &check_alerts}};
-
 inline constexpr backend::Backend backend = {
     .name = "prometheus",
     .summary = "Alerting rules, their inhibitions and their tests",
     .honours = {},
     .emit = &emit,
-    .rules = rules,
 };
 
 }  // namespace herdc::prometheus

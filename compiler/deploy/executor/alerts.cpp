@@ -35,7 +35,7 @@ Answer notify(const Hosts& hosts, const Words& arguments) {
 }
 
 std::string describe_command(const HistoryEntry& entry) {
-  return fmt::format("`{}` by {}@{}", entry.command, entry.user, entry.machine);
+  return fmt::format("`herdc {}` by {}@{}", entry.command, entry.user, entry.machine);
 }
 
 }  // namespace
@@ -90,22 +90,21 @@ void post_deployment(const Hosts& hosts, const HistoryEntry& entry, const Summar
 bool test_alerts(const Hosts& hosts, const EventSink& emit) {
   const auto& alerts = hosts.scope.cluster.alerts.value();
   const auto limit = std::chrono::seconds(test_length * alerts.interval_seconds) + slowest_report;
+  Answer answer;
   for (const auto& host : notifier_hosts(hosts.scope)) {
     emit(Event::phase(fmt::format("Add a test alert to the report of {}, and wait for its message", host)));
-    const auto answer = HostClient(hosts, host).test_alerts(limit);
-    const auto lines = split(answer.reason(), "\n");
-    if (answer.ok()) {
-      emit(Event::summary("The test message was sent.", lines));
-      return true;
-    }
-
-    emit(Event::error("the test message was not sent", lines).on(host));
-    if (!answer.is_lost() && !answer.is_waiting()) {
-      emit(Event::note(fmt::format("see `herdc logs {}` and `herdc status`", alerts.notifier)));
-      break;
-    }
+    answer = HostClient(hosts, host).test_alerts(limit);
+    if (was_interrupted() || (!answer.is_lost() && !answer.is_waiting())) break;
+    emit(Event::finding(fmt::format("warning: skipping {}: {}", host, answer.reason())));
   }
-  return false;
+
+  const auto lines = split(answer.reason(), "\n");
+  if (answer.ok()) {
+    emit(Event::summary("The test message was sent.", lines));
+  } else {
+    emit(Event::error(fmt::format("the test has failed; see `herdc logs {}`", alerts.notifier), lines));
+  }
+  return answer.ok();
 }
 
 }  // namespace herdc::deploy

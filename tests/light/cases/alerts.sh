@@ -32,13 +32,15 @@ mkdir "$received"
 start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received"
 for name in webhook slack heartbeat; do echo "http://$network.1:8025/$name-$secret_marker" >"$home/$name"; done
 echo "$secret_marker" >"$home/smtp"
+mkdir "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
+echo old-password >"$source/secrets/alerts"
 
 # Prints the status and the summary of each message to the webhook, except for the results of deployments.
 messages() {
   jq -r 'select(.receiver != "deployments") | "\(.status) \(.alerts[0].annotations.summary)"' \
     "$received/webhook-$secret_marker"
 }
-has_message() { messages | grep -F -- "$1"; }
+has_message() { sleep 1 && messages | grep -F -- "$1"; }
 last() { tail -n 1 "$received/$1" | jq -r "$2"; } # FILE FILTER
 api() { on "$1" docker exec alerts-alertmanager curl --silent --header @/tmp/login "http://127.0.0.1:9093/api/v2/$2"; }
 has_silence() { api ops110 silences | jq --exit-status 'any(.status.state == "active")'; }
@@ -94,13 +96,12 @@ wait_for 120 "the message" has_message 'firing worker is unhealthy (on ops100): 
 assert_equal "the messages" 3 "$(messages | wc -l)"
 
 log "new secrets, of which one is wrong"
-old=$(<"$source/secrets/alerts")
 echo new-password >"$source/secrets/alerts"
 echo "http://$network.1:8025/gone-$secret_marker" >"$home/webhook"
 deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --limit ops110 --break-lock
 refused "webhook: the receiver cannot be reached, or has rejected the message" herdc alerts test --limit ops110
 assert_output "slack: the receiver has accepted the message"
-for password in "$old" ''; do
+for password in old-password ''; do
   ! on ops110 curl --silent --fail --user "prometheus:$password" "http://$(address_of ops110):9093/api/v2/silences" ||
     fail "Alertmanager accepts the password '$password'"
 done

@@ -1,10 +1,12 @@
 # Rotates each secret of the standard library's components. The new value must work, and the old one must not.
 [[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this test needs Debian 13"
 
-# A new secret needs a check below. Those of Nomad are rotated by scenarios/deploy-nomad.
+# A new secret needs a check below. Those of Nomad are rotated by scenarios/deploy-nomad, and those of the
+# alerts, which all restart Alertmanager, by light/alerts.
 covered=(
   backup:{ca,credentials,key} etcd:ca_key nginx:deploy_key postgres:{password,roles} prometheus:{password,password}
   valkey:password nomad:{ca,client-tls,gossip-key,reader-tls,server-tls,token}
+  prometheus:{heartbeat,login,password,password,secrets,slack,smtp_password,webhook}
 )
 declared=$(grep -oP '^ *(param \K\S+(?= *: [a-z(]*secret\b)|secret \K[a-z-]+)' "$root"/stdlib/*/*.herd)
 assert_equal "the secrets of the library" "$(printf '%s\n' "${covered[@]}" | sort)" \

@@ -1,18 +1,6 @@
 # examples/database under a write load: failovers, a rolling update, the replacement of an etcd member, and a restore to
 # a point in time on a blank host. ops130 keeps the backups.
-[[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
-start_machines
-new_server ops130
-rm -r "${source:?}"/{web,web.vault,generated,cluster.herd}
-cp -r "$root/examples/database"/{app,cluster.herd} "$source/"
-sed -i "s/10\.0\.0\./$network./g" "$source/cluster.herd"
-start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
-shorten_route_intervals
-mkdir "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
-for name in db cache metrics backup; do echo "it's \$a \"$name\" #$RANDOM" >"$source/secrets/$name"; done
-openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
-cp "$home/.ssh/id_ed25519" "$source/secrets/backup-ssh"
-on workstation ssh-keyscan "$(address_of ops130)" >"$source/known_hosts"
+source "$scenarios/deploy/database.sh"
 
 slow=(--build-network host --wait 300)
 sql() { on "$1" docker exec db psql --no-align --tuples-only --command "$2" app; } # HOST QUERY
@@ -38,7 +26,7 @@ client() { # PORT COMMAND…
 }
 has_targets() {
   at_switch nsenter --target "${machine_pid[ops110]}" --net curl --silent \
-    --user "prometheus:$(<"$source/secrets/metrics")" \
+    --user "prometheus:$(<"$source/secrets/alerts")" \
     "http://$(address_of ops110):9090/api/v1/targets" |
     jq -e '[.data.activeTargets[] | select(.health == "up")] | length == 11'
 }

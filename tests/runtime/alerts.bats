@@ -1,0 +1,82 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2016,SC2154
+# The host's side of the alerts: the report as metrics, its timer, and the operations that run the notifier.
+load harness
+load deploy
+
+units=$HERD_ROOT/etc/systemd/system
+
+setup() { new_locked_host; }
+
+check_metric() { # REPORT METRIC
+  assert_equal "$(awk -v status=0 -f "$repository/compiler/backend/prometheus/runtime/metrics.awk" <<<"{$1}
+{$1}")" "${2-}"
+}
+
+@test "what herdc status counts as a failure becomes a metric, once" {
+  each_row check_metric <<'END'
+    "kind":"service","resource":"a","health":"running","action":"replace"       | herd_healthy{service="a",message=""} 1
+    "kind":"service","resource":"a","health":"crash loop" | herd_healthy{service="a",message="a is in a crash loop"} 0
+    "kind":"service","resource":"a","health":"absent"     | herd_healthy{service="a",message="a is absent"} 0
+    "kind":"service","resource":"a","health":"stopped"    | herd_stopped{service="a"} 1
+    "kind":"service","resource":"a","error":"e"    | herd_healthy{service="a",message="a cannot be examined: e"} 0
+    "kind":"agent","resource":"a","health":"down"  | herd_healthy{service="a",message="a is down"} 0
+    "kind":"files","resource":"ops1","is_drained":true                | herd_host_drained 1
+    "kind":"container","resource":"docker","error":"e"                | herd_report_failed{message="cannot be examined: e"} 1
+    "kind":"container","resource":"stray","health":"running"          |
+    "kind":"check","resource":"a","name":"c"                          |
+END
+}
+
+@test "a job is unhealthy until it succeeds again, and while its timer is stopped" {
+  local job='"kind":"service","resource":"j","health"' metric='herd_healthy{service="j",message'
+  check_metric "$job"':"succeeded","last_run":"T"' "$metric"'=""} 1'
+  check_metric "$job"':"running","last_run":"T (exit code 1)"' "$metric"'="j failed at T (exit code 1)"} 0'
+  check_metric "$job"':"overdue","last_run":"T"' "$metric"'="j is overdue"} 0'
+  grep -q '"the timer is stopped' "$repository/compiler/runtime/job/timer.sh"
+  check_metric "$job"':"scheduled","changes":["the timer is stopped or disabled"]' \
+    "$metric"'="j is overdue, because its timer does not work"} 0'
+}
+
+@test "the message of a container stays inside its label" {
+  local text=$'\\"} 1\nup 0 \\u0041 ,"name":"x\\'
+  run_bash common/outcomes 'start_reports; report_check a c "" "$1"' "$text"
+  check_metric "${stdout:1:-1}" \
+    'herd_check_failed{service="a",check="c",subject="",message="a: \\\"} 1?up 0 \\u0041 ,\"name\":\"x\\"} 1'
+}
+
+@test "the timer is installed once, started again if it has stopped, and removed with the alerts" {
+  local code='load_project; set_host ops1; read_own_history; prepare_report_timer ops "$1"; echo "${#setup_changes[@]}"'
+  mkdir -p "$HERD_ROOT/run/systemd/system"
+  run_bash prepare/report_timer "$code" 30
+  grep -qx "ExecStart=.*/tree/shop/machines/ops/report.sh" "$units/herd-shop.report.service"
+  grep -qx "OnUnitInactiveSec=30" "$units/herd-shop.report.timer"
+  assert_called 'systemctl restart herd-shop.report.timer'
+  run_bash prepare/report_timer "$code" 30
+  assert_equal "$stdout" 0
+
+  stub systemctl 'log_call systemctl "$@"; [[ $1 != is-active ]]'
+  run_bash prepare/report_timer "$code" 30
+  assert_called 'systemctl restart herd-shop.report.timer'
+
+  run_bash prepare/report_timer "$code" ''
+  assert_called 'systemctl disable --quiet --now herd-shop.report.timer'
+  refute_file "$units/herd-shop.report.service"
+}
+
+@test "the notifier runs only in a running container of this deployment" {
+  docker fake image app:1
+  docker run --detach --name=stranger app:1
+  deploy notify 5 stranger program
+  assert_status 3
+  refute_called 'docker exec *'
+
+  write_service notifier app:1
+  run_script core/notifier.sh
+  on_docker 'exec *' 'cat "$HERD_ROOT/run/herd/shop.test-alert"; exit 3'
+  deploy test_alerts 5 notifier program
+  assert_status 1
+  assert_called 'docker exec * program await-test 5'
+  [[ $stderr =~ ^[0-9]+$ ]] || fail "the test alert was not requested: $stderr"
+  refute_file "$HERD_ROOT/run/herd/shop.test-alert"
+}
