@@ -15,7 +15,10 @@ herd-certificate /tmp/ca-key.pem /tmp/tls alertmanager "$HOST_ADDRESS"
 
 cat >/tmp/tls/peers.yml <<'END'
 tls_server_config:
-  { cert_file: certificate.pem, key_file: key.pem, client_ca_file: ca.pem, client_auth_type: RequireAndVerifyClientCert }
+  cert_file: certificate.pem
+  key_file: key.pem
+  client_ca_file: ca.pem
+  client_auth_type: RequireAndVerifyClientCert
 tls_client_config: { cert_file: certificate.pem, key_file: key.pem, ca_file: ca.pem }
 END
 exec prometheus-start prometheus-alertmanager --cluster.tls-config=/tmp/tls/peers.yml \

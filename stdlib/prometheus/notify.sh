@@ -57,8 +57,8 @@ count_tests() {
 compare_counts() { # BEFORE AFTER
   awk '
     FNR == NR { sent[$1] = $2; failed[$1] = $3; next }
-    $1 in sent { split($1, key, "/"); new_sent[key[2]] += $2 - sent[$1]; new_failed[key[2]] += $3 - failed[$1] }
-    END { for (name in new_sent) print name, (new_sent[name] > 0 ? "sent" : new_failed[name] > 0 ? "failed" : "waiting") }
+    $1 in sent { split($1, key, "/"); passes[key[2]] += $2 - sent[$1]; errors[key[2]] += $3 - failed[$1] }
+    END { for (name in passes) print name, (passes[name] > 0 ? "sent" : errors[name] > 0 ? "failed" : "waiting") }
   ' <(echo "$1") <(echo "$2") | sort
 }
 
@@ -71,9 +71,9 @@ await_test() { # SECONDS
     [[ -z $states || $states == *waiting* ]] || break
   done
 
-  sed 's/\(.*\) sent/\1: the receiver has accepted the message/
-    s/\(.*\) failed/\1: the receiver cannot be reached, or has rejected the message/
-    s/\(.*\) waiting/\1: the alert has not arrived from Prometheus/' <<<"${states:-Alertmanager does not respond}"
+  sed -e 's/ sent$/: the receiver has accepted the message/' \
+    -e 's/ failed$/: the receiver cannot be reached, or has rejected the message/' \
+    -e 's/ waiting$/: the alert has not arrived from Prometheus/' <<<"${states:-Alertmanager does not respond}"
   [[ -n $states && ! $states =~ failed|waiting ]]
 }
 

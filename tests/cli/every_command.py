@@ -144,7 +144,7 @@ class Commands(Remote):
         self.assertEqual([(call["host"], call["arguments"]) for call in self.calls("mark")], [("ops1", [state])])
 
     def test_alerts(self):
-        self.assertIn("the cluster has no alerts", self.run_command("alerts", "test", status=2).err)
+        self.assertIn("the cluster has no alerts", self.run_command("alerts", "test", code=2).err)
         with open(self.directory / "cluster.herd", "a") as source:
             source.write('secret url { file = "/etc/url" }\n'
                          'group alerts from std.prometheus.alerts { on = "ops1", webhook = url, heartbeat = url }\n')

@@ -110,7 +110,8 @@ class Timeline:
 
     def input_series(self):
         for (host, key), values in self.series.items():
-            down = {time for name, times in self.outages if name == host and not key.startswith("up{") for time in times}
+            outages = [] if key.startswith("up{") else self.outages
+            down = {time for name, times in outages if name == host for time in times}
             words = ["stale" if value is None or time in down else str(value) for time, value in enumerate(values)]
             yield {"series": key, "values": " ".join(words)}
 

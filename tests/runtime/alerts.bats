@@ -22,7 +22,7 @@ check_metric() { # REPORT METRIC
     "kind":"service","resource":"a","error":"e"    | herd_healthy{service="a",message="a cannot be examined: e"} 0
     "kind":"agent","resource":"a","health":"down"  | herd_healthy{service="a",message="a is down"} 0
     "kind":"files","resource":"ops1","is_drained":true                | herd_host_drained 1
-    "kind":"container","resource":"docker","error":"e"                | herd_report_failed{message="cannot be examined: e"} 1
+    "kind":"container","resource":"docker","error":"e" | herd_report_failed{message="cannot be examined: e"} 1
     "kind":"container","resource":"stray","health":"running"          |
     "kind":"check","resource":"a","name":"c"                          |
 END

@@ -126,8 +126,9 @@ class InhibitionBuilder {
     }
     const auto span = cluster_.alerts().span();
     if (std::erase_if(services, is_app) > 0) add({.outage = {"scope=\"host\""}, .failure = failure}, span);
-    if (!services.empty())
+    if (!services.empty()) {
       add({.outage = {"scope=\"member\"", one_of("service", services)}, .failure = failure}, span);
+    }
   }
 
   const Cluster& cluster_;

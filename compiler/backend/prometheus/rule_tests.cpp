@@ -72,8 +72,9 @@ class TestBuilder {
       add("node_time_seconds", "", "stale");
       add("herd_report_time_seconds", "", "stale");
       for (const auto& service : cluster_.deployment.services) {
-        if (service.runs_on(host))
+        if (service.runs_on(host)) {
           add("herd_healthy", fmt::format(", service=\"{}\"", service.name), "stale");
+        }
       }
     }
     return series;
@@ -125,8 +126,9 @@ class TestBuilder {
       const std::size_t left =
           std::ranges::count_if(service.hosts, [&](auto& host) { return !down_.contains(host); });
       if (service.job || left == service.hosts.size()) continue;
-      if (service.is_ensemble && left == topology::quorum_of(service.hosts.size()))
+      if (service.is_ensemble && left == topology::quorum_of(service.hosts.size())) {
         fragile.insert(service.name);
+      }
       if (!cluster_.is_monitor(service.id)) degraded.insert(service.name);
     }
 

@@ -41,6 +41,7 @@ messages() {
     "$received/webhook-$secret_marker"
 }
 has_message() { sleep 1 && messages | grep -F -- "$1"; }
+assert_messages() { (($(messages | wc -l) == $1)) || fail "expected $1 messages: $(messages)"; }
 last() { tail -n 1 "$received/$1" | jq -r "$2"; } # FILE FILTER
 api() { on "$1" docker exec alerts-alertmanager curl --silent --header @/tmp/login "http://127.0.0.1:9093/api/v2/$2"; }
 has_silence() { api ops110 silences | jq --exit-status 'any(.status.state == "active")'; }
@@ -89,11 +90,11 @@ start deployment on workstation setsid --wait sh -c \
 is_silenced() { api ops110 'alerts?active=false' | jq --exit-status 'any(.labels.service == "worker")'; }
 wait_for 120 "the alert" is_silenced
 sleep 45 # longer than a silence
-assert_equal "the messages" 2 "$(messages | wc -l)"
+assert_messages 2
 on ops100 sh -c 'kill -s STOP "$(pgrep -of core/worker.sh)"' # it would roll back
 send KILL
 wait_for 120 "the message" has_message 'firing worker is unhealthy (on ops100): worker is degraded'
-assert_equal "the messages" 3 "$(messages | wc -l)"
+assert_messages 3
 
 log "new secrets, of which one is wrong"
 echo new-password >"$source/secrets/alerts"

@@ -63,7 +63,9 @@ kind == "service" || kind == "agent" {
 
 kind == "check" && has("failed") { print_check(member("name"), member("subject"), member("summary")) }
 
-kind == "route_table" && has("held") { print_check("held", "", "some routes answer 503 until a deployment has moved them") }
+kind == "route_table" && has("held") {
+  print_check("held", "", "some routes answer 503 until a deployment has moved them")
+}
 
 END {
   if (failure == "" && status != 0) failure = "the probe has exited with status " status

@@ -71,6 +71,6 @@ run_probe() {
   fi
 
   ln -s -- "$generated_directory" "$scratch/tree"
-  HERD_WORK=$scratch HERD_CALLER=herdc bash "$scratch/tree/machines/deploy.sh" "$deployment" "$identity" "$host" report \
-    probe '' '' "${generated_directory##*/}" --checks "${entries[@]}"
+  HERD_WORK=$scratch HERD_CALLER=herdc bash "$scratch/tree/machines/deploy.sh" "$deployment" "$identity" "$host" \
+    report probe '' '' "${generated_directory##*/}" --checks "${entries[@]}"
 }
