@@ -83,6 +83,7 @@ nav:
           - how-to/deploy.md
           - how-to/operations.md
           - how-to/move-data.md
+          - how-to/alerts.md
           - how-to/replace-machine.md
           - how-to/zookeeper.md
           - how-to/upgrade-debian.md
@@ -107,6 +108,7 @@ nav:
       - reference/reports.md
       - reference/deployment.md
       - reference/host-reports.md
+      - reference/alerts.md
       - reference/scripts.md
       - reference/launchers.md
       - reference/ansible.md
