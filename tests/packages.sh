@@ -52,7 +52,7 @@ integration_set=(
   lego pebble              # the ACME client in that image, and an ACME server
   postgresql wrk           # a TCP client and server behind the proxy, and its benchmark
   iproute2 iptables procps util-linux hostname
-  zstd faketime # for the tests of `herdc audit`: compressed layers, and a rebuild on another day
+  zstd faketime              # for the tests of `herdc audit`: compressed layers, and a rebuild on another day
   rsync attr acl libcap2-bin # moving volumes between light hosts, and the attributes that must survive
   strace ca-certificates curl
   graphviz                                         # `herdc graph --format dot`

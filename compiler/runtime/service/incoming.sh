@@ -83,7 +83,7 @@ require_vacant() {
 # --- The test ---
 
 # Implements --test: starts the service on its complete volumes, and waits until it is healthy. It runs as the surge
-# container, without ports and aliases, so the move can still be undone. --end-surge stops it, and with --force kills it.
+# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --force kills it.
 test_service() {
   begin_changes
   remove_surge

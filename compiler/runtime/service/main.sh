@@ -2,7 +2,8 @@
 # The command line of core/SERVICE.sh.
 import common/messages common/pins common/project common/this_host
 import service/begin service/definition service/exec service/gate service/image service/incoming
-import service/options service/print service/removal service/settings service/status service/stop service/surge service/up
+import service/options service/print service/removal service/settings service/status service/stop service/surge
+import service/up
 
 service_usage() {
   cat <<END

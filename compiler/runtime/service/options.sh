@@ -111,7 +111,11 @@ parse_seconds() {
 }
 
 # may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
-may_be_empty() { [[ -n ${options[init_volume]} ]] || is_listed "$1" "${restored_storage[@]}"; }
+may_be_empty() {
+  if [[ -z ${options[init_volume]} ]]; then
+    is_listed "$1" "${restored_storage[@]}"
+  fi
+}
 
 # Makes this run wait for the container's health as usual.
 forbid_trial() { options[trial]=''; }

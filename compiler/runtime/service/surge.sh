@@ -5,8 +5,9 @@
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
 import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import host/removal service/anonymous_volumes service/begin service/containers service/copies service/create service/decision
-import service/definition service/health service/lock service/names service/network service/options service/settings
+import host/removal service/anonymous_volumes service/begin service/containers service/copies service/create
+import service/decision service/definition service/health service/lock service/names service/network service/options
+import service/settings
 
 # The results of find_surge_flags.
 surge_flags=()
@@ -126,7 +127,9 @@ report_surge_endpoints() {
 remove_surge() {
   if exists "$service.surge"; then
     # On an orderly stop, a database would add the writes of a test that is discarded to its archive.
-    [[ ${1-} == kill ]] || change_container stop "$service.surge" || true
+    if [[ ${1-} != kill ]]; then
+      change_container stop "$service.surge" || true
+    fi
     remove_container --force --volumes "$service.surge" || die "$failed" "cannot remove $service.surge"
     find_service_containers
   fi

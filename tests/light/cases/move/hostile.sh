@@ -5,7 +5,8 @@ declare_on ops120
 log "a link does not lead out of the volume, when a directory takes its place"
 on ops110 ln -s /etc /srv/rows/door
 deploy_until 'receive_volume first' --move rows
-on ops110 sh -ec 'rm /srv/rows/door && mkdir /srv/rows/door && echo forged >/srv/rows/door/forged && mknod /srv/rows/x c 1 3'
+on ops110 sh -ec 'rm /srv/rows/door && mkdir /srv/rows/door && echo forged >/srv/rows/door/forged'
+on ops110 mknod /srv/rows/x c 1 3
 resume
 finish_deployment 1
 assert_equal "the file" forged "$(on ops120 cat /srv/rows/door/forged)"
