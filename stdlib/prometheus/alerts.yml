@@ -104,6 +104,17 @@ groups:
           group by (instance, service, message) (herd_healthy{job="node"} == 0)
             * on (instance, service) group_left (cause) herd:member
         labels: { kind: service }
+      # A missing member hides the failures of its clients, so it must have a message of its own.
+      - record: herd:symptom
+        expr: |
+          label_replace(
+            group by (instance, service, cause) (
+              herd:member{role=~"service|monitor"} and on (instance) herd_report_time_seconds{job="node"}
+                unless on (instance, service) (herd_healthy{job="node"} or herd_stopped{job="node"})
+            ),
+            "message", "$1 is not monitored, because a deployment is incomplete", "service", "(.*)"
+          )
+        labels: { kind: service }
 
       - record: herd:check
         expr: |
@@ -111,7 +122,7 @@ groups:
             herd_check_failed{job="node"} and on (instance, service) herd:member or herd_check_failed{job="node", service=""}
           )
       - record: herd:symptom
-        expr: label_replace(herd:check{check=~"space|mount", subject!=""}, "cause", "disks of $1", "instance", "(.*)")
+        expr: label_replace(herd:check{check=~"space|mount|raid", subject!=""}, "cause", "disks of $1", "instance", "(.*)")
         labels: { kind: disk }
       - record: herd:symptom
         expr: |
@@ -125,6 +136,10 @@ groups:
             "cause", "checks of $1", "cause", "(.*)"
           )
         labels: { kind: check }
+      # Its subject is a service, whose deployment repairs and therefore silences it.
+      - record: herd:symptom
+        expr: label_replace(herd:check{check="isolation", service=""}, "service", "$1", "subject", "(.*)")
+        labels: { kind: check, cause: isolation }
 
       # --- Failures ---
 
@@ -140,7 +155,7 @@ groups:
       - record: herd:undecided
         expr: |
           group by (id) (
-            herd:known and on (instance) herd:drained == 1
+            herd:known and on (instance) herd:drained == 1 unless on (service) herd:unavailable
               or herd:known and on (instance, service) herd:stopped
               or herd:known{kind!="host"} and on (instance) ALERTS{alertname="Outage", scope="host"}
               or herd:known{kind!~"host|report"} and on (instance) herd:symptom{kind="report"}
@@ -151,7 +166,7 @@ groups:
       - record: herd:failure
         expr: |
           (herd:observed unless on (id) herd:undecided) or on (id) (
-            herd:firing > time() - \(gap_seconds)
+            herd:failure > time() - \(gap_seconds)
               or herd:firing > time() - \(recovery_seconds) and on (cause) (herd:observed unless on (id) herd:undecided)
               or herd:firing > time() - 3600 and on (id) herd:undecided
               or herd:firing and on (id) herd:undecided unless on (instance) herd:drained == 1

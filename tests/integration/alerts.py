@@ -213,6 +213,23 @@ class Alerts(unittest.TestCase):
         self.shop.put("ops120", "herd_host_drained", LASTING).power_off("ops120", range(5, END))
         self.shop.assert_messages()
 
+    def test_a_drained_host_does_not_hide_the_failure_of_a_whole_service(self):
+        self.shop.put("ops100", "herd_host_drained", range(END)).fail("cache", CAUSE).fail("etcd", CAUSE, ["ops100"])
+        self.shop.fail("web", EFFECT).assert_messages("service cache")
+
+    def test_a_service_that_is_missing_from_the_report_has_a_message(self):
+        self.shop.put("ops100", "herd_healthy", CAUSE, None, service="cache").assert_messages("service cache")
+
+    def test_a_service_that_is_rarely_healthy_has_a_message(self):
+        for start in range(3, 33, 5):
+            self.shop.fail("cache", range(start, start + 4))
+        self.shop.assert_messages("service cache")
+
+    def test_each_check_of_a_host_has_a_message(self):
+        self.shop.fail_check("", "isolation", CAUSE, ["ops110"], "web")
+        self.shop.fail_check("", "raid", CAUSE, ["ops120"], "arrays")
+        self.shop.assert_messages("isolation", "disks of ops120")
+
     def test_a_host_that_stops_publishing_has_one_message(self):
         self.shop.put("ops100", "node_time_seconds", LASTING, 1000)
         self.shop.assert_alert(

@@ -22,6 +22,7 @@ check_metric() { # REPORT METRIC
     "kind":"service","resource":"a","error":"e"    | herd_healthy{service="a",message="a cannot be examined: e"} 0
     "kind":"agent","resource":"a","health":"down"  | herd_healthy{service="a",message="a is down"} 0
     "kind":"files","resource":"ops1","is_drained":true                | herd_host_drained 1
+    "kind":"files","resource":"ops1","is_drained":true,"is_expected_back":true | herd_host_drained 0
     "kind":"container","resource":"docker","error":"e" | herd_report_failed{message="cannot be examined: e"} 1
     "kind":"container","resource":"stray","health":"running"          |
     "kind":"check","resource":"a","name":"c"                          |
@@ -36,6 +37,12 @@ END
   grep -q '"the timer is stopped' "$repository/compiler/runtime/job/timer.sh"
   check_metric "$job"':"scheduled","changes":["the timer is stopped or disabled"]' \
     "$metric"'="j is overdue, because its timer does not work"} 0'
+}
+
+@test "a degraded array is a failed check of the host" {
+  grep -q '"the RAID array ' "$repository/compiler/runtime/deploy/reinstall.sh"
+  check_metric '"kind":"os","resource":"ops1","drift":["the RAID array md0 is degraded"]' \
+    'herd_check_failed{service="",check="raid",subject="arrays",message="a RAID array is degraded"} 1'
 }
 
 @test "the message of a container stays inside its label" {

@@ -381,7 +381,10 @@ END
   assert_changes 'web/ops2 state drain; web/ops2 health down; web/ops2 state ready'
   assert_file "$STATE/data/lb/drained" ''
 
+  deploy mark temporary
+  assert_file "$OWNER/drained" temporary
   deploy mark drained
+  deploy mark temporary
   assert_file "$OWNER/drained" ''
   deploy mark serving
   refute_file "$OWNER/drained"

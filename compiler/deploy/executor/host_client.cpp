@@ -683,8 +683,9 @@ Answer HostClient::test_alerts(std::chrono::seconds limit) const {
 
 // --- Maintenance ---
 
-Answer HostClient::mark(HostState state) const {
-  return call(Duration::change, {{"mark", state == HostState::drained ? "drained" : "serving"}});
+Answer HostClient::mark(HostState state, bool is_temporary) const {
+  const auto* drained = is_temporary ? "temporary" : "drained";
+  return call(Duration::change, {{"mark", state == HostState::drained ? drained : "serving"}});
 }
 
 Answer HostClient::reboot(const Reboot& reboot) const {

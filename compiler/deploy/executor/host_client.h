@@ -233,7 +233,8 @@ class HostClient {
 
   // --- Maintenance ---
 
-  Answer mark(HostState state) const;
+  /// The alerts do not excuse a host that is drained only until the end of the command.
+  Answer mark(HostState state, bool is_temporary) const;
   Answer reboot(const Reboot& reboot) const;
   enum class System { same, reinstalled };
   /// Exits with status 3 until the host has booted that system. Takes the lock again.

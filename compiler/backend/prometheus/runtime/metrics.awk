@@ -46,7 +46,7 @@ function problem(health) {
   resource = member("resource")
 }
 
-kind == "files" { print_once("herd_host_drained", has("is_drained")) }
+kind == "files" { print_once("herd_host_drained", has("is_drained") && !has("is_expected_back")) }
 
 (kind == "container" || kind == "host") && has("error") { failure = member("error") }
 
@@ -62,6 +62,11 @@ kind == "service" || kind == "agent" {
 }
 
 kind == "check" && has("failed") { print_check(member("name"), member("subject"), member("summary")) }
+
+kind == "os" && /the RAID array/ {
+  resource = ""
+  print_check("raid", "arrays", "a RAID array is degraded")
+}
 
 kind == "route_table" && has("held") {
   print_check("held", "", "some routes answer 503 until a deployment has moved them")

@@ -75,7 +75,7 @@ void run_batch(const MarkHost& mark, const Batch& batch, Rollout& rollout) {
 }
 
 Outcome run(const MarkHost& mark, const Attempt& attempt) {
-  return Outcome::of(attempt.host.mark(mark.state));
+  return Outcome::of(attempt.host.mark(mark.state, attempt.step.is_implied));
 }
 
 // --- Rebooting and reinstalling ---

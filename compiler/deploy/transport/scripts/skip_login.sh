@@ -23,7 +23,7 @@ filter=$!
 command=$!
 exec 4>&-
 
-trap 'kill "$command"' HUP INT TERM
+trap 'kill "$command" 2>/dev/null' HUP INT TERM
 wait "$command"
 status=$?
 if ! wait "$filter" && ((status == 0)); then

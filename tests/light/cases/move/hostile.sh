@@ -2,6 +2,15 @@
 # H9: the old host can write only to the new volumes.
 declare_on ops120
 
+log "it cannot put a volume over the programs of the image"
+write_file ops110 /run/bin/docker 0755 <<END
+#!/bin/bash
+set -o pipefail
+$docker "\$@" | sed 's/,%2Fanonymous\$/,%2Fbin/'
+END
+refused "has no volume at /bin" herdc deploy --yes --move rows
+on ops110 rm /run/bin/docker
+
 log "a link does not lead out of the volume, when a directory takes its place"
 on ops110 ln -s /etc /srv/rows/door
 deploy_until 'receive_volume first' --move rows
@@ -32,15 +41,6 @@ on ops120 cp /root/attack /usr/bin/rsync
 expect 1 workstation herdc deploy --yes --move rows
 on ops120 cp /root/rsync /usr/bin/rsync
 assert_empty "the successful attacks" on ops120 cat /srv/rows/successes
-
-log "it cannot put a volume over the programs of the image"
-write_file ops110 /run/bin/docker 0755 <<END
-#!/bin/bash
-set -o pipefail
-$docker "\$@" | sed 's/,%2Fanonymous\$/,%2Fbin/'
-END
-refused "has no volume at /bin" herdc deploy --yes --move rows
-on ops110 rm /run/bin/docker
 
 declare_on ops110
 deploy --delete-old-copy rows,named,archive,/anonymous

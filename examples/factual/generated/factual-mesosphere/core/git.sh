@@ -70,7 +70,7 @@ secret_files=(
 
 # Directories to create if missing. Existing ones are not changed.
 directories() {
-  directory /var/lib/herd/data/git-state 8180:8180 0750 volume=git-state
+  directory /var/lib/herd/data/git-state 8180:8180 0750
 }
 
 # Restricted ports: the address, the protocol, both numbers, and who may connect.

@@ -5,6 +5,8 @@
 #                                       expired backups
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
 #                                       and delete them
+#   postgres-backup restore             Restore the point in PG_RESTORE, or else the latest one, to /data, which must be
+#                                       empty. With --print-time, only print the time of that point.
 #
 # BACKUP_MEMBERS has the ADDRESS:PORT of each member's pgBackRest server, which accepts a certificate from CA_KEY_FILE.
 # shellcheck disable=SC2034,SC2154 # variables are shared with lib.sh
@@ -59,9 +61,35 @@ test_restore() {
   rm -rf "$new_data"
 }
 
+# The latest point is that of the last file in the archive.
+print_restore_time() {
+  local backups archive time
+  backups=$(list_backups)
+  [[ $backups != '[]' ]] || die "$BACKUP_NAME has no backup"
+  if [[ $PG_RESTORE == latest || $PG_RESTORE == partial ]]; then
+    archive=$(find_archive)
+    time=$(pgbackrest repo-ls "$archive" --recurse --output=json | jq '[.[].time] | max')
+  else
+    time=$(date --date="$PG_RESTORE" +%s)
+  fi
+  echo "backup-time $time"
+}
+
+restore() { # [--print-time]
+  PG_RESTORE=${PG_RESTORE:-latest}
+  configure_pgbackrest
+  if [[ ${1-} == --print-time ]]; then
+    print_restore_time
+  else
+    [[ ! -e $data ]] || die "the volume is not empty; use \`herdc deploy --restore\`"
+    create_data
+  fi
+}
+
 [[ -n ${BACKUP_TYPE-} ]] || { echo "backups are turned off" && exit; }
 case ${1-} in
   backup) back_up "${@:2}" ;;
   test) test_restore ;;
-  *) die "expected backup or test" ;;
+  restore) restore "${@:2}" ;;
+  *) die "expected backup, test or restore" ;;
 esac

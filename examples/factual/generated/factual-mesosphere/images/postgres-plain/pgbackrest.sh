@@ -76,7 +76,7 @@ require_no_backup() {
   backups=$(list_backups) || die "cannot tell whether there is a backup to restore"
   [[ $backups == '[]' ]] ||
     die "the volume is empty, but $BACKUP_NAME has backups;" \
-      "set \`restore = \"latest\"\`, or move them away to start an empty database"
+      "deploy with \`--restore\` or \`restore = \"latest\"\`, or move them away to start an empty database"
 }
 
 # Starts a private server on `new_data`, and waits until it has replayed the WAL. Sets `server`.

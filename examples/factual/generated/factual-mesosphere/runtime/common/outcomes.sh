@@ -21,3 +21,15 @@ report_check() {
   fi
   print_report check "$resource"
 }
+
+# report_note SERVICE NAME SUBJECT MESSAGE: reports a finding that fails neither the status nor a deployment.
+report_note() {
+  local resource=$1 name=$2 subject=$3 message=$4
+  report_string name "$name"
+  report_string subject "$subject"
+  report_string summary "$message"
+  if [[ -z $report_fd ]]; then
+    log "$name $subject: $message"
+  fi
+  print_report check "$resource"
+}

@@ -4,11 +4,11 @@
 # Containers, images and volumes are inspected once for all services. Their scripts then run in forks of this process,
 # where they find those answers and the modules already loaded. A fork calls Docker only for something else, such as a
 # leader check. Several run at once, because each may wait for a health check.
-import common/capture common/cluster_hosts common/lists common/messages common/paths common/project common/report
-import common/this_host docker/client docker/containers docker/volumes
-import host/conflicts host/data host/firewall host/inventory host/ownership host/records host/space host/takeover
-import deploy/lock deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall deploy/releases deploy/scripts
-import deploy/session
+import common/capture common/cluster_hosts common/lists common/messages common/outcomes common/paths common/project
+import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
+import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
+import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
+import deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -46,11 +46,14 @@ probe() {
   report_os
   run_probe_commands "$@"
   if [[ -z $probe_needs_docker ]]; then
+    read_volume_states
+    report_volume_states
     report_containers
     report_proxies
     report_route_tables
     if [[ -n $probe_runs_checks && -n $has_inventory ]]; then
       for_each_docker_directory check_space ''
+      check_isolation
     fi
   fi
 }
@@ -205,7 +208,9 @@ report_containers() {
     state=${container[$id.state]}
     if [[ -n ${service_of[$id]-} ]]; then
       inspect_containers "$id" 2>/dev/null || continue # a job has replaced its container in the meantime
+      report_mounts "$id"
       report_string service "${service_of[$id]}"
+      report_records "${service_of[$id]}"
       report_volumes "$id" "${service_of[$id]}"
     elif [[ $state != running || -n ${owner_of[$id]-} ]] || is_scheduled "$id"; then
       continue
@@ -219,7 +224,18 @@ report_containers() {
   done
 }
 
-# report_volumes ID SERVICE: adds the volumes of an inspected container that hold data.
+# report_records SERVICE: adds what must follow a service or a job to another host.
+report_records() {
+  local file=$state_root/jobs/$1/last-success
+  if [[ -r $file ]]; then
+    report_string last_success "$(<"$file")"
+  fi
+  if [[ -e $owners/$deployment/kept-stopped/$1 ]]; then
+    report_flag is_kept_stopped
+  fi
+}
+
+# report_volumes ID SERVICE: adds the volumes of an inspected container that hold valid data.
 report_volumes() {
   local id=$1 name=$2 number storage
   local -a filled=()
@@ -227,7 +243,9 @@ report_volumes() {
     [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
     mounted_storage "$id" "$number"
     storage=$REPLY
-    if find_data "$name" "$storage"; then
+    if has_state "$storage" old incoming complete; then
+      continue
+    elif find_data "$name" "$storage"; then
       filled+=("$REPLY")
     elif is_anonymous "$storage" && [[ -e $owners/$deployment/anonymous/$name ]]; then # those of jobs are not kept
       if has_files "${container[$id.mount.$number.source]}"; then
@@ -236,6 +254,13 @@ report_volumes() {
     fi
   done
   report_list volumes "${filled[@]}"
+}
+
+check_isolation() {
+  local name
+  for name in $(print_exempt_services); do
+    report_check '' isolation "$name" "it is suspended on this host until $name is deployed with it, or pruned"
+  done
 }
 
 report_proxies() {

@@ -7,8 +7,9 @@ import host/conflicts host/ownership host/records host/takeover
 readonly locked=4  # another deployment holds the lock
 readonly foreign=5 # the host belongs to another deployment
 
-# The caller's private directory. It has tree/, with this script and other generated files, and may have secrets/.
-readonly work=${generated_directory%/*}
+# The caller's private directory. It has tree/, with this script and other generated files, and may have secrets/. A
+# caller whose tree/ is a link names the directory in HERD_WORK.
+readonly work=${HERD_WORK:-${generated_directory%/*}}
 
 token=''          # identifies the caller's run
 taking_over=''    # `yes` if the caller may take the host over

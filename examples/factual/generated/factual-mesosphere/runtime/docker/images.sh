@@ -8,8 +8,8 @@ import common/paths docker/client
 declare -gA image_named=() # the engine's ID for each reference or ID that has been found
 
 # The facts about each image that has been found, as ${image_details[ID.FIELD]}. The fields are `user`, `env.NAME`,
-# `label.NAME`, `has_check` if the image has a health check, `size` in bytes, and `digests`, which has
-# "REPOSITORY@DIGEST " for each registry that it was pulled from or pushed to.
+# `label.NAME`, `has_check` if the image has a health check, `size` in bytes, `volumes` with a line for each, and
+# `digests`, which has "REPOSITORY@DIGEST " for each registry that it was pulled from or pushed to.
 declare -gA image_details=()
 
 # inspect_images NAME...: adds images to the tables with one call. Fails, and adds none, if one is missing.

@@ -64,7 +64,7 @@ group_main() {
         orphan_task=prune only=$2
         shift
         ;;
-      --init-volume | --stop)
+      --init-volume | --stop | --receive=* | --test)
         die "$could_not_run" "$1 applies to a single service; pass it to the script of that service"
         ;;
       *) passed+=("$1") ;;

@@ -2,7 +2,7 @@
 # What Docker does not do for the containers of a deployment: it makes only one attempt to start a container whose disk
 # is missing, and with live-restore it stops none at shutdown. prepare/boot.sh installs the unit that runs this module.
 import common/files common/lists common/messages common/paths common/project
-import docker/containers host/inventory host/records service/lock
+import docker/containers host/ownership host/inventory host/records
 
 is_shutting_down() { [[ $(systemctl is-system-running) == stopping ]]; }
 

@@ -6,6 +6,7 @@
 # `mangle`, which packets pass before `filter`, so no rule of Docker or of a firewall there can accept a packet first.
 #
 # The chain HERD-LOCAL is in `filter`, and accepts packets before a firewall such as ufw drops them.
+# isolation.sh adds the chains that start with HERD-ISO.
 #
 # Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds the chains.
 import common/files common/messages common/paths common/project host/ownership

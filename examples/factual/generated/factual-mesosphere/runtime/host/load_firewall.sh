@@ -5,11 +5,16 @@
 # fails, dockerd does not start any container.
 #
 # Each line of a file is "4 RULE" or "6 RULE", by IP version, or "@DEPLOYMENT MATCH", which admits that cluster's hosts.
+# A rule of the isolation is "PROGRAM/TABLE RULE", and names chains that start with HERD-ISO; see isolation.sh.
 set -uo pipefail
 export LC_ALL=C PATH=${PATH:+$PATH:}/usr/sbin:/usr/bin:/sbin:/bin
 
 readonly rules_directory=${HERD_ROOT-}/etc/herd/firewall
 readonly loaded_file=${HERD_ROOT-}/run/herd/firewall.loaded
+readonly bridge_settings=${HERD_ROOT-}/proc/sys/net/bridge
+
+# The allowed packets are marked before any is refused. The last table tells whether the others have such rules.
+readonly isolation_tables=(ebtables/nat {ip6tables,iptables}/{security,filter,mangle})
 
 # Replaces each line `@DEPLOYMENT MATCH` with a rule for each address that prepare.sh has written to /etc/hosts. A
 # deployment runs prepare.sh first, so a new host is admitted before any of its services needs a port of another host.
@@ -70,6 +75,65 @@ remove_filter_chains() {
   return 0
 }
 
+# list_table PROGRAM/TABLE: prints its chains as "-N CHAIN", and its rules.
+list_table() {
+  if [[ $1 == ebtables/* ]]; then
+    ebtables-nft-save -t "${1#*/}" | sed -E 's/^:([^ ]+).*/-N \1/'
+  else
+    "${1%/*}" --wait -t "${1#*/}" -S
+  fi 2>/dev/null
+}
+
+has_isolation_chains() { [[ $(list_table iptables/mangle) == *HERD-ISO* ]]; }
+
+# load_isolation_table PROGRAM/TABLE RULES: replaces the chains of the isolation and the jumps to them, atomically.
+load_isolation_table() {
+  local table=$1 rules=$2 present wanted policy='- [0:0]'
+  local -a restore=("${table%/*}-restore" --wait)
+  present=$(list_table "$table")
+  [[ $rules$present == *HERD-ISO* ]] || return 0
+  if [[ $table == ebtables/* ]]; then
+    restore=(ebtables-nft-restore) policy=RETURN
+  fi
+  wanted=$(grep -oE 'HERD-ISO[^ ]*' <<<"$rules" | sort -u)
+  {
+    echo "*${table#*/}"
+    if [[ $rules == *DOCKER-USER* && $present != *'-N DOCKER-USER'* ]]; then # at boot
+      echo ":DOCKER-USER $policy"
+    fi
+    grep -oE 'HERD-ISO[^ ]*' <<<"$rules $present" | sort -u | sed "s/.*/:& $policy/" # this creates or empties them
+    sed -nE 's/^-A ([A-Z-]+ -j HERD-ISO)$/-D \1/p' <<<"$present"
+    sed -n 's/^-N HERD-ISO/HERD-ISO/p' <<<"$present" | grep -vxF -e "${wanted:-none}" | sed 's/^/-X /'
+    printf '%s\n' ${rules:+"$rules"} COMMIT
+  } | "${restore[@]}" --noflush
+}
+
+# load_isolation_chains RULES
+load_isolation_chains() {
+  local rules=$1 table
+  if [[ $rules == *' -j HERD-ISO'* ]]; then
+    # Otherwise iptables sees no packet between the containers of a network. Docker 28 no longer sets this.
+    [[ -d $bridge_settings ]] || modprobe br_netfilter || return
+    tee "$bridge_settings"/bridge-nf-call-{iptables,ip6tables} <<<1 >/dev/null || return
+  elif ! has_isolation_chains; then
+    return 0
+  fi
+  for table in "${isolation_tables[@]}"; do
+    if [[ $table != ip6tables/* || -e /proc/net/if_inet6 ]]; then
+      load_isolation_table "$table" "$(sed -n "s|^$table ||p" <<<"$rules")" || return
+    fi
+  done
+}
+
+list_isolation_chains() {
+  local table
+  has_isolation_chains || return 0
+  grep -H . "$bridge_settings"/bridge-nf-call-{iptables,ip6tables}
+  for table in "${isolation_tables[@]}"; do
+    list_table "$table" | sed -n "/^-A .*HERD-ISO/s|^|$table |p"
+  done
+}
+
 # Prints the loaded rules, the jumps that lead to them, and each earlier rule that may keep a packet from them.
 list_chains() {
   local program
@@ -83,6 +147,7 @@ list_chains() {
       / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }'
   done
   iptables --wait -t filter -S 2>/dev/null | grep -E '^-A (HERD-LOCAL |INPUT -j HERD-LOCAL$)'
+  list_isolation_chains
   return 0
 }
 
@@ -94,6 +159,7 @@ load_rules() {
   if [[ -e /proc/net/if_inet6 ]]; then
     load_chains ip6tables "$(sed -n 's/^6 //p' <<<"$rules")" || return
   fi
+  load_isolation_chains "$rules" || return
   mkdir -p "${loaded_file%/*}" && list_chains >"$loaded_file"
 }
 

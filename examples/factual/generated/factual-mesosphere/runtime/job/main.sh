@@ -3,8 +3,9 @@
 import common/messages common/outcomes common/paths common/pins common/project common/report
 import job/decision job/definition job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
-import service/inputs service/network service/options service/print service/reports service/settings service/status
-import service/volumes
+import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
+import service/settings
+import service/status service/volumes
 
 job_usage() {
   cat <<END
@@ -30,6 +31,12 @@ Options:
                   Replace the container even if the new one does not have the data that is in VOLUME now
   --allow-init-change
                   Accept a new value of a variable that the image reads only when it initializes its data
+  --receive=PATH  For a move: create the volume at PATH in the container, and keep the job from running on it
+  --moving        For a restore: accept volumes that are being filled
+  --restoring=STORAGE
+                  For a restore: accept that this directory or Docker volume has lost its data
+  --last-success=TIME
+                  Record that the job has succeeded on its previous host, unless it has done so here
   --help          Show this help and exit
 
 Environment:
@@ -46,7 +53,7 @@ job_main() {
   while (($# > 0)) && [[ $1 != -- ]]; do
     case $1 in
       --run) wants_run=yes ;;
-      --leave | --break-lock | --stop | --restart* | --*surge)
+      --leave | --break-lock | --stop | --test | --restart* | --*surge)
         die "$could_not_run" "$1 does not apply to a job; see --help"
         ;;
       *) words+=("$1") ;;
@@ -83,7 +90,7 @@ run_job_command() {
 
   case $mode in
     images | pull) load_definition ;;
-    up | run | plan | status | describe)
+    up | run | plan | status | describe | receive)
       load_desired_state "${further_args[@]}"
       describe_job
       ;;
@@ -97,6 +104,7 @@ run_job_command() {
     images) for_each_image echo ;;
     pull) pull_images ;;
     execute) execute ;;
+    receive) receive_volume_here ;;
   esac
 }
 
@@ -116,6 +124,7 @@ begin_job_changes() {
   require_kept_data
   require_usable_external_data
   create_volumes
+  remove_outdated_containers
 }
 
 deploy_job() {
@@ -165,8 +174,21 @@ install_job() {
   if [[ $job_action != run && ($run_state == absent || $run_state == service) ]]; then
     create_job_container # through its container, --prune finds a job that has never run
   fi
+  inherit_last_success "${options[last_success]}"
+  update_job_access
   install_timer
   write_job_file definition "$job_description"
+}
+
+# A run that is in progress keeps its rules until the next one starts.
+update_job_access() {
+  if has_current_access; then
+    return 0
+  fi
+  prepare_network
+  if [[ $run_state != running ]]; then
+    commit_network
+  fi
 }
 
 update_job_inputs() {
@@ -226,6 +248,7 @@ describe_job_state() {
   check_job_volumes
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
     require_usable_external_data
+    require_identity_support
   fi
   decide_job
   report_string health "$(print_job_health)"

@@ -2,12 +2,13 @@
 # The checks of the outcomes of a job. Whatever a deployment supplies, such as the image and the timer, is drift
 # instead; see decision.sh.
 import common/messages common/outcomes job/decision
-import service/data_guards service/inputs service/network service/outcomes service/settings
+import service/data_guards service/inputs service/network service/outcomes service/settings service/unreferenced
 
 # Runs all checks of the job, after decide_job.
 check_job_outcomes() {
   local error
   check_volume_space
+  report_unreferenced_connections
   # Only root can read the secrets.
   [[ $job != once && $job_action == keep && $EUID == 0 ]] || return 0
   if error=$(require_startable 2>&1); then

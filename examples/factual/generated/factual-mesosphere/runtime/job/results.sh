@@ -120,6 +120,14 @@ record_failure() {
   record_run
 }
 
+# inherit_last_success TIME: records a success on another host, unless there is one here. Ignores an invalid time.
+inherit_last_success() {
+  if [[ $1 =~ ^[0-9]{4}(-[0-9]{2}){2}\ [0-9:]{8}\ UTC$ && ! -e $job_directory/last-success ]] &&
+    date --date="$1" &>/dev/null; then
+    write_job_file last-success "$1"
+  fi
+}
+
 # Prints the time and the age of the last success, if there was one.
 print_last_success() {
   local time=${last_run[detail]} minutes

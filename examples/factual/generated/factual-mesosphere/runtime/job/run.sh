@@ -3,7 +3,7 @@
 import common/messages common/paths common/waiting docker/client docker/containers host/inventory host/ownership
 import host/removal job/definition job/results
 import service/containers service/create service/data_guards service/definition service/gate service/health
-import service/lock service/secrets service/settings
+import service/isolation service/lock service/secrets service/settings
 
 run_lock='' # the file descriptor of the lock that is held during a run
 
@@ -49,6 +49,7 @@ run_job() {
   else
     require_only_writer
     create_job_container
+    commit_access || die "$could_not_run" "failed to unload the previous firewall rules"
     start_container "$service" || status=$?
     if ((status != 0)); then
       record_failure "${id_of[$service]}" "$job_key" "could not start"

@@ -3,7 +3,7 @@
 #
 # Docker gives each new container an empty volume for each VOLUME of its image that nothing is mounted at. A service
 # keeps those of its first container instead. They are recorded, because that container may be removed.
-import common/messages common/project docker/containers docker/volumes host/records
+import common/messages common/project docker/containers docker/volumes host/records host/volume_states
 import service/adoptable service/containers service/definition service/options service/phase service/settings
 
 # The results of find_anonymous_volumes, by the path in the container.
@@ -23,6 +23,7 @@ find_anonymous_volumes() {
     return 0 # `decide` refuses it
   fi
 
+  read_volume_states
   if exists "$role"; then
     inspect_role "$role"
     read_anonymous_mounts "$REPLY" names directories
@@ -42,7 +43,7 @@ find_anonymous_volumes() {
 sort_anonymous_volume() {
   local target=$1 name=$2 directory=$3
   if is_mount_point "$target"; then
-    if [[ -n $directory ]]; then
+    if [[ -n $directory ]] && ! has_state "$name" old; then
       covered_volumes[$target]=$directory
     fi
   elif [[ -n $directory ]]; then
@@ -88,14 +89,20 @@ anonymous_mount_flags() {
 
 # record_anonymous_volumes ID: records the volumes of the service's inspected container, once it is certain to stay.
 record_anonymous_volumes() {
-  local target
   local -A names=() directories=()
-  local -a lines=()
   read_anonymous_mounts "$1" names directories
-  for target in "${!names[@]}"; do
+  write_anonymous_record names
+}
+
+# write_anonymous_record NAMES: replaces the record with an associative array, by target.
+write_anonymous_record() {
+  local -n volume_names=$1
+  local target
+  local -a lines=()
+  for target in "${!volume_names[@]}"; do
     # The image chooses the path. With a line break, it could add an entry for the volume of another service.
     [[ $target != *$'\n'* ]] || continue
-    lines+=("${names[$target]} $target")
+    lines+=("${volume_names[$target]} $target")
   done
   update_record "$deployment/anonymous/$service" "${lines[@]}"
 }

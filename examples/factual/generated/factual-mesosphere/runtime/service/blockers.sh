@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The other services of this deployment whose running containers have a port or a volume that this one is about to take.
 # `herdc deploy` updates or stops those first.
-import common/lists common/messages common/report docker/containers host/data host/inventory
-import service/containers service/definition service/description service/settings service/volumes
+import common/lists common/messages common/report docker/containers host/inventory host/storage
+import service/containers service/description service/settings service/volumes
 
 # Adds "SERVICE port NUMBER/PROTOCOL" or "SERVICE volume NAME" for each to the report.
 report_blockers() {
@@ -98,16 +98,4 @@ require_released_volumes() {
         "Update or remove it first"
     fi
   done
-}
-
-# writes_to ID STORAGE: tests whether an inspected container has a writable mount that overlaps with the storage.
-writes_to() {
-  local id=$1 storage=$2 number
-  for number in ${container[$id.mounts]-}; do
-    mounted_storage "$id" "$number"
-    if [[ -n $REPLY ]] && { is_same_storage "$REPLY" "$storage" || paths_overlap "$REPLY" "$storage"; }; then
-      return 0
-    fi
-  done
-  return 1
 }

@@ -5,7 +5,7 @@
 # contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
 # reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
 import common/messages common/paths docker/answers
-import service/definition service/image service/inputs service/secrets service/settings
+import service/definition service/image service/inputs service/isolation service/secrets service/settings
 
 # Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
 used_kinds() {
@@ -134,6 +134,7 @@ validate_inputs() {
   local -a words=(--rm --pull=never "--network=${joined_networks[0]:-none}" --security-opt=no-new-privileges)
   ((${#config_validate[@]} > 0)) || return 0
   words+=("${host_entries[@]/#/--add-host=}") # programs such as nginx resolve names while validating
+  helper_flags words
   words+=(${flag_value[user]:+"--user=${flag_value[user]}"})
   for mount in "${config_mounts[@]}"; do
     words+=("--mount=type=bind,source=$staged$mount,target=$config_directory$mount,readonly")

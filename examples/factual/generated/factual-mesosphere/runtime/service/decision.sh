@@ -2,8 +2,8 @@
 # Deciding what to do with the service's container. Nothing here changes anything.
 import common/messages docker/containers host/inventory
 import service/adoptable service/changes service/completion service/containers service/data_guards service/description
-import service/gate service/inputs service/limits service/names service/network service/options service/outcomes
-import service/phase service/secrets service/settings service/volumes
+import service/gate service/inputs service/isolation service/limits service/names service/network service/options
+import service/outcomes service/phase service/secrets service/settings service/volumes
 
 # The result of `decide`, from the least to the most disruptive:
 #
@@ -53,6 +53,7 @@ needs_no_replacement() {
   local id=$1
   [[ ${container[$id.label.org.herdc.digest]-} == "$desired_digest" ]] &&
     has_secret_values "$id" &&
+    has_identity "$id" &&
     ! find_unguarded_path "$id" &&
     can_update_in_place "$id"
 }
@@ -83,6 +84,7 @@ find_definition_changes() {
   if find_unguarded_path "$id"; then
     add_change "disk of $REPLY: unguarded -> guarded"
   fi
+  has_identity "$id" || find_network_drift "$id"
   find_limit_changes "$id"
   find_client_change "$(restrictions)" || true
   find_input_changes || true
@@ -116,6 +118,7 @@ decide_for_current() {
 require_safe_start() {
   [[ $action != keep && $action != 'update in place' ]] || return 0
   require_external_networks
+  require_identity_support
   if exists "$service"; then
     require_same_external_init_env "${container[${id_of[$service]}.label.org.herdc.definition]-}"
   fi

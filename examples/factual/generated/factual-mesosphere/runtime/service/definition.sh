@@ -98,6 +98,3 @@ is_mount_point() {
   mount_source "$1"
   [[ -n $REPLY ]]
 }
-
-# is_same_storage A B: tests whether two sources of mounts are the same Docker volume or the same directory.
-is_same_storage() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }

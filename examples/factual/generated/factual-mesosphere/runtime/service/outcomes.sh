@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The checks of the outcomes of a service: its `checks`, and the built-in ones of its volumes.
 import common/outcomes common/paths common/untrusted docker/answers docker/containers docker/volumes host/space
-import service/containers service/mounts service/secrets service/settings service/volumes
+import service/containers service/mounts service/secrets service/settings service/unreferenced service/volumes
 
 readonly max_check_message_bytes=500
 
@@ -11,6 +11,7 @@ check_message='' # why the last command of execute_check has failed
 check_service_outcomes() {
   local id=${id_of[$service]-}
   check_volume_space
+  report_unreferenced_connections
   [[ ${container[$id.state]-} == running ]] || return 0 # any other state is reported as its health
   check_mounts "$id"
   declared_checks

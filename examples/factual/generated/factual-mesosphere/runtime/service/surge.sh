@@ -5,8 +5,9 @@
 # its own ports and its own copies of the files. The caller sends the requests there while the service's container is
 # replaced as usual, and then removes it.
 import common/messages common/paths common/report common/this_host docker/containers host/firewall host/ownership
-import host/removal service/begin service/containers service/copies service/create service/decision service/definition
-import service/health service/lock service/names service/network service/settings
+import host/removal service/anonymous_volumes service/begin service/containers service/copies service/create
+import service/decision service/definition service/health service/lock service/names service/network service/options
+import service/settings
 
 # The results of find_surge_flags.
 surge_flags=()
@@ -23,7 +24,7 @@ start_surge() {
   if [[ $action == replace || $action == restart ]] && is_running "$id" && [[ -z ${container[$id.mounts]} ]]; then
     trap 'remove_surge_after_failure; exit "$failed"' INT TERM HUP
     prepare_surge
-    run_surge_container
+    run_surge_container || die "$failed" "the existing container was not changed"
     log "the new version is healthy as $service.surge"
     report_surge_endpoints "${id_of[$service.surge]}"
   fi
@@ -45,7 +46,7 @@ prepare_surge() {
   fi
 }
 
-# Starts the surge container and waits until it is healthy, or exits.
+# Starts the surge container and waits until it is healthy. Otherwise removes it, and fails.
 run_surge_container() {
   local name=$service.surge
   if create_container "$name" "${surge_flags[@]}" --restart=no && start_container "$name"; then
@@ -59,15 +60,17 @@ run_surge_container() {
   fi
   show_log "$name" || true
   remove_surge_after_failure
-  die "$failed" "the existing container was not changed"
+  return 1
 }
 
-# Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it.
+# Sets `surge_flags` and `surge_ports`. The container gets no aliases, because only the proxy is to find it. For
+# --test, it gets no ports either.
 find_surge_flags() {
   local flag kind port listen
   surge_flags=() surge_ports=()
+  anonymous_mount_flags anonymous_volumes surge_flags
   for flag in "${plain_flags[@]}"; do
-    if [[ $flag =~ ^--publish=[0-9.]*:([0-9]+):([0-9]+)/tcp$ ]]; then
+    if [[ ${options[mode]} == surge && $flag =~ ^--publish=[0-9.]*:([0-9]+):([0-9]+)/tcp$ ]]; then
       port=${BASH_REMATCH[1]} listen=${BASH_REMATCH[2]}
       find_free_port
       surge_ports+=("$port $listen $REPLY")
@@ -120,10 +123,13 @@ report_surge_endpoints() {
   report_list endpoints "${endpoints[@]}"
 }
 
-# Removes the surge container, its files and its rules, if they exist.
+# remove_surge [kill]: removes the surge container, its files and its rules, if they exist.
 remove_surge() {
   if exists "$service.surge"; then
-    change_container stop "$service.surge" || true
+    # On an orderly stop, a database would add the writes of a test that is discarded to its archive.
+    if [[ ${1-} != kill ]]; then
+      change_container stop "$service.surge" || true
+    fi
     remove_container --force --volumes "$service.surge" || die "$failed" "cannot remove $service.surge"
     find_service_containers
   fi
@@ -134,12 +140,12 @@ remove_surge() {
 # The failed command may have created a container that the table lacks.
 remove_surge_after_failure() {
   read_service_containers
-  remove_surge
+  remove_surge kill
 }
 
 # Implements --end-surge.
 end_surge() {
   lock_service
   read_service_containers
-  remove_surge
+  remove_surge ${options[force]:+kill}
 }

@@ -3,7 +3,7 @@
 import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
-import deploy/connections deploy/scripts deploy/session deploy/usage
+import deploy/alerts deploy/connections deploy/moves deploy/scripts deploy/session deploy/transfer deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -12,7 +12,8 @@ import deploy/connections deploy/scripts deploy/session deploy/usage
 #   admitted    The host does not belong to another deployment.
 #   locked      The caller holds the lock. The function checks that it is admitted.
 #   exclusive   Both `locked` and `admitted`.
-#   release     The same, and the first argument is the ID of a release. The function receives its directory.
+#   shared      The same, but several such operations may run at once.
+#   release     Like `exclusive`, and the first argument is the ID of a release. The function receives its directory.
 #   concurrent  The same, but several such operations may run at once.
 declare -gA operations=(
   ['identify']='claiming identify'
@@ -58,6 +59,18 @@ declare -gA operations=(
   ['release']='exclusive release_routes'
   ['await_reload']='admitted await_reload'
 
+  ['offer_volume']='exclusive offer_volume'
+  ['expect_volume']='exclusive expect_volume'
+  ['send_volume']='shared send_volume'
+  ['receive_volume']='shared receive_volume'
+  ['freeze_volumes']='exclusive freeze_volumes'
+  ['seal_volumes']='exclusive seal_volumes'
+  ['leave_volumes']='exclusive leave_volumes'
+  ['thaw_volumes']='exclusive thaw_volumes'
+  ['open_volumes']='exclusive open_volumes'
+  ['forget_lost_host']='exclusive forget_lost_host'
+  ['delete_copy']='exclusive delete_copy'
+
   ['mark']='exclusive mark_host'
   ['exclude']='exclusive exclude_hosts'
   ['reboot']='exclusive reboot_host'
@@ -66,6 +79,9 @@ declare -gA operations=(
   ['read_os']='admitted read_os'
   ['fetch_os']='exclusive fetch_os'
   ['reinstall']='exclusive reinstall_host'
+
+  ['notify']='admitted run_notifier'
+  ['test_alerts']='admitted test_alerts'
 
   ['log_command']='admitted log_command'
   ['read_log']='admitted read_log'
@@ -103,8 +119,8 @@ run_operation() {
   shift 2
   case $precondition in
     locked | exclusive | release) require_lock ;;&
-    concurrent) require_lock --shared ;;&
-    admitted | exclusive | release | concurrent) admit ;;&
+    shared | concurrent) require_lock --shared ;;&
+    admitted | exclusive | shared | release | concurrent) admit ;;&
     release | concurrent) set -- "$releases/$1" "${@:2}" ;;
     claiming)
       if [[ ${1-} == --take-over ]]; then

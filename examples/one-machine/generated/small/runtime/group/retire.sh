@@ -104,7 +104,7 @@ remove_units() {
   mapfile -t files < <(grep -lsE -- "$command" "$unit_directory"/herd-*.service)
   for file in "${files[@]}"; do
     unit=${file##*/}
-    systemctl disable --quiet --now "${unit%.service}.timer" 2>/dev/null || true # only jobs have one
+    systemctl disable --quiet --now "${unit%.service}.timer" 2>/dev/null || true # not all have one
     systemctl disable --quiet --now "$unit"
     rm -rf -- "$file" "$file.d" "${file%.service}.timer"
   done

@@ -52,3 +52,6 @@ has_files() {
 
 # paths_overlap A B: tests whether two canonical paths are equal, or one is below the other.
 paths_overlap() { [[ $1/ == "$2"/* || $2/ == "$1"/* ]]; }
+
+# is_same_storage A B: tests whether two sources of mounts are the same Docker volume or the same directory.
+is_same_storage() { [[ $1 == "$2" || ($1 == /* && $2 == /* && $1 -ef $2) ]]; }

@@ -41,6 +41,9 @@ read_own_history() {
   first_name=${owner_history[0]%% *}
 }
 
+# lock_file_of SERVICE: returns in REPLY the file that a script locks while it changes that service.
+lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
+
 # Timers and the boot unit run the previous owner's release until a deployment replaces it. If this script is in such a
 # release, this function makes it act for the rival that has taken over. Otherwise it fails.
 follow_successor() {

@@ -7,6 +7,7 @@
 #   volumes/NAME    "VOLUME PATH" for each directory or Docker volume that the service has written to
 #   anonymous/NAME  "VOLUME TARGET" for each anonymous volume of the service
 #   filled/NAME     the paths of those of its volumes that held data after the last run
+#   states          see volume_states.sh
 #   adopted/NAME    see adoptions.sh
 #   replaced        the same
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them

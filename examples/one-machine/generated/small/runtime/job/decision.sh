@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
 import docker/containers docker/images host/inventory job/definition job/results job/timer
-import service/changes service/containers service/data_guards service/definition service/inputs
+import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
 import service/options service/settings service/volumes
 
 job_action='' # the result of decide_job: keep, add, update or run
@@ -60,6 +60,7 @@ find_job_changes() {
   fi
   find_input_changes || true
   find_timer_changes
+  find_access_drift
   if [[ -n ${options[init_volume]} ]] && ((${#volume_storage[@]} > 0)); then
     add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
   fi

@@ -3,13 +3,14 @@
 import common/messages common/paths common/project common/report common/this_host
 import host/conflicts host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/firewall
-import prepare/hosts_file prepare/kernel prepare/log_limits prepare/steps
+import prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer prepare/steps
 
 # Set by the script, like the variables of the agent in firewall.sh.
 group=''                 # the name of the group of machines
 declared_architecture='' # that of its hosts
 directories=()           # to create on each of them
 boot_unit=''             # the name of the unit file next to the script; empty if the group runs no services
+report_seconds=''        # the interval of report.sh, which is next to it too; empty if the cluster has no alerts
 
 prepare_usage() {
   cat <<END
@@ -21,7 +22,8 @@ Prepare this host to run the containers of cluster $cluster. The script is idemp
 It adds the cluster's hosts to /etc/hosts and removes their names from loopback entries, now and at each boot. It
 creates the declared directories, installs, holds and configures Docker, sets up time synchronization, installs units
 that start the services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the
-cluster's hosts to the ports with allow_from = "cluster", and restricts the port of a Mesos agent.
+cluster's hosts to the ports with allow_from = "cluster", restricts the port of a Mesos agent, and switches the
+isolation of containers on or off. If the cluster has alerts, it installs the timer of report.sh.
 
 Options:
   --dry-run    Show what would be done; --plan is an alias
@@ -91,9 +93,11 @@ prepare_host() {
   prepare_daemon_json # first, so that a newly installed dockerd starts with these settings
   prepare_docker
   prepare_firewall # after Docker, which brings iptables
+  prepare_isolation
   apply_log_limits
   prepare_clock
   prepare_boot "$group" "$boot_unit"
+  prepare_report_timer "$group" "$report_seconds"
   prepare_kernel
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Checking that adopting an unmanaged container loses nothing and can be rolled back.
-import common/lists common/messages docker/answers docker/containers docker/volumes host/inventory
+import common/lists common/messages docker/answers docker/containers docker/volumes host/data host/inventory
 import service/completion service/containers service/definition service/options service/phase service/settings
 
 may_adopt='' # `yes` if this run may adopt a container; set by require_adoptable

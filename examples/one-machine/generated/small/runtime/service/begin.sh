@@ -18,7 +18,7 @@ load_desired_state() {
   load_definition "$@"
   load_volumes
   case ${options[mode]} in
-    up | surge | run) find_service_image fetch ;;
+    up | surge | run | receive | test) find_service_image fetch ;;
     plan) find_service_image plan ;;
     *) find_service_image look ;;
   esac

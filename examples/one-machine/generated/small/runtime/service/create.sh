@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
-import service/containers service/description service/image service/names service/network service/options
-import service/secrets service/settings service/volumes
+import service/containers service/description service/image service/isolation service/names service/network
+import service/options service/secrets service/settings service/volumes
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {
@@ -11,6 +11,11 @@ create_container() {
   shift
   bookkeeping_labels added
   guard_flags added
+  if [[ $name == "$service.surge" ]]; then
+    identity_flags added surge
+  else
+    identity_flags added own
+  fi
   prepare_network
 
   # The name is recorded first, so that the container has an owner even if this script is killed before it has the ID.
@@ -86,6 +91,7 @@ start_container() {
     reset_names_copy
   fi
   if output=$(docker start "$name" 2>&1 >/dev/null); then
+    announce_container "${container_named[$name]:-$name}"
     return 0
   fi
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Refusing to start a container without its data, or on data that it would damage.
 import common/lists common/messages common/paths common/project docker/containers docker/images
-import host/data host/inventory host/records
+import host/data host/inventory host/records host/removal host/storage host/volume_states
 import service/anonymous_volumes service/containers service/definition service/description service/image
 import service/inputs service/options service/secrets service/settings service/volumes
 
@@ -17,11 +17,64 @@ check_volumes() {
 
 # Exits if the new container would not have the service's data. The volumes must have been checked.
 require_kept_data() {
+  require_valid_copies
+  [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
-      "Stop it and move the data, or use ${abandoned[*]/#/--allow-data-change=}"
+      "Take it along with \`herdc deploy --move\`, or use ${abandoned[*]/#/--allow-data-change=}"
   fi
   require_filled_volumes
+}
+
+# --- Volumes that are moving ---
+
+# Exits unless each volume of the service is the valid copy of its data. With --moving, a job may fill a volume, and a
+# dry run assumes that the move succeeds.
+require_valid_copies() {
+  local storage marked
+  local -a accepted=(restored)
+  case ${options[mode]}:${options[moving]}:${job:+job} in
+    plan:yes:*) return 0 ;;
+    test:*) accepted+=(complete) ;;
+    *:yes:job) accepted+=(incoming frozen) ;;
+  esac
+
+  read_volume_states
+  for storage in "${volume_storage[@]}" "${anonymous_volumes[@]}"; do
+    if ! is_listed frozen "${accepted[@]}" && is_frozen "$storage"; then
+      die "$could_not_run" "a deployment is moving the data in $storage"
+    fi
+    for marked in "${marked_storage[@]}"; do
+      if ! has_state "$marked" "${accepted[@]}" && is_part_of "$storage" "$marked"; then
+        die_of_state "$marked"
+      fi
+    done
+  done
+}
+
+# die_of_state STORAGE: explains why the service cannot use a volume.
+die_of_state() {
+  local storage=$1 name=${state_of[$1.name]}
+  if has_state "$storage" old; then
+    die "$could_not_run" "$storage is an old copy of volume $name, whose data has moved to" \
+      "${state_of[$storage.peer_storage]} on ${state_of[$storage.peers]}; nothing was changed. Use the current source"
+  fi
+  die "$could_not_run" "the move or the restore of volume $name to $storage is unfinished; nothing was changed." \
+    "Repeat that command"
+}
+
+# Removes those containers of the service that mount an old copy, so that no rollback can start them.
+remove_outdated_containers() {
+  local role storage
+  for role in "${!id_of[@]}"; do
+    for storage in "${marked_storage[@]}"; do
+      if has_state "$storage" old && is_managed "${id_of[$role]}" && mounts_any "${id_of[$role]}" "$storage"; then
+        remove_container --force "${container[${id_of[$role]}.name]}" || die "$failed" "cannot remove $role"
+        break
+      fi
+    done
+  done
+  find_service_containers
 }
 
 # --- Abandoned volumes ---
@@ -48,6 +101,7 @@ find_unmounted_data() {
   local id number storage ours
   find_replaced_container || return 0
   id=$REPLY
+  read_volume_states
   for number in ${container[$id.mounts]}; do
     [[ ${container[$id.mount.$number.type]} =~ ^(bind|volume)$ ]] || continue
     mounted_storage "$id" "$number"
@@ -55,6 +109,7 @@ find_unmounted_data() {
     mount_source "${container[$id.mount.$number.target]}"
     ours=$REPLY
     is_same_storage "$storage" "$ours" && continue
+    has_state "$storage" old && continue
     if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
       abandon "$REPLY"
     fi

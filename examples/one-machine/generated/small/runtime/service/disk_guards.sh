@@ -8,8 +8,8 @@
 # the source of the mount. If the directory is a mount point, the guard is inside, where a container could replace it
 # with a link, which Docker would follow on the host. That guard is therefore the target of the mount, in a read-only
 # view of the directory. Docker resolves a target inside the container, and cannot create it there.
-import common/files common/messages common/paths docker/containers host/ownership host/volume_files
-import service/markers service/options service/settings
+import common/files common/messages common/paths docker/containers host/markers host/ownership host/volume_files
+import service/options service/settings
 
 readonly guard_index=$volume_index/.guards # has a file KEY for each directory that has ever had a guard
 
@@ -54,7 +54,7 @@ needs_guard() {
 # require_guard PATH: exits if a directory has lost its guard.
 require_guard() {
   local path=$1
-  if [[ -z ${options[init_volume]} ]] && was_guarded "$path" && ! has_entry "${guard[file]}"; then
+  if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
     die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
       "different one; nothing was changed. Mount it, or use $service_option--init-volume to start $service without it"
   fi

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Running a command in the service's container, or in a temporary one like it.
 import common/messages common/this_host
-import service/begin service/containers service/definition service/image service/network service/options
-import service/secrets service/settings service/volumes
+import service/begin service/containers service/data_guards service/definition service/image service/isolation
+import service/network
+import service/options service/secrets service/settings service/volumes
 
 # Implements --exec. The command gets the standard streams of this script, and decides its exit status.
 execute() {
@@ -30,6 +31,7 @@ execute_in_new_container() {
   local name=$service.exec-$$ flag
   local -a words=("--name=$name")
   load_desired_state
+  require_valid_copies
   for flag in "${plain_flags[@]}"; do
     case $flag in
       --publish=* | --network-alias=* | --mac-address=* | --restart=* | --entrypoint=* | --health-* | --log-*) ;;
@@ -37,6 +39,7 @@ execute_in_new_container() {
     esac
   done
   guard_flags words
+  identity_flags words temporary
   words+=(--rm --interactive ${options[tty]:+--tty} --no-healthcheck --log-driver=none "--entrypoint=$1")
 
   create_with_secrets "${words[@]}" "$image_id" "${@:2}" </dev/null >/dev/null ||

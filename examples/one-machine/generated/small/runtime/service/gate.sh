@@ -5,7 +5,7 @@
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
 # is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
 import common/messages common/paths common/report common/this_host docker/answers docker/containers docker/fetch
-import service/containers service/definition service/options service/peers service/settings
+import service/containers service/definition service/isolation service/options service/peers service/settings
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
 # digest of the running definition. A later run can thus tell without the gate whether it has a lock to release. A host
@@ -106,6 +106,7 @@ adapt_gate_advice() {
 gate_network_flags() {
   local -n network_flags=$1
   network_flags=("${host_entries[@]/#/--add-host=}" ${flag_value[network]:+"--network=${flag_value[network]}"})
+  helper_flags "$1"
 }
 
 # ask_gate OPERATION DEFINITION SECONDS [FLAG...]: runs the gate of this script's service.

@@ -4,9 +4,6 @@ import common/messages common/paths host/ownership service/options service/setti
 
 service_lock='' # its file descriptor
 
-# lock_file_of SERVICE: returns its path in REPLY.
-lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
-
 # Takes the lock until the script exits.
 lock_service() {
   lock_file_of "$service"

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The command line of core/SERVICE.sh.
 import common/messages common/pins common/project common/this_host
-import service/begin service/definition service/exec service/gate service/image service/options service/print
-import service/removal service/settings service/status service/stop service/surge service/up
+import service/begin service/definition service/exec service/gate service/image service/incoming
+import service/options service/print service/removal service/settings service/status service/stop service/surge
+import service/up
 
 service_usage() {
   cat <<END
@@ -28,7 +29,13 @@ Options:
   --start         Start it again after --stop
   --surge         Only start the new version as $service.surge, for a proxy to use during the update
   --keep-surge    Do not remove that container after the update
-  --end-surge     Only remove that container
+  --end-surge     Only remove that container; with --force, without an orderly stop
+  --receive=PATH  For a move: create the volume at PATH in the container, and keep the service from starting on it
+  --test          For a move: start the service as $service.surge, where no client can reach it
+  --skip-test     For a move: let --test succeed without starting anything
+  --moving        For a move: with --dry-run, assume that the data will be in place
+  --restoring=STORAGE
+                  For a restore: accept that this directory or Docker volume has lost its data
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
   --trial=start   Start the container, and exit with status 3 instead of waiting until it is healthy
@@ -82,7 +89,7 @@ service_main() {
 
 run_service_command() {
   local mode=${options[mode]}
-  if [[ $mode =~ ^(up|plan|images|pull)$ ]]; then
+  if [[ $mode =~ ^(up|plan|images|pull|receive|test)$ ]]; then
     require_pins "$service" || exit "$failed"
   fi
   identify_service
@@ -90,7 +97,7 @@ run_service_command() {
 
   case $mode in
     images | pull | break_lock) load_definition ;;
-    up | plan | status | describe | surge) load_desired_state ;;
+    up | plan | status | describe | surge | receive | test) load_desired_state ;;
   esac
   case $mode in
     up) up ;;
@@ -102,6 +109,8 @@ run_service_command() {
     surge) start_surge ;;
     end_surge) end_surge ;;
     execute) execute ;;
+    receive) receive_volume_here ;;
+    test) test_service ;;
     stop) keep_stopped ;;
     break_lock) break_rolling_lock ;;
     leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;

@@ -4,7 +4,8 @@
 # On the cluster's Docker network, the name of a container resolves to its address. The firewall rules are not part of a
 # container's definition, so they change without a restart.
 import common/cluster_hosts common/files common/lists common/messages docker/containers docker/networks
-import host/firewall host/networks host/ownership service/changes service/definition service/settings
+import host/firewall host/isolation host/networks host/ownership
+import service/changes service/definition service/isolation service/settings
 
 is_network_prepared=''
 
@@ -84,6 +85,7 @@ prepare_network() {
     with_network_lock set_rules "$first_name.$service" "$rules" ||
       die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   fi
+  prepare_access || die "$could_not_run" "failed to load the firewall rules; the container was not changed"
   is_network_prepared=yes
 }
 
@@ -93,14 +95,19 @@ commit_network() {
   if [[ -e $REPLY.old ]]; then
     with_network_lock drop_rules "$REPLY.old" || die "$failed" "failed to unload the previous firewall rules"
   fi
+  commit_access || die "$failed" "failed to unload the previous firewall rules"
 }
 
 # drop_rules_of NAME: unloads the rules of a service or a surge container that has been removed.
 drop_rules_of() {
-  rules_file_of "$1"
-  if [[ -e $REPLY || -e $REPLY.old ]]; then
-    with_network_lock drop_rules "$REPLY" "$REPLY.old"
-  fi
+  local file
+  local -a files=("$firewall_directory/$first_name.$1"{,.access,.exempt}.rules{,.old})
+  for file in "${files[@]}"; do
+    if [[ -e $file ]]; then
+      with_network_lock drop_rules "${files[@]}"
+      return "$?"
+    fi
+  done
 }
 
 # alias_flags ARRAY_NAME FLAG...: fills an array with the flags of `docker network connect` for the aliases among FLAGs.
@@ -116,10 +123,11 @@ alias_flags() {
 }
 
 # connect_further_networks NAME FLAG...: connects a container that was created with the FLAGs to all networks but the
-# first. Before version 25, `docker create` accepts only one.
+# first. Before version 25, `docker create` accepts only one. An isolated container has them all from identity_flags.
 connect_further_networks() {
   local name=$1 network
   local -a aliases
+  [[ -z $is_isolated ]] || return 0
   alias_flags aliases "${@:2}"
   for network in "${joined_networks[@]:1}"; do
     change_container network connect "${aliases[@]}" "$network" "$name" || return
@@ -169,6 +177,7 @@ find_firewall_drift() {
   if ! has_contents "$REPLY" "$rules" || [[ -e $REPLY.old ]] || ! has_loaded_rules "$rules"; then
     find_client_change "$rules" || add_change "firewall: rules missing or changed -> loaded"
   fi
+  find_access_drift
 }
 
 # has_loaded_rules RULES: tests whether the service's rules and that of the cluster's network are in effect.

@@ -1,16 +1,20 @@
 # shellcheck shell=bash
 # The options that the scripts of services, jobs and groups share. main.sh has their help text.
-import common/messages common/report
+import common/lists common/messages common/report
 
 declare -gA options=(
-  # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave and
-  # break_lock.
+  # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave,
+  # break_lock, receive and test.
   [mode]=up
   [wait]=60 # in seconds
   [gate_wait]=''
   [restart]='' # the ID of a requested restart
   [adopt]=''   # `yes`, or `any` if there need not be a container to adopt
   [trial]=''   # start, brief or judge
+  [receive]='' # the path in the container
+  [last_success]=''
+  [moving]=''
+  [skip_test]=''
   [start]=''
   [force]=''
   [checks]=''
@@ -22,6 +26,7 @@ declare -gA options=(
   [tty]=''
 )
 allowed_volumes=()      # from --allow-data-change
+restored_storage=()     # from --restoring
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
 further_args=()         # the words after `--`
@@ -65,7 +70,7 @@ parse_options() {
 parse_option() {
   local value=${1#*=}
   case $1 in
-    --status | --print | --images | --pull | --surge | --stop | --leave) options[mode]=${1#--} ;;
+    --status | --print | --images | --pull | --surge | --stop | --leave | --test) options[mode]=${1#--} ;;
     --end-surge) options[mode]=end_surge ;;
     --exec) options[mode]=execute ;;
     --break-lock) options[mode]=break_lock ;;
@@ -77,6 +82,11 @@ parse_option() {
     --adopt) options[adopt]=yes ;;
     --adopt=any) options[adopt]=any ;;
     --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
+    --receive=/*) options[mode]=receive options[receive]=$value ;;
+    --skip-test) options[skip_test]=yes ;;
+    --moving) options[moving]=yes ;;
+    --restoring=?*) restored_storage+=("$value") ;;
+    --last-success=*) options[last_success]=$value ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
     --force) options[force]=yes ;;
@@ -98,6 +108,13 @@ parse_seconds() {
   local key=$1 option=$2 value=$3
   [[ $value =~ ^[0-9]{1,5}$ ]] || die "$could_not_run" "$option requires a number of seconds, got $value"
   options[$key]=$((10#$value))
+}
+
+# may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
+may_be_empty() {
+  if [[ -z ${options[init_volume]} ]]; then
+    is_listed "$1" "${restored_storage[@]}"
+  fi
 }
 
 # Makes this run wait for the container's health as usual.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Printing the script's command for this host, in a form that can be pasted into a shell.
-import common/messages common/this_host docker/images host/ownership
-import service/anonymous_volumes service/definition service/network service/settings service/volumes
+import common/messages common/this_host docker/images host/isolation host/ownership
+import service/anonymous_volumes service/definition service/isolation service/network service/settings service/volumes
 
 # Implements --print. It needs neither root nor the host's address, so HERD_HOST=NAME works on any machine.
 print_command() {
@@ -20,9 +20,11 @@ print_command() {
   words=("--name=$service" "${plain_flags[@]}" "${variables[@]/#/--env=}")
   anonymous_mount_flags kept_volumes words
   guard_flags words
+  identity_flags words own
   print_omissions "${variables[@]}"
   print_words 'docker run --detach' $' \\\n  ' "${words[@]}" "$(print_image_to_run)" "${args[@]}"
 
+  [[ -z $is_isolated ]] || return 0
   alias_flags aliases "${flags[@]}"
   for network in "${joined_networks[@]:1}"; do
     print_words 'docker network connect' ' ' "${aliases[@]}" "$network" "$service"

@@ -12,6 +12,7 @@ up() {
     forbid_trial # the gate must know the health of each member before the next one stops
   fi
   begin_changes
+  remove_outdated_containers
   trap 'abort interrupted' INT TERM HUP
   recover
   decide

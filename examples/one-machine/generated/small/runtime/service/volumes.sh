@@ -2,7 +2,7 @@
 # The volumes that the script declares: checking that each is the expected one, and creating those that are missing.
 # The owner and the mode of an existing directory never change.
 import common/lists common/messages common/project docker/client docker/containers docker/images docker/volumes
-import host/data host/ownership host/records host/volume_files
+import host/data host/markers host/ownership host/records host/volume_files
 import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
 import service/options service/settings
 
@@ -258,7 +258,7 @@ check_named_volume() {
   local i=$1 name=${volume_storage[$1]} driver=${volume[$1.driver]} wanted_options=${volume[$1.options]//$'\n'/ }
   if ! inspect_volumes "$name"; then
     # Only a plain local volume holds its data itself. Any other one can be created again.
-    if is_known_volume "$name" && [[ -z ${options[init_volume]} && $driver == local && -z $wanted_options ]]; then
+    if is_known_volume "$name" && ! may_be_empty "$name" && [[ $driver == local && -z $wanted_options ]]; then
       die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
         "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
     fi

@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# The timer that publishes the report of this host for the cluster's alerts.
+import common/messages common/paths common/project common/this_host host/ownership prepare/boot prepare/steps
+
+# prepare_report_timer GROUP SECONDS: installs and starts the timer, or removes it if SECONDS is empty.
+prepare_report_timer() {
+  local group_name=$1 seconds=$2 name=herd-$first_name.report is_new=''
+  if [[ -z $seconds ]]; then
+    remove_report_timer "$name"
+    return 0
+  elif ! has_systemd; then
+    log "systemd is not running; run machines/$group_name/report.sh every $seconds s, or the alerts lack this host"
+    return 0
+  fi
+
+  install_unit "$name.service" "$(print_report_unit "$group_name")" || true
+  if install_unit "$name.timer" "$(print_report_timer "$group_name" "$seconds")"; then
+    is_new=yes
+  fi
+  enable_unit "$name.timer"
+  if [[ -z $is_new ]] && systemctl is-active --quiet "$name.timer"; then
+    return 0
+  elif begin_change "update in place: start $name.timer" && ! systemctl restart "$name.timer"; then
+    manual_step "start $name.timer; systemctl restart failed"
+  fi
+}
+
+# remove_report_timer NAME
+remove_report_timer() {
+  local name=$1
+  [[ -e $unit_directory/$name.timer ]] && begin_change "remove: the unit $name.timer" || return 0
+  systemctl disable --quiet --now "$name.timer" || manual_step "stop $name.timer; systemctl disable failed"
+  rm -f -- "$unit_directory/$name".{service,timer}
+  reload_units
+}
+
+# print_report_unit GROUP: it does not require Docker, so that it reports that too. The journal gets only its errors.
+print_report_unit() {
+  cat <<END
+# Installed by machines/$1/prepare.sh. Do not edit.
+[Unit]
+Description=Report of this host for the alerts of cluster $cluster
+After=docker.service
+StartLimitIntervalSec=0
+
+[Service]
+Type=oneshot
+Environment=HERD_HOST=$host
+ExecStart=$state_root/tree/$deployment/machines/$1/report.sh
+TimeoutStartSec=10min
+SyslogLevel=notice
+LogLevelMax=notice
+END
+}
+
+# print_report_timer GROUP SECONDS
+print_report_timer() {
+  cat <<END
+# Installed by machines/$1/prepare.sh. Do not edit.
+[Unit]
+Description=Report of this host for the alerts of cluster $cluster
+
+[Timer]
+OnActiveSec=$2
+OnUnitInactiveSec=$2
+AccuracySec=1s
+
+[Install]
+WantedBy=timers.target
+END
+}

@@ -1,0 +1,216 @@
+# shellcheck shell=bash
+# The firewall rules that let a container connect only to the ports that its source references.
+#
+# The first four bytes of a container's MAC address identify its service. ebtables, the only one to see the MAC address
+# of a destination, marks the packets that the source allows. iptables refuses each other new connection to the cluster.
+# These files in the firewall's directory start with the deployment's first name:
+#
+#   isolation.host.rules    refuses connections. Without this file, the others have no effect.
+#   SERVICE.access.rules    marks those that the service may open, and records those that it may not
+#   SERVICE.exempt.rules    suspends the isolation on this host, because the service's container has no such address
+import common/cluster_hosts common/project common/this_host host/firewall host/ownership
+
+readonly allowed_mark=0x1000000
+readonly local_mark=0x2000000 # allowed if the destination is an address of this host
+readonly refused_mark=0x4000000
+readonly service_mask=ff:ff:ff:ff:00:00
+
+is_isolated='' # set by the script of a service, of a job or of a host
+
+# The values of the generated isolation.conf, once load_isolation has run.
+isolation_mode=''              # report or enforce
+isolated_blocks=()             # the CIDR blocks with all addresses of the cluster
+declare -gA sockets_of=()      # a line "PROTOCOL PORTS PLACE" for each socket, by the name of its destination
+declare -gA link_of=()         # the entry of `links` that opens all ports of a service, by its name
+declare -gA client_hosts=()    # these three are by the name of a service or a job
+declare -gA client_networks=() # own:NAME or internal:NAME for each of its further networks
+declare -gA client_access=()   # the names of the destinations that it may connect to
+
+declare -gA mac_prefixes=() # the results of mac_prefix_of
+
+load_isolation() {
+  [[ -z $isolation_mode ]] || return 0
+  load_cluster_hosts
+  source_generated "machines/${host_group[$host]}/isolation.conf"
+}
+
+# destination NAME PROTOCOL PORTS PLACE...: adds sockets to a destination. isolation.conf calls this. PROTOCOL is tcp,
+# udp or any, and PORTS is FIRST:LAST. A PLACE is container:SERVICE, a CIDR block, or local:BLOCK for all addresses of
+# the hosts in that block.
+destination() {
+  local name=$1 protocol=$2 ports=$3 place
+  for place in "${@:4}"; do
+    sockets_of[$name]+="$protocol $ports $place"$'\n'
+  done
+}
+
+# is_in_block ADDRESS BLOCK: tests whether an IPv4 address is in a CIDR block.
+is_in_block() {
+  local -a a b
+  IFS=. read -r -a a <<<"$1"
+  IFS=./ read -r -a b <<<"$2"
+  ((((a[0] ^ b[0]) << 24 | (a[1] ^ b[1]) << 16 | (a[2] ^ b[2]) << 8 | (a[3] ^ b[3])) >> (32 - b[4]) == 0))
+}
+
+# mac_prefix_of SERVICE: returns in REPLY the bytes with which the MAC addresses of its containers start. The two lowest
+# bits of the first one mean a locally administered unicast address.
+mac_prefix_of() {
+  local name=$1 digest
+  if [[ -z ${mac_prefixes[$name]-} ]]; then
+    digest=$(sha256sum <<<"$first_name $name")
+    printf -v REPLY %02x "$((0x${digest:0:2} & 0xfc | 2))"
+    mac_prefixes[$name]=$REPLY:${digest:2:2}:${digest:4:2}:${digest:6:2}
+  fi
+  REPLY=${mac_prefixes[$name]}
+}
+
+# Returns in REPLY the chain that examines the packets of this deployment's containers. It passes the connections
+# without a reference on to the chain REPLY-DENY.
+isolation_chain() {
+  bridge_of "$first_name"
+  REPLY=HERD-ISO-${REPLY##*-}
+}
+
+# isolate_network NETWORK: prints the rules that send the packets from a Docker network to that chain.
+isolate_network() {
+  local bridge
+  bridge_of "${1#herd-}"
+  bridge=$REPLY
+  isolation_chain
+  printf '%s\n' {iptables,ip6tables}"/mangle -A HERD-ISO -i $bridge -j $REPLY"
+}
+
+# --- The rules of the host ---
+
+# Prints the contents of isolation.host.rules.
+print_host_isolation() {
+  local block chain
+  isolation_chain
+  chain=$REPLY
+  echo "ebtables/nat -I PREROUTING -j HERD-ISO"
+  isolate_network "herd-$first_name"
+  print_examination iptables icmp "$chain"
+  print_examination ip6tables ipv6-icmp "$chain"
+  for block in "${isolated_blocks[@]}"; do
+    echo "iptables/mangle -A $chain -d $block -g $chain-DENY"
+  done
+  if [[ $isolation_mode == enforce ]]; then
+    print_refusal iptables "$chain-DENY"
+    print_refusal ip6tables "$chain-DENY"
+  fi
+}
+
+# print_examination PROGRAM ICMP CHAIN: prints the rules that find the connections without a reference on this host.
+print_examination() {
+  local program=$1 icmp=$2 chain=$3 rule
+  local -a rules=(
+    "-m conntrack --ctstate ESTABLISHED,RELATED,INVALID -j RETURN"
+    "-p tcp ! --syn -j RETURN" # conntrack does not know a connection that is older than the isolation
+    "-p $icmp -j RETURN"
+    "-m mark --mark $allowed_mark/$allowed_mark -j RETURN"
+    "-m mark --mark $local_mark/$local_mark -m addrtype --dst-type LOCAL -j RETURN"
+    "-m mark --mark $local_mark/$local_mark -m conntrack --ctstate DNAT -j RETURN"
+    "-m addrtype --dst-type LOCAL -g $chain-DENY"
+    "-m pkttype ! --pkt-type unicast -g $chain-DENY"
+    "-m conntrack --ctstate DNAT -g $chain-DENY"
+    "-o br-herd-+ -g $chain-DENY"
+  )
+  printf '%s\n' "$program/mangle -I "{INPUT,FORWARD}" -j HERD-ISO"
+  for rule in "${rules[@]}"; do
+    echo "$program/mangle -A $chain $rule"
+  done
+}
+
+# print_refusal PROGRAM CHAIN: only the table `filter` can reject a packet, but another rule there may accept it first.
+# The table `security` comes last, and then drops it.
+print_refusal() {
+  local program=$1 chain=$2 is_refused="-m mark --mark $refused_mark/$refused_mark"
+  printf '%s\n' "$program/mangle -A $chain -j MARK --or-mark $refused_mark" \
+    "$program/filter -I "{INPUT,FORWARD,DOCKER-USER}" -j HERD-ISO" \
+    "$program/filter -A HERD-ISO $is_refused -p tcp -j REJECT --reject-with tcp-reset" \
+    "$program/filter -A HERD-ISO $is_refused -j REJECT" \
+    "$program/security -I "{INPUT,FORWARD}" -j HERD-ISO" \
+    "$program/security -A HERD-ISO $is_refused -j DROP"
+}
+
+# Tests whether prepare.sh has switched the isolation on.
+is_host_isolated() { [[ -e $firewall_directory/$first_name.isolation.host.rules ]]; }
+
+# exempt_service SERVICE: suspends the isolation on this host until the service is deployed with it.
+exempt_service() {
+  local rules
+  isolation_chain
+  rules=$(printf '%s\n' {iptables,ip6tables}"/mangle -I $REPLY -j RETURN")
+  with_network_lock set_rules "$first_name.$1.exempt" "$rules"
+}
+
+# Prints the services that suspend the isolation.
+print_exempt_services() {
+  local file
+  for file in "$firewall_directory/$first_name".*.exempt.rules; do
+    [[ -e $file ]] || continue
+    file=${file%.exempt.rules}
+    echo "${file##*.}"
+  done
+}
+
+# --- The rules of a service ---
+
+# print_access_rules SERVICE: prints the contents of SERVICE.access.rules.
+print_access_rules() {
+  local name=$1 prefix entry grants
+  mac_prefix_of "$name"
+  prefix=$REPLY
+  isolate_network "herd-$first_name"
+  for entry in ${client_networks[$name]-}; do
+    isolate_network "herd-${first_name}_${entry/:/_}"
+  done
+  grants=$(
+    echo "ebtables/nat -A HERD-ISO -s $prefix:00:00/$service_mask -j HERD-ISO-${prefix//:/}"
+    print_grants "$name" "HERD-ISO-${prefix//:/}"
+  )
+  echo "$grants"
+  print_recorders "$prefix:00:00" "$(sha256sum <<<"$grants")"
+}
+
+# print_grants SERVICE CHAIN: prints the rules that mark the packets which a service may send. Docker has not translated
+# their destination yet.
+print_grants() {
+  local name=$1 chain=$2 target protocol ports place match mark
+  local -a targets
+  read -r -a targets <<<"${client_access[$name]-}"
+  for target in "${targets[@]}"; do
+    while read -r protocol ports place; do
+      mark=$allowed_mark
+      case $place in
+        container:*)
+          mac_prefix_of "${place#*:}"
+          match=" -d $REPLY:00:00/$service_mask"
+          ;;
+        local:*)
+          is_in_block "$address" "${place#*:}" || continue
+          match='' mark=$local_mark
+          ;;
+        *) match=" --ip-dst $place" ;;
+      esac
+      for protocol in ${protocol/any/tcp udp}; do
+        echo "ebtables/nat -A $chain -p IPv4$match --ip-proto $protocol --ip-dport $ports" \
+          "-j mark --mark-or $mark --mark-target CONTINUE"
+      done
+    done < <(printf %s "${sockets_of[$target]-}")
+  done
+}
+
+# print_recorders MAC DIGEST: prints the rules that record a container's connections without a reference for 25 hours.
+# The table of a `hashlimit` match is the only such record that needs no further program. It is named after the DIGEST
+# of the grants, so that a new reference empties it. A full table would drop packets, which the `limit` rules out.
+print_recorders() {
+  local mac=$1 digest=$2 protocol
+  isolation_chain
+  for protocol in tcp udp; do
+    echo "iptables/mangle -A $REPLY-DENY -p $protocol -m mac --mac-source $mac -m limit --limit 1/s --limit-burst 100" \
+      "-m hashlimit --hashlimit-name herd-${digest:0:16}-$protocol --hashlimit-mode dstip,dstport" \
+      "--hashlimit-upto 1/s --hashlimit-htable-expire 90000000 --hashlimit-htable-gcinterval 60000" \
+      "--hashlimit-htable-size 256 --hashlimit-htable-max 131072"
+  done
+}
