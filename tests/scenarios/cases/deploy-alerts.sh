@@ -4,7 +4,7 @@ source "$scenarios/deploy/database.sh"
 received=$WORK/received
 mkdir "$received" && touch "$received/webhook"
 start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received"
-change cluster.herd '  webhook = key["webhook"]' '  webhook = key["webhook"], interval = 10s'
+change cluster.herd '  webhook = key["webhook"]' '  webhook = key["webhook"], interval = 15s'
 change cluster.herd 'check = "/health"' 'check = "/"' # which needs the database and the cache
 cat >>"$source/cluster.herd" <<'END'
 volume orders { host_path = "/srv/orders" }
@@ -42,7 +42,7 @@ is_calm() {
     jq --exit-status '[.data.alerts[].labels.alertname] == ["Heartbeat"]' || { sleep 5 && return 1; }
 }
 expect_calm() {
-  sleep 30 # until the reports are current
+  sleep 45 # until the reports are current
   wait_for 400 "the alerts to end" is_calm
   assert_equal "further messages" "" "$(new_messages)"
 }
