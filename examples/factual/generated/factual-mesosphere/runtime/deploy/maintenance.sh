@@ -7,12 +7,14 @@ import common/lists common/messages common/paths common/project common/report co
 import common/waiting docker/answers docker/containers host/ownership host/records host/volume_files
 import deploy/drain deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
 
-# mark_host drained|serving
+# mark_host drained|temporary|serving: `temporary` drains a host that is expected back, as for a reboot.
 mark_host() {
-  if [[ $1 == drained ]]; then
-    claim && write_record "$deployment/drained"
-  else
+  if [[ $1 == serving ]]; then
     rm -f -- "$drained_marker" && sync -- "${drained_marker%/*}"
+  elif [[ $1 == drained ]]; then
+    claim && write_record "$deployment/drained"
+  elif [[ ! -e $drained_marker ]]; then
+    claim && write_record "$deployment/drained" temporary
   fi
 }
 

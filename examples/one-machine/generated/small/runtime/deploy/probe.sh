@@ -192,6 +192,9 @@ report_files() {
   if [[ -e $drained_marker ]]; then
     report_flag is_drained
   fi
+  if grep -qsx temporary -- "$drained_marker"; then
+    report_flag is_expected_back
+  fi
   print_report files "$host"
 }
 
