@@ -91,8 +91,8 @@ is_silenced() { api ops110 'alerts?active=false' | jq --exit-status 'any(.labels
 wait_for 120 "the alert" is_silenced
 sleep 45 # longer than a silence
 assert_messages 2
-on ops100 sh -c 'kill -s STOP "$(pgrep -of core/worker.sh)"' # it would roll back
 send KILL
+on ops100 sh -c 'pgrep -f "core/worke[r].sh --json --wait" | xargs -r kill -s KILL' # it would go on waiting
 wait_for 120 "the message" has_message 'firing worker is unhealthy (on ops100): worker is degraded'
 assert_messages 3
 
