@@ -155,7 +155,7 @@ groups:
       - record: herd:undecided
         expr: |
           group by (id) (
-            herd:known and on (instance) herd:drained == 1 unless on (service) herd:unavailable
+            herd:observed and on (instance) herd:drained == 1 unless on (service) herd:unavailable
               or herd:known and on (instance, service) herd:stopped
               or herd:known{kind!="host"} and on (instance) ALERTS{alertname="Outage", scope="host"}
               or herd:known{kind!~"host|report"} and on (instance) herd:symptom{kind="report"}
@@ -166,7 +166,8 @@ groups:
       - record: herd:failure
         expr: |
           (herd:observed unless on (id) herd:undecided) or on (id) (
-            herd:failure > time() - \(gap_seconds)
+            herd:firing > time() - \(gap_seconds)
+              or herd:failure > time() - \(gap_seconds) unless on (id) herd:undecided
               or herd:firing > time() - \(recovery_seconds) and on (cause) (herd:observed unless on (id) herd:undecided)
               or herd:firing > time() - 3600 and on (id) herd:undecided
               or herd:firing and on (id) herd:undecided unless on (instance) herd:drained == 1
