@@ -78,7 +78,8 @@ class Isolation(Case):
         expected = {
             "etcd": "", "cache": "", "cache-backup": "", "db": "etcd:2379", "db-backup": "db:8432",
             "db-first-backup": "db:8432", "migrate": "db:5432", "web": "cache:6379 db:5432",
-            "edge": "db:5432 db:8008 web.surge:61000-65535 web:8000", "prometheus": "db:8008 etcd:2381 node:9100",
+            "edge": "db:5432 db:8008 web.surge:61000-65535 web:8000", "alerts-alertmanager": "",
+            "alerts-prometheus": "alerts-alertmanager:9093 alerts-node:9100 db:8008 etcd:2381",
         }
         self.assertEqual({name: self.ports(name) for name in expected}, expected)
         self.assertIn("etcd:2380", [port["name"] for port in self.breach("etcd")["ports"]])
