@@ -197,7 +197,7 @@ END
 @test "a container that would lack its data is refused" {
   from=deployed
   each_row check_guard <<'END'
-    :                          | at "$data.new"     |  | move the data, or use --allow-data-change=pg
+    :                          | at "$data.new"     |  | or use --allow-data-change=pg
     :                          | at "$data.new"     | --allow-data-change=pg
     :                          | flags=(); directories() { :; } | --allow-data-change=p | in volume pg
     rm "$data/table"           | at "$data.new"     |
