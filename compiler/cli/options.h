@@ -54,10 +54,10 @@ struct RemoteOptions {
   bool break_lock = false;
   bool adopt = false;
   std::vector<std::string> deleted_copies;  ///< --delete-old-copy
-  std::string service;                   ///< logs, run, exec, restart
-  std::string host;                      ///< logs, exec
-  std::vector<std::string> arguments;    ///< the words after `--`
-  std::vector<std::string> reinstalled;  ///< the HOSTs of `herdc reinstall`
+  std::string service;                      ///< logs, run, exec, restart
+  std::string host;                         ///< logs, exec
+  std::vector<std::string> arguments;       ///< the words after `--`
+  std::vector<std::string> reinstalled;     ///< the HOSTs of `herdc reinstall`
   bool only_outdated = false;
   std::vector<std::string> tolerated;  ///< --allow-downtime
   std::string entry;                   ///< rollback: --to; history: --diff
@@ -131,17 +131,17 @@ struct Options {
   std::vector<std::string> new_hosts;  ///< init, import
   std::string ci;                      ///< init: "github", "gitlab" or ""
   std::vector<std::string> refresh;    ///< lock
-  std::vector<std::string> unsigned_packages;            ///< lock
-  std::vector<std::string> directories = {"generated"};  ///< verify
-  std::vector<std::string> files = {default_entry};      ///< check: files and directories
-  bool fix = false;                                      ///< check
-  tools::Selection selection;                            ///< check
-  bool compare = false;                                  ///< build --check
-  bool update = false;                                   ///< lock
-  bool outdated = false;                                 ///< lock
-  bool built = false;                                    ///< lock
+  std::vector<std::string> unsigned_packages;                ///< lock
+  std::vector<std::string> directories = {"generated"};      ///< verify
+  std::vector<std::string> files = {default_entry};          ///< check: files and directories
+  bool fix = false;                                          ///< check
+  tools::Selection selection;                                ///< check
+  bool compare = false;                                      ///< build --check
+  bool update = false;                                       ///< lock
+  bool outdated = false;                                     ///< lock
+  bool built = false;                                        ///< lock
   std::vector<std::string> moved_volumes, restored_volumes;  ///< plan, deploy: --move and --restore
-  std::vector<std::string> changeable_volumes;           ///< plan, deploy: --allow-data-change
+  std::vector<std::string> changeable_volumes;               ///< plan, deploy: --allow-data-change
   AuditOptions audit;
   ImportOptions import;
   LogOptions logs;

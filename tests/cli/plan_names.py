@@ -64,14 +64,14 @@ class Names(Plan):
         self.assertEqual(result.err.count("[HERD7036]"), 1, "once for all hosts")
 
     def test_a_service_that_goes_to_another_machine(self):
-        """Data does not move with the service, and exists only on hosts where the service ran."""
+        """Data moves only on request, and exists only on hosts where the service ran."""
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'))
         result = self.plan(code=1)
         self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/data` on web2, "
                       "and its data remains on web1", result.err)
-        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2", result.err)
+        self.assertIn("pass `--move data`", result.err)
         self.edit(('"web2"', '["web1", "web2"]'))
         self.assertNotIn("HERD7036", self.plan().err, "one more, which the source asks for")
         self.edit(('["web1", "web2"]', '"web2"'), ("= data", "= { volume = data, read_only = true }"))
@@ -81,7 +81,7 @@ class Names(Plan):
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'), ("/srv/data", "/srv/shop"))
-        self.assertIn("copy `/srv/data` to `/srv/shop` on web2", self.plan(code=1).err)
+        self.assertIn("pass `--move data`", self.plan(code=1).err)
 
     def test_another_machine_and_another_name(self):
         self.edit(("on     = web", 'on     = "web1"'))
@@ -90,7 +90,7 @@ class Names(Plan):
         result = self.plan(code=1)
         self.assertIn("error[HERD7036]: `store` will start with an empty `/srv/data` on web2, "
                       "and its data remains on web1", result.err)
-        self.assertIn("stop `shop` on web1 and copy `/srv/data` to `/srv/data` on web2", result.err)
+        self.assertIn("pass `--move data`", result.err)
 
     def test_a_proxy_that_goes_to_another_machine(self):
         """A proxy can rebuild the state in its directory."""

@@ -116,7 +116,7 @@ struct Deployment {
     Names client_hosts = {};       ///< the hosts of its members and of everything that references it
     std::vector<Port> ports = {};  ///< those that all of these hosts may connect to
     std::map<std::string, std::vector<Mount>> mounts = {};  ///< by host
-    Names restores = {};  ///< the volumes that this job fills from a backup
+    Names restores = {};                                    ///< the volumes that this job fills from a backup
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }
