@@ -5,7 +5,7 @@ import host/volume_states
 
 # directory_of STORAGE: returns in REPLY the canonical directory that has the data. Exits if this host has none.
 directory_of() {
-  local storage=$1 remedy='put its data in place yourself, and pass --allow-data-change for it'
+  local storage=$1 remedy='put its data in place yourself, and use --allow-data-change for it'
   local -a markers
   if [[ $storage == /* ]]; then
     require_no_escape "$storage"

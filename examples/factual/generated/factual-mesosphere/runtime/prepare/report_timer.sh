@@ -9,7 +9,7 @@ prepare_report_timer() {
     remove_report_timer "$name"
     return 0
   elif ! has_systemd; then
-    log "systemd is not running; run machines/$group_name/report.sh every $seconds s, or the alerts lack this host"
+    log "systemd is not running; for the alerts, schedule machines/$group_name/report.sh every $seconds s"
     return 0
   fi
 
