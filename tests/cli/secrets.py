@@ -58,6 +58,7 @@ RECORDS = {
     "check": ("service", 'drift_check {{ command = ["true"], {field} }}'),
     "rolling_update": ("service", "rolling_update {{ {field} }}"),
     "ensemble": ("service", "ensemble {{ {field} }}"),
+    "alerts": ("service", "alerts {{ {field} }}"),
     "log": ("service", "log {{ {field} }}"),
     "app_health": ("app", 'health {{ {field} }}'),
     "app_readiness": ("app", "readiness {{ {field} }}"),
