@@ -93,18 +93,18 @@ int run_breach(const Options& options, Environment& environment) {
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
 
   const auto& compilation = run->compilation;
-  std::vector<std::string> texts;
+  std::vector<std::string> sections;
   json::Value::Array clusters;
   for (const auto& cluster : compilation.clusters) {
     const auto breach = topology::breach_of(cluster.model, options.breach);
     if (!breach) continue;
     const auto title = compilation.clusters.size() > 1 ? cluster.tree.name + "\n\n" : "";
-    texts.push_back(title + breach_text(cluster.model, *breach, compilation.sources));
+    sections.push_back(title + breach_text(cluster.model, *breach, compilation.sources));
     clusters.push_back(breach_json(cluster, *breach, compilation.sources));
   }
-  if (texts.empty()) return report_unknown_workload(compilation, options.breach, environment);
+  if (sections.empty()) return report_unknown_workload(compilation, options.breach, environment);
   environment.out << (options.format == "text"
-                          ? join(texts, "\n")
+                          ? join(sections, "\n")
                           : json::write(json::Value::Object{{"version", 1}, {"clusters", clusters}}));
   return exit_success;
 }

@@ -147,8 +147,8 @@ class HostClient {
   TransferAnswer offer_volume(const std::string& storage) const;
   Answer expect_volume(const std::string& storage, std::int64_t bytes) const;
   enum class Pass { first, last, repair, verify };
-  /// Relays one pass from `source` to this host, and calls `on_progress` with texts such as "40%". The answer
-  /// is waiting if the first pass has missed files, or the verification finds differences.
+  /// Relays one pass from `source` to this host, and calls `on_progress` with strings such as "40%". The
+  /// answer is waiting if the first pass has missed files, or the verification finds differences.
   TransferAnswer copy_from(const HostClient& source, const DataMove::Volume& volume, Pass pass,
                            const LogHandler& on_progress) const;
   Answer freeze(const DataMove& move) const;
