@@ -55,6 +55,7 @@ integration_set=(
   zstd faketime              # for the tests of `herdc audit`: compressed layers, and a rebuild on another day
   rsync attr acl libcap2-bin # moving volumes between light hosts, and the attributes that must survive
   strace ca-certificates curl
+  wireguard-tools wireguard-go tcpdump             # `encryption` on light hosts, and a capture between them
   graphviz                                         # `herdc graph --format dot`
   neovim python3-pygments                          # consumers of `herdc lsp` and of editors/
   fish zsh mandoc                                  # consumers of `herdc completion` and `herdc man`

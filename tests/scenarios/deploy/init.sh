@@ -64,7 +64,8 @@ protect_dev() {
     # shellcheck disable=SC2086 # the major and minor numbers are separate arguments
     (umask 0 && mknod "/dev/${device%% *}" c ${device#* }) # Rust's mknod applies the umask even to --mode
   done
-  mkdir /dev/pts /dev/shm
+  mkdir /dev/pts /dev/shm /dev/net
+  mknod /dev/net/tun c 10 200 # for wireguard-go
   mount -t devpts -o newinstance,ptmxmode=0666,mode=0620,gid=5 devpts /dev/pts
   ln -s pts/ptmx /dev/ptmx
 }
