@@ -126,6 +126,7 @@ nav:
       - concepts/dockerfile-only.md
       - concepts/images.md
       - concepts/networking.md
+      - concepts/encryption.md
       - concepts/isolation.md
       - concepts/rolling-updates.md
       - concepts/guarantees.md

@@ -7,6 +7,7 @@
 #include "compiler/checks/addresses.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/rules.h"
+#include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/links.h"
 #include "compiler/model/topology/mentions.h"
@@ -270,6 +271,7 @@ void check_links(const Model& model, DiagnosticSink& sink) {
 /// Reports each service once. Whether a program encrypts its connections is known only if its ports speak
 /// HTTPS.
 void check_public_traffic(const Model& model, DiagnosticSink& sink) {
+  if (topology::encryption_of(model)) return;
   std::set<DeclId> reported;
   const auto check = [&](DeclId client, DeclId id, Span span) {
     const auto target = model::as<ServiceView>(model[id]);
@@ -287,8 +289,8 @@ void check_public_traffic(const Model& model, DiagnosticSink& sink) {
       if (reported.insert(id).second) {
         sink.report(catalog::public_traffic, span, model[client].path, target->path, address)
             .about(target->span)
-            .with_hint(
-                "set `address` to that of a private network or a VPN, and `public_address` to this one")
+            .with_hint("set `encryption = true` in the `cluster` block")
+            .with_hint("or set `address` to that of a private network, and `public_address` to this one")
             .with_hint("if the programs encrypt the connections themselves, suppress this warning");
       }
       return;

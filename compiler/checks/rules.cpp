@@ -35,6 +35,8 @@ std::span<const topology::Rule> rules() {
       {"host-name", check_host_names},
       {"link", check_links},
       {"docker-bridge", check_docker_bridge},
+      {"encryption", check_encryption},
+      {"encrypted-virtual-address", check_encrypted_virtual_addresses},
       // Storage
       {"prepared-directory", check_prepared_directories},
       {"shared-directory", check_shared_directories},

@@ -35,6 +35,10 @@ RuleFunction check_executable_bits;
 RuleFunction check_health_programs;
 RuleFunction check_inherited_checks;
 
+// encryption.cpp
+RuleFunction check_encryption;
+RuleFunction check_encrypted_virtual_addresses;
+
 // startup.cpp
 RuleFunction check_startup_cycles;
 RuleFunction check_ineffective_after;

@@ -120,7 +120,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
     return hosts ? *hosts : deploy::Names{};
   };
   scope_.hosts = hosts_of(options_.hosts, "--limit");
-  for (const auto& host : absent_) scope_.hosts.erase(host);
+  for (const auto& host : scope_.absent) scope_.hosts.erase(host);
   if (!options_.take_over.empty()) scope_.take_over = hosts_of(options_.take_over, "--take-over");
   for (const auto& word : options_.new_hosts) {
     const auto [pattern, fingerprint] = split_assignment(word);
@@ -146,7 +146,7 @@ std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensa
   auto reports = deploy::identify_hosts(hosts(), emit_with_hint, dispensable);
   for (const auto& host : cluster_.hosts) {
     if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0) {
-      absent_.insert(host.name);
+      scope_.absent.insert(host.name);
     }
   }
   return reports;

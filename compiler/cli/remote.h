@@ -64,7 +64,6 @@ class Remote {
   const artifact::Tree* tree_ = nullptr;
   deploy::Deployment cluster_;
   deploy::Scope scope_{cluster_, {}};
-  deploy::Names absent_;  ///< the hosts that `identify` has left out
   deploy::Settings settings_;
   deploy::SshSettings ssh_;
   std::map<std::string, std::string> new_hosts_;  ///< the expected fingerprint of each, or ""

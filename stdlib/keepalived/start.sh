@@ -46,7 +46,11 @@ find_machine() {
   local -a all
   local machine found name MACHINES=${MACHINES:-$(list_peers | cut -d ' ' -f 1 | paste -sd ,)}
   local -A interface_of=()
-  while read -r _ name _ found _; do interface_of[${found%%/*}]=$name; done < <(ip -o -4 addr show)
+  while read -r _ name _ found _; do
+    if [[ $name != wg-herd ]]; then # the tunnel of `encryption` has the host's address too
+      interface_of[${found%%/*}]=$name
+    fi
+  done < <(ip -o -4 addr show)
   IFS=, read -r -a all <<<"${MACHINES:?must be set}"
   peers=()
   for machine in "${all[@]}"; do
@@ -69,7 +73,8 @@ index_of() { # WORD WORDS...
 }
 
 # Preemption is off, because every failover drops connections. The master repeats its gratuitous ARP every two seconds,
-# because neighbours may have relearned the address from a host where keepalived was killed.
+# because neighbours may have relearned the address from a host where keepalived was killed. The instance has no
+# `interface`, so that its advertisements follow the routes, which lead through the tunnel with `encryption`.
 write_config() {
   cat >"$config" <<END
 global_defs {
@@ -91,7 +96,6 @@ track_file drained {
 vrrp_instance address {
   state BACKUP
   nopreempt
-  interface $interface
   virtual_router_id $GROUP_ID
   priority $priority
   advert_int 1
@@ -101,6 +105,9 @@ $(printf '    %s\n' ${peers[@]+"${peers[@]}"})
   }
   virtual_ipaddress {
     $ADDRESS/32 dev $interface
+  }
+  track_interface {
+    $interface
   }
   track_script {
     ports

@@ -140,6 +140,12 @@ groups:
       - record: herd:symptom
         expr: label_replace(herd:check{check="isolation", service=""}, "service", "$1", "subject", "(.*)")
         labels: { kind: check, cause: isolation }
+      # Its subject is a peer. One that is down has a message of its own.
+      - record: herd:symptom
+        expr: |
+          herd:check{check="encryption", service=""}
+            unless on (subject) label_replace(herd:down or ALERTS{alertname="Outage", scope="host"}, "subject", "$1", "instance", "(.*)")
+        labels: { kind: check, cause: encryption }
 
       # --- Failures ---
 

@@ -50,6 +50,7 @@ herdc_cli_tests(
   importing
   installation
   inventory
+  encryption
   isolation
   jobs
   kubernetes

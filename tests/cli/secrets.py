@@ -38,6 +38,7 @@ BLOCKS = {
 # For each record: its owner, and the syntax that embeds it in the owner's block.
 RECORDS = {
     "targets": ("cluster", "targets {{ {field} }}"),
+    "encryption": ("cluster", "encryption {{ {field} }}"),
     "login": ("cluster", 'login "ghcr.io" {{ username = "ci", {field} }}'),
     "apt_package": ("slaves", "package {{ {field} }}"),
     "step": ("image", 'steps = [{{ run = "true", {field} }}]'),

@@ -230,6 +230,16 @@ class Alerts(unittest.TestCase):
         self.shop.fail_check("", "raid", CAUSE, ["ops120"], "arrays")
         self.shop.assert_messages("isolation", "disks of ops120")
 
+    def test_a_missing_handshake_has_a_message(self):
+        self.shop.fail_check("", "encryption", CAUSE, ["ops100"], "ops120")
+        self.shop.fail_check("", "encryption", CAUSE, ["ops120"], "ops100")
+        self.shop.assert_messages("encryption")
+
+    def test_a_host_that_is_down_explains_its_missing_handshakes(self):
+        self.shop.power_off("ops120", CAUSE)
+        self.shop.fail_check("", "encryption", range(CAUSE.start + 3, EFFECT.stop), ["ops100", "ops110"], "ops120")
+        self.shop.assert_messages("hosts")
+
     def test_a_host_that_stops_publishing_has_one_message(self):
         self.shop.put("ops100", "node_time_seconds", LASTING, 1000)
         self.shop.assert_alert(

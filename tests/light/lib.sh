@@ -64,6 +64,7 @@ boot_light_host() {
   write_file "$host" /etc/docker/daemon.json <<<'{ "live-restore": true, "log-opts": { "max-size": "10m" } }'
   write_file "$host" /root/environment <<<"export PATH=/run/bin:\$PATH"
   on "$host" sh -c '[ ! -e /etc/herd/firewall/load ] || /etc/herd/firewall/load' # as Docker's unit does
+  on "$host" sh -c '[ ! -e /etc/herd/wireguard/tunnel ] || /etc/herd/wireguard/tunnel start'
   start "$host-dockerd" on "$host" dockerd --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"
 }
 

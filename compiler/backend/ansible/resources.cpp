@@ -4,6 +4,7 @@
 
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/backend/api/deployment.h"
+#include "compiler/model/topology/encryption.h"
 
 namespace herdc::ansible {
 namespace {
@@ -127,6 +128,20 @@ Document describe_service(const backend::Input& input, const Deployment::Service
   return root;
 }
 
+Document describe_tunnel(const model::Model& model, model::EncryptionView tunnel) {
+  auto root = Document::object(tunnel.span());
+  root.put("port", Document::string(std::to_string(*tunnel.port()), tunnel.port().span()));
+  root.put("generation",
+           Document::string(std::to_string(*tunnel.key_generation()), tunnel.key_generation().span()));
+  auto& addresses = root.object_at("addresses", tunnel.span());
+  auto hosts = topology::active_hosts(model);
+  hosts.insert(hosts.end(), model.retired_hosts.begin(), model.retired_hosts.end());
+  for (const auto id : hosts) {
+    addresses.put(model.hosts[id].name, Document::string(model.hosts[id].address, model.hosts[id].span));
+  }
+  return root;
+}
+
 Document describe_cluster(const model::Model& model, const Deployment& deployment) {
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
@@ -140,6 +155,9 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
       unpinned.put(declaration.name, Document::string(pins, declaration.span));
     }
   }
+
+  if (const auto tunnel = topology::encryption_of(model))
+    root.put("encryption", describe_tunnel(model, tunnel));
 
   auto& resources = root.put("resources", Document::array(span));
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {

@@ -10,6 +10,7 @@
 #include "compiler/model/start_order.h"
 #include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ensemble.h"
@@ -101,6 +102,9 @@ class DeploymentBuilder {
     for (auto& service : result_.services) add_dependencies(service);
     for (const auto proxy : model::all<model::ProxyView>(model_)) add_routes(proxy);
     add_clients();
+    if (const auto tunnel = topology::encryption_of(model_)) {
+      result_.encryption = {.port = *tunnel.port(), .key_generation = *tunnel.key_generation()};
+    }
     if (const auto alerts = topology::evaluator_of(model_).alerts()) {
       result_.alerts = {.notifier = model_[*alerts.notifier()].name,
                         .command = alerts.command().to_vector(),

@@ -167,6 +167,12 @@ struct Deployment {
     bool posts_deployments = false;
   };
 
+  /// The settings of the tunnel that all hosts must share.
+  struct Encryption {
+    std::int64_t port;
+    std::int64_t key_generation;
+  };
+
   struct Url {
     std::string text;
     std::string host = {};  ///< set if `text` has the address of this one host
@@ -189,6 +195,7 @@ struct Deployment {
   Names secret_paths;     ///< the files of the secrets that the user has placed on the hosts
   bool has_registry = false;
   std::optional<Alerts> alerts;
+  std::optional<Encryption> encryption;
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;

@@ -6,6 +6,7 @@
 
 #include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/container.h"
+#include "compiler/backend/docker/encryption.h"
 #include "compiler/backend/docker/isolation.h"
 #include "compiler/backend/docker/jobs.h"
 #include "compiler/backend/docker/scripts.h"
@@ -13,6 +14,7 @@
 #include "compiler/model/start_order.h"
 #include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/model/topology/encryption.h"
 #include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 #include "compiler/runtime/runtime.h"
@@ -210,6 +212,10 @@ class Emitter {
     if (has_isolation(model_, id)) {
       script.isolation_span = cluster_.isolation().span();
       put(isolation_settings(model_, access_), isolation_path(machines.name), owner, false);
+    }
+    if (const auto tunnel = topology::encryption_of(model_)) {
+      script.encryption_span = tunnel.span();
+      put(encryption_settings(model_), encryption_path(machines.name), owner, false);
     }
     put(prepare_script(script), directory + "prepare.sh", owner);
     import_module("prepare/main");

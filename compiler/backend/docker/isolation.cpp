@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
 
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/backend/docker/scripts.h"
@@ -16,26 +15,8 @@ namespace herdc::docker {
 namespace {
 
 using runtime::literal;
+using topology::cidr_blocks;
 using topology::Isolation;
-
-/// Returns the fewest CIDR blocks that hold exactly these IPv4 addresses, so that a pool of hundreds of
-/// agents needs only a few rules.
-std::vector<std::string> cidr_blocks(const std::set<std::string>& addresses) {
-  std::vector<std::uint32_t> numbers;
-  for (const auto& address : addresses) numbers.push_back(topology::address_number(address));
-  std::ranges::sort(numbers);
-  std::vector<std::string> blocks;
-  for (std::size_t i = 0, size = 1; i < numbers.size(); i += size) {
-    const auto is_block = [&](std::size_t count) {
-      return numbers[i] % count == 0 && i + count <= numbers.size() &&
-             numbers[i + count - 1] - numbers[i] == count - 1;
-    };
-    size = 1;
-    while (is_block(2 * size)) size *= 2;
-    blocks.push_back(fmt::format("{}/{}", topology::address_text(numbers[i]), 32 - std::countr_zero(size)));
-  }
-  return blocks;
-}
 
 /// Returns the addresses of a socket as the PLACEs of runtime/host/isolation.sh.
 std::vector<std::string> host_places(const topology::Socket& socket) {

@@ -457,6 +457,7 @@ artifact::Lines prepare_script(const HostSetup& host_setup) {
     lines.add("boot_unit=" + literal(host_setup.boot_unit), origins);
   }
   if (host_setup.isolation_span.known()) lines.add("is_isolated=yes", host_setup.isolation_span);
+  if (host_setup.encryption_span.known()) lines.add("is_encrypted=yes", host_setup.encryption_span);
   if (const auto interval = host_setup.report_interval) {
     lines.add(fmt::format("report_seconds={}", interval->milliseconds / 1000), interval.span());
   }

@@ -101,6 +101,7 @@ struct HostSetup {
   std::string boot_unit = {};           ///< The unit's file name; empty if the group runs no services.
   std::vector<Span> boot_origins = {};  ///< The origins of the unit.
   Span isolation_span = {};             ///< Unknown unless the hosts isolate their containers.
+  Span encryption_span = {};            ///< Unknown unless the cluster has `encryption`.
   /// Absent unless the cluster has alerts.
   model::Typed<model::Duration> report_interval = {};
 };

@@ -5,6 +5,7 @@
 #include "compiler/backend/api/deployment.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
+#include "compiler/backend/docker/encryption.h"
 #include "compiler/backend/docker/flag_table.h"
 #include "compiler/backend/docker/isolation.h"
 #include "compiler/backend/docker/jobs.h"
@@ -507,6 +508,7 @@ void add_machines(const backend::Input& input, model::DeclId group, const Shared
     if (const auto mode = model::ClusterView(model[model.cluster]).isolation(); has_isolation(model, group)) {
       properties.push_back({"isolation", *mode, Effect::update_in_place, mode.span()});
     }
+    if (auto tunnel = encryption_property(model)) properties.push_back(std::move(*tunnel));
     if (auto unit = boot_unit_property(machines, compared.tree)) properties.push_back(std::move(*unit));
   }
   const auto up = "core/" + machines.name + "-up";

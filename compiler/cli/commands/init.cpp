@@ -7,6 +7,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
+#include "compiler/model/topology/ports.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
@@ -35,6 +36,14 @@ importer::Name starter_cluster_name(const std::string& directory) {
   return is_free ? importer::Name::parse(name).value_or("demo") : "demo";
 }
 
+constexpr auto encryption_line =
+    "  encryption = true # WireGuard between the hosts, which needs UDP port 51820\n";
+
+bool needs_encryption(const Options& options, const std::vector<tools::NewHost>& hosts) {
+  return !options.new_hosts.empty() &&
+         std::ranges::any_of(hosts, topology::is_public_address, &tools::NewHost::address);
+}
+
 std::string starter_source(const Options& options, const std::vector<tools::NewHost>& hosts) {
   const auto access = hosts.size() == 1 ? "publish = false" : R"(allow_from = "cluster")";
   std::string text(embedded::starter_source.front().bytes);
@@ -44,6 +53,7 @@ std::string starter_source(const Options& options, const std::vector<tools::NewH
   text = replace_all(text, "@NAME@", importer::to_source(starter_cluster_name(options.directory)));
   text = replace_all(text, "@DB_HOST@", importer::to_source(hosts.front().name));
   text = replace_all(text, "@ACCESS@", access);
+  text = replace_all(text, "@ENCRYPTION@\n", needs_encryption(options, hosts) ? encryption_line : "");
   return tools::format_source(text);
 }
 

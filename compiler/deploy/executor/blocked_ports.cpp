@@ -80,7 +80,10 @@ void report_blocked_ports(const Hosts& hosts, const EventSink& emit) {
 
 EventSink explaining_blocked_ports(const Hosts& hosts, const EventSink& emit) {
   return [&hosts, &emit, explained = std::make_shared<std::once_flag>()](const Event& event) {
-    if (event.type == Event::Type::error) std::call_once(*explained, report_blocked_ports, hosts, emit);
+    // Without the tunnel, each port would seem to be blocked.
+    if (event.type == Event::Type::error && event.resource != encryption_subject) {
+      std::call_once(*explained, report_blocked_ports, hosts, emit);
+    }
     emit(event);
   };
 }

@@ -63,6 +63,9 @@ struct Event {
   }
 };
 
+/// The `resource` of the events about the tunnel. No service can have this name.
+inline constexpr const char* encryption_subject = "encrypted tunnel";
+
 /// Receives events, possibly from several threads at once.
 using EventSink = std::function<void(const Event&)>;
 

@@ -90,6 +90,20 @@ class HostClient {
   Answer prune_agent() const;
   Answer retire() const;
 
+  // --- The tunnel; see runtime/deploy/encryption.sh ---
+
+  /// Returns the public key that the peers should have, or "" if the host has no tunnel.
+  TextAnswer read_public_key() const;
+  /// Makes the hosts in `keys`, which maps their names to their public keys, the only peers. One with an
+  /// empty key stays as it is.
+  Answer set_peers(const std::map<std::string, std::string>& keys) const;
+  /// Waits for a handshake with each of `peers`, and then sends all traffic through the tunnel.
+  Answer route_peers(const Names& peers) const;
+  Answer drop_cleartext() const;
+  Answer accept_cleartext() const;
+  Answer unroute_peers() const;
+  Answer delete_tunnel() const;
+
   // --- Images ---
 
   PullAnswer pull(const std::vector<const Service*>& services) const;

@@ -72,8 +72,19 @@ void Survey::find_firewalls() {
   const bool has_new_host = std::ranges::any_of(known_.all(), [&](const auto& entry) {
     return entry.second.is_new && hosts_.scope.hosts.contains(entry.first);
   });
-  if (!has_new_host) return;
-  const auto others = known_.other_machines();
+  const auto& scope = hosts_.scope;
+  const bool has_new_peer =
+      scope.cluster.encryption && std::ranges::any_of(scope.hosts, [&](const auto& host) {
+        const auto* tunnel = reports_[host].template find<TunnelReport>();
+        return hosts_.is_machine(host) &&
+               (tunnel == nullptr || !tunnel->is_enforced() || tunnel->key.empty());
+      });
+  if (!has_new_host && !has_new_peer) return;
+  auto others = known_.other_machines();
+  for (const auto& host : scope.cluster.hosts) {
+    if (has_new_peer && host.is_agent && !host.is_retired && !scope.hosts.contains(host.name))
+      others.insert(host.name);
+  }
   known_.identify(others);
   for (const auto& host : others) {
     if (const auto* identity = known_.find(host)) reports_[host].lines.emplace_back(*identity);

@@ -48,6 +48,9 @@ void plan_host(const Deployment::Host& host, Draft& draft);
 /// Adds the steps that empty a retired host.
 void plan_retirement(const Deployment::Host& host, Draft& draft);
 
+/// Adds the steps that switch the encryption on or off, or that repair it. Call it after those of the hosts.
+void plan_encryption(Draft& draft);
+
 /// Decides for each step that stops a routed service whether it needs a surge container, and can have one.
 void choose_surges(Draft& draft);
 

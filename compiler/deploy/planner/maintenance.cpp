@@ -303,6 +303,9 @@ class MaintenancePlanner {
     } else {
       obstacles = installed->notes;
     }
+    if (cluster_.encryption.has_value() != (draft_.find<TunnelReport>(host.name) != nullptr)) {
+      obstacles.emplace_back("`encryption` has changed; run `herdc deploy` first");
+    }
     for (const auto& name : {host.group, host.os ? host.os->publisher : ""}) {
       if (cluster_.unpinned.contains(name)) obstacles.push_back(name + " lacks a pin; run `herdc lock`");
     }

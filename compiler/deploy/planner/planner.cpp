@@ -36,6 +36,7 @@ enum class Phase {
   retired_services,  ///< in reverse start order
   old_copies,
   retirement,
+  revocation,  ///< until a host is retired, it may need the tunnel
   cleanup,
 };
 
@@ -109,6 +110,7 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
         return StageKey{deletion.makes_room ? Phase::first_copies : Phase::old_copies, 0, deletion.storage};
       },
       [](const Retire&) { return StageKey{Phase::retirement, 0, ""}; },
+      [](const RevokeKeys&) { return StageKey{Phase::revocation, 0, ""}; },
       [](const RemoveOldImages&) { return StageKey{Phase::cleanup, 0, ""}; },
       [](const auto&) { return StageKey{Phase::hosts, 0, ""}; }};
   return std::visit(stage, step.work);
@@ -490,6 +492,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
       plan_host(host, draft);
     }
   }
+  plan_encryption(draft);
   plan_moves(draft);
   plan_old_copies(draft);
   plan_launchers(draft);

@@ -90,6 +90,14 @@ void read_members(MemberReader& read, SetupReport& line) {
   read("needs_docker", line.needs_docker);
 }
 
+void read_members(MemberReader& read, TunnelReport& line) {
+  read("stage", line.stage);
+  read("key", line.key);
+  read("port", line.port);
+  read("generation", line.generation);
+  read("silent", line.silent);
+}
+
 void read_members(MemberReader& read, ServiceReport& line) {
   read("running", line.running);
   read("needs_image", line.needs_image);
@@ -203,7 +211,7 @@ constexpr LineKind line_kinds[] = {
     {"image", read_line<ImageReport>},         {"agent", read_line<AgentReport>},
     {"launcher", read_line<LauncherReport>},   {"app", read_line<WorkloadReport>},
     {"job", read_line<WorkloadReport>},        {"mount", read_line<MountReport>},
-    {"volume", read_line<VolumeReport>},
+    {"volume", read_line<VolumeReport>},       {"tunnel", read_line<TunnelReport>},
 };
 
 /// Adds the number of the line's list items to `items`. Returns std::nullopt if it is invalid.

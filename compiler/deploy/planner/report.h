@@ -67,6 +67,16 @@ struct SetupReport : Report {
   bool needs_docker = false;
 };
 
+/// The WireGuard tunnel of a host. A host without one reports none.
+struct TunnelReport : Report {
+  std::string stage, key;
+  std::int64_t port = 0;
+  std::int64_t generation = 0;  ///< 0 while the host has not started to use its newest key
+  Strings silent;
+
+  bool is_enforced() const { return stage == "enforced"; }
+};
+
 struct ServiceReport : Report {
   bool running = false, needs_image = false, unfinished = false, leader = false, adopts = false;
   std::string image, restart_count;
@@ -137,10 +147,10 @@ struct WorkloadReport : Report {
   std::size_t tasks_on(const std::string& name, const std::string& address) const;
 };
 
-using ReportLine =
-    std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
-                 ContainerReport, MountReport, VolumeReport, CheckReport, UsageReport, MembersReport,
-                 RoutesReport, RouteTableReport, ImageReport, AgentReport, LauncherReport, WorkloadReport>;
+using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
+                                ContainerReport, MountReport, VolumeReport, CheckReport, UsageReport,
+                                MembersReport, RoutesReport, RouteTableReport, ImageReport, AgentReport,
+                                LauncherReport, WorkloadReport, TunnelReport>;
 
 /// Returns the members of a line that do not depend on its kind.
 const Report& common_part(const ReportLine& line);

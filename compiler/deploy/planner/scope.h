@@ -22,6 +22,8 @@ struct Scope {
   Names restored_volumes = {};    ///< --restore
   Names deleted_copies = {};      ///< --delete-old-copy
   bool starts_stopped = false;    ///< --start
+  Names absent = {};  ///< the selected hosts that have left `hosts`, because they are down or fully retired
+  Names locked = {};  ///< the hosts that the command has locked, if that has a wider scope than this one
 
   /// Returns a service that the cluster is known to have, such as the proxy of a route.
   const Deployment::Service& service(const std::string& name) const;

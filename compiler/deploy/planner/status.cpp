@@ -166,6 +166,11 @@ class StatusTable {
     for (const auto& server : files->drained) {
       drift.push_back(describe_server(server, host_) + " is still drained");
     }
+    if (const auto* tunnel = report_.find<TunnelReport>(); tunnel != nullptr && !cluster_.encryption) {
+      drift.emplace_back("it still has the tunnel of `encryption`");
+    } else if (tunnel != nullptr && (!tunnel->is_enforced() || tunnel->generation == 0)) {
+      drift.emplace_back(tunnel->is_enforced() ? "it still uses its old key" : "it still accepts cleartext");
+    }
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
     StatusRow row{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)};
     row.is_healthy = true;

@@ -21,6 +21,16 @@ struct DeliverFiles {
 
 struct SetUpHost {};
 
+/// Exchanges the public keys, sends all traffic through the tunnel, and drops cleartext. The hosts take each
+/// part of it together.
+struct Encrypt {};
+
+/// Removes the tunnel in the reverse order.
+struct Decrypt {};
+
+/// Removes the retired hosts from the tunnel.
+struct RevokeKeys {};
+
 struct DeliverImages {
   std::vector<const Deployment::Service*> services;  ///< those whose image the host lacks
   Names references = {};                             ///< of the images that it lacks
@@ -232,11 +242,12 @@ struct Reinstall {};
 struct Redeploy {};
 
 /// The steps of one stage run in the order of this list.
-using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, DeliverImages, RestoreServers, UpdateService,
-                          AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch, StopWorkloads,
-                          PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
-                          AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes,
-                          ConfirmRoutes, KeepStopped, PrepareMove, SwitchData, FenceData, DeleteCopy>;
+using Work =
+    std::variant<TakeOver, DeliverFiles, SetUpHost, Encrypt, Decrypt, DeliverImages, RestoreServers,
+                 UpdateService, AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch,
+                 StopWorkloads, PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
+                 AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes,
+                 ConfirmRoutes, KeepStopped, PrepareMove, SwitchData, FenceData, DeleteCopy, RevokeKeys>;
 
 /// Some work on one host.
 struct Step {

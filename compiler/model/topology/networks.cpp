@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 
 #include "compiler/support/base/decimal.h"
 #include "compiler/support/base/text.h"
@@ -41,6 +42,23 @@ const Network* network_of(const std::vector<Network>& networks, std::string_view
   const auto found =
       std::ranges::find_if(networks, [&](const Network& network) { return network.contains(number); });
   return found == networks.end() ? nullptr : &*found;
+}
+
+std::vector<std::string> cidr_blocks(const std::set<std::string>& addresses) {
+  std::vector<std::uint32_t> numbers;
+  for (const auto& address : addresses) numbers.push_back(address_number(address));
+  std::ranges::sort(numbers);
+  std::vector<std::string> blocks;
+  for (std::size_t i = 0, size = 1; i < numbers.size(); i += size) {
+    const auto is_block = [&](std::size_t count) {
+      return numbers[i] % count == 0 && i + count <= numbers.size() &&
+             numbers[i + count - 1] - numbers[i] == count - 1;
+    };
+    size = 1;
+    while (is_block(2 * size)) size *= 2;
+    blocks.push_back(fmt::format("{}/{}", address_text(numbers[i]), 32 - std::countr_zero(size)));
+  }
+  return blocks;
 }
 
 }  // namespace herdc::topology

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,10 @@ namespace herdc::topology {
 /// Converts a valid dotted IPv4 address to a number in host byte order, and back.
 std::uint32_t address_number(std::string_view address);
 std::string address_text(std::uint32_t number);
+
+/// Returns the fewest CIDR blocks that hold exactly these IPv4 addresses, so that a pool of hundreds of
+/// agents needs only a few rules.
+std::vector<std::string> cidr_blocks(const std::set<std::string>& addresses);
 
 /// A `network` block without errors.
 struct Network {

@@ -8,7 +8,7 @@
 #   isolation.host.rules    refuses connections. Without this file, the others have no effect.
 #   SERVICE.access.rules    marks those that the service may open, and records those that it may not
 #   SERVICE.exempt.rules    suspends the isolation on this host, because the service's container has no such address
-import common/cluster_hosts common/project common/this_host host/firewall host/ownership
+import common/blocks common/cluster_hosts common/project common/this_host host/firewall host/ownership
 
 readonly allowed_mark=0x1000000
 readonly local_mark=0x2000000 # allowed if the destination is an address of this host
@@ -42,14 +42,6 @@ destination() {
   for place in "${@:4}"; do
     sockets_of[$name]+="$protocol $ports $place"$'\n'
   done
-}
-
-# is_in_block ADDRESS BLOCK: tests whether an IPv4 address is in a CIDR block.
-is_in_block() {
-  local -a a b
-  IFS=. read -r -a a <<<"$1"
-  IFS=./ read -r -a b <<<"$2"
-  ((((a[0] ^ b[0]) << 24 | (a[1] ^ b[1]) << 16 | (a[2] ^ b[2]) << 8 | (a[3] ^ b[3])) >> (32 - b[4]) == 0))
 }
 
 # mac_prefix_of SERVICE: returns in REPLY the bytes with which the MAC addresses of its containers start. The two lowest
@@ -188,7 +180,7 @@ print_grants() {
           match=" -d $REPLY:00:00/$service_mask"
           ;;
         local:*)
-          is_in_block "$address" "${place#*:}" || continue
+          is_in_blocks "$address" "${place#*:}" || continue
           match='' mark=$local_mark
           ;;
         *) match=" --ip-dst $place" ;;

@@ -2,19 +2,6 @@
 # a point in time on a blank host. ops130 keeps the backups.
 source "$scenarios/deploy/database.sh"
 
-slow=(--build-network host --wait 300)
-sql() { on "$1" docker exec db psql --no-align --tuples-only --command "$2" app; } # HOST QUERY
-primary() {
-  for host in "${machines[@]}"; do
-    if [[ $(sql "$host" 'SELECT pg_is_in_recovery()' 2>/dev/null) == f ]]; then
-      echo "$host"
-    fi
-  done
-}
-is_in_sync() {
-  [[ $(sql "$(primary)" \
-    "SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication") == '2|1' ]]
-}
 visit() {
   at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$(address_of ops110)/"
 }

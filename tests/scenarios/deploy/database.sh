@@ -15,3 +15,17 @@ echo "http://$network.1:8025/webhook" >"$source/secrets/webhook"
 openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
 cp "$home/.ssh/id_ed25519" "$source/secrets/backup-ssh"
 on workstation ssh-keyscan "$(address_of ops130)" >"$source/known_hosts"
+
+slow=(--build-network host --wait 300)
+sql() { on "$1" docker exec db psql --no-align --tuples-only --command "$2" app; } # HOST QUERY
+primary() {
+  for host in "${machines[@]}"; do
+    if [[ $(sql "$host" 'SELECT pg_is_in_recovery()' 2>/dev/null) == f ]]; then
+      echo "$host"
+    fi
+  done
+}
+is_in_sync() {
+  [[ $(sql "$(primary)" \
+    "SELECT count(*), count(*) FILTER (WHERE sync_state = 'sync') FROM pg_stat_replication") == '2|1' ]]
+}

@@ -120,7 +120,7 @@ make_directories() {
 # Prints the configuration that depends on this host's network.
 print_network() {
   local interface
-  read -r _ interface _ < <(ip -o addr show to "$ip/32")
+  read -r _ interface _ < <(ip -o addr show to "$ip/32" | grep -vw wg-herd) # the tunnel has the address too
   [[ $interface =~ ^[A-Za-z0-9_.-]+$ ]] ||
     abort "$could_not_run" "cannot use the interface $interface, which has the address $ip"
   printf '{"advertise": {"http": "%s", "rpc": "%s", "serf": "%s"}, "client": {"network_interface": "%s"}}' \

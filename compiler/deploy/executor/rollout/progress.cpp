@@ -18,6 +18,8 @@ constexpr Wording wordings[] = {
     {"ownership", "Take over the host", "recording the new owner"},
     {"files", "Deliver the files", "sending"},
     {"host setup", "Set up the host", "installing packages and settings"},
+    {encryption_subject, "Connect the hosts", "exchanging the keys, and waiting for the handshakes"},
+    {encryption_subject, "Switch the encryption off", "removing the tunnel"},
     {"images", "Deliver the images", "pulling"},
     {"proxies", "Restore the drained servers", "enabling the servers"},
     {nullptr, "Deploy {}", "updating, and waiting until it is healthy"},
@@ -47,6 +49,7 @@ constexpr Wording wordings[] = {
     {"volumes", "Switch to the new {}", "checking the volumes"},
     {nullptr, "Stop the outdated {}", "stopping, and marking its data as old"},
     {"old copy", "Delete the {}", "deleting"},
+    {encryption_subject, "Disconnect the retired hosts", "removing their keys"},
 };
 static_assert(std::size(wordings) == std::variant_size_v<Work>);
 

@@ -76,6 +76,14 @@ Outcome run(const DeliverImages& images, const Attempt& attempt);
 Outcome run(const RemoveOldImages&, const Attempt& attempt);
 Outcome run(const Retire&, const Attempt& attempt);
 
+// --- tunnel_steps.cpp ---
+
+Outcome run(const Encrypt&, const Attempt& attempt);
+void run_batch(const Encrypt&, const Batch& batch, Rollout& rollout);
+Outcome run(const Decrypt&, const Attempt& attempt);
+void run_batch(const Decrypt&, const Batch& batch, Rollout& rollout);
+Outcome run(const RevokeKeys&, const Attempt& attempt);
+
 // --- service_steps.cpp ---
 
 Outcome run(const UpdateService& update, const Attempt& attempt);

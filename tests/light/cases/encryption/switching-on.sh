@@ -1,0 +1,27 @@
+# No request fails and no connection ends, neither while a firewall blocks the tunnel nor when it takes over.
+start_clients
+set_encryption true
+refused 'would cut off ops120; add ops120 to --limit' herdc deploy --yes --limit '!ops120'
+on ops120 iptables -I INPUT -s "$(address_of ops100)" -p udp -j DROP
+refused 'no WireGuard handshake with ops120. Open UDP port 51820' herdc deploy --yes
+refused 'it still accepts cleartext' herdc status
+on ops120 iptables -D INPUT 1
+deploy
+stop_clients
+
+log "nothing is in the clear, and 50 MB arrive although the path drops ICMP"
+start_capture
+assert_connected "${machines[@]}"
+for host in ops100 ops110; do on "$host" iptables -I OUTPUT -p icmp -j DROP; done
+began=$SECONDS
+assert_equal "the large file" "$(on ops110 docker exec peer md5sum /www/large | cut -c -32)" \
+  "$(fetch ops100 ops110 large | md5sum | cut -c -32)"
+report "50 MB between two containers took $((SECONDS - began)) s"
+for host in ops100 ops110; do on "$host" iptables -D OUTPUT -p icmp -j DROP; done
+assert_no_marker
+
+deploy --locked
+assert_matches '^No changes\.'
+expect 0 workstation herdc status
+assert_equal "the mode of the key" 600 "$(on ops100 stat --format %a /etc/herd/wireguard/private.key)"
+! grep -rqF "$(on ops100 cat /etc/herd/wireguard/private.key)" "$source" "$home" || fail "a private key has left its host"
