@@ -23,8 +23,8 @@ configure_link() { # HOST
   on "$1" sysctl -qw net.ipv4.conf.all.rp_filter=1
 }
 
-# fetch FROM TO [PATH]: requests a file from the container of one host to that of another.
-fetch() { on "$1" docker exec peer timeout 60 wget -T 5 -qO- "http://$(address_of "$2"):8080/${3-}"; }
+# fetch FROM TO [PATH SECONDS]: requests a file from the container of one host to that of another.
+fetch() { on "$1" docker exec peer timeout "${4:-10}" wget -qO- "http://$(address_of "$2"):8080/${3-}"; }
 
 assert_connected() { # HOST…
   local from to
@@ -48,7 +48,7 @@ start_clients() {
   for i in 0 1 2; do
     target=$(address_of "${machines[(i + 1) % 3]}")
     start "requests-$i" on "${machines[i]}" docker exec peer sh -c \
-      "rm -f /stop; while [ ! -e /stop ]; do wget -T 20 -qO- http://$target:8080/ || echo failed; sleep 0.1; done"
+      "rm -f /stop; while [ ! -e /stop ]; do timeout 20 wget -qO- http://$target:8080/ || echo failed; sleep 0.1; done"
     clients+=("$started")
     start "stream-$i" on "${machines[i]}" docker exec peer sh -c "sleep 9999 | { nc $target 7000; echo closed; }"
   done

@@ -15,7 +15,7 @@ assert_connected "${machines[@]}"
 for host in ops100 ops110; do on "$host" iptables -I OUTPUT -p icmp -j DROP; done
 began=$SECONDS
 assert_equal "the large file" "$(on ops110 docker exec peer md5sum /www/large | cut -c -32)" \
-  "$(fetch ops100 ops110 large | md5sum | cut -c -32)"
+  "$(fetch ops100 ops110 large 120 | md5sum | cut -c -32)"
 report "50 MB between two containers took $((SECONDS - began)) s"
 for host in ops100 ops110; do on "$host" iptables -D OUTPUT -p icmp -j DROP; done
 assert_no_marker
