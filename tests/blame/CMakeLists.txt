@@ -3,7 +3,7 @@ add_executable(soundness soundness.cpp edits.cpp changed_lines.cpp)
 target_link_libraries(soundness PRIVATE herdc_testing herdc_options)
 
 file(GLOB examples CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/examples ${CMAKE_SOURCE_DIR}/examples/*/cluster.herd)
-# docs/limitations.md: the targets of `std.prometheus.server` are not attributed to its inputs.
+# docs/how-to/blame.md: the targets of `std.prometheus.server` are not attributed to its inputs.
 list(REMOVE_ITEM examples database/cluster.herd)
 foreach(input IN LISTS examples)
   get_filename_component(example ${input} DIRECTORY)

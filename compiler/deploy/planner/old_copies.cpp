@@ -165,7 +165,7 @@ class OldCopyPlanner {
     } else if (line.state == "old") {
       const auto advice =
           has_unknown_peer(line)
-              ? "If that host is lost, see \"Moving data\" in the limitations."
+              ? "If that host is lost, see \"Use an old copy\" in docs/how-to/move-data.md."
               : fmt::format("To move the data back, pass `--move {0} --delete-old-copy {0}`.", name);
       draft_.refuse(fmt::format(
           "{}: {} is an old copy of {}, whose data has moved to {}:{}; use the current source\n{}", copy.host,

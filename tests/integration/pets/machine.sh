@@ -151,7 +151,7 @@ check_pets() {
 can_build() { # BUILDER SHAPE
   case $1:$2 in
     classic:here_documents | classic:mounts) false ;;
-    buildah*:base_without_history) false ;; # see docs/limitations.md
+    buildah*:base_without_history) false ;; # see docs/how-to/audit.md
   esac
 }
 
