@@ -44,7 +44,6 @@ nav:
           - how-to/local.md
           - how-to/import.md
           - how-to/adopt.md
-          - how-to/leave.md
           - how-to/empty-rack.md
       - Configure:
           - how-to/images.md
@@ -89,37 +88,45 @@ nav:
           - how-to/upgrade-debian.md
           - how-to/upgrade-docker.md
           - how-to/troubleshoot.md
+          - how-to/leave.md
   - Reference:
-      - reference/language.md
-      - reference/types.md
-      - reference/functions.md
-      - reference/blocks.md
-      - reference/dockerfiles.md
-      - Fields: reference/fields.md
-      - Standard library: reference/library.md
-      - reference/components.md
-      - Standard library: reference/stdlib.md
-      - reference/formatting.md
-      - reference/grammar.md
-      - reference/limits.md
-      - reference/cli.md
-      - reference/kubernetes.md
-      - reference/lock.md
-      - reference/reports.md
-      - reference/deployment.md
-      - reference/host-reports.md
-      - reference/alerts.md
-      - reference/scripts.md
-      - reference/launchers.md
-      - reference/ansible.md
-      - reference/installation.md
-      - reference/proxy.md
-      - reference/routes.md
-      - reference/dns.md
-      - reference/dhcp.md
-      - reference/mesos.md
-      - reference/nomad.md
-      - reference/pxe.md
+      - Language:
+          - reference/language.md
+          - reference/types.md
+          - reference/functions.md
+          - reference/blocks.md
+          - Fields: reference/fields.md
+          - reference/components.md
+          - reference/dockerfiles.md
+          - reference/formatting.md
+          - reference/grammar.md
+      - Standard library:
+          - Components: reference/library.md
+          - Images and their variables: reference/stdlib.md
+      - Compiler:
+          - reference/cli.md
+          - reference/lock.md
+          - reference/reports.md
+          - reference/limits.md
+      - Deployment:
+          - Steps and refusals: reference/deployment.md
+          - reference/scripts.md
+          - reference/host-reports.md
+          - reference/alerts.md
+          - reference/ansible.md
+      - Proxy:
+          - reference/proxy.md
+          - reference/routes.md
+      - Schedulers:
+          - reference/launchers.md
+          - reference/nomad.md
+          - reference/kubernetes.md
+          - reference/mesos.md
+      - Bare metal:
+          - reference/dns.md
+          - reference/dhcp.md
+          - reference/pxe.md
+          - reference/installation.md
   - Diagnostics: diagnostics/README.md
   - Concepts:
       - concepts/overview.md
@@ -128,6 +135,7 @@ nav:
       - concepts/networking.md
       - concepts/isolation.md
       - concepts/rolling-updates.md
+      - concepts/checks.md
       - concepts/guarantees.md
       - concepts/pulled-configuration.md
       - concepts/performance.md

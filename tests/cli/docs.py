@@ -135,6 +135,20 @@ class Pages(Case):
     def test_readme_is_short(self):
         self.assertLessEqual(len((ROOT / "README.md").read_text().splitlines()), 200)
 
+    def test_index_and_navigation_list_all_pages(self):
+        """The site generates the list of the diagnostic codes."""
+        pages = {str(page.relative_to(DOCS)) for page in DOCS.rglob("*.md") if not page.match("diagnostics/HERD*")}
+        for listing in DOCS / "index.md", ROOT / ".mkdocs/mkdocs.yml":
+            with self.subTest(listing=listing):
+                listed = re.findall(r"[\w./-]+\.md", listing.read_text())
+                self.assertEqual(pages - {"index.md", *listed}, set())
+
+    def test_limitations_link_to_those_of_all_features(self):
+        overview = (DOCS / "limitations.md").read_text()
+        missing = [page for page in DOCS.rglob("*.md") if "\n## Limitations\n" in page.read_text()
+                   and f"({page.relative_to(DOCS)}#limitations)" not in overview]
+        self.assertEqual(missing, [])
+
     def test_links_and_anchors_exist(self):
         for page in [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *DOCS.rglob("*.md")]:
             prose = re.sub(r"`[^`\n]*`", "", ITEM.sub("", page.read_text()))
