@@ -24,8 +24,8 @@ TITLES = {"bad": "Incorrect", "fixed": "Correct", "append": "Append to", "excerp
 
 
 def on_files(files, config):
-    """Adds the pages that live outside docs/."""
-    for source, path in EXTERNAL_PAGES.items():
+    """Adds the pages that live outside docs/, and the style sheet."""
+    for source, path in {**EXTERNAL_PAGES, ROOT / ".mkdocs/site.css": "site.css"}.items():
         file = File(path, config["docs_dir"], config["site_dir"], config["use_directory_urls"])
         file.abs_src_path = str(source)
         files.append(file)
@@ -44,10 +44,15 @@ def on_page_markdown(markdown, page, **_):
         title = " ".join(TITLES.get(tag, tag) for tag in tags.split())
         return f"{indent}```{LEXERS.get(language, language)}" + (f' title="{title}"' if title else "")
 
+    def unescape_code(row):
+        return re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), row[0])
+
     markdown = re.sub(r"(?<=\]\()[\w./-]+\.md", lambda m: relative((source.parent / m[0]).resolve()), markdown)
     # Diagnostic pages are also printed by `herdc explain`, so they name other pages by their repository path.
     markdown = re.sub(r"(?<!\[)`(docs/[a-z_/-]+\.md)`", lambda m: f"[{m[1]}]({relative(ROOT / m[1])})", markdown)
     markdown = re.sub(r"^( *)```(\w+)(.*)$", fence, markdown, flags=re.MULTILINE)
+    # GitHub needs an escaped `|` even in the code of a table cell, but Python-Markdown would show the backslash.
+    markdown = re.sub(r"^ *\|.*", unescape_code, markdown, flags=re.MULTILINE)
     if source == DOCS / "diagnostics/README.md":
         markdown += "\n## All codes\n\n| Code | Description |\n|---|---|\n"
         for path in sorted(source.parent.glob("HERD*.md")):

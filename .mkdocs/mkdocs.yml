@@ -7,6 +7,7 @@ site_description: An infrastructure-as-code compiler for Docker hosts
 docs_dir: ../docs
 site_dir: ../build/site
 hooks: [hooks.py]
+extra_css: [site.css]
 
 theme:
   name: material
