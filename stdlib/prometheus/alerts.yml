@@ -76,6 +76,12 @@ groups:
         labels: { scope: service }
         for: \(outage_delay)
         keep_firing_for: \(recovery)
+      # The member that has just been lost may have been the leader.
+      - alert: Outage
+        expr: group by (service) (herd:healthy == 0 and max_over_time(herd:healthy[\(failover)]) == 1)
+        labels: { scope: failover }
+        for: \(outage_delay)
+        keep_firing_for: \(recovery)
       # The members that remain are unhealthy, but are not the cause.
       - alert: Outage
         expr: group by (service) (herd:effect{rank="2"} or herd:lost{effect="cut off"})

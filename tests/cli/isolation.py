@@ -122,6 +122,8 @@ class Isolation(Case):
         for fields, head, reason in (
             ('network = "host"\nallow HERD4110 because "test"', HEAD, "it uses the network of its host"),
             ('capabilities { add = ["NET_RAW"] }\nallow HERD4213 because "test"', HEAD, "it can forge its address"),
+            ('capabilities { add = ["SYS_MODULE"] }\nallow HERD4179 because "test"', HEAD, "it has the capability"),
+            ('docker_flags = ["--pid=host"]\nallow HERD4179 because "test"', HEAD, "it has the flag `--pid`"),
             ("", HEAD.replace("enforce", "report"), "the cluster does not set"),
         ):
             with self.subTest(reason):

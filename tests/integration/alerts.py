@@ -191,8 +191,13 @@ class Alerts(unittest.TestCase):
         self.shop.fail("db", CAUSE, ["ops110"]).fail_check("db", "replication", EFFECT, ["ops100"])
         self.shop.fail("web", CAUSE, ["ops110"]).fail_check("edge", "server", EFFECT, subject="www.example.com/ops110")
         self.shop.assert_messages("service db", "service web")
-        self.shop.fail_check("db", "archive", CAUSE, ["ops100"]).fail_check("edge", "route", CAUSE, subject="port:5000")
-        self.shop.assert_messages("service db", "service web", "checks of service db", "routes")
+        self.shop.fail_check("db", "archive", CAUSE, ["ops100"])
+        self.shop.assert_messages("service db", "service web", "checks of service db")
+
+    def test_a_failover_has_a_message_only_if_it_does_not_end(self):
+        self.shop.power_off("ops110", range(6, 40)).fail_check("edge", "route", range(5, 12), subject="port:5000")
+        self.shop.assert_messages("hosts")
+        self.shop.fail_check("edge", "route", range(5, 40), subject="port:5000").assert_messages("hosts", "routes")
 
     def test_an_effect_that_outlasts_its_cause_is_reported(self):
         self.shop.fail("cache", CAUSE).fail("web", LASTING)

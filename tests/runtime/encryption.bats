@@ -33,6 +33,7 @@ setup() {
   # A public key is its private key in capitals.
   stub wg 'case $1 in genkey) cat "$FAKE/next-key" ;; pubkey) tr a-z A-Z ;; show) cat "$FAKE/handshakes" ;; esac'
   stub wireguard-go
+  stub nft
   stub sshd 'cat "$FAKE/sshd"'
   stub conntrack '[[ $1 != --dump ]] || cat "$FAKE/connections"'
   key a >"$FAKE/next-key"
@@ -54,7 +55,7 @@ setup() {
 @test "cleartext is dropped only after all handshakes" {
   connect
   shake_hands X
-  operate route_peers ops1 ops2 ops3
+  operate await_handshakes ops1 ops2 ops3
   assert_status 1
   assert_output 'no WireGuard handshake with ops3. Open UDP port 51820'
   operate drop_cleartext
@@ -64,7 +65,9 @@ setup() {
   write_file "$FAKE/connections" \
     'tcp 6 9 ESTABLISHED src=172.18.0.2 dst=10.0.0.2 sport=1 dport=80 src=10.0.0.2 dst=10.0.0.1 sport=80 dport=2' \
     'tcp 6 9 ESTABLISHED src=172.18.0.2 dst=10.9.9.9 sport=1 dport=80 src=10.9.9.9 dst=10.0.0.1 sport=80 dport=3'
-  operate route_peers ops1 ops2 ops3
+  operate await_handshakes ops1 ops2 ops3
+  assert_status 0
+  operate route_peers
   assert_called 'conntrack --create * --dst 10.0.0.2 --sport 1 --dport 80 --src-nat 10.0.0.1:2 *'
   refute_called 'conntrack *10.9.9.9*'
   grep -qx 'route 10.0.0.2/31' "$files/shop.routes"
@@ -134,6 +137,22 @@ END
   prepare
   assert_status 2
   assert_output 'ssh { port = 2222 }'
+}
+
+check_obstacle() { # ROUTE RULES MESSAGE
+  stub ip "if [[ \$2 == route ]]; then echo '$1'; else echo '2: eth1 inet 10.0.0.1/24'; fi"
+  stub iptables "printf '%s -j ACCEPT\n' $2"
+  prepare
+  assert_output "$3"
+}
+
+@test "a peer as the router, or a firewall that admits only the link, stops the script" {
+  each_row check_obstacle <<'END'
+    default via 10.0.0.2  | '-A INPUT'                                | routes through 10.0.0.2
+    default via 10.0.0.20 | '-A INPUT -i eth1'                        | ufw allow in on wg-herd
+    default via 10.0.0.20 | '-A INPUT -i eth1' '-A INPUT -i wg-herd'  | not encrypted until
+    default via 10.0.0.20 | '-A INPUT -i eth10'                       | not encrypted until
+END
 }
 
 check_translation() { # HOLDERS TARGETS

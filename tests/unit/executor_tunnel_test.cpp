@@ -70,10 +70,18 @@ TEST_CASE_METHOD(EncryptedShop, "a change of all hosts is refused while one is d
   SECTION("switching on") {
     for (const auto& host : scope.hosts) report_tunnel(host).stage = "listening";
   }
-  SECTION("new keys") { cluster.encryption->key_generation = 2; }
-  SECTION("an interrupted change of the keys") { report_tunnel("h1").generation = 0; }
-  SECTION("another port") { cluster.encryption->port = 51821; }
-  SECTION("switching off") { cluster.encryption.reset(); }
+  SECTION("new keys") {
+    cluster.encryption->key_generation = 2;
+  }
+  SECTION("an interrupted change of the keys") {
+    report_tunnel("h1").generation = 0;
+  }
+  SECTION("another port") {
+    cluster.encryption->port = 51821;
+  }
+  SECTION("switching off") {
+    cluster.encryption.reset();
+  }
   CHECK_FALSE(is_refused());
   CHECK_FALSE(plan().stages.empty());
   scope.hosts.erase("h3");

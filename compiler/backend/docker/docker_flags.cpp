@@ -8,6 +8,7 @@
 #include <array>
 
 #include "compiler/backend/docker/container_builder.h"
+#include "compiler/model/host_paths.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
@@ -57,16 +58,8 @@ constexpr auto field_flags = std::to_array<FieldFlags>({
 /// Flags that would interfere with how the scripts create, name and replace containers.
 constexpr std::string_view script_flags = "attach cidfile detach help name pull quiet rm";
 
-/// Flags that take no value. All of them keep the container isolated.
+/// Flags that take no value.
 constexpr std::string_view switch_flags = "interactive no-healthcheck oom-kill-disable tty";
-
-/// Flags with a value that keep the container isolated. Any other, such as `--pid` or one of a later Docker,
-/// needs a suppression.
-constexpr std::string_view isolated_flags =
-    "blkio-weight blkio-weight-device cpu-rt-period cpu-rt-runtime cpu-shares cpuset-cpus cpuset-mems "
-    "device-read-bps device-read-iops device-write-bps device-write-iops dns-opt dns-option dns-search "
-    "domainname expose group-add health-start-interval kernel-memory mac-address memory-reservation "
-    "memory-swappiness oom-score-adj storage-opt";
 
 bool lists_flag(std::string_view flags, const std::string& name) {
   return std::ranges::count(split(flags, " "), name) > 0;
@@ -98,7 +91,7 @@ bool add_docker_flag(ContainerBuilder& builder, model::Typed<std::string> flag) 
   } else if (!has_value && !lists_flag(switch_flags, name)) {
     refuse("it has no value", fmt::format("write the flag and its value as one string: \"{}=VALUE\"", head));
   } else {
-    if (!lists_flag(isolated_flags, name) && !lists_flag(switch_flags, name)) {
+    if (!model::is_harmless_flag(*flag)) {
       builder.sink()
           .report(catalog::weakened_isolation, flag.span(), fmt::format("the flag `{}`", head))
           .with_hint("`herdc explain HERD4179` lists the flags that need no suppression");

@@ -67,11 +67,15 @@ class InhibitionBuilder {
     return names;
   }
 
-  /// While a workload is unavailable, so are its clients, and the routes to all of them.
+  /// While a workload is unavailable, so are its clients, and the routes to all of them. The members of a
+  /// gated service may need some time to replace a leader.
   void add_dependents(DeclId id) {
     if (model_.jobs.contains(id)) return;
     const auto& server = model_[id];
-    const Matchers outage = {"scope=\"service\"", one_of("service", {server.name})};
+    const auto* service = cluster_.deployment.find_service(server.name);
+    const bool has_failover = service != nullptr && service->is_gated;
+    const Matchers outage = {has_failover ? "scope=~\"service|failover\"" : "scope=\"service\"",
+                             one_of("service", {server.name})};
     auto affected = clients_of(id);
     if (!affected.empty()) {
       add({.outage = outage, .failure = {"kind=~\"service|check\"", one_of("service", affected)}},

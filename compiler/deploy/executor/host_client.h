@@ -97,8 +97,8 @@ class HostClient {
   /// Makes the hosts in `keys`, which maps their names to their public keys, the only peers. One with an
   /// empty key stays as it is.
   Answer set_peers(const std::map<std::string, std::string>& keys) const;
-  /// Waits for a handshake with each of `peers`, and then sends all traffic through the tunnel.
-  Answer route_peers(const Names& peers) const;
+  Answer await_handshakes(const Names& peers) const;
+  Answer route_peers() const;
   Answer drop_cleartext() const;
   Answer accept_cleartext() const;
   Answer unroute_peers() const;

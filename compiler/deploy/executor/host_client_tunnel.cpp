@@ -32,8 +32,12 @@ Answer HostClient::set_peers(const std::map<std::string, std::string>& keys) con
   return call(Duration::change, {words});
 }
 
-Answer HostClient::route_peers(const Names& peers) const {
-  return call(Duration::change, {concat({{"route_peers"}, {peers.begin(), peers.end()}})});
+Answer HostClient::await_handshakes(const Names& peers) const {
+  return call(Duration::query, {concat({{"await_handshakes"}, {peers.begin(), peers.end()}})});
+}
+
+Answer HostClient::route_peers() const {
+  return call(Duration::change, {{"route_peers"}});
 }
 
 Answer HostClient::drop_cleartext() const {

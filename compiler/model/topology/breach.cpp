@@ -25,6 +25,25 @@ bool is_host_access(const Breach::Volume& volume) {
          model::exposes_host(volume.storage, volume.is_writable);
 }
 
+/// Adds the settings of HERD4179, each of which may give the intruder the host.
+void add_host_privileges(ServiceView service, std::vector<std::string>& reasons) {
+  for (const auto name : service.capabilities().add()) {
+    if (!model::is_harmless_capability(*name) && name != "ALL") {  // that one is a bypass already
+      reasons.push_back(fmt::format("it has the capability `{}`", *name));
+    }
+  }
+  for (const auto device : service.devices()) {
+    for (const auto path : device.host_path().variants()) {
+      if (!model::is_harmless_device(*path)) reasons.push_back(fmt::format("it has the device {}", *path));
+    }
+  }
+  for (const auto flag : service.docker_flags()) {
+    if (!model::is_harmless_flag(*flag)) {
+      reasons.push_back(fmt::format("it has the flag `{}`", flag->substr(0, flag->find('='))));
+    }
+  }
+}
+
 /// `service` is absent for a workload on a scheduler.
 void add_exceptions(const Model& model, ServiceView service, Breach& breach) {
   auto& reasons = breach.exceptions;
@@ -34,6 +53,7 @@ void add_exceptions(const Model& model, ServiceView service, Breach& breach) {
   if (!service) reasons.emplace_back("it runs on a scheduler");
   if (service.network() == "host") reasons.emplace_back("it uses the network of its host");
   for (const auto& bypass : bypasses_of(model, service)) reasons.push_back("it " + bypass.reason);
+  add_host_privileges(service, reasons);
   for (const auto& volume : breach.volumes) {
     if (is_host_access(volume)) reasons.push_back(fmt::format("it mounts {} of its host", volume.storage));
   }

@@ -65,6 +65,8 @@ model::EncryptionView encryption_of(const model::Model& model) {
 std::vector<CleartextServer> cleartext_servers(const model::Model& model) {
   std::vector<CleartextServer> servers;
   add_ssh_servers(model, servers);
+  // Only these two make a new host use the cluster's DNS servers.
+  if (!server_block<model::DhcpView>(model) && !server_block<model::PxeView>(model)) return servers;
   for (const auto service : model::all<model::ServiceView>(model)) {
     const auto id = model.id_of(service);
     if (!is_server(model, id) || is_publisher(model, id)) continue;

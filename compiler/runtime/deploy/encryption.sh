@@ -98,16 +98,18 @@ set_peers() {
   print_report tunnel "$host"
 }
 
-# route_peers NAME...: waits for a handshake with each of these hosts, and then sends all traffic through the tunnel.
-route_peers() {
+# await_handshakes NAME...
+await_handshakes() {
   require_tunnel
   if ! wait_until "$handshake_wait_seconds" has_handshakes "$@"; then
     die "$failed" "no WireGuard handshake with ${silent_peers[*]}. Open UDP port $tunnel_port between the hosts, in" \
       "their firewalls and in those of their provider, and $run_again. With ufw: ufw allow $tunnel_port/udp"
   fi
-  change_stage listening routed
 }
 
+# These two follow once all hosts have their handshakes. A stateful firewall between two hosts may drop the connections
+# that use the tunnel in only one direction, so no host may stay ahead of the others.
+route_peers() { require_tunnel && change_stage listening routed; }
 drop_cleartext() { require_tunnel && change_stage routed enforced; }
 
 # These three switch the encryption off, in this order.

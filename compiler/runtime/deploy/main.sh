@@ -51,6 +51,7 @@ declare -gA operations=(
 
   ['tunnel']='admitted report_tunnel'
   ['set_peers']='exclusive set_peers'
+  ['await_handshakes']='admitted await_handshakes'
   ['route_peers']='exclusive route_peers'
   ['drop_cleartext']='exclusive drop_cleartext'
   ['accept_cleartext']='exclusive accept_cleartext'

@@ -39,6 +39,9 @@ print_encryption_rules() {
   local -a words
   printf 'iptables/mangle %s\n' '-I PREROUTING -j HERD-ENC-IN' '-I POSTROUTING -j HERD-ENC-OUT' \
     "-A HERD-ENC-OUT -o $tunnel_interface -p tcp --tcp-flags SYN,RST SYN -j TCPMSS --clamp-mss-to-pmtu"
+  # The peers accept no other address from this host, such as that of a second link.
+  printf 'iptables/nat %s\n' '-I POSTROUTING -j HERD-ENC-SNAT' \
+    "-A HERD-ENC-SNAT -o $tunnel_interface ! -s $tunnel_address -m addrtype --src-type LOCAL -j SNAT --to $tunnel_address"
   for entry in "${cleartext_servers[@]}"; do
     read -r -a words <<<"$entry"
     print_exception "${words[@]}"
@@ -96,7 +99,7 @@ print_translation() {
   if [[ " $* " == *" $tunnel_address "* ]]; then
     set -- "$tunnel_address"
   fi
-  printf '%s\n' "iptables/nat -I "{PREROUTING,OUTPUT}" -j HERD-ENC"
+  printf '%s\n' "iptables/nat -A "{PREROUTING,OUTPUT}" -j HERD-ENC" # after the isolation, which can prevent it
   for ((remaining = $#; remaining > 1; --remaining)); do
     echo "iptables/nat -A HERD-ENC $match -m statistic --mode nth --every $remaining --packet 0" \
       "-j DNAT --to-destination ${!remaining}"
@@ -107,7 +110,8 @@ print_translation() {
   if [[ $tunnel_stage == enforced ]]; then
     printf '%s\n' "iptables/filter -I "{FORWARD,OUTPUT}" -j HERD-ENC" \
       "iptables/filter -A HERD-ENC $match -p tcp -m conntrack ! --ctstate DNAT -j REJECT --reject-with tcp-reset" \
-      "iptables/mangle -A HERD-ENC-OUT $match -j DROP"
+      "iptables/mangle -A HERD-ENC-OUT $match -j DROP" \
+      "iptables/mangle -A HERD-ENC-IN $match -m rpfilter --invert -j DROP" # as for a peer's address
   fi
 }
 
@@ -115,7 +119,6 @@ print_translation() {
 # that does not depend on the interface, and a packet that finds none for a moment does not cause a reset.
 print_transition_rules() {
   local block
-  echo 'iptables/nat -I POSTROUTING -j HERD-ENC-SNAT'
   for block in $(print_peer_blocks); do
     echo "iptables/nat -A HERD-ENC-SNAT -d $block -m addrtype ! --src-type LOCAL -j SNAT --to-source $tunnel_address"
     echo "iptables/mangle -A HERD-ENC-IN -s $block -p tcp ! --syn -m conntrack --ctstate NEW,INVALID -j DROP"

@@ -88,7 +88,7 @@ print_routes() {
   sort -u /dev/null "$directory"/*.routes | while read -r kind text; do
     if [[ $kind == bypass ]]; then
       echo "rule pref $bypass_priority $text goto $last_priority protocol kernel"
-    else
+    elif [[ $kind == route ]]; then
       echo "route $text dev $interface src $address table $table protocol kernel"
       # This one remains if the interface disappears. An `unreachable` route would make the reverse-path filter drop the
       # peer's ARP requests, which SSH needs.

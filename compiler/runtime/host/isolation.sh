@@ -69,7 +69,7 @@ isolate_network() {
   bridge_of "${1#herd-}"
   bridge=$REPLY
   isolation_chain
-  printf '%s\n' {iptables,ip6tables}"/mangle -A HERD-ISO -i $bridge -j $REPLY"
+  printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -A HERD-ISO -i $bridge -j $REPLY"
 }
 
 # --- The rules of the host ---
@@ -87,6 +87,7 @@ print_host_isolation() {
     echo "iptables/mangle -A $chain -d $block -g $chain-DENY"
   done
   if [[ $isolation_mode == enforce ]]; then
+    print_translation_guard "$chain"
     print_refusal iptables "$chain-DENY"
     print_refusal ip6tables "$chain-DENY"
   fi
@@ -113,6 +114,19 @@ print_examination() {
   done
 }
 
+# print_translation_guard CHAIN: keeps a forbidden packet from being translated. The client would ignore the reset from
+# the new destination, and a virtual IP address would lead a packet with `local_mark` to another host.
+print_translation_guard() {
+  local chain=$1 block
+  printf 'iptables/nat %s\n' '-I PREROUTING -j HERD-ISO' \
+    "-A $chain -m mark --mark $allowed_mark/$allowed_mark -j RETURN" \
+    "-A $chain -m mark --mark $local_mark/$local_mark -m addrtype --dst-type LOCAL -j RETURN" \
+    "-A $chain -m addrtype --dst-type LOCAL -j ACCEPT"
+  for block in "${isolated_blocks[@]}"; do
+    echo "iptables/nat -A $chain -d $block -j ACCEPT"
+  done
+}
+
 # print_refusal PROGRAM CHAIN: only the table `filter` can reject a packet, but another rule there may accept it first.
 # The table `security` comes last, and then drops it.
 print_refusal() {
@@ -132,7 +146,7 @@ is_host_isolated() { [[ -e $firewall_directory/$first_name.isolation.host.rules 
 exempt_service() {
   local rules
   isolation_chain
-  rules=$(printf '%s\n' {iptables,ip6tables}"/mangle -I $REPLY -j RETURN")
+  rules=$(printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -I $REPLY -j RETURN")
   with_network_lock set_rules "$first_name.$1.exempt" "$rules"
 }
 

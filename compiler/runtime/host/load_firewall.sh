@@ -165,7 +165,11 @@ load_rules() {
   if [[ -e /proc/net/if_inet6 ]]; then
     load_chains ip6tables "$(sed -n 's/^6 //p' <<<"$rules")" || return
   fi
-  load_tables "$rules" || return
+  if ! load_tables "$rules"; then
+    # The network starts even so, and a failure of the isolation at boot must not open the host to cleartext.
+    [[ $(list_table iptables/mangle) =~ $table_chains ]] || load_tables "$(grep HERD-ENC <<<"$rules")"
+    return 1
+  fi
   mkdir -p "${loaded_file%/*}" && list_chains >"$loaded_file"
 }
 

@@ -14,6 +14,8 @@ prepare_encryption() {
   settings=$(grep -vE '^(#|$)' "$generated_directory/machines/$1/encryption.conf")
   require_ssh_exception
   require_same_link
+  require_no_peer_as_router
+  require_tunnel_in_firewall
   install_wireguard
   prepare_key
   prepare_tunnel_units
@@ -46,6 +48,29 @@ require_same_link() {
   read -r present_address present_port _ <"$tunnel_directory/link"
   [[ $present_address:$present_port == "$address:$tunnel_port" ]] ||
     die "$could_not_run" "another deployment has its tunnel on $present_address:$present_port; use that address and port"
+}
+
+# WireGuard accepts only a peer's own packets, and not those that it forwards.
+require_no_peer_as_router() {
+  local router
+  for router in $(ip -4 route show | grep -oE 'via [0-9.]+' | cut -c 5- | sort -u); do
+    [[ $router == "$address" || " ${host_address[*]} " != *" $router "* ]] ||
+      die "$could_not_run" "this host routes through $router, a host of the cluster, which \`encryption\` would prevent"
+  done
+}
+
+# The user's firewall may admit the other hosts by the interface of the link. Their traffic will arrive on another one.
+require_tunnel_in_firewall() {
+  local link rules
+  tunnel_file stage
+  [[ $(print_files "$REPLY") != @(routed|enforced) ]] || return 0
+  link=$(ip -o -4 address show to "$address/32" | awk -v own="$tunnel_interface" '$2 != own { print $2; exit }')
+  rules=$({ iptables --wait -t filter -S; nft list ruleset; } 2>/dev/null | grep -vE 'HERD-|TCPMSS|maxseg' |
+    grep -iE 'accept|goto|jump') || return 0
+  if grep -qE -- "(-[io] $link |ifname .*\"$link\")" <<<"$rules" && [[ $rules != *"$tunnel_interface"* ]]; then
+    die "$could_not_run" "the firewall has rules for $link, but none for $tunnel_interface, which will carry the traffic" \
+      "of the other hosts. Add those that it needs. With ufw: ufw allow in on $tunnel_interface"
+  fi
 }
 
 install_wireguard() {

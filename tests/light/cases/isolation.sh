@@ -11,7 +11,7 @@ declare_in_project <"$light/cases/isolation/cluster.herd"
 start outside nsenter --net="$switch" busybox httpd -f -p "$network.1:8000" -h "$source/web"
 
 host_ports=("db:5432=$network.100:5432" "db:5433=$network.100:5433" "edge:80=$network.100:80"
-  "web:8080=$network.110:8080" "node:9100=$network.120:9100" "*:2222=$network.120:2222")
+  "web:8080=$network.110:8080" "cache:7000=$network.110:7000" "node:9100=$network.120:9100" "*:2222=$network.120:2222")
 declare -A container_ports=([db]='5432 5433 7000' [cache]='6379 7000' [web]=8080 [edge]=80)
 declare -A matrix=() # the names of the destinations of each service, between spaces
 
@@ -92,7 +92,7 @@ log "the probe equals the matrix"
 deploy
 read_matrix
 assert_equal "the access of web" " web:* db:5432 web:8080 " "${matrix[web]}"
-assert_equal "the access of cleaner" " cleaner:* cache:* cache:6379 " "${matrix[cleaner]}"
+assert_equal "the access of cleaner" " cleaner:* cache:* cache:6379 cache:7000 " "${matrix[cleaner]}"
 assert_matrix "${machines[@]}"
 assert_equal "an alias on a further network" open "$(result_of ops110 memo:6379 docker exec cleaner)"
 deploy --locked
@@ -166,8 +166,8 @@ log "the suggested lines open the ports"
 change cluster.herd 'env { PORTS = "8080"' 'links = [db, edge], host_links = [2222], env { PORTS = "8080"'
 change cluster.herd '"v2"' '"v3"'
 deploy
-assert_equal "the ports that are closed to web" "web node:9100=$network.120:9100 refused" \
-  "$(probe ops110 | grep '^web .*refused')"
+assert_equal "the ports that are closed to web" "cache:7000 node:9100" \
+  "$(probe ops110 | sed -n 's/^web \(.*\)=.* refused/\1/p' | xargs)"
 assert_equal "the name of the proxy" open "$(result_of ops110 edge:80 docker exec web)"
 
 log "a container on two networks is isolated on both"

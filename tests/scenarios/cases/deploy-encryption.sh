@@ -24,14 +24,15 @@ cp "$scenarios/deploy/marker_sender.py" "$source/sender.py"
 visit() { at_switch curl --silent --fail --max-time 10 --header 'Host: www.example.com' "http://$vip/"; }
 holders() { for host in "$@"; do on "$host" ip -o address show to "$vip/32" | sed "s/.*/$host/"; done; }
 reaches_vip() { [[ $(on "$1" docker logs --since 3s sender) == *'status 200'* ]]; }
-# connection_from HOST PORT: prints the result of a connection from the web app to a port of ops100.
+# connection_from HOST ADDRESS PORT: prints the result of a connection from the web app.
 connection_from() {
   on "$1" docker exec web python3 -c "import errno, socket
-print(errno.errorcode.get(socket.socket().connect_ex(('$(address_of ops100)', $2)), 'open'))"
+print(errno.errorcode.get(socket.socket().connect_ex(('$2', $3)), 'open'))"
 }
 assert_isolated() {
   assert_equal "the database, etcd and SSH" "open ECONNREFUSED ECONNREFUSED" \
-    "$(for port in 5432 2379 22; do connection_from "$1" "$port"; done | xargs)"
+    "$(for port in 5432 2379 22; do connection_from "$1" "$(address_of ops100)" "$port"; done | xargs)"
+  assert_equal "the virtual address" ECONNREFUSED "$(connection_from "$1" "$vip" 80)"
 }
 
 log "the cluster starts with isolation"
@@ -64,7 +65,7 @@ done
 assert_empty "the times with several holders" awk '$2 > 1' "$WORK/holders"
 assert_equal "the holder and the primary" "$holder $leader" "$(holders ops110 ops120) $(primary)"
 start_capture
-assert_isolated ops110
+for host in "${machines[@]}"; do assert_isolated "$host"; done
 wait_for 120 "all checks to pass" on workstation herdc status
 
 log "SSH between two hosts needs no tunnel, and a crashed tunnel restarts"

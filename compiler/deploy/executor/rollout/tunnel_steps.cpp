@@ -50,10 +50,13 @@ void run_batch(const Encrypt&, const Batch& batch, Rollout& rollout) {
     members.insert(host);
     if (!hosts[host].is_retired) awaited.insert(host);
   }
-  // Hosts with different lists cannot talk to each other, so an interrupt waits for this part.
+  // Hosts that disagree about the keys or the routes cannot talk to each other, so one interrupt lets those
+  // two parts finish.
   const auto set_peers = [&](const HostClient& host) { return host.tolerating(1).set_peers(keys); };
-  const auto route_peers = [&](const HostClient& host) { return host.route_peers(awaited); };
+  const auto await_handshakes = [&](const HostClient& host) { return host.await_handshakes(awaited); };
+  const auto route_peers = [](const HostClient& host) { return host.tolerating(1).route_peers(); };
   if (require_part(on_each(hosts, members, set_peers), first, rollout) &&
+      require_part(on_each(hosts, changed, await_handshakes), first, rollout) &&
       require_part(on_each(hosts, changed, route_peers), first, rollout)) {
     run_steps(batch, rollout);
   }

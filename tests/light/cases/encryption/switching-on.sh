@@ -5,7 +5,8 @@ refused 'would cut off ops120; add ops120 to --limit' herdc deploy --yes --limit
 on ops120 iptables -I INPUT -s "$(address_of ops100)" -p udp -j DROP
 refused 'no WireGuard handshake with ops120. Open UDP port 51820' herdc deploy --yes
 refused 'it still accepts cleartext' herdc status
-on ops120 iptables -D INPUT 1
+assert_equal "the stage of a host with all handshakes" listening "$(on ops110 cat /etc/herd/wireguard/e2e.stage)"
+on ops120 iptables -D INPUT -s "$(address_of ops100)" -p udp -j DROP
 deploy
 stop_clients
 

@@ -127,7 +127,7 @@
       {% endif %}
       {% endfor %}
       {% if herd_changes_tunnel | bool and groups.herd_hosts | difference(herd_selected + groups.herd_schedulers | default([])) %}
-      This run changes the encryption, which would cut off the hosts that --limit excludes.
+      This run changes the encryption, which would cut off the hosts that --limit excludes. Only `herdc deploy` can add a host while another is down.
       {% endif %}
       {{ ' ' }}
 

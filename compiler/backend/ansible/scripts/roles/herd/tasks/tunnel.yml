@@ -20,8 +20,8 @@
 - name: Change the tunnel
   ansible.builtin.include_tasks: tunnel_round.yml
   loop: >-
-    {{ [['set_peers'] + herd_tunnel_peers, ['route_peers'] + herd_tunnel_hosts, ['drop_cleartext']] if 'encryption' in herd_cluster
-       else [['accept_cleartext'], ['unroute_peers'], ['delete_tunnel']] }}
+    {{ [['set_peers'] + herd_tunnel_peers, ['await_handshakes'] + herd_tunnel_hosts, ['route_peers'], ['drop_cleartext']]
+       if 'encryption' in herd_cluster else [['accept_cleartext'], ['unroute_peers'], ['delete_tunnel']] }}
   loop_control:
     loop_var: herd_operation
     label: "{{ herd_operation[0] }}"
