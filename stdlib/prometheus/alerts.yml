@@ -193,9 +193,18 @@ groups:
               or label_replace(herd:lost or herd:member and on (instance) herd:down, "cause", "hosts", "", "")
           )
 
+      # The value is the time at which the failure began.
+      - record: herd:since
+        expr: (herd:since and on (id) herd:failure) or on (id) time() * group by (id, cause) (herd:failure)
+
+      # The first failure with a cause waits for an outage that explains it, and then fires together with the later ones.
+      # Alertmanager's `group_wait` cannot do that, because it does not apply for 15 minutes after a resolution.
       - alert: Failure
-        expr: group without (message) (herd:failure)
-        for: \(failure_delay)
+        expr: |
+          group without (message) (herd:failure) and on (id) (
+            herd:firing or herd:since <= time() - \(outage_seconds)
+              and on (cause) (herd:since <= time() - \(failure_seconds) unless on (id) herd:firing)
+          )
         # All alerts with one cause have the same annotations.
         annotations:
           summary: |-

@@ -18,7 +18,6 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 INTERVAL = 30  # seconds; all other times are in intervals
 END = 50
-GROUP_WAIT = 4
 
 
 def run(*words, **options):
@@ -63,8 +62,7 @@ class Project:
         inhibited = [f"{firing(rule['target_matchers'])} and on ({', '.join(rule.get('equal', []))}) "
                      f"{firing(rule['source_matchers'])}" for rule in self.inhibitions]
         rules = {
-            "test:sent": f"group by (cause) ({failures} and {failures} offset {GROUP_WAIT * INTERVAL}s "
-                         f"unless ({' or '.join(inhibited)}))",
+            "test:sent": f"group by (cause) ({failures} unless ({' or '.join(inhibited)}))",
             "test:message": f"test:sent unless test:sent offset {INTERVAL}s",
         }
         return {"groups": [{"name": "test", "rules": [{"record": name, "expr": rules[name]} for name in rules]}]}
@@ -198,6 +196,14 @@ class Alerts(unittest.TestCase):
         self.shop.power_off("ops110", range(6, 40)).fail_check("edge", "route", range(5, 12), subject="port:5000")
         self.shop.assert_messages("hosts")
         self.shop.fail_check("edge", "route", range(5, 40), subject="port:5000").assert_messages("hosts", "routes")
+
+    def test_the_failures_with_one_cause_fire_together(self):
+        for delay, host in enumerate(["ops100", "ops110", "ops120"]):
+            self.shop.fail_check("edge", "route", range(3 + 3 * delay, 30), [host], "port:5000")
+        firing = 'count(ALERTS{alertname="Failure", alertstate="firing"})'
+        self.shop.check(promql_expr_test=[{
+            "expr": f"min_over_time({firing}[{20 * INTERVAL}s:{INTERVAL}s])", "eval_time": f"{20 * INTERVAL}s",
+            "exp_samples": [{"labels": "{}", "value": 3}]}])
 
     def test_an_effect_that_outlasts_its_cause_is_reported(self):
         self.shop.fail("cache", CAUSE).fail("web", LASTING)

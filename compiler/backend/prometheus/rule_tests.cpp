@@ -13,7 +13,7 @@ namespace herdc::prometheus {
 namespace {
 
 // In intervals. The rules record the series of the cluster, the hosts fail, and the alerts fire.
-constexpr int failure_time = 3, end_time = 12;
+constexpr int failure_time = 3, end_time = 14;
 constexpr std::size_t max_listed_hosts = 10;
 
 /// Joins the parts of a message, as stdlib/prometheus/alerts.yml does.
