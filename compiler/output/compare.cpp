@@ -10,8 +10,10 @@
 
 #include "compiler/output/paths.h"
 #include "compiler/output/snapshot.h"
+#include "compiler/output/verify.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/parallel.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::output {
 namespace {
@@ -34,6 +36,24 @@ std::string and_more(std::string_view path, std::size_t more) {
   auto text = fmt::format("`{}`", path);
   if (more > 0) text += fmt::format(" and {} more {}", more, more == 1 ? "file" : "files");
   return text;
+}
+
+/// Reports an error and returns false if `tree`, which has no manifest, is in use for something else. A
+/// directory that has only lost its manifest is accepted, and so is a new repository or file system.
+bool check_not_in_use(const Directory& tree, const Snapshot& snapshot, const Content& content,
+                      DiagnosticSink& sink) {
+  std::vector<std::string> others;
+  for (const auto& [path, entry] : snapshot.entries) {
+    if (content.files.contains(path) || snapshot.own.contains(path)) continue;
+    if (path == ".git" || path == "lost+found" || is_stage_name(path)) continue;
+    if (is_unexpected(path, snapshot)) others.push_back(path);
+  }
+  if (others.empty()) return true;
+  sink.report(catalog::directory_not_generated, {}, tree.display_path(),
+              and_more(printable(others.front()), others.size() - 1))
+      .with_hint("choose another output directory with `-o`, or move these files")
+      .with_hint(fmt::format("if herdc generated the directory, restore `{}` from git", manifest_name));
+  return false;
 }
 
 class Comparer {
@@ -239,6 +259,7 @@ Result<Comparison> compare(const Directory& tree, const Content& content, Diagno
   auto snapshot = take_snapshot(tree, own_directories(comparison.manifest, content));
   if (!snapshot) return snapshot.failure();
   comparison.snapshot = std::move(*snapshot);
+  if (!has_manifest(tree) && !check_not_in_use(tree, comparison.snapshot, content, sink)) return comparison;
   if (const auto status = Comparer(tree, content, comparison, sink).run(); !status) return status.failure();
   return comparison;
 }

@@ -290,6 +290,21 @@ TEST_CASE("an unmanaged file with the right contents is adopted") {
   CHECK(w.status("top").st_ino == inode);
 }
 
+TEST_CASE("a directory that has other files but no manifest is refused") {
+  Writing w;
+  w.write(".git/HEAD", "ref\n");
+  w.write("core/notes", "mine");
+  w.write("src/main.c", "mine");
+  CHECK(w.refusals() == Paths{"HERD7026 `factual` is not a generated directory: it has no manifest, and "
+                              "contains `core/notes` and 1 more file"});
+  fs::remove(w.at("core/notes"));
+  fs::remove(w.at("src/main.c"));
+  w.write(".herdc-abc123/0", "left by a killed build");
+  w.plan();
+  CHECK_FALSE(w.sink().has_errors());
+  CHECK(w.build().wrote);
+}
+
 TEST_CASE("deleted files and wrong modes are repaired") {
   Writing w;
   w.build();
