@@ -21,6 +21,12 @@ struct Report {
   Fingerprint fingerprint = {};  ///< set by `write_tree`
   /// Set by `plan_tree`: the entries of `changes.foreign` for which `is_unexpected` holds.
   std::vector<std::string> unexpected = {};
+
+  /// Returns whether a dry run found the desired files. Ignores `changes.modes`, which git does not track and
+  /// which depend on the umask.
+  bool is_up_to_date() const {
+    return !interrupted && changes.added.empty() && changes.changed.empty() && changes.removed.empty();
+  }
 };
 
 /// Updates `<output_directory>/<tree.name>/` to contain `tree` and its manifest, preserving unmanaged files.

@@ -308,6 +308,12 @@ class Files(Remote):
         self.assertEqual(self.files(), before)
         self.assertEqual(self.docker(), [])
 
+    def test_locked_with_scripts_that_git_adds_without_their_mode(self):
+        self.deploy()
+        for words in ["init", "-q"], ["config", "core.fileMode", "false"], ["add", "generated"]:
+            subprocess.run(["git", *words], cwd=self.directory, check=True)
+        self.assertIn("[HERD7027]", self.herdc("deploy", "--yes", "--locked").err)
+
     def test_missing_pin(self):
         digest = self.unpinned()
         self.assert_refused("[HERD7001]", "deploy", "--yes", "--locked")

@@ -2,6 +2,7 @@
 compares it with the sources."""
 import hashlib
 import json
+import re
 import shutil
 import subprocess
 
@@ -153,15 +154,26 @@ class BuildCheck(Tree):
         self.write("generated/demo/herd.manifest.json", json.dumps(manifest))
         self.assert_stale("removed  generated/demo/ansible/vars_plugins/x.py")
 
+    def git(self, *words):
+        subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
+                       cwd=self.directory, check=True, capture_output=True)
+
+    def test_HERD7027_scripts_that_git_adds_without_their_mode(self):
+        self.git("init", "-q")
+        self.git("config", "core.fileMode", "false")
+        self.assert_code(self.herdc("build", "--check"), 0)
+        self.git("add", "--all")
+        result = self.herdc("build", "--check")
+        self.assert_one(result, "HERD7027")
+        self.git(*re.search("run `git (.*?)`", result.err)[1].split())
+        self.assert_code(self.herdc("build", "--check"), 0)
+
     def test_a_clone(self):
         """Verifies a fresh clone, as in CI."""
-        def git(*words):
-            subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", *words],
-                           cwd=self.directory, check=True, capture_output=True)
-        git("init", "-q")
-        git("add", "--all")
-        git("commit", "--quiet", "--message=x")
-        git("clone", "--quiet", ".", "clone")
+        self.git("init", "-q")
+        self.git("add", "--all")
+        self.git("commit", "--quiet", "--message=x")
+        self.git("clone", "--quiet", ".", "clone")
         self.assert_code(self.herdc("build", "--check", "clone/cluster.herd"), 0)
         self.assert_code(self.herdc("verify", "clone/generated"), 0)
 

@@ -157,7 +157,7 @@ bool is_current(output::Report& report, const std::string& tree, const Options& 
   if (report.interrupted) {
     return environment.out << fmt::format("{}: the previous build was interrupted\n", tree), false;
   }
-  changes.modes.clear();  // git does not track them, and they depend on the umask
+  changes.modes.clear();  // see `is_up_to_date`
   list_changes(changes, tree, environment.out);
   for (const auto& path : report.unexpected) {
     environment.out << fmt::format("foreign  {}/{}\n", tree, printable(path));
@@ -177,6 +177,9 @@ int compare_with_output(const Project& project, CompiledProject& run, const std:
     tools::compare_ordinals(c, cluster, directory, run.sink);
     auto report = output::plan_tree(cluster.tree, tools::facts_of(project, cluster), directory, run.sink);
     if (!report) return report_fatal(report.failure().message, environment);
+    if (!run.sink.has_errors() && report->is_up_to_date()) {
+      tools::check_modes_in_git(cluster.tree, directory, run.sink, environment);
+    }
     reports.emplace_back(fmt::format("{}/{}", directory, cluster.tree.name), std::move(*report));
   }
   report_conversions(reports, options, run.sink);

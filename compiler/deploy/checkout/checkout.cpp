@@ -170,11 +170,9 @@ bool Checkout::is_lock_current() const {
 /// Returns whether the generated directory has the files that `herdc build` would write.
 bool Checkout::is_generated() const {
   DiagnosticSink conflicts;
-  auto report = output::plan_tree(cluster().tree, tools::facts_of(project_, cluster()),
-                                  settings_.output_directory, conflicts);
-  if (!report || report->interrupted || conflicts.has_errors()) return false;
-  report->changes.modes.clear();  // git does not track them, and they depend on the umask
-  return report->changes.nothing();
+  const auto report = output::plan_tree(cluster().tree, tools::facts_of(project_, cluster()),
+                                        settings_.output_directory, conflicts);
+  return report && !conflicts.has_errors() && report->is_up_to_date();
 }
 
 bool Checkout::require_up_to_date() const {
@@ -188,7 +186,12 @@ bool Checkout::require_up_to_date() const {
         enumerate(keys_of(outdated_))));
   }
   if (!is_lock_current()) return refuse("herd.lock is out of date");
-  return is_generated() || refuse(directory() + " is out of date");
+  if (!is_generated()) return refuse(directory() + " is out of date");
+
+  run_->sink.take_since(0);  // the warnings have been printed
+  tools::check_modes_in_git(cluster().tree, settings_.output_directory, run_->sink, environment_);
+  if (run_->sink.has_errors()) observer_.show_diagnostics(*run_);
+  return !run_->sink.has_errors();
 }
 
 bool Checkout::generate() {

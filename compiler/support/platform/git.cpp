@@ -446,6 +446,19 @@ std::vector<std::string> ignored_files(const std::string& directory, const std::
   return ignored;
 }
 
+std::map<std::string, bool> fixed_executable_bits(const std::string& directory, Environment& environment) {
+  const auto repository = GitRepository::open(directory, environment);
+  if (!repository || (*repository)->run({"config", "--type=bool", "core.fileMode"}).output != "false\n") {
+    return {};
+  }
+  std::map<std::string, bool> bits;
+  // Each row is `MODE OBJECT STAGE<tab>PATH`.
+  for (const auto& row : split((*repository)->run({"ls-files", "--stage", "-z"}).output, nul)) {
+    if (row.starts_with("100")) bits[row.substr(row.find('\t') + 1)] = row.starts_with("100755");
+  }
+  return bits;
+}
+
 std::optional<RenamedFile> open_renamed(const std::string& directory, const std::string& path,
                                         const std::string& revision, std::vector<std::string>& notes,
                                         Environment& environment) {

@@ -43,6 +43,10 @@ bool is_modified(const std::string& directory, Environment& environment);
 std::vector<std::string> ignored_files(const std::string& directory, const std::set<std::string>& paths,
                                        Environment& environment);
 
+/// Returns the executable bit that git's index has for each file below `directory`, by relative path, if
+/// `core.fileMode` is false. Otherwise the result is empty, because git then takes the bit from the disk.
+std::map<std::string, bool> fixed_executable_bits(const std::string& directory, Environment& environment);
+
 /// The earlier path of a renamed file, and the directory that contained it.
 struct RenamedFile {
   std::string path;  ///< relative to the repository root

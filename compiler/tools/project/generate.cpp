@@ -1,8 +1,12 @@
 #include "compiler/tools/project/generate.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "compiler/model/jobs.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/git.h"
 
 namespace herdc::tools {
 namespace {
@@ -72,6 +76,21 @@ void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& c
       compare_ordinal(before, service, host, number, place, sink);
     }
   }
+}
+
+void check_modes_in_git(const artifact::Tree& tree, const std::string& directory, DiagnosticSink& sink,
+                        platform::Environment& environment) {
+  const auto root = join_path(directory, tree.name);
+  std::vector<std::string> wrong;
+  for (const auto& [path, is_executable] : platform::fixed_executable_bits(root, environment)) {
+    const auto file = tree.artifacts.find(path);
+    if (file != tree.artifacts.end() && file->second.executable != is_executable) wrong.push_back(path);
+  }
+  if (wrong.empty()) return;
+  sink.report(catalog::wrong_mode_in_git, {}, count_noun(wrong.size(), "generated file"),
+              join_path(root, wrong.front()))
+      .with_note({}, "`core.fileMode` is false, so git ignores the modes on disk")
+      .with_hint(fmt::format("run `git -c core.fileMode=true add {}`, and commit", root));
 }
 
 Result<TreeReports> write_generated(const Project& project, CompiledProject& run,

@@ -13,6 +13,11 @@ output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& 
 void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& cluster,
                       const std::string& directory, DiagnosticSink& sink);
 
+/// Reports an error if git would commit files of `tree` with the wrong executable bit, which it does with
+/// `core.fileMode=false`. `directory` is the output directory, and must be up to date.
+void check_modes_in_git(const artifact::Tree& tree, const std::string& directory, DiagnosticSink& sink,
+                        platform::Environment& environment);
+
 /// The reports by the name of their generated directory.
 using TreeReports = std::vector<std::pair<std::string, output::Report>>;
 
