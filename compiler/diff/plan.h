@@ -18,7 +18,7 @@ using backend::Action;
 using backend::Change;
 using backend::Step;
 
-/// Returns the name of an action, which is the same as in the `--plan` output of the generated scripts.
+/// Returns the name of an action, which is the same as in the `--dry-run` output of the generated scripts.
 std::string_view to_text(Action action);
 
 /// The suffix of a location that refers to the old sources.

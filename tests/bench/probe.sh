@@ -7,13 +7,13 @@ self=$(realpath "${BASH_SOURCE[0]}")
 # shellcheck source=tests/integration/ownership/lib.sh
 source "${self%/*}/../integration/ownership/lib.sh"
 
-services=(db web{1..9}) commands=('setup:box=machines/box/prepare.sh --plan')
+services=(db web{1..9}) commands=('setup:box=machines/box/prepare.sh --dry-run')
 compile production "/^job dump/,\$c $(printf 'service web%d from sleeper { ports { http = 808%d } }\\n' {1..9}{,})"
 # `herdc deploy` records the ID of each image.
 sed -i "/^service=/a recorded_id=$("$docker" inspect --format '{{.Id}}' tiny)" "$sent"/tree/core/*.sh
 (cd "$sent/tree" && sha256sum core/*.sh >SHA256SUMS)
 deploy "${services[@]}"
-for name in "${services[@]}"; do commands+=("service:$name=core/$name.sh --plan"); done
+for name in "${services[@]}"; do commands+=("service:$name=core/$name.sh --dry-run"); done
 
 inspect_each() { for name in "${services[@]}"; do "$docker" inspect "$name" >/dev/null; done; }
 

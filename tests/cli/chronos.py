@@ -168,7 +168,7 @@ class Launcher(Compiled):
 
     def test_launching_never_runs_a_job(self):
         self.build(CHAIN)
-        self.assertEqual(self.launch("--plan"), "export: add\ncompress: add\narchive: add\n")
+        self.assertEqual(self.launch("--dry-run"), "export: add\ncompress: add\narchive: add\n")
         self.launch()
         self.happened("POST export", "POST compress", "POST archive")
         self.api("/_control", {"due": ["export"]})
@@ -195,7 +195,7 @@ class Launcher(Compiled):
             self.assertTrue(matches(start) and earliest < start < earliest + datetime.timedelta(days, 120),
                             (name, start))
         self.api("/_control", {"due": list(schedules)})
-        self.assertNotIn("update", self.launch("--plan"))
+        self.assertNotIn("update", self.launch("--dry-run"))
 
     def test_a_new_time_of_day_is_applied(self):
         self.deploy(EXPORT)
@@ -287,7 +287,7 @@ class Launcher(Compiled):
     def test_json(self):
         self.deploy(EXPORT + RESTORE)
         self.build(EXPORT.replace("csv", "tsv"))
-        export, restore, launcher = map(json.loads, self.launch("--plan", "--json").splitlines())
+        export, restore, launcher = map(json.loads, self.launch("--dry-run", "--json").splitlines())
         self.assertRegex(export.pop("next_run"), "T04:00:00 Europe/Berlin")
         self.assertEqual(
             export, {"kind": "job", "resource": "export", "id": "export", "scheduler": "chronos", "action": "update",

@@ -67,7 +67,7 @@ class Contexts(Case):
 
     def is_out_of_date(self):
         """Returns the common answer of `herdc plan` and images/build.sh."""
-        plan, script = self.herdc("plan", "--from", "./"), self.script("--plan")
+        plan, script = self.herdc("plan", "--from", "./"), self.script("--dry-run")
         self.assert_code(plan, 0)
         self.assert_code(script, 0)
         self.assertEqual("HERD7047" in plan.err, "out of date" in script.out, f"{plan}\n{script}")
@@ -146,7 +146,7 @@ class Contexts(Case):
         before = definition.read_text()
         self.write("app/new", "x")
         self.assertIn("image `child` is out of date", self.herdc("plan", "--from", "./").err)
-        self.assertIn("child: out of date", self.script("--plan").out)
+        self.assertIn("child: out of date", self.script("--dry-run").out)
         self.record()
         self.assertFalse(self.is_out_of_date())
         self.assertNotEqual(definition.read_text(), before)

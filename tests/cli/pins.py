@@ -267,7 +267,7 @@ class Missing(Pins):
                         + "app task { image = child, cpus = 1, memory = 64MiB }\n"
                         'app later { cmd = "sleep 1", after = [task], cpus = 1, memory = 64MiB }')
         self.assert_code(self.herdc("build"), 0)
-        for command in (["core/db.sh"], ["core/db.sh", "--plan"], ["marathon/launch.sh", "task"],
+        for command in (["core/db.sh"], ["core/db.sh", "--dry-run"], ["marathon/launch.sh", "task"],
                         ["marathon/launch.sh", "later"]):
             done = self.script(*command)
             self.assertEqual(done.returncode, 1, done)

@@ -150,7 +150,7 @@ class Launcher(Case):
         self.assertIn(
             "--destroy=84ee516b-01d1-11f2-ad1d-8ad5793e3bc2 --destroy=84ee516c-01d1-11f2-ad1d-8ad5793e3bc2`", output)
         self.assertEqual(self.fixture.changes(), [])
-        self.fixture.launch("--plan", "--allow-data-change=data")
+        self.fixture.launch("--dry-run", "--allow-data-change=data")
 
     def test_a_lost_agent_is_named(self):
         app = recorded("resident-scaled-down")["app"]

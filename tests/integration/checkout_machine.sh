@@ -121,7 +121,7 @@ assert_output "image \`shop\` is out of date"
 assert_output "image \`derived\` is out of date"
 expect 1 "$HERDC" lock --built
 assert_output HERD7011
-build --plan
+build --dry-run
 assert_output "shop: out of date"
 assert_output "derived: out of date"
 
@@ -146,7 +146,7 @@ cp -r "$tree" "$WORK/copy"
 expect 0 env --chdir=/ "$WORK/copy/images/build.sh"
 assert_output "shop: no checkout found"
 echo three >'src/[id].js'
-expect 0 env --chdir=/ "$WORK/copy/images/build.sh" --plan --project "$WORK/project"
+expect 0 env --chdir=/ "$WORK/copy/images/build.sh" --dry-run --project "$WORK/project"
 assert_output "shop: out of date"
 
 log "$(buildah --version) builds the same contents"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the generated scripts for the core of examples/factual on each of its three hosts, with the real Docker client
 # and a fake engine that records requests. Every field of the create request is compared with docker_client.json, which
-# is written manually, and with the compiler's model. A second run, --plan, --status and the group's script must send no
+# is written manually, and with the compiler's model. A second run, --dry-run, --status and the group's script must send no
 # mutating request, and the script must refuse to run on the wrong host.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
@@ -24,7 +24,7 @@ for number in 100 110 120; do
   script=$core/zookeeper.sh
   "$here/machine.sh" --name "$host" --address "10.0.0.$number/24" --work "$WORK/$host" -- \
     "$here/record.sh" "$WORK/$host" \
-    "$script --plan" "$script" "$script" "$script --plan" "$script --status" "$core/ops-up.sh" \
+    "$script --dry-run" "$script" "$script" "$script --dry-run" "$script --status" "$core/ops-up.sh" \
     "$core/ops-up.sh --wait 5 --help" "$core/ops-up.sh --nonsense" \
     "HERD_HOST=ops$((number == 120 ? 100 : number + 10)) $script" "ip addr del 10.0.0.$number/24 dev herd0; $script" \
     "cat /var/lib/herd/hosts/zookeeper"

@@ -127,7 +127,7 @@ pushed_id() {
 
 log "a container committed onto the tag before the first build is neither recorded nor pushed"
 pet=$(here commit_onto_tag)
-expect 0 here "$tree/images/build.sh" --plan
+expect 0 here "$tree/images/build.sh" --dry-run
 assert_output "tool: build"
 here build_with_steps 'build push done' --push
 genuine=$(built_id)
@@ -151,7 +151,7 @@ log "recording the ID in herd.lock does not change the container"
 record_builds
 compile
 [[ $(recorded) == "$first" ]] || fail "the script records $(recorded), but $first is running"
-expect 0 here "$service" --plan
+expect 0 here "$service" --dry-run
 assert_output "keep"
 expect 0 here "$service"
 [[ $(here "$docker" container inspect --format '{{.Id}} {{.State.StartedAt}}' work) == "$container" ]] ||
@@ -167,9 +167,9 @@ here "$docker" push --quiet "$(reference)" >/dev/null
 here "$docker" rm --force work >/dev/null
 expect 0 here "$service"
 [[ $(here image_of) == "$first" ]] || fail "the local tag was used: $(cat "$WORK/out")"
-expect 0 there "$service" --plan
+expect 0 there "$service" --dry-run
 assert_output "image: pull"
-[[ -z $(there images) ]] || fail "--plan fetched something"
+[[ -z $(there images) ]] || fail "--dry-run fetched something"
 expect 0 there "$service"
 [[ $(there image_of) == "$first" ]] || fail "the registry's tag was used: $(cat "$WORK/out")"
 expect 0 here "$tree/images/build.sh" --push # restores the tag
@@ -183,7 +183,7 @@ assert_output "tool: image: pull"
 log "the registry is stopped: the image is missing at first, then loaded from the bundle"
 stop "$registry_pid"
 there without_image
-expect 2 there "$service" --plan
+expect 2 there "$service" --dry-run
 expect 2 there "$service"
 assert_output "local: not found"
 assert_output "registry: $registry/tool@sha256:"
@@ -191,9 +191,9 @@ assert_output "bundle: "
 here build_with_steps 'bundle done' --bundle
 bundles=$tree/images/bundle
 cp -r "$bundles" "$WORK/bundles"
-expect 0 there "$service" --plan
+expect 0 there "$service" --dry-run
 assert_output "image: load"
-[[ -z $(there images) ]] || fail "--plan loaded something"
+[[ -z $(there images) ]] || fail "--dry-run loaded something"
 
 # refused LABEL TEXT: the script must reject the bundle and print TEXT.
 refused() {
@@ -240,7 +240,7 @@ second=$(here image_of)
 log "images/gc.sh keeps rollback images and unrelated images"
 here "$docker" build --quiet --tag mine:latest - <<<"FROM $(reference)
 LABEL mine=yes" >/dev/null
-expect 0 here "$tree/images/gc.sh" --plan
+expect 0 here "$tree/images/gc.sh" --dry-run
 assert_output "keep (needed for a rollback)"
 expect 0 here "$tree/images/gc.sh"
 here "$docker" image inspect "$first" >/dev/null || fail "the rollback image was removed: $(cat "$WORK/out")"
@@ -254,7 +254,7 @@ service work { image = "docker.io/library/tiny:1", on = core, memory = 16MiB, cp
 HERD
 herdc lock "$WORK/pulled/cluster.herd"
 herdc build "$WORK/pulled/cluster.herd"
-expect 0 here "$WORK/pulled/generated/demo/images/gc.sh" --plan
+expect 0 here "$WORK/pulled/generated/demo/images/gc.sh" --dry-run
 
 log "the same source is rebuilt to get newer packages"
 herdc lock --refresh tool "$project/cluster.herd"
@@ -291,9 +291,9 @@ there "$docker" image prune --force >/dev/null
 log "images/gc.sh removes older images, and builds that have lost their tag"
 expect 0 here "$service" # its fourth image
 untagged=$(here "$docker" build --quiet --label org.herdc.built-for=demo - <<<"FROM $registry/library/tiny:1")
-expect 0 here "$tree/images/gc.sh" --plan
+expect 0 here "$tree/images/gc.sh" --dry-run
 assert_output "remove"
-here "$docker" image inspect "$first" >/dev/null || fail "--plan removed something"
+here "$docker" image inspect "$first" >/dev/null || fail "--dry-run removed something"
 expect 0 here "$tree/images/gc.sh"
 for image in "$first" "$untagged"; do
   ! here "$docker" image inspect "$image" >/dev/null 2>&1 || fail "$image was not removed: $(cat "$WORK/out")"

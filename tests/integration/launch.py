@@ -20,7 +20,7 @@ def case_first_and_second(fixture):
     check(all("partialUpdate=false" in p["path"] and "force=false" in p["path"] for p in puts), puts)
     check("/db: add" in output and "/web: healthy" in output, output)
     check("/web: keep" in fixture.launch() and not fixture.changes(), "a second run changed something")
-    check("keep" in fixture.launch("--plan") and not fixture.changes(), "--plan changed something")
+    check("keep" in fixture.launch("--dry-run") and not fixture.changes(), "--dry-run changed something")
     fixture.launch("--status")
     check(not fixture.changes(), "--status changed something")
 
@@ -50,7 +50,7 @@ def case_rollback_takes_the_newest(fixture):
 
 
 def case_plan_of_nothing(fixture):
-    output = fixture.launch("--plan")
+    output = fixture.launch("--dry-run")
     check("/db: add" in output and "/web: add" in output and not fixture.changes(), output)
     check("absent" in fixture.launch("--status", code=1), "absent apps have status 0")
 
@@ -58,7 +58,7 @@ def case_plan_of_nothing(fixture):
 def case_called_from_elsewhere(fixture):
     """The script works with CDPATH set, which makes `cd` print the directory."""
     tree = fixture.script.parent.parent
-    run = subprocess.run(["bash", "marathon/launch.sh", "--plan"], cwd=tree, capture_output=True, text=True,
+    run = subprocess.run(["bash", "marathon/launch.sh", "--dry-run"], cwd=tree, capture_output=True, text=True,
                          env={**os.environ, "CDPATH": str(tree)}, check=False)
     check(run.returncode == 0 and "/db: add" in run.stdout, run.stdout + run.stderr)
 
@@ -67,7 +67,7 @@ def case_change_is_named(fixture):
     fixture.launch()
     fixture.requests()
     fixture.compile(web='marathon { backoff_seconds = 5 }', db="disk = 1GiB")
-    plan = fixture.launch("--plan")
+    plan = fixture.launch("--dry-run")
     check("/db: replace" in plan and "disk: 0 -> 1024" in plan and "backoffSeconds: 1 -> 5" in plan, plan)
     fixture.launch("web")
     puts = fixture.changes()
@@ -75,7 +75,7 @@ def case_change_is_named(fixture):
     check(fixture.app("web")["backoffSeconds"] == 5, "the field did not arrive")
     # A field that is removed from the JSON returns to its default.
     fixture.compile()
-    check("backoffSeconds: 5 -> none" in fixture.launch("--plan"), "a dropped field is not seen")
+    check("backoffSeconds: 5 -> none" in fixture.launch("--dry-run"), "a dropped field is not seen")
     fixture.launch()
     check(fixture.app("web")["backoffSeconds"] == 1, "the dropped field is still there")
     fixture.requests()
@@ -89,7 +89,7 @@ def case_variables_are_not_shown(fixture):
     app["env"]["PASSWORD"] = "sesame"
     fixture.control(
         apps={"/web": {k: v for k, v in app.items() if k not in ("version", "versionInfo", "deployments", "tasks")}})
-    output = fixture.launch("--plan")
+    output = fixture.launch("--dry-run")
     check("env.PASSWORD changed" in output and "sesame" not in output, output)
     fixture.launch()
     check("PASSWORD" not in fixture.app("web")["env"], "a manually added variable was not removed")
@@ -105,7 +105,7 @@ def case_manually_scaled(fixture):
     fixture.compile(web='labels { tier = "1" }')
     fixture.launch()
     check(fixture.app("web")["instances"] == 7, "an unrelated change reset the instance count")
-    check("instances: 7 -> 3" in fixture.launch("--plan", "--instances=set"), "--instances=set is not planned")
+    check("instances: 7 -> 3" in fixture.launch("--dry-run", "--instances=set"), "--instances=set is not planned")
     check("update in place" in fixture.launch("--instances=set"), "scaling must not be a replacement")
     check(fixture.app("web")["instances"] == 3, "--instances=set did nothing")
 
@@ -144,9 +144,9 @@ def case_never_healthy(fixture):
     for words in ("is not healthy after 2 seconds", "unhealthy: connection refused", "Command exited with status 137"):
         check(words in output, f"{words!r} is not in\n{output}")
     fixture.control(fail=False)
-    output = fixture.launch("--rollback", "web", "--plan")
+    output = fixture.launch("--rollback", "web", "--dry-run")
     check("env.BROKEN changed" in output, output)
-    check("BROKEN" in fixture.app("web")["env"], "--plan rolled back")
+    check("BROKEN" in fixture.app("web")["env"], "--dry-run rolled back")
     fixture.launch("--rollback", "web")
     app = fixture.app("web")
     check("BROKEN" not in app["env"] and app["instances"] == 5,
@@ -197,8 +197,8 @@ def case_undeclared(fixture):
     fixture.requests()
     output = fixture.launch()
     check("/old: remove: no longer declared (--prune removes it)" in output and not fixture.changes(), output)
-    check("/old: remove" in fixture.launch("--plan", "--prune") and not fixture.changes(),
-          "--plan --prune removed something")
+    check("/old: remove" in fixture.launch("--dry-run", "--prune") and not fixture.changes(),
+          "--dry-run --prune removed something")
     fixture.launch("--prune")
     check([c["path"].split("?")[0] for c in fixture.changes()] == ["/v2/apps/old"], "the wrong apps were removed")
     check(fixture.ids() == {"/db", "/web", "/stranger", "/other"}, "others")
@@ -213,7 +213,7 @@ def case_undeclared_with_data(fixture):
                                        "container": {"type": "MESOS", "volumes": [volume]}}
                           for name in ("old", "older")})
     fixture.requests()
-    for options in (["--plan"], ["--prune"]):
+    for options in (["--dry-run"], ["--prune"]):
         output = fixture.launch(*options)
         check("/old: keep: " in output and "--destroy=/old " in output and not fixture.changes(), output)
     fixture.launch("--destroy=/older")
@@ -306,7 +306,7 @@ def case_not_marathon(fixture):
                          (200, "{} {}"), (422, '{"message": "\\u001b[31m no"}'), (302, ""),
                          (200, '{"app": {"id": "/db"}, "x": ["' + "a" * 3_000_000 + '"]}')):
         with FixedResponse(status, body.encode()) as other:
-            for words in ["--plan"], []:
+            for words in ["--dry-run"], []:
                 output = fixture.start(*words, "--marathon", other.url).communicate(timeout=60)[0]
                 strange = "not managed by this script" in output and '"/db"}' in body
                 told = any(words in output for words in ("which may not be Marathon", " rejected ", "with a redirect"))
@@ -383,7 +383,7 @@ def case_drift(fixture):
     app["container"]["docker"]["privileged"] = True
     app["killSelection"] = "OLDEST_FIRST"
     fixture.control(apps={"/db": app})
-    output = fixture.launch("--plan")
+    output = fixture.launch("--dry-run")
     check("container.docker.privileged: true -> none" in output and "killSelection" in output, output)
     fixture.launch()
     check(fixture.app("db")["container"]["docker"]["privileged"] is False, "still privileged")

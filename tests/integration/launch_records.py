@@ -30,7 +30,7 @@ def case_changed_instances(fixture):
         output = fixture.launch()
         check(fixture.app("one")["instances"] == count and started(fixture) == before, output)
     fixture.control(scale={"/one": 7})
-    line = fixture.report("--plan")["one"]
+    line = fixture.report("--dry-run")["one"]
     check(line["action"] == "keep" and "7 live, 2 declared" in line["drift"][0], line)
 
 
@@ -41,7 +41,7 @@ def case_cancelled_scaling(fixture):
     fixture.control(hang=True)
     check("not healthy" in fixture.report("--wait=0", code=3)["marathon"]["waiting"], "the reason is missing")
     fixture.control(hang=False, scale={"/one": 2})
-    check("instances: 2 -> 5" in fixture.launch("--plan"), "the new count is forgotten")
+    check("instances: 2 -> 5" in fixture.launch("--dry-run"), "the new count is forgotten")
 
 
 def case_json(fixture):
@@ -50,13 +50,13 @@ def case_json(fixture):
     running = {"health": "healthy", "summary": "1 of 1 running"}
     for words, expected in ((["--status"], {"action": "add", "health": "absent"}),
                             ([], running | {"action": "add"}),
-                            (["--plan"], running | {"action": "keep", "hosts": ["cow0"]})):
+                            (["--dry-run"], running | {"action": "keep", "hosts": ["cow0"]})):
         lines = fixture.report(*words)
         check(lines == {"shop_one": common | expected, "marathon": {"kind": "launcher", "resource": "marathon"}}, lines)
     declare(fixture)
     fixture.control(fail=True)
     check("not healthy" in fixture.report("--wait=0", code=1)["marathon"]["error"], "the reason is missing")
-    lines = fixture.report("--plan")
+    lines = fixture.report("--dry-run")
     check(lines["shop_one"] == common | {"action": "remove"} and lines["one"]["health"] == "unhealthy", lines)
 
 
@@ -67,7 +67,7 @@ def case_without_record(fixture):
     fixture.control(scale={"/one": 4})
     fixture.launch("--status")
     check("/one: update in place" in fixture.launch() and not fixture.changes(), "the app was changed")
-    check("/one: keep" in fixture.launch("--plan"), "no record was written")
+    check("/one: keep" in fixture.launch("--dry-run"), "no record was written")
 
 
 def case_removed_default(fixture):
@@ -132,7 +132,7 @@ def case_two_environments(fixture):
     check(fixture.ids() == {"/one", "/two"}, "production's app was removed")
     declare(fixture, environment="staging")
     check("environment production" in fixture.launch("--adopt", code=2), "the owner is not named")
-    check(fixture.report("--plan")["one"]["claimable"], "the plan does not show the refusal")
+    check(fixture.report("--dry-run")["one"]["claimable"], "the plan does not show the refusal")
     fixture.launch("--take-over")
     fixture.launch("--status")
     check(started(fixture) == before, "--take-over replaced the tasks")

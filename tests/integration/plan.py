@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Checks for a series of edits that `herdc plan`, --plan of the scripts and the engine's requests agree.
+"""Checks for a series of edits that `herdc plan`, --dry-run of the scripts and the engine's requests agree.
 
   plan.py make DIR          Writes DIR/0 … DIR/30: the source after each edit, its output, and plan.json
   plan.py judge DIR HOST…   Compares the recorded runs with the plans
@@ -131,7 +131,7 @@ def judge(directory, hosts):
             if reported(output, host) != plan:
                 problems.append(f"{place}: herdc plan has {plan}, the scripts {reported(output, host)}:\n{output}")
             if writing(requests(base / f"{2 * number}.requests")):
-                problems.append(f"{place}: --plan changed something")
+                problems.append(f"{place}: --dry-run changed something")
             effects = done(requests(base / f"{2 * number + 1}.requests"))
             for name, action in plan.items():
                 counted[action] = counted.get(action, 0) + 1

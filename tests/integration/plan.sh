@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# For each of 30 edits (plan.py), three things must agree: `herdc plan`, --plan of the generated scripts on three hosts,
+# For each of 30 edits (plan.py), three things must agree: `herdc plan`, --dry-run of the generated scripts on three hosts,
 # and the requests that the real Docker client sends to a fake engine.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
@@ -19,7 +19,7 @@ for number in 1 2 3; do
   commands=("$WORK/0/generated/demo/core/ops-up.sh --force")
   for ((edit = 1; edit < last; ++edit)); do
     up=$WORK/$edit/generated/demo/core/ops-up.sh
-    commands+=("$up "{--plan,'--force --prune'}" --allow-data-change=pages")
+    commands+=("$up "{--dry-run,'--force --prune'}" --allow-data-change=pages")
   done
   "$here/machine.sh" --name "$host" --address "10.80.0.$number/24" --work "$WORK" -- \
     "$here/record.sh" "$WORK/$host" "${commands[@]}" &

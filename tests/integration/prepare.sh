@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the generated machines/ops/prepare.sh on a virtual host. Host names must resolve afterwards, a second run and
-# --plan must change nothing, and a damaged /etc/hosts must be left alone.
+# --dry-run must change nothing, and a damaged /etc/hosts must be left alone.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -22,7 +22,7 @@ sed -i '/^  address  /d' "$WORK/slaves/cluster.herd"
 # shellcheck disable=SC2016 # expanded by the inner shell
 "$here/machine.sh" --name cow1 --address 10.9.9.9/24 --work "$WORK" -- bash -euc '
   prepare() { "$1" "${@:2}" || [[ $? == 3 ]]; }
-  [[ $(prepare "$1" --plan) == *"add: the directory /disk/two words"* && ! -e /disk/one ]]
+  [[ $(prepare "$1" --dry-run) == *"add: the directory /disk/two words"* && ! -e /disk/one ]]
   prepare "$1"
   [[ -d /disk/one && -d "/disk/two words" ]]
   [[ $(prepare "$1") != *directory* ]]

@@ -20,12 +20,12 @@ cat >/etc/hosts <<'HOSTS'
 HOSTS
 
 before=$(state)
-expect 0 "$script" --plan
-[[ $(state) == "$before" ]] || fail "--plan changed something"
+expect 0 "$script" --dry-run
+[[ $(state) == "$before" ]] || fail "--dry-run changed something"
 said='update in place: remove the names of hosts from the loopback entries of /etc/hosts'
 grep -q 'the hosts of factual-mesosphere in /etc/hosts' /tmp/out ||
-  fail "--plan does not mention /etc/hosts: $(cat /tmp/out)"
-grep -qF "$said" /tmp/out || fail "--plan does not list the removed names: $(cat /tmp/out)"
+  fail "--dry-run does not mention /etc/hosts: $(cat /tmp/out)"
+grep -qF "$said" /tmp/out || fail "--dry-run does not list the removed names: $(cat /tmp/out)"
 
 # Status 3 means that the kernel needs a reboot for swap accounting.
 expect "0 3" "$script"
@@ -66,8 +66,8 @@ expect "0 3" "$script"
 [[ $(getent ahosts ops110 | awk 'NR == 1 { print $1 }') == 10.0.0.110 ]] || fail "$(cat /etc/hosts)"
 
 rm /etc/hosts
-expect 0 "$script" --plan
-[[ ! -e /etc/hosts ]] || fail "--plan created /etc/hosts"
+expect 0 "$script" --dry-run
+[[ ! -e /etc/hosts ]] || fail "--dry-run created /etc/hosts"
 expect "0 3" "$script"
 
 sed -i '/^# herd end/d' /etc/hosts

@@ -67,7 +67,7 @@ def another_tree_built_next(checks, program, scratch):
 
 def edited_before_the_journal_is_finished(checks, program, scratch):
     killed = Killed(program, scratch, "journal", "renameat", 3)
-    plan = run(program, killed.output, "two", "--plan")
+    plan = run(program, killed.output, "two", "--dry-run")
     checks.that("interrupted" in plan.stdout and strays(killed.output), "a plan says so and does nothing", plan.stdout)
     for path in ("core/zookeeper.sh", "herd.manifest.json"):
         whole = killed.read(path)

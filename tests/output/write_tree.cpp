@@ -1,6 +1,6 @@
 // Writes a known directory tree, for tests that inject disk faults:
 //
-//   write_tree OUTPUT one|two|edit [FILES] [--plan] [--impatient]
+//   write_tree OUTPUT one|two|edit [FILES] [--dry-run] [--impatient]
 //
 // `one` and `two` differ in every possible way; `edit` is `one` plus a last file. FILES adds that many files
 // that are the same in all three. The exit status is that of herdc.
@@ -81,8 +81,9 @@ int main(int argc, char** argv) {
   const auto tree = make_tree(argv[2], files);
   herdc::DiagnosticSink sink;
   const herdc::output::LockWait wait{flags.contains("--impatient") ? 2 : 300, 50};
-  const auto report = flags.contains("--plan") ? herdc::output::plan_tree(tree, facts, argv[1], sink, wait)
-                                               : herdc::output::write_tree(tree, facts, argv[1], sink, wait);
+  const auto report = flags.contains("--dry-run")
+                          ? herdc::output::plan_tree(tree, facts, argv[1], sink, wait)
+                          : herdc::output::write_tree(tree, facts, argv[1], sink, wait);
   std::cerr << herdc::diagnostics::render_text(sink.sorted(), herdc::SourceMap{}, {});
   if (!report) {
     std::cerr << "error: " << report.failure().message << '\n';

@@ -26,7 +26,7 @@ setup() { restore_host deployed; }
 
 check_blockers() { # FLAGS SETTINGS BLOCKER
   write_service new "$1 app:1" "$2"
-  deploy probe '' '' R 'service:new=core/new.sh --plan'
+  deploy probe '' '' R 'service:new=core/new.sh --dry-run'
   assert_report service new "\"health\":\"absent\",${3:+\"blockers\":[\"$3\"],}\"action\":\"add\""
 }
 

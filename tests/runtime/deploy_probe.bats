@@ -4,7 +4,7 @@
 load harness
 load deploy
 
-ALL=('service:web=core/web.sh --plan' 'service:api=core/api.sh --plan' 'service:db=core/db.sh --plan')
+ALL=('service:web=core/web.sh --dry-run' 'service:api=core/api.sh --dry-run' 'service:db=core/db.sh --dry-run')
 
 setup_file() {
   local name
@@ -44,7 +44,7 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
 @test "services that are new to the host do not list the containers again" {
   write_service new1 app:1
   write_service new2 app:1
-  probe 'service:new1=core/new1.sh --plan' 'service:new2=core/new2.sh --plan'
+  probe 'service:new1=core/new1.sh --dry-run' 'service:new2=core/new2.sh --dry-run'
   assert_report_has service new1 '"action":"add"'
   assert_report_has service new2 '"action":"add"'
   assert_call_count 'docker ps *' 2 # the admission precedes the wait for the lock, and needs a list of its own

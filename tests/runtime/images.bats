@@ -138,7 +138,7 @@ check_build() { # OPTIONS LINE ARGS STATUS MESSAGE
     : | registry=                   | --push         | 2 | the cluster has no registry
     : | missing_pins[app]=x         |                | 1 | app is skipped: herd.lock does not pin x
 
-    :         | recorded[app]=x,, ignores_recorded_builds=yes | --plan | 0 | app: build (
+    :         | recorded[app]=x,, ignores_recorded_builds=yes | --dry-run | 0 | app: build (
     :         | recorded[app]=x,,                             |        | 1 | run `herdc lock --refresh app`
     context=. |                                               |        | 2 | the ignore file of image app has changed
 END
@@ -269,6 +269,6 @@ check_gc() { # UID ARG STATUS MESSAGE
 @test "the command line of gc.sh" {
   each_row check_gc <<'END'
     1000 | --help | 0 | built for cluster shop
-    1000 | --plan | 2 | run this script as root
+    1000 | --dry-run | 2 | run this script as root
 END
 }

@@ -96,7 +96,7 @@ END
 
 @test "a dry run reports another owner as JSON" {
   deployed db healthy '"marker": "bank"'
-  launch --plan --json db
+  launch --dry-run --json db
   assert_status 0
   assert_output '{"kind":"app","scheduler":"main","id":"/db","error":"belongs to cluster bank; use --take-over' \
     '"resource":"db","claimable":true}'$'\n''{"kind":"launcher","resource":"main"}'

@@ -54,7 +54,7 @@ start_dockerd() {
   stub systemctl '[[ $1 != enable ]] || : >"$FAKE/on.$3"; [[ $1 != is-enabled || -e $FAKE/on.$3 ]]'
 
   cp -a "$HERD_ROOT" "$FAKE/before"
-  prepare_as 1000 --plan --json
+  prepare_as 1000 --dry-run --json
   assert_status 0
   assert_output '{"kind":"setup","resource":"ops","action":"update","changes":["update in place: the hosts of shop' \
     'ops1: update in place: allow_from of the agent: 10.9.0.0/16 cluster' 'add: the unit herd-shop-ops.service'
@@ -71,7 +71,7 @@ start_dockerd() {
   grep -q -- '--dport 5052 .*10\.0\.0\.' "$FAKE/iptables"
   grep -q '^ExecStartPre=' "$units/agent@.service.d/herd-firewall.conf"
 
-  prepare_as 0 --plan --json
+  prepare_as 0 --dry-run --json
   assert_equal "$stdout" '{"kind":"setup","resource":"ops","action":"keep"}'
   assert_equal "$stderr" 'ops1: keep'
   assert_equal "$(calls 'docker *')" 'docker info --format {{.LiveRestoreEnabled}}'

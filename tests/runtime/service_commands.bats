@@ -22,7 +22,7 @@ check_options() { # WORDS EXPRESSION VALUE
                                  | ${options[mode]} ${options[wait]}       | up 60
     --wait 08 --gate-wait=0      | ${options[wait]} ${options[gate_wait]}  | 8 0
     --dry-run --leave            | ${options[mode]}                        | plan
-    --status --plan              | ${options[mode]}                        | status
+    --status --dry-run              | ${options[mode]}                        | status
     --json --dry-run             | ${options[mode]} ${HERD_SECRETS-}       | describe kept
     --status --json              | ${options[mode]} ${HERD_SECRETS-unset}  | describe unset
     --help --unknown             | ${options[mode]}                        | help

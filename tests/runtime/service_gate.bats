@@ -157,7 +157,7 @@ check_members() { # CODE OPTIONS STATUS TEXT
   each_row check_members <<'END'
                                    | --help        | 0 | declared hosts: ops1 ops2 ops3.
     echo "add $4"; echo remove b c | --json        | 0 | "remove b c"],"joining":["apply"],"leaving":["b"]}
-    echo "$4 later"; exit 3        | --plan --json | 0 | "waiting":"plan later","action":"keep"}
+    echo "$4 later"; exit 3        | --dry-run --json | 0 | "waiting":"plan later","action":"keep"}
     echo broken; exit 1            | --dry-run     | 1 | ops1 web: broken
 END
   output=$(<"$HERD_ROOT/var/lib/herd/hosts/web")

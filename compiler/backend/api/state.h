@@ -16,7 +16,7 @@ namespace herdc::backend {
 /// resource is removed and created again elsewhere.
 enum class Effect { none, update_in_place, reload, restart, drain, replace, refuse, move };
 
-/// One setting of a resource, named as in the `--plan` output of the resource's script.
+/// One setting of a resource, named as in the `--dry-run` output of the resource's script.
 struct Property {
   std::string name;   ///< "memory", "env MESOS_ZK"
   std::string value;  ///< "set" if only its presence matters

@@ -82,7 +82,7 @@ std::string probe_entry(std::string_view kind, const std::string& resource, Word
 }
 
 std::string option_for(HostClient::ProbeMode mode) {
-  return mode == HostClient::ProbeMode::plan ? "--plan" : "--status";
+  return mode == HostClient::ProbeMode::plan ? "--dry-run" : "--status";
 }
 
 std::string script_path(const Deployment::Service& service) {
@@ -280,7 +280,7 @@ Words HostClient::probe_entries(ProbeMode mode) const {
   const auto& scope = hosts_.scope;
   const auto option = option_for(mode);
   auto entries = word_if(mode == ProbeMode::checks, "--checks");
-  entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--plan"}));
+  entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--dry-run"}));
   for (const auto* service : scope.services_on(name())) {
     entries.push_back(probe_entry(
         "service", service->name,

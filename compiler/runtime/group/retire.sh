@@ -13,7 +13,7 @@ adopted, its secrets, systemd units, firewall rules, tunnel and generated files,
 data in its volumes is kept. The script is idempotent.
 
 Options:
-  --dry-run      Show what would be done; --plan is an alias
+  --dry-run      Show what would be done
   --json         Print reports as JSON, and the log on the standard error
   --remove NAME  Remove only the containers of that service
   --force        Remove a member of an ensemble although its rolling-update gate objects

@@ -19,7 +19,7 @@ runs any other job unless the same definition has already succeeded on this host
 Options:
   --run           Run the job now and print its output, even if it has already succeeded; ARGUMENTs follow its own
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
-  --dry-run       Show what would be done; --plan is an alias
+  --dry-run       Show what would be done
   --status        Print the result of the last run and the time of the next one, and run the checks
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error

@@ -28,7 +28,7 @@ isolation of containers on or off. If the cluster has alerts, it installs the ti
 installs WireGuard and creates the host's key; herdc deploy or the playbook then connects the hosts.
 
 Options:
-  --dry-run    Show what would be done; --plan is an alias
+  --dry-run    Show what would be done
   --json       Print a report as JSON, and the log on the standard error
   --docker     Only install Docker if it is missing, so that images can be built here
   --names      Only update /etc/hosts
@@ -49,7 +49,7 @@ prepare_main() {
   load_project
   for word in "$@"; do
     case $word in
-      --dry-run | --plan) begin_dry_preparation ;;
+      --dry-run) begin_dry_preparation ;;
       --json) start_reports ;;
       --docker) task=builder ;;
       --names) task=names ;;

@@ -293,8 +293,8 @@ test_removed_manually() {
   run_variant old keeper
   [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: the host was never recorded as a member"
   "$docker" rm --force keeper >/dev/null
-  run_variant old keeper-left --plan
-  [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: --plan changed something"
+  run_variant old keeper-left --dry-run
+  [[ -e /var/lib/herd/roll/keeper ]] || fail "$description: --dry-run changed something"
   run_variant old keeper-left --leave
   assert_status 0
   [[ ! -e /var/lib/herd/roll/keeper ]] || fail "$description: the host is recorded as a member"

@@ -62,7 +62,7 @@ assert_output ': keep'
 same_container "$before"
 
 log "a route is added: reload, with a connection held open"
-expect_script 0 route --plan
+expect_script 0 route --dry-run
 assert_output ': reload'
 curl --silent --max-time 240 --header 'Host: wiki.test.example.com' "http://$address/held" >"$WORK/held" &
 held=$!

@@ -30,7 +30,7 @@ declare_only </dev/null
 remaining() {
   kube get deployments,statefulsets,cronjobs,jobs,pods,services,configmaps,secrets,persistentvolumeclaims --output name
 }
-launch 0 --plan --prune
+launch 0 --dry-run --prune
 launch 0 --remove k8s/web
 same "$output" 'k8s/web: remove' "the output"
 launch 0 --prune

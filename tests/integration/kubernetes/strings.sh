@@ -23,9 +23,9 @@ $(for i in "${!quoted[@]}"; do printf ', V%s = %s' "$i" "${quoted[i]}"; done) }
   placement { one_per_host = true, spread = ["rack"], attributes { rack = "a" } }
 }
 END
-launch 0 --plan
+launch 0 --dry-run
 assert_output 'k8s/lab_echo.v1: add'
-! kube get namespace lab 2>/dev/null || fail "--plan has created the namespace"
+! kube get namespace lab 2>/dev/null || fail "--dry-run has created the namespace"
 launch 0
 assert_output 'k8s/lab_echo.v1: healthy (1 of 1 running)'
 same "$(kube label namespace lab pod-security.kubernetes.io/enforce=restricted 2>&1)" \

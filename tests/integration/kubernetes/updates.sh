@@ -27,10 +27,10 @@ log "scaling is kept until the declared count changes"
 kube scale deployment web --replicas 1 >/dev/null
 launch 0 web
 assert_output 'k8s/web: keep' 'instances: 1 live, 2 declared'
-launch 0 --plan --json
+launch 0 --dry-run --json
 same "$(jq -c '[.resource, .action, .health, (.drift | length)]' <<<"$output" | paste -sd ' ')" \
   '["web","keep","healthy",1] ["lab_echo.v1","remove",null,0] ["k8s",null,null,0]' "the report"
-launch 0 --plan --instances=set web
+launch 0 --dry-run --instances=set web
 assert_output 'k8s/web: update in place' 'deployment/web spec.replicas: 1 -> 2'
 edit 'instances = 2' 'instances = 3'
 launch 0 web

@@ -39,7 +39,7 @@ first_run() {
   for path in /etc/apt/keyrings "/disk/ssd/mesos slave" /etc/herd /etc/default/mesos-slave; do
     [[ $(stat -c %A "$path") == *r-? ]] || [[ $(stat -c %A "$path") == *r-- ]] || fail "$path: $(stat -c %A "$path")"
   done
-  (cd "$WORK/first/generated/farm/slaves" && CDPATH=$PWD bash cattle/provision.sh --plan) >/tmp/out 2>&1 ||
+  (cd "$WORK/first/generated/farm/slaves" && CDPATH=$PWD bash cattle/provision.sh --dry-run) >/tmp/out 2>&1 ||
     fail "with CDPATH: $(cat /tmp/out)"
   assert_output 'cow1: keep'
 
@@ -118,7 +118,7 @@ statuses() {
   provision 0 first
   rm -rf "/disk/ssd/mesos slave"
   provision 3 first --status
-  [[ $(cat /tmp/out) == 'cow1: mesos-slave is running, but out of date (see --plan)' ]] || fail "$step: $(cat /tmp/out)"
+  [[ $(cat /tmp/out) == 'cow1: mesos-slave is running, but out of date (see --dry-run)' ]] || fail "$step: $(cat /tmp/out)"
   rm -f "$STATE/active/mesos-slave"
   provision 1 first --status
 }
@@ -178,7 +178,7 @@ defaults() {
     assert_output ' /etc/default/mesos-slave, line 3'
     calls ''
     [[ $(state) == "$before" ]] || fail "$text: something was changed: $(diff <(echo "$before") <(state))"
-    provision 0 first --plan
+    provision 0 first --dry-run
     assert_output 'manual step'
   done
   for text in 'MASTER="`cat /etc/mesos/zk`"' 'MASTER="$(cat /etc/mesos/zk)"' 'export MASTER=$(</etc/mesos/zk)'; do

@@ -60,8 +60,8 @@ lifecycle() {
 
   local before
   before=$(state)
-  provision 0 first --plan
-  [[ $(state) == "$before" && ! -s $STATE/calls ]] || fail "--plan changed something"
+  provision 0 first --dry-run
+  [[ $(state) == "$before" && ! -s $STATE/calls ]] || fail "--dry-run changed something"
   assert_output 'remove: --ip~'
   assert_output 'restart: mesos-slave'
   provision 1 first --status

@@ -68,7 +68,7 @@ trap '"$docker" ps --all --quiet | xargs -r "$docker" rm --force >/dev/null || t
 compile
 "$docker" import "$(<"$WORK/debian")" "$(script_image "$core/web.sh")" >/dev/null
 expect_script 0 "web: healthy" box-up
-expect_script 0 "web: keep" box-up --plan
+expect_script 0 "web: keep" box-up --dry-run
 [[ $(<"$WORK/out") != *update* ]] || fail "a second run would change something: $(<"$WORK/out")"
 
 check_isolation() {
@@ -109,7 +109,7 @@ reaches stranger "$(address_of db herd-net)" 5432 db
 reaches stranger "$(address_of api herd-net)" 8080 api
 reaches stranger fd80::1 9100 agent
 expect_script 1 "out of date (update in place)" db --status
-expect_script 0 '"changes":["firewall: rules missing or changed' api --plan --json
+expect_script 0 '"changes":["firewall: rules missing or changed' api --dry-run --json
 expect_script 0 "update in place" api
 check_isolation
 
@@ -138,7 +138,7 @@ check_isolation
 
 log "allow_from changes without a restart"
 edit 'host_port = 80, allow_from = "cluster"' 'host_port = 80, allow_from = "10.80.0.99/32"'
-expect_script 0 "-> 80/tcp from 10.80.0.99/32;" api --plan
+expect_script 0 "-> 80/tcp from 10.80.0.99/32;" api --dry-run
 blocked stranger 10.80.0.1 80
 expect_script 0 "update in place" api
 reaches stranger 10.80.0.1 80 api

@@ -52,5 +52,5 @@ HERD_SECRETS='' launch 0 --run report
 assert_output 'nomad/report: succeeded'
 sed -i 's/"\* \*/"5 */' cluster.herd
 compile
-launch 0 --plan report
+launch 0 --dry-run report
 assert_output 'nomad/report: update in place'

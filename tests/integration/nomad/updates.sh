@@ -26,7 +26,7 @@ same "$(pages)" 'v1 red,v1 red' "the first version"
 web v2
 HERD_SECRETS='' launch 1 --status
 assert_output 'nomad/web: 2 of 2 running, 2 healthy, all on box1, out of date'
-launch 0 --plan
+launch 0 --dry-run
 assert_output 'nomad/web: replace'
 assert_output 'started v2'
 same "$(api /v1/job/web .Version)" 0 "the version after a dry run"
@@ -64,7 +64,7 @@ log "manual scaling is kept, and --restart replaces the tasks"
 nomad job scale -detach web 1 >/dev/null
 launch 0
 assert_output 'instances: 1 live, 2 declared'
-launch 0 --plan --json
+launch 0 --dry-run --json
 same "$(jq -c 'select(.resource == "web") | [.kind, .action, .health, (.drift | length)]' "$WORK/out")" \
   '["app","keep","healthy",1]' "the report"
 before=$(tasks web)
@@ -99,7 +99,7 @@ same "$(tasks web)" "$before" "the tasks"
 log "a new spread is noticed, although Nomad's plan omits it"
 sed -i 's/instances = 1/&, placement { spread = ["disk"] }/' cluster.herd
 compile
-launch 0 --plan
+launch 0 --dry-run
 assert_output 'nomad/web: update in place'
 
 log "a task that cannot be placed is explained, and its deployment does not hold up the fix"

@@ -38,7 +38,7 @@ assert_row /data/inner/table
 
 log "a mount that would hide it, and its loss, are refused"
 compile production 's|"/data" = rows|&, "/data/inner" = dumps|'
-call 0 probe '' '' "$release" 'service:db=core/db.sh --plan'
+call 0 probe '' '' "$release" 'service:db=core/db.sh --dry-run'
 reported '.abandons == ["/data/inner"]'
 expect 2 "$core/db.sh"
 assert_row /data/inner/table
@@ -55,7 +55,7 @@ for mount in /srv/rows /srv /srv/rows/inner; do
   pet shop-db-1 --volume "$mount:/db"
   expect 2 "$core/db.sh"
   logged "the running container shop-db-1 writes to $mount"
-  call 0 probe '' '' "$release" 'service:db=core/db.sh --plan'
+  call 0 probe '' '' "$release" 'service:db=core/db.sh --dry-run'
   reported '.error // "" | contains("shop-db-1")'
   expect 1 "$docker" container inspect db
   "$docker" rm --force shop-db-1 >/dev/null

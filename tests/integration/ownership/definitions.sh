@@ -14,7 +14,7 @@ compile_job() { # FIELDS
 # change_job FIELDS: deploys another definition, which the dry run must announce.
 change_job() {
   compile_job "$1"
-  call 0 probe '' '' "$release" 'service:report=core/report.sh --plan'
+  call 0 probe '' '' "$release" 'service:report=core/report.sh --dry-run'
   reported '.resource == "report" and .action == "update"'
   deploy report
 }

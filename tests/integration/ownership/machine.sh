@@ -5,7 +5,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 core=$sent/tree/core state=/var/lib/herd units=/etc/systemd/system
-probe() { call "$1" probe "${@:2}" '' '' "$release" 'service:db=core/db.sh --plan' 'service:dump=core/dump.sh --plan'; }
+probe() { call "$1" probe "${@:2}" '' '' "$release" 'service:db=core/db.sh --dry-run' 'service:dump=core/dump.sh --dry-run'; }
 instances() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' db dump; }
 files() { find "$state" /srv -printf '%p %T@\n'; }
 assert_undisturbed() { [[ $(instances) == "$original" ]] || fail "a container was restarted"; }
@@ -15,8 +15,8 @@ compile production
 mv "$docker" /tmp/docker
 call 0 identify db dump
 reported '.kind == "host" and .action == "keep"'
-call 0 probe '' '' "$release" 'setup:box=machines/box/prepare.sh --plan' \
-  'service:db=core/db.sh --plan' 'agent:a=missing.sh'
+call 0 probe '' '' "$release" 'setup:box=machines/box/prepare.sh --dry-run' \
+  'service:db=core/db.sh --dry-run' 'agent:a=missing.sh'
 reported '.kind == "setup" and .resource == "box" and .needs_docker and .action == "update"'
 reported '.kind == "agent" and (.error | contains("missing.sh"))'
 [[ $(</tmp/reports) != *'"kind":"service"'* ]] || fail "a service was examined without Docker"

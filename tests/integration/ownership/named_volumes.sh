@@ -12,7 +12,7 @@ external() { printf 's|host_path = "/srv/rows"|external { driver = "local", %s }
 log "a new volume belongs to the user of the image, and survives a replacement"
 import_image tiny --change 'USER 472'
 compile production "$named"
-expect 0 "$core/db.sh" --plan
+expect 0 "$core/db.sh" --dry-run
 expect 1 "$docker" volume inspect "$volume"
 expect 0 "$core/db.sh"
 in_db 'echo row >/data/table'
@@ -23,7 +23,7 @@ assert_row /data/table
 log "another volume, a directory and no mount are refused"
 for edit in "$(external 'name = "other"')" '' "$named"'; /"\/data" = rows/d; /volume rows/d'; do
   compile production "$edit"
-  call 0 probe '' '' "$release" 'service:db=core/db.sh --plan'
+  call 0 probe '' '' "$release" 'service:db=core/db.sh --dry-run'
   reported '.abandons == ["rows"]'
   expect 2 "$core/db.sh"
   assert_row /data/table

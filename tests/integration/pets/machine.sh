@@ -43,7 +43,7 @@ project() {
   done
   herdc 0 lock
   herdc 0 build
-  quietly "generated/$1/images/build.sh" --plan
+  quietly "generated/$1/images/build.sh" --dry-run
   mv "$WORK/out" plan
 }
 reference_of() { sed -n "s/^of-${1//_/-}: build (\(.*\))$/\1/p" plan | grep . || fail "no image $1 in: $(cat plan)"; }

@@ -27,7 +27,7 @@ wait_for 60 "dockerd" "$docker" version
 "$docker" import "$(<"$WORK/debian")" "$(script_image "$script")" >/dev/null
 
 log "the service does not start without its disk"
-expect_script 2 "no disk is mounted at /disk" --plan
+expect_script 2 "no disk is mounted at /disk" --dry-run
 expect_script 2 "no disk is mounted at /disk"
 [[ -z $("$docker" ps --all --quiet) && ! -e /disk/web ]] ||
   fail "something was created although the disk is not mounted"
@@ -35,7 +35,7 @@ expect_script 2 "no disk is mounted at /disk"
 log "the options take effect in the container"
 mkdir -p /disk
 mount -t tmpfs first /disk
-expect_script 0 "add: the directory /disk/web/pages" --plan
+expect_script 0 "add: the directory /disk/web/pages" --dry-run
 expect_script 0 "web: healthy"
 [[ $(stat -c '%u:%g %a' /disk/web/pages) == "33:33 750" ]] ||
   fail "the directory belongs to $(stat -c %u:%g /disk/web/pages)"
@@ -74,7 +74,7 @@ expect_script 0 "memory-swap: 256m -> 96m"
 
 log "configuration is reloaded, rejected and rolled back"
 echo workers=two >"$configuration"
-expect_script 0 "reload" --plan
+expect_script 0 "reload" --dry-run
 expect_script 0 "reload"
 [[ $(</disk/web/pages/now) == two ]] || fail "the process did not read its new file"
 echo nonsense >"$configuration"
@@ -116,7 +116,7 @@ log "data disks: unmounted, empty, and from another host"
 umount /disk
 expect_script 2 "no disk is mounted at /disk"
 mount -t tmpfs second /disk
-expect_script 2 "web had data in /disk/web/pages" --plan
+expect_script 2 "web had data in /disk/web/pages" --dry-run
 expect_script 2 "web had data in /disk/web/pages"
 [[ ! -e /disk/web ]] || fail "something was created on the wrong disk"
 mkdir /disk/web

@@ -19,7 +19,7 @@ to the masters. The agent is restarted only if something changed. Changes that a
 require --drained. It also installs the secrets of the agent and of the apps that it can run.
 
 Options:
-  --dry-run         Show what would be done; --plan is an alias
+  --dry-run         Show what would be done
   --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running or
                     not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
@@ -44,7 +44,7 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --dry-run | --plan) set_mode plan ;;
+      --dry-run) set_mode plan ;;
       --status) set_mode status ;;
       --json) start_reports ;;
       --drained) drained=yes ;;
@@ -252,7 +252,7 @@ status_of_running() {
     add_note "$(registration_problem)"
     conclude "$failed"
   elif [[ -z $quiet ]]; then
-    print_line "$host: $program is running, but out of date (see --plan)"
+    print_line "$host: $program is running, but out of date (see --dry-run)"
     conclude "$waiting"
   fi
   print_line "$host: $program is running and up to date, with ip $ip"

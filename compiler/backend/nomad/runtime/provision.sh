@@ -22,7 +22,7 @@ It installs the Nomad binary that herd.lock pins, client.json next to this scrip
 directories that tasks mount. The client is restarted only if something changed, and its tasks keep running.
 
 Options:
-  --dry-run       Show what would be done; --plan is an alias
+  --dry-run       Show what would be done
   --status        Print the client's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
   --json          Print a JSON report, and the log on standard error; --status then exits with 0
   --prune         Remove the permissions that no app needs any more, such as capabilities and host mounts
@@ -41,7 +41,7 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --dry-run | --plan) set_mode plan ;;
+      --dry-run) set_mode plan ;;
       --status) set_mode status ;;
       --json) start_reports ;;
       --prune) enable_prune ;;
@@ -302,7 +302,7 @@ provision_main() {
 
 report_status() {
   if [[ -z $quiet ]]; then
-    print_line "$host: nomad is running, but out of date (see --plan)"
+    print_line "$host: nomad is running, but out of date (see --dry-run)"
     conclude "$waiting"
   elif ! is_registered; then
     print_line "$host: nomad is running, but the servers do not list it as ready"

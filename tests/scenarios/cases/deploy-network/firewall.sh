@@ -85,7 +85,7 @@ END
 on ops120 systemctl enable --now --quiet mesos-agent
 wait_for 10 "the open port" connects ops120 5052 at_switch
 prepare_agent
-[[ $(prepare_agent --plan) == "ops120: keep" ]] || fail "a second run would change something"
+[[ $(prepare_agent --dry-run) == "ops120: keep" ]] || fail "a second run would change something"
 connects ops120 5052 on ops100 || fail "the agent is closed to the masters"
 ! connects ops120 5052 at_switch || fail "the agent is open"
 on ops120 sh -c 'iptables -t mangle -F HERD-INPUT && systemctl restart mesos-agent'

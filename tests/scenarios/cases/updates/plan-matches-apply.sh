@@ -1,4 +1,4 @@
-# The output of --plan matches what a run on a real engine then does, for each of five actions.
+# The output of --dry-run matches what a run on a real engine then does, for each of five actions.
 
 begin_section
 
@@ -18,16 +18,16 @@ observed_action() {
   fi
 }
 
-# plan_and_apply ACTION: asserts that --plan announces ACTION without changing anything, and that a run performs it.
+# plan_and_apply ACTION: asserts that --dry-run announces ACTION without changing anything, and that a run performs it.
 plan_and_apply() {
   local action=$1 before after calls plan
   before=$(on ops100 docker ps --all --quiet --filter 'name=^beacon$') # empty if the container was removed
   if [[ -n $before ]]; then before=$(container ops100 beacon); fi
   calls=$(mutating_calls)
-  expect 0 ops100 core/beacon.sh --plan
+  expect 0 ops100 core/beacon.sh --dry-run
   plan=$output
   assert_equal "the planned action" "$action" "$(sed '1!d; s/^[^:]*: //' <<<"$plan")"
-  assert_equal "the number of mutating API calls after --plan" "$calls" "$(mutating_calls)"
+  assert_equal "the number of mutating API calls after --dry-run" "$calls" "$(mutating_calls)"
 
   expect 0 ops100 core/beacon.sh
   [[ $output == "$plan"* ]] || fail "the plan was '$plan', but the run printed '$output'"

@@ -41,7 +41,7 @@ remove_block service beacon
 remove_block app stall
 everywhere core/ops-up.sh
 assert_equal "the exit statuses" "0 0 0" "${codes[*]}"
-run ops110 core/ops-up.sh --prune --plan
+run ops110 core/ops-up.sh --prune --dry-run
 assert_output "container beacon is no longer declared for this host; --prune removes it"
 launch 0
 assert_output "remove: no longer declared"
