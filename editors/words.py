@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Updates the keyword lists in the syntax files for Vim and VS Code.
 
-  editors/words.py HERDC          reads the lists from `HERDC reference --json`
+  editors/words.py HERDC          reads the lists from `HERDC reference --format=json`
   editors/words.py HERDC --check  writes nothing; exits with status 1 if a file is out of date
 """
 import json
@@ -68,7 +68,7 @@ def textmate(text, words):
 
 def main():
     herdc, check = sys.argv[1], "--check" in sys.argv[2:]
-    reference = json.loads(subprocess.run([herdc, "reference", "--json"], check=True, capture_output=True).stdout)
+    reference = json.loads(subprocess.run([herdc, "reference", "--format=json"], check=True, capture_output=True).stdout)
     words = word_lists(reference)
     stale = False
     for path, write in ((VIM, vim), (TEXTMATE, textmate)):

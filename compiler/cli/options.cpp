@@ -182,13 +182,11 @@ void add_check(CLI::App& app, Options& options) {
   add_compile_options(app, options, true);
   app.add_option(
          "--format", options.format,
-         "Output format; sarif is for code scanning, github for pull request annotations, junit for CI")
+         "Output format; short is one line per diagnostic, sarif is for code scanning, github for pull "
+         "request annotations, junit for CI")
       ->check(one_of({"text", "json", "sarif", "github", "junit", "short"}))
       ->capture_default_str()
       ->type_name("FORMAT");
-  app.add_flag_callback(
-      "--short", [&options] { options.format = "short"; },
-      "Print one line per diagnostic: path:line:column: severity[CODE]: message");
   app.add_flag("--fix", options.fix, "Apply safe fixes, and show the other suggested fixes as patches");
   auto& selection = options.selection;
   add_codes(app, "--select", selection.select, tools::validate_code,
@@ -327,10 +325,12 @@ void add_reference(CLI::App& app, Options& options) {
                  "Block type, field or library component, such as service.memory or std.postgres.server; "
                  "omit to list all block types")
       ->type_name("KIND[.FIELD]");
-  auto* markdown = app.add_flag("--markdown", options.markdown, "Print the complete reference as Markdown");
-  app.add_flag("--json", options.json,
-               "Print the complete reference as JSON, including keywords, functions, types and units")
-      ->excludes(markdown);
+  app.add_option("--format", options.format,
+                 "Output format; markdown and json print the complete reference, json also its keywords, "
+                 "functions, types and units")
+      ->check(one_of({"text", "json", "markdown"}))
+      ->capture_default_str()
+      ->type_name("FORMAT");
 }
 
 void add_init(CLI::App& app, Options& options) {
@@ -417,6 +417,7 @@ void add_verify(CLI::App& app, Options& options) {
                  "Generated directory of one cluster, or its parent [default: generated]")
       ->type_name("");
   app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
+  add_color(app, options);
 }
 
 constexpr std::array commands = {

@@ -119,8 +119,6 @@ struct Options {
   std::vector<std::string> codes;      ///< explain: codes or keywords
   std::string shell;                   ///< completion
   std::vector<std::string> words;      ///< reference: names; fmt: paths
-  bool markdown = false;               ///< reference
-  bool json = false;                   ///< reference
   std::string around;                  ///< graph
   std::string picture_format;          ///< graph, lineage: "" infers the format from `output`
   bool everything = false;             ///< graph

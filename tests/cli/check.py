@@ -25,12 +25,12 @@ class Formats(Check):
     def test_quiet_when_clean(self):
         result = self.herdc("check")
         self.assertEqual((result.code, result.out, result.err), (0, "", ""))
-        self.assertEqual(self.herdc("check", "--short").out, "")
+        self.assertEqual(self.herdc("check", "--format=short").out, "")
         self.assertEqual(self.herdc("check", "--format=github").out, "")
 
     def test_short(self):
         self.mistakes()
-        result = self.herdc("check", "--short")
+        result = self.herdc("check", "--format=short")
         self.assert_code(result, 1)
         for line in result.out.splitlines():
             self.assertRegex(line, r"^cluster\.herd:\d+:\d+: error\[HERD\d{4}\]: .")
@@ -93,7 +93,7 @@ class Selected(Check):
         self.cluster(on='"ops1"')  # HERD4101, a warning
 
     def told(self, *words):
-        result = self.herdc("check", "--short", *words)
+        result = self.herdc("check", "--format=short", *words)
         return result.code, sorted({line.split("[")[1][:8] for line in result.out.splitlines()})
 
     def test_select_and_ignore(self):

@@ -34,7 +34,7 @@ class Words(Case):
         self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "", ""))
 
     def test_reference(self):
-        reference = json.loads(self.herdc("reference", "--json").out)
+        reference = json.loads(self.herdc("reference", "--format=json").out)
         self.assertEqual(reference["kinds"]["service"]["fields"]["stop_timeout"]["default"], "30s")
         self.assertIn("port", reference["records"])
         for group, word in (("keywords", "remove"), ("functions", "join"), ("types", "cidr"), ("units", "GiB")):

@@ -34,8 +34,8 @@ class Result:
 
 
 def reference():
-    """Returns the schema as printed by `herdc reference --json`."""
-    return json.loads(subprocess.run([HERDC, "reference", "--json"], capture_output=True, check=True).stdout)
+    """Returns the schema as printed by `herdc reference --format=json`."""
+    return json.loads(subprocess.run([HERDC, "reference", "--format=json"], capture_output=True, check=True).stdout)
 
 
 def unwrapped(text):

@@ -8,14 +8,14 @@ PAGE = ROOT / "docs/reference/fields.md"
 
 class Reference(Case):
     def test_the_page_is_current(self):
-        result = self.herdc("reference", "--markdown")
+        result = self.herdc("reference", "--format=markdown")
         self.assert_code(result, 0)
         if os.environ.get("HERDC_UPDATE") == "1":
             PAGE.write_text(result.out)
         self.assertEqual(PAGE.read_text(), result.out, "HERDC_UPDATE=1 writes docs/reference/fields.md anew")
 
     def test_the_page_of_the_library_is_current(self):
-        page, result = PAGE.with_name("library.md"), self.herdc("reference", "--markdown", "std")
+        page, result = PAGE.with_name("library.md"), self.herdc("reference", "--format=markdown", "std")
         if os.environ.get("HERDC_UPDATE") == "1":
             page.write_text(result.out)
         self.assertEqual(page.read_text(), result.out, "HERDC_UPDATE=1 updates docs/reference/library.md")

@@ -45,7 +45,7 @@ class SameFindings(Case):
 class LimitedOutput(Case):
     def test_many_errors(self):
         self.cluster(more="".join(f"service s{i} {{}}\n" for i in range(3000)) + "let x = 1 + true\n")
-        for words in (["check"], ["build"], ["check", "--short"], ["check", "--format=json"],
+        for words in (["check"], ["build"], ["check", "--format=short"], ["check", "--format=json"],
                       ["check", "--format=sarif"]):
             with self.subTest(words):
                 result = self.herdc(*words)
