@@ -34,7 +34,7 @@ first_run() {
   new_machine systemctl
   stub sleep ''
   rm -rf /etc/apt/keyrings
-  (umask 077 && provision 0 first --wait 08 --spread 09)
+  (umask 077 && provision 0 first --monitor 08 --spread 09)
   local path
   for path in /etc/apt/keyrings "/disk/ssd/mesos slave" /etc/herd /etc/default/mesos-slave; do
     [[ $(stat -c %A "$path") == *r-? ]] || [[ $(stat -c %A "$path") == *r-- ]] || fail "$path: $(stat -c %A "$path")"

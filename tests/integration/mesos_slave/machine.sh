@@ -33,7 +33,7 @@ provision() {
   local expected=$1 script=$WORK/$2/generated/farm/slaves/cattle/provision.sh code=0
   shift 2
   : >"$STATE/calls"
-  "$script" --wait 0 "$@" >/tmp/out 2>&1 || code=$?
+  "$script" --monitor 0 "$@" >/tmp/out 2>&1 || code=$?
   [[ $code == "$expected" ]] || fail "$step: $script $*: exit status $code, expected $expected: $(cat /tmp/out)"
 }
 
@@ -190,18 +190,18 @@ registration() {
   provisioned_host first
   agent_flags >/tmp/good
   printf -- '--gc_disk_headroom=0.2\n' >"$STATE/rejected"
-  provision 1 broken --timeout 1
+  provision 1 broken --wait 1
   assert_output 'the leading master does not list mesos-slave as active'
   agent_flags | diff /tmp/good - || fail "$step: not rolled back"
   printf -- '--strict\n' >"$STATE/rejected"
   provision 1 first --status
-  provision 1 first --timeout 1
-  provision 0 first --status --timeout 0
+  provision 1 first --wait 1
+  provision 0 first --status --wait 0
 
   # Missing masters fail the run, but are no reason to roll back.
   provisioned_host first
   touch "$STATE/leaderless"
-  provision 1 fewer --timeout 1
+  provision 1 fewer --wait 1
   assert_output 'no leading master responds at 10.66.0.1:5050'
   assert_no_flag --gc_delay
   rm "$STATE/leaderless"
@@ -248,7 +248,7 @@ END
       comparable >/tmp/before
       echo "$left" >/tmp/left
       PATH=/tmp/killing:$PATH setsid -w "$WORK/$tool/generated/farm/slaves/cattle/provision.sh" \
-        --wait 0 >/tmp/out 2>&1 || true
+        --monitor 0 >/tmp/out 2>&1 || true
       if (($(cat /tmp/left) > 0)); then break; fi
       count=$((count + 1))
       comparable >"$views.now"

@@ -3,8 +3,9 @@
 
 # reported STATUS VARIANT FILTER OPTION…: asserts that the standard output is one report for which the jq FILTER holds.
 reported() {
-  local code=0 scripts=("$WORK/$2"/generated/farm/slaves/*/provision.sh)
-  "${scripts[0]}" --json --wait 0 "${@:4}" >/tmp/report 2>/tmp/out || code=$?
+  local code=0 scripts=("$WORK/$2"/generated/farm/slaves/*/provision.sh) delay=--monitor
+  if [[ $2 == nomad ]]; then delay=--wait; fi
+  "${scripts[0]}" --json "$delay" 0 "${@:4}" >/tmp/report 2>/tmp/out || code=$?
   [[ $code == "$1" ]] || fail "$step: $*: exit status $code: $(cat /tmp/out)"
   jq --exit-status --slurp "length == 1 and (.[0] | .kind == \"agent\" and ($3))" /tmp/report >/dev/null ||
     fail "$step: $*: $(cat /tmp/report)"
