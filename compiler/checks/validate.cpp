@@ -521,7 +521,7 @@ void validate_debian_tag(const Model& model, DiagnosticSink& sink) {
   static const Regex named("[a-z]+(-.*)?"), moving("(latest|sid|testing|experimental|rc|[a-z]*stable)(-.*)?");
   if (!named.matches(*tag) || moving.matches(*tag)) {
     sink.report(catalog::out_of_range, tag.span(), "debian_tag",
-                "a tag that starts with the code name of a release", fmt::format("\"{}\"", *tag))
+                "a tag that starts with the code name of a Debian release", fmt::format("\"{}\"", *tag))
         .with_hint("for Debian 13, write \"trixie-slim\"; herd.lock pins its digest");
   } else if (*tag != *shared) {
     sink.report(catalog::out_of_range, tag.span().known() ? tag.span() : model[model.cluster].span,

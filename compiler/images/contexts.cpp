@@ -240,7 +240,7 @@ bool Context::is_recorded(const std::string& architecture) const {
   return build != nullptr && build->context == checkout_digest;
 }
 
-std::string Context::release(const std::string& architecture) const {
+std::string Context::build_tag(const std::string& architecture) const {
   const auto* build = build_for(architecture);
   return reference + (build != nullptr && !build->context.empty() ? "-" + build->id.substr(7, 12) : "") +
          (architecture == topology::default_architecture ? "" : "-" + architecture);

@@ -59,7 +59,7 @@ struct Context {
   bool is_recorded(const std::string& architecture) const;
   /// Returns the tag under which images/build.sh pushes a build. Unlike `reference`, it differs for each
   /// build of the checkout and for each architecture.
-  std::string release(const std::string& architecture) const;
+  std::string build_tag(const std::string& architecture) const;
 };
 
 /// Returns the name of a build in herd.lock, in built.json and among the bundles: "web" or "web@arm64".

@@ -11,7 +11,7 @@ namespace herdc::image {
 inline std::string deployed_reference(const Contexts& images, model::DeclId id) {
   if (const auto built = images.contexts.find(id);
       built != images.contexts.end() && !images.missing_pins.contains(id)) {
-    return built->second.release(built->second.architectures.front());
+    return built->second.build_tag(built->second.architectures.front());
   }
   const auto found = images.references.find(id);
   return found == images.references.end() ? "(unresolved)" : found->second;

@@ -101,7 +101,7 @@ END
   deploy hold lb '^a$' '^b$'
   assert_status 0
   assert_file "$STATE/data/lb/held" $'^a$\n^b$'
-  deploy release lb
+  deploy end_holds lb
   assert_file "$STATE/data/lb/held" ''
 }
 

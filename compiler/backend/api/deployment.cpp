@@ -529,7 +529,7 @@ Deployment::Image describe_image(const std::string& name, const image::Context& 
           .reference = context.reference,
           .architecture = architecture,
           .id = build == nullptr ? "" : build->id,
-          .release = context.release(architecture),
+          .build_tag = context.build_tag(architecture),
           .digest = build == nullptr ? "" : build->digest};
 }
 

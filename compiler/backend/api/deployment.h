@@ -67,7 +67,7 @@ struct Deployment {
   struct Image {
     std::string name, reference, architecture;
     std::string id;           ///< empty unless a build is recorded
-    std::string release;      ///< the tag of that build
+    std::string build_tag;    ///< the tag of that build
     std::string digest = {};  ///< in the registry; empty unless that build was pushed
   };
 

@@ -254,7 +254,7 @@ class DeployCommand {
 
   int roll_out(const deploy::HistoryEntry& entry, const deploy::Names& private_files = {}) {
     const auto& skipped = options_.remote.skipped_checks;
-    const deploy::ReleaseRequest request{
+    const deploy::CheckoutRequest request{
         .identities = identities_,
         .entry = entry,
         .confirm =

@@ -4,17 +4,17 @@
 
 namespace herdc::deploy {
 
-bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const ReleaseRequest& release,
+bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const CheckoutRequest& given,
                      const EventSink& emit, Environment& environment) {
   const auto& settings = checkout.settings();
   auto snapshot = checkout.snapshot();
-  snapshot.private_files.insert(release.private_files.begin(), release.private_files.end());
+  snapshot.private_files.insert(given.private_files.begin(), given.private_files.end());
   const auto sources = sources_for_record(snapshot, checkout.cluster().model);
   const Target target{.compilation = checkout.compiled().compilation,
                       .cluster = checkout.cluster(),
                       .sources = sources,
                       .limits = settings.compile.limits,
-                      .skipped_checks = release.skipped_checks,
+                      .skipped_checks = given.skipped_checks,
                       .style = {.root = checkout.compiled().root}};
 
   const LocalHistory local(hosts.scope.cluster, environment);
@@ -27,16 +27,16 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Release
     }
   };
 
-  const Request request{.identities = release.identities,
+  const Request request{.identities = given.identities,
                         .target = &target,
                         .directory = checkout.build_directory(),
-                        .suppliers = release.suppliers,
+                        .suppliers = given.suppliers,
                         .is_dry_run = settings.is_dry_run,
-                        .confirm = release.confirm,
-                        .ask = release.ask,
-                        .entry = release.entry,
+                        .confirm = given.confirm,
+                        .ask = given.ask,
+                        .entry = given.entry,
                         .snapshot = write_snapshot(for_hosts),
-                        .builds = release.builds,
+                        .builds = given.builds,
                         .on_recorded = store_locally};
   return deploy(hosts, request, emit);
 }

@@ -5,7 +5,7 @@
 
 namespace herdc::deploy {
 
-struct ReleaseRequest {
+struct CheckoutRequest {
   Identities identities;
   HistoryEntry entry;
   std::function<bool()> confirm;                         ///< see `Request`
@@ -18,7 +18,7 @@ struct ReleaseRequest {
 
 /// Deploys the last compilation of a checkout, and keeps its sources on this machine for a rollback. Returns
 /// the result of `deploy`.
-bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const ReleaseRequest& release,
+bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const CheckoutRequest& given,
                      const EventSink& emit, Environment& environment);
 
 }  // namespace herdc::deploy

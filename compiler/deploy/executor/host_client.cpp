@@ -580,8 +580,8 @@ Answer HostClient::hold(const std::string& proxy, const Names& patterns) const {
   return call(Duration::change, {concat({{"hold", proxy}, {patterns.begin(), patterns.end()}})});
 }
 
-Answer HostClient::release(const std::string& proxy) const {
-  return call(Duration::change, {{"release", proxy}});
+Answer HostClient::end_holds(const std::string& proxy) const {
+  return call(Duration::change, {{"end_holds", proxy}});
 }
 
 Answer HostClient::await_reload(const std::string& proxy) const {

@@ -208,9 +208,9 @@ class HostClient {
   Answer restore_routes(const Words& servers) const;
   /// Waits until no route of `proxies` needs the servers that it had before the last reload.
   Answer hand_over(const Words& proxies) const;
-  /// Makes a proxy answer the requests that match `patterns` with status 503, until `release` ends all holds.
+  /// Makes a proxy answer the requests that match `patterns` with status 503, until `end_holds`.
   Answer hold(const std::string& proxy, const Names& patterns) const;
-  Answer release(const std::string& proxy) const;
+  Answer end_holds(const std::string& proxy) const;
   /// Waits a limited time for the connections from before the last reload.
   Answer await_reload(const std::string& proxy) const;
   /// Makes `drained` the drained hosts of a proxy.

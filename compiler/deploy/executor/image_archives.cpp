@@ -100,7 +100,7 @@ std::vector<ImageArchives::Source> ImageArchives::local_sources(const Deployment
   }
   // The containerd image store cannot find an image by this ID, so the tag is the fallback. It may have
   // moved.
-  for (const auto& name : {image.id, image.release}) {
+  for (const auto& name : {image.id, image.build_tag}) {
     sources.push_back(
         {"this machine", [name] { return platform::program_stream({"docker", "save", name}); }});
   }

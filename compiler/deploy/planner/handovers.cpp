@@ -115,7 +115,7 @@ class HandoverPlanner {
     for (const auto& host : proxy.hosts) {
       const bool is_holding = change.held.contains(host);
       if (is_selected(proxy.name, host) && (has_loser || has_transfer || is_holding)) confirm(change, host);
-      if (is_holding) guard_release(proxy, host);
+      if (is_holding) guard_end_of_holds(proxy, host);
     }
   }
 
@@ -170,8 +170,8 @@ class HandoverPlanner {
     }
   }
 
-  /// Refuses to release the routes of an unfinished deployment while one of their targets may be outdated.
-  void guard_release(const Deployment::Service& proxy, const std::string& host) {
+  /// Refuses to resume the routes of an unfinished deployment while one of their targets may be outdated.
+  void guard_end_of_holds(const Deployment::Service& proxy, const std::string& host) {
     if (!is_selected(proxy.name, host)) {
       return draft_.plan.notes.push_back(fmt::format(
           "{}: proxy {} answers some routes with 503 until a deployment includes it", host, proxy.name));

@@ -85,7 +85,7 @@ class RouteComparison {
   bool is_installed_ = false;
 };
 
-/// Returns the services that must be up to date before the proxy is updated or releases routes in the scope.
+/// Returns the services that must be up to date before the proxy is updated or resumes routes in the scope.
 Names required_targets(const Scope& scope, const ProxyChange& change) {
   const auto is_selected = [&](const std::string& host) {
     return host.empty() || scope.hosts.contains(host);

@@ -168,7 +168,7 @@ struct HoldRoutes {
 struct ConfirmRoutes {
   const Deployment::Service* proxy;
   Names backends = {};
-  Names held = {};  ///< the patterns that it releases
+  Names held = {};  ///< the patterns whose holds it ends
 };
 
 /// The part that a step has in the handovers of a plan; see handovers.h.

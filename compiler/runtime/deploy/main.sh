@@ -65,7 +65,7 @@ declare -gA operations=(
   ['restore_routes']='admitted restore_routes'
 
   ['hold']='exclusive hold_routes'
-  ['release']='exclusive release_routes'
+  ['end_holds']='exclusive end_holds'
   ['await_reload']='admitted await_reload'
 
   ['offer_volume']='exclusive offer_volume'

@@ -110,7 +110,7 @@ class Assessor {
         });
     for (const auto& build : candidates) {
       if (is_named(build.context->reference, true) ||
-          is_named(build.context->release(build.architecture), true)) {
+          is_named(build.context->build_tag(build.architecture), true)) {
         return compare_with_lock(build, true);
       }
     }

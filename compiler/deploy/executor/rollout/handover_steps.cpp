@@ -25,7 +25,7 @@ bool undo(Step& step, Rollout& rollout) {
   const Overloaded inverse{
       [&](const UpdateService& update) { return undo_update(update, host, rollout); },
       [&](const StopService& stop) { return host.start_stopped(stop.name); },
-      [&](const HoldRoutes& hold) { return hold.is_first ? host.release(hold.proxy) : Answer::success(); },
+      [&](const HoldRoutes& hold) { return hold.is_first ? host.end_holds(hold.proxy) : Answer::success(); },
       [&](const ConfirmRoutes& confirmation) {
         return host.hold(confirmation.proxy->name, confirmation.held);
       },
@@ -54,7 +54,7 @@ Outcome run(const HoldRoutes& hold, const Attempt& attempt) {
 Outcome run(const ConfirmRoutes& confirmation, const Attempt& attempt) {
   const auto& proxy = confirmation.proxy->name;
   auto answer = attempt.rollout.routes.confirm(proxy, attempt.step.host, confirmation.backends);
-  if (answer.ok() && !confirmation.held.empty()) answer = attempt.host.release(proxy);
+  if (answer.ok() && !confirmation.held.empty()) answer = attempt.host.end_holds(proxy);
   return Outcome::of(answer.ok() ? attempt.host.await_reload(proxy) : answer);
 }
 
