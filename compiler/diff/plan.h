@@ -86,7 +86,7 @@ struct ClusterPlan {
 ClusterPlan plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
                          DiagnosticSink& sink, DiagnosticSink& old_sink);
 
-/// A diagnostic of `plan_cluster`, formatted for a report.
+/// A diagnostic of `plan_cluster`, formatted for the output.
 struct Finding {
   std::string code, severity;  ///< "HERD7031", "error"
   std::string place, message;
@@ -94,17 +94,17 @@ struct Finding {
 };
 
 /// The complete result of `herdc plan`.
-struct Report {
+struct Plan {
   std::vector<ClusterPlan> cluster_plans;
   std::vector<std::string> notes;  ///< anything unexpected about which revisions were compared
   std::vector<Finding> findings;
 };
 
 /// Renders the steps for a terminal. Notes and findings are omitted, because the caller prints them.
-std::string text(const Report& report);
-/// Renders the report as Markdown for a pull request.
-std::string markdown(const Report& report);
-/// Renders the report as JSON. Unchanged resources are only counted.
-std::string json(const Report& report);
+std::string text(const Plan& plan);
+/// Renders the plan as Markdown for a pull request.
+std::string markdown(const Plan& plan);
+/// Renders the plan as JSON. Unchanged resources are only counted.
+std::string json(const Plan& plan);
 
 }  // namespace herdc::diff

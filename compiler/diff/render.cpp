@@ -224,10 +224,10 @@ json::Value finding_value(const Finding& finding) {
 
 }  // namespace
 
-std::string text(const Report& report) {
+std::string text(const Plan& plan) {
   std::string all;
-  for (const auto& cluster_plan : report.cluster_plans) {
-    if (report.cluster_plans.size() > 1) {
+  for (const auto& cluster_plan : plan.cluster_plans) {
+    if (plan.cluster_plans.size() > 1) {
       all += fmt::format("{}cluster {}\n\n", all.empty() ? "" : "\n", cluster_plan.cluster);
     }
     all += cluster_text(cluster_plan);
@@ -235,24 +235,24 @@ std::string text(const Report& report) {
   return all;
 }
 
-std::string markdown(const Report& report) {
+std::string markdown(const Plan& plan) {
   std::string all;
-  for (const auto& finding : report.findings) all += finding_markdown(finding);
-  for (const auto& note : report.notes) all += fmt::format("- note: {}\n", code_span(note));
-  for (const auto& cluster_plan : report.cluster_plans) {
+  for (const auto& finding : plan.findings) all += finding_markdown(finding);
+  for (const auto& note : plan.notes) all += fmt::format("- note: {}\n", code_span(note));
+  for (const auto& cluster_plan : plan.cluster_plans) {
     all += (all.empty() ? "" : "\n") + cluster_markdown(cluster_plan);
   }
   return all;
 }
 
-std::string json(const Report& report) {
+std::string json(const Plan& plan) {
   json::Value::Array clusters, findings;
-  for (const auto& cluster_plan : report.cluster_plans) clusters.push_back(cluster_value(cluster_plan));
-  for (const auto& finding : report.findings) findings.push_back(finding_value(finding));
+  for (const auto& cluster_plan : plan.cluster_plans) clusters.push_back(cluster_value(cluster_plan));
+  for (const auto& finding : plan.findings) findings.push_back(finding_value(finding));
   return json::write(json::Value::Object{{"version", 1},
                                          {"clusters", std::move(clusters)},
                                          {"findings", std::move(findings)},
-                                         {"notes", json_strings(report.notes)}});
+                                         {"notes", json_strings(plan.notes)}});
 }
 
 }  // namespace herdc::diff

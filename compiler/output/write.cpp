@@ -34,8 +34,8 @@ Result<Comparison> compare_with(const std::optional<Directory>& tree, const Cont
   return fresh;
 }
 
-Result<Report> write_locked(const Directory& output, const std::string& name, const Content& content,
-                            DiagnosticSink& sink) {
+Result<Outcome> write_locked(const Directory& output, const std::string& name, const Content& content,
+                             DiagnosticSink& sink) {
   const auto errors = sink.errors();
   const auto refused = [&] { return sink.errors() > errors; };
   auto tree = open_tree(output, name);
@@ -43,17 +43,17 @@ Result<Report> write_locked(const Directory& output, const std::string& name, co
   if (*tree) {
     if (const auto status = recover_journals(**tree, sink); !status) return status.failure();
   }
-  if (refused()) return Report{};
+  if (refused()) return Outcome{};
   auto comparison = compare_with(*tree, content, sink);
   if (!comparison) return comparison.failure();
-  Report report;
-  report.wrote = !refused() && !comparison->changes.nothing();
+  Outcome outcome;
+  outcome.wrote = !refused() && !comparison->changes.nothing();
   const WriteJob work{output, name, *tree ? &**tree : nullptr, *comparison, content};
-  if (report.wrote) {
+  if (outcome.wrote) {
     if (const auto status = write_by_journal(work); !status) return status.failure();
   }
-  report.changes = std::move(comparison->changes);
-  return report;
+  outcome.changes = std::move(comparison->changes);
+  return outcome;
 }
 
 /// Validates `tree` and fills `content`. Returns false after reporting an error.
@@ -64,52 +64,52 @@ bool prepare(Content& content, const artifact::Tree& tree, const ManifestFacts& 
   return sink.errors() == errors;
 }
 
-Result<Report> plan_locked(const Directory& output, const std::string& name, const Content& content,
-                           DiagnosticSink& sink) {
+Result<Outcome> preview_locked(const Directory& output, const std::string& name, const Content& content,
+                               DiagnosticSink& sink) {
   auto tree = open_tree(output, name);
   if (!tree) return tree.failure();
   if (*tree) {
     const auto unfinished = has_unfinished_journal(**tree);
     if (!unfinished) return unfinished.failure();
-    if (*unfinished) return Report{.changes = {}, .interrupted = true};
+    if (*unfinished) return Outcome{.changes = {}, .interrupted = true};
   }
   const auto errors = sink.errors();
   auto comparison = compare_with(*tree, content, sink);
   if (!comparison) return comparison.failure();
-  Report report{std::move(comparison->changes)};
-  if (sink.errors() > errors) return report;
-  for (const auto& path : report.changes.foreign) {
+  Outcome outcome{std::move(comparison->changes)};
+  if (sink.errors() > errors) return outcome;
+  for (const auto& path : outcome.changes.foreign) {
     if (is_unexpected(path.substr(0, path.size() - path.ends_with('/')), comparison->snapshot)) {
-      report.unexpected.push_back(path);
+      outcome.unexpected.push_back(path);
     }
   }
-  return report;
+  return outcome;
 }
 
 }  // namespace
 
-Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                          const std::string& output_directory, DiagnosticSink& sink, LockWait wait) {
+Result<Outcome> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
+                           const std::string& output_directory, DiagnosticSink& sink, LockWait wait) {
   Content content;
-  if (!prepare(content, tree, facts, sink)) return Report{};
+  if (!prepare(content, tree, facts, sink)) return Outcome{};
   const ScopedZeroUmask modes_as_asked;
   const auto output = LockedOutput::for_writing(output_directory, wait);
   if (!output) return output.failure();
-  auto report = write_locked(output->directory(), tree.name, content, sink);
-  if (report) report->fingerprint = fingerprint(content);
-  return report;
+  auto outcome = write_locked(output->directory(), tree.name, content, sink);
+  if (outcome) outcome->fingerprint = fingerprint(content);
+  return outcome;
 }
 
-Result<Report> plan_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                         const std::string& output_directory, DiagnosticSink& sink, LockWait wait) {
+Result<Outcome> preview_tree(const artifact::Tree& tree, const ManifestFacts& facts,
+                             const std::string& output_directory, DiagnosticSink& sink, LockWait wait) {
   Content content;
-  if (!prepare(content, tree, facts, sink)) return Report{};
+  if (!prepare(content, tree, facts, sink)) return Outcome{};
   const auto output = LockedOutput::for_reading(output_directory, wait);
-  if (output) return plan_locked(output->directory(), tree.name, content, sink);
+  if (output) return preview_locked(output->directory(), tree.name, content, sink);
   if (output.failure().error_number != ENOENT) return output.failure();
-  Report report;
-  for (const auto& [path, file] : content.files) report.changes.added.push_back(path);
-  return report;
+  Outcome outcome;
+  for (const auto& [path, file] : content.files) outcome.changes.added.push_back(path);
+  return outcome;
 }
 
 }  // namespace herdc::output

@@ -13,13 +13,13 @@
 namespace herdc::output {
 
 /// The outcome of writing a generated directory, or of a dry run.
-struct Report {
+struct Outcome {
   Changes changes;
   bool wrote = false;
-  /// Set by `plan_tree` if an interrupted build must be completed before the changes can be computed.
+  /// Set by `preview_tree` if an interrupted build must be completed before the changes can be computed.
   bool interrupted = false;
   Fingerprint fingerprint = {};  ///< set by `write_tree`
-  /// Set by `plan_tree`: the entries of `changes.foreign` for which `is_unexpected` holds.
+  /// Set by `preview_tree`: the entries of `changes.foreign` for which `is_unexpected` holds.
   std::vector<std::string> unexpected = {};
 
   /// Returns whether a dry run found the desired files. Ignores `changes.modes`, which git does not track and
@@ -33,11 +33,11 @@ struct Report {
 ///
 /// Touches nothing if the directory is up to date. Reports an error and writes nothing if a manual edit or an
 /// unmanaged file would be lost. Returns a failure for I/O errors and lock timeouts.
-Result<Report> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                          const std::string& output_directory, DiagnosticSink& sink, LockWait wait = {});
+Result<Outcome> write_tree(const artifact::Tree& tree, const ManifestFacts& facts,
+                           const std::string& output_directory, DiagnosticSink& sink, LockWait wait = {});
 
 /// Performs a dry run of `write_tree`.
-Result<Report> plan_tree(const artifact::Tree& tree, const ManifestFacts& facts,
-                         const std::string& output_directory, DiagnosticSink& sink, LockWait wait = {});
+Result<Outcome> preview_tree(const artifact::Tree& tree, const ManifestFacts& facts,
+                             const std::string& output_directory, DiagnosticSink& sink, LockWait wait = {});
 
 }  // namespace herdc::output

@@ -50,17 +50,17 @@ void print(std::string_view title, const std::vector<std::string>& paths) {
   for (const auto& path : paths) std::cout << title << ' ' << path << '\n';
 }
 
-void print(const herdc::output::Report& report, bool everything) {
-  std::cout << (report.interrupted         ? "interrupted\n"
-                : report.changes.nothing() ? "nothing to do\n"
-                                           : "changes\n");
+void print(const herdc::output::Outcome& outcome, bool everything) {
+  std::cout << (outcome.interrupted         ? "interrupted\n"
+                : outcome.changes.nothing() ? "nothing to do\n"
+                                            : "changes\n");
   if (!everything) return;
-  print("added", report.changes.added);
-  print("changed", report.changes.changed);
-  print("mode", report.changes.modes);
-  print("removed", report.changes.removed);
-  print("unchanged", report.changes.unchanged);
-  print("foreign", report.changes.foreign);
+  print("added", outcome.changes.added);
+  print("changed", outcome.changes.changed);
+  print("mode", outcome.changes.modes);
+  print("removed", outcome.changes.removed);
+  print("unchanged", outcome.changes.unchanged);
+  print("foreign", outcome.changes.foreign);
 }
 
 }  // namespace
@@ -81,14 +81,14 @@ int main(int argc, char** argv) {
   const auto tree = make_tree(argv[2], files);
   herdc::DiagnosticSink sink;
   const herdc::output::LockWait wait{flags.contains("--impatient") ? 2 : 300, 50};
-  const auto report = flags.contains("--dry-run")
-                          ? herdc::output::plan_tree(tree, facts, argv[1], sink, wait)
-                          : herdc::output::write_tree(tree, facts, argv[1], sink, wait);
+  const auto outcome = flags.contains("--dry-run")
+                           ? herdc::output::preview_tree(tree, facts, argv[1], sink, wait)
+                           : herdc::output::write_tree(tree, facts, argv[1], sink, wait);
   std::cerr << herdc::diagnostics::render_text(sink.sorted(), herdc::SourceMap{}, {});
-  if (!report) {
-    std::cerr << "error: " << report.failure().message << '\n';
+  if (!outcome) {
+    std::cerr << "error: " << outcome.failure().message << '\n';
     return 2;
   }
-  print(*report, files == 0);
+  print(*outcome, files == 0);
   return sink.has_errors() ? 1 : 0;
 }

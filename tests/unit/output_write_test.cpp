@@ -36,22 +36,22 @@ class Writing {
   void put(const std::string& path, const std::string& bytes, bool executable = false) {
     tree.artifacts[path] = {path, "service a", executable, bytes, {}};
   }
-  output::Report build() {
-    const auto report = write_tree(tree, facts, output().string(), sink_);
-    if (!report) FAIL(report.failure().message);
-    return *report;
+  output::Outcome build() {
+    const auto outcome = write_tree(tree, facts, output().string(), sink_);
+    if (!outcome) FAIL(outcome.failure().message);
+    return *outcome;
   }
-  output::Report plan() {
-    const auto report = plan_tree(tree, facts, output().string(), sink_);
-    if (!report) FAIL(report.failure().message);
-    return *report;
+  output::Outcome preview() {
+    const auto outcome = preview_tree(tree, facts, output().string(), sink_);
+    if (!outcome) FAIL(outcome.failure().message);
+    return *outcome;
   }
   /// Runs a build that must fail without changing anything, and returns its diagnostics.
   std::vector<std::string> refusals() {
     const auto before = listing();
     sink_ = DiagnosticSink{};
-    const auto report = build();
-    CHECK_FALSE(report.wrote);
+    const auto outcome = build();
+    CHECK_FALSE(outcome.wrote);
     CHECK(listing() == before);
     std::vector<std::string> found;
     for (const auto& d : sink_.sorted()) {
@@ -102,9 +102,9 @@ using Paths = std::vector<std::string>;
 
 TEST_CASE("a first build writes the tree, with its own modes") {
   Writing w;
-  const auto report = w.build();
-  CHECK(report.wrote);
-  CHECK(report.changes.added ==
+  const auto outcome = w.build();
+  CHECK(outcome.wrote);
+  CHECK(outcome.changes.added ==
         Paths{".gitattributes", "core/a.sh", "core/b.conf", "herd.manifest.json", "top"});
   CHECK(w.read("core/a.sh") == "a\n");
   CHECK((w.status("core/a.sh").st_mode & 07777) == 0755);
@@ -118,27 +118,27 @@ TEST_CASE("a build that changes nothing touches nothing") {
   w.build();
   w.write("notes.txt", "mine");
   const auto before = w.listing();
-  const auto report = w.build();
-  CHECK_FALSE(report.wrote);
-  CHECK(report.changes.unchanged.size() == 5);
+  const auto outcome = w.build();
+  CHECK_FALSE(outcome.wrote);
+  CHECK(outcome.changes.unchanged.size() == 5);
   CHECK(w.listing() == before);
 }
 
 TEST_CASE("a dry run touches nothing and predicts the build") {
   Writing w;
-  CHECK(w.plan().changes.added.size() == 5);
+  CHECK(w.preview().changes.added.size() == 5);
   CHECK_FALSE(fs::exists(w.output()));
   w.build();
   w.put("top", "other\n");
   w.tree.artifacts.erase("core/b.conf");
   const auto before = w.listing();
-  const auto plan = w.plan();
+  const auto plan = w.preview();
   CHECK(w.listing() == before);
   CHECK(plan.changes.changed == Paths{"herd.manifest.json", "top"});
   CHECK(plan.changes.removed == Paths{"core/b.conf"});
-  const auto report = w.build();
-  CHECK(report.changes.changed == plan.changes.changed);
-  CHECK(report.changes.removed == plan.changes.removed);
+  const auto outcome = w.build();
+  CHECK(outcome.changes.changed == plan.changes.changed);
+  CHECK(outcome.changes.removed == plan.changes.removed);
 }
 
 TEST_CASE("unchanged and unmanaged files keep their inode and mtime") {
@@ -147,8 +147,8 @@ TEST_CASE("unchanged and unmanaged files keep their inode and mtime") {
   w.write("core/notes.txt", "mine");
   const auto kept = w.status("core/a.sh"), foreign = w.status("core/notes.txt");
   w.put("top", "other\n");
-  const auto report = w.build();
-  CHECK(report.changes.foreign == Paths{"core/notes.txt"});
+  const auto outcome = w.build();
+  CHECK(outcome.changes.foreign == Paths{"core/notes.txt"});
   CHECK(w.status("core/a.sh").st_ino == kept.st_ino);
   CHECK(w.status("core/a.sh").st_mtim.tv_nsec == kept.st_mtim.tv_nsec);
   CHECK(w.status("core/a.sh").st_nlink == 1);
@@ -165,8 +165,8 @@ TEST_CASE("unmanaged links, special files and empty directories are preserved") 
   fs::permissions(w.at("core/empty"), fs::perms(0700));
   const auto link = w.status("link"), pipe = w.status("core/pipe"), empty = w.status("core/empty");
   w.put("top", "other\n");
-  const auto report = w.build();
-  CHECK(report.changes.foreign == Paths{"core/empty/", "core/pipe", "link"});
+  const auto outcome = w.build();
+  CHECK(outcome.changes.foreign == Paths{"core/empty/", "core/pipe", "link"});
   CHECK(fs::read_symlink(w.at("link")) == "/etc/passwd");
   CHECK(w.status("link").st_ino == link.st_ino);
   CHECK(w.status("core/pipe").st_ino == pipe.st_ino);
@@ -182,7 +182,7 @@ TEST_CASE("an unmanaged directory stays in place") {
   w.put("top", "other\n");
   w.tree.artifacts.erase("core/b.conf");
   w.put("new/deep/file", "x", true);
-  const auto report = w.build();
+  const auto outcome = w.build();
   CHECK(w.status(".git").st_ino == git.st_ino);
   CHECK(w.status("").st_ino == root.st_ino);
   CHECK(w.read("top") == "other\n");
@@ -285,8 +285,8 @@ TEST_CASE("an unmanaged file with the right contents is adopted") {
   w.build();
   fs::remove(w.at("herd.manifest.json"));
   const auto inode = w.status("top").st_ino;
-  const auto report = w.build();
-  CHECK(report.changes.added == Paths{"herd.manifest.json"});
+  const auto outcome = w.build();
+  CHECK(outcome.changes.added == Paths{"herd.manifest.json"});
   CHECK(w.status("top").st_ino == inode);
 }
 
@@ -300,7 +300,7 @@ TEST_CASE("a directory that has other files but no manifest is refused") {
   fs::remove(w.at("core/notes"));
   fs::remove(w.at("src/main.c"));
   w.write(".herdc-abc123/0", "left by a killed build");
-  w.plan();
+  w.preview();
   CHECK_FALSE(w.sink().has_errors());
   CHECK(w.build().wrote);
 }
@@ -311,10 +311,10 @@ TEST_CASE("deleted files and wrong modes are repaired") {
   fs::remove(w.at("core/a.sh"));
   fs::permissions(w.at("top"), fs::perms(0600));
   fs::permissions(w.at("core/b.conf"), fs::perms(0755));
-  const auto report = w.build();
-  CHECK(report.changes.added == Paths{"core/a.sh"});
-  CHECK(report.changes.changed == Paths{"core/b.conf"});
-  CHECK(report.changes.modes == Paths{"top"});
+  const auto outcome = w.build();
+  CHECK(outcome.changes.added == Paths{"core/a.sh"});
+  CHECK(outcome.changes.changed == Paths{"core/b.conf"});
+  CHECK(outcome.changes.modes == Paths{"top"});
   CHECK((w.status("top").st_mode & 07777) == 0644);
   CHECK((w.status("core/b.conf").st_mode & 07777) == 0644);
 }

@@ -158,7 +158,7 @@ class Audit {
                                                    text_style(options_, environment_, project_.root))
                        << "\n";
     } else {
-      report_.findings.push_back(finding_of(project_, diagnostic, fails, source));
+      results_.findings.push_back(finding_of(project_, diagnostic, fails, source));
     }
   }
 
@@ -171,11 +171,11 @@ class Audit {
       return;
     }
     if (expectations_.has_project) {
-      report_.projects = {options_.audit.project.empty() ? default_entry : options_.audit.project};
+      results_.projects = {options_.audit.project.empty() ? default_entry : options_.audit.project};
     }
-    report_.properties = tools::audit_properties(images_, containers_);
-    environment_.out << (options_.format == "json" ? tools::report_json(report_)
-                                                   : tools::report_sarif(report_));
+    results_.properties = tools::audit_properties(images_, containers_);
+    environment_.out << (options_.format == "json" ? tools::render_json(results_)
+                                                   : tools::render_sarif(results_));
   }
 
   const CompiledProject& project_;
@@ -187,7 +187,7 @@ class Audit {
   std::map<const tools::ExpectedBuild*, Result<oci::Image>> rebuilds_;
   std::vector<tools::AuditedContainer> containers_;
   std::vector<diagnostics::Diagnostic> reported_;
-  tools::Report report_;
+  tools::Results results_;
   int status_ = exit_success;
 };
 

@@ -59,10 +59,10 @@ void list_changes(const output::Changes& changes, const std::string& tree, std::
   for (const auto& path : changes.removed) out << fmt::format("removed  {}/{}\n", tree, path);
 }
 
-void show_report(const output::Report& report, const std::string& tree, const Options& options,
-                 Environment& environment) {
-  const auto& changes = report.changes;
-  if (!report.wrote) return show_up_to_date(tree, changes.unchanged.size(), options, environment);
+void show_outcome(const output::Outcome& outcome, const std::string& tree, const Options& options,
+                  Environment& environment) {
+  const auto& changes = outcome.changes;
+  if (!outcome.wrote) return show_up_to_date(tree, changes.unchanged.size(), options, environment);
   if (options.quiet) return;
   constexpr std::size_t max_listed_files = 20;  // `git status` lists any number
   if (changes.added.size() + changes.changed.size() + changes.modes.size() + changes.removed.size() <=
@@ -105,9 +105,9 @@ bool report_orphaned(const Project& project, const pipeline::Compilation& c, con
 }
 
 /// Reports one warning for all generated files whose line endings were converted.
-void report_conversions(const tools::TreeReports& reports, const Options& options, DiagnosticSink& sink) {
+void report_conversions(const tools::TreeOutcomes& outcomes, const Options& options, DiagnosticSink& sink) {
   std::size_t count = 0;
-  for (const auto& [tree, report] : reports) count += report.changes.converted.size();
+  for (const auto& [tree, outcome] : outcomes) count += outcome.changes.converted.size();
   if (count == 0) return;
   sink.report(catalog::line_endings_converted, {}, count_noun(count, "generated file"))
       .with_hint(options.compare || sink.has_errors() ? "run `herdc build` to restore them"
@@ -117,12 +117,12 @@ void report_conversions(const tools::TreeReports& reports, const Options& option
 }
 
 /// Caches the build if it reported nothing and left herd.lock unchanged.
-void update_cache(const CompiledProject& run, tools::TreeReports reports,
+void update_cache(const CompiledProject& run, tools::TreeOutcomes outcomes,
                   const tools::RecordingFileSystem& files, const Options& options,
                   const Environment& environment) {
   if (!run.sink.sorted().empty() || !(run.compilation.lock == run.compilation.lowered.lock)) return;
   std::vector<tools::CachedBuild::Tree> trees;
-  for (auto& [tree, report] : reports) trees.push_back({tree, std::move(report.fingerprint)});
+  for (auto& [tree, outcome] : outcomes) trees.push_back({tree, std::move(outcome.fingerprint)});
   tools::cache_build(files, std::move(trees), run.sink.suppressed_count(), options.line, environment);
 }
 
@@ -136,33 +136,33 @@ int write(const Project& project, CompiledProject& run, const std::string& direc
   const int code = show_diagnostics(run, options, environment);
   if (!written) return report_fatal(written.failure().message, environment);
   if (code != exit_success) return code;
-  auto& reports = *written;
-  for (const auto& [tree, report] : reports) {
-    show_report(report, fmt::format("{}/{}", directory, tree), options, environment);
+  auto& outcomes = *written;
+  for (const auto& [tree, outcome] : outcomes) {
+    show_outcome(outcome, fmt::format("{}/{}", directory, tree), options, environment);
   }
   if (environment.terminal && !options.quiet &&
-      std::ranges::any_of(reports, [](const auto& tree) { return tree.second.wrote; })) {
+      std::ranges::any_of(outcomes, [](const auto& tree) { return tree.second.wrote; })) {
     environment.err << "next: commit the generated files, and run `herdc deploy` to update the hosts\n";
   }
   if (!report_orphaned(project, run.compilation, directory, environment)) {
-    update_cache(run, std::move(reports), files, options, environment);
+    update_cache(run, std::move(outcomes), files, options, environment);
   }
   return code;
 }
 
 /// Prints the result of `--check` for one cluster. Returns true if its generated files are up to date.
-bool is_current(output::Report& report, const std::string& tree, const Options& options,
+bool is_current(output::Outcome& outcome, const std::string& tree, const Options& options,
                 Environment& environment) {
-  auto& changes = report.changes;
-  if (report.interrupted) {
+  auto& changes = outcome.changes;
+  if (outcome.interrupted) {
     return environment.out << fmt::format("{}: the previous build was interrupted\n", tree), false;
   }
   changes.modes.clear();  // see `is_up_to_date`
   list_changes(changes, tree, environment.out);
-  for (const auto& path : report.unexpected) {
+  for (const auto& path : outcome.unexpected) {
     environment.out << fmt::format("foreign  {}/{}\n", tree, printable(path));
   }
-  if (changes.nothing() && report.unexpected.empty()) {
+  if (changes.nothing() && outcome.unexpected.empty()) {
     show_up_to_date(tree, changes.unchanged.size(), options, environment);
   }
   return changes.nothing();
@@ -172,29 +172,29 @@ bool is_current(output::Report& report, const std::string& tree, const Options& 
 int compare_with_output(const Project& project, CompiledProject& run, const std::string& directory,
                         const Options& options, Environment& environment) {
   const auto& c = run.compilation;
-  tools::TreeReports reports;
+  tools::TreeOutcomes outcomes;
   for (const auto& cluster : c.clusters) {
     tools::compare_ordinals(c, cluster, directory, run.sink);
-    auto report = output::plan_tree(cluster.tree, tools::facts_of(project, cluster), directory, run.sink);
-    if (!report) return report_fatal(report.failure().message, environment);
-    if (!run.sink.has_errors() && report->is_up_to_date()) {
+    auto outcome = output::preview_tree(cluster.tree, tools::facts_of(project, cluster), directory, run.sink);
+    if (!outcome) return report_fatal(outcome.failure().message, environment);
+    if (!run.sink.has_errors() && outcome->is_up_to_date()) {
       tools::check_modes_in_git(cluster.tree, directory, run.sink, environment);
     }
-    reports.emplace_back(fmt::format("{}/{}", directory, cluster.tree.name), std::move(*report));
+    outcomes.emplace_back(fmt::format("{}/{}", directory, cluster.tree.name), std::move(*outcome));
   }
-  report_conversions(reports, options, run.sink);
+  report_conversions(outcomes, options, run.sink);
   if (const int code = show_diagnostics(run, options, environment); code != exit_success) return code;
   bool current = c.lock == c.lowered.lock;
   if (!current) {
     environment.out << fmt::format("changed  {}: it {}\n", pipeline::lock_file, describe_stale_lock(c));
   }
-  for (auto& [tree, report] : reports) current &= is_current(report, tree, options, environment);
+  for (auto& [tree, outcome] : outcomes) current &= is_current(outcome, tree, options, environment);
   if (!current) {
     environment.out
         << "run `herdc build` to update the files, or `herdc plan` to preview the effect on the hosts\n";
   }
   const bool clean =
-      std::ranges::all_of(reports, [](const auto& tree) { return tree.second.unexpected.empty(); });
+      std::ranges::all_of(outcomes, [](const auto& tree) { return tree.second.unexpected.empty(); });
   if (!clean) environment.out << "move or delete the foreign files, which herdc did not generate\n";
   return current && clean ? exit_success : exit_findings;
 }

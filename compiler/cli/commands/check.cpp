@@ -22,7 +22,7 @@ class Check {
 
   int run(const std::vector<std::string>& files) {
     for (const auto& file : files) check(file);
-    report_.omitted = quota_.omitted();
+    results_.omitted = quota_.omitted();
     environment_.err << quota_.summary();
     options_.format == "text" ? print_summary() : print();
     return status_;
@@ -47,8 +47,8 @@ class Check {
     }
     const auto examination = check_project(*project, options, environment_);
     for (const auto& run : examination.runs) raise_status(exit_code_of(*run));
-    report_.projects.push_back(file);
-    report_.suppressed += examination.suppressed;
+    results_.projects.push_back(file);
+    results_.suppressed += examination.suppressed;
     for (const auto& found : examination.found) {
       tools::is_selected(found.diagnostic.code, selection) ? report(found, file, selection)
                                                            : hide(found.diagnostic);
@@ -68,7 +68,7 @@ class Check {
                                                    text_style(options_, environment_, run->root))
                        << (options_.fix ? suggested_patches(found) : "") << "\n";
     } else {
-      report_.findings.push_back(finding_of(*run, diagnostic, counts, file));
+      results_.findings.push_back(finding_of(*run, diagnostic, counts, file));
     }
   }
 
@@ -83,7 +83,7 @@ class Check {
 
   void print_summary() {
     const bool silent = reported_.empty() && options_.quiet;
-    environment_.err << diagnostics::render_summary(reported_, silent ? 0 : report_.suppressed);
+    environment_.err << diagnostics::render_summary(reported_, silent ? 0 : results_.suppressed);
     if (promoted_ > 0) {
       environment_.err << fmt::format("{} treated as {} (--error-on)\n", count_noun(promoted_, "warning"),
                                       promoted_ == 1 ? "an error" : "errors");
@@ -96,18 +96,18 @@ class Check {
 
   void print() {
     const auto& format = options_.format;
-    environment_.out << (format == "json"     ? tools::report_json(report_)
-                         : format == "sarif"  ? tools::report_sarif(report_)
-                         : format == "github" ? tools::report_github(report_)
-                         : format == "junit"  ? tools::report_junit(report_)
-                                              : tools::report_lines(report_));
+    environment_.out << (format == "json"     ? tools::render_json(results_)
+                         : format == "sarif"  ? tools::render_sarif(results_)
+                         : format == "github" ? tools::render_github(results_)
+                         : format == "junit"  ? tools::render_junit(results_)
+                                              : tools::render_lines(results_));
     report_hidden_errors();
   }
 
   const Options& options_;
   Environment& environment_;
   diagnostics::Quota quota_;
-  tools::Report report_;
+  tools::Results results_;
   std::vector<Diagnostic> reported_;
   std::size_t hidden_ = 0;  ///< errors that were not selected
   std::size_t fixable_ = 0;

@@ -22,7 +22,7 @@ using image::Lineage;
 using image::Suppressed;
 
 /// The part of one cluster's lineage that is shown.
-struct LineageReport {
+struct LineageView {
   std::string cluster;
   Lineage lineage;
 };
@@ -52,8 +52,8 @@ void select_ancestors(const Lineage& all, const std::string& name, Lineage& sele
   for (const auto& parent : found->second.parents) select_ancestors(all, parent.name, selected);
 }
 
-std::vector<LineageReport> select_lineage(const pipeline::Compilation& c, const std::string& name) {
-  std::vector<LineageReport> reports;
+std::vector<LineageView> select_lineage(const pipeline::Compilation& c, const std::string& name) {
+  std::vector<LineageView> reports;
   for (const auto& cluster : c.clusters) {
     if (name.empty()) {
       reports.push_back({cluster.tree.name, cluster.images.lineage});
@@ -123,7 +123,7 @@ class LineageTree {
 };
 
 /// Prints a tree for each image that no other image needs. All other images appear in these trees.
-std::string lineage_text(const std::vector<LineageReport>& reports, const SourceMap& sources) {
+std::string lineage_text(const std::vector<LineageView>& reports, const SourceMap& sources) {
   std::string text;
   for (const auto& [cluster, lineage] : reports) {
     text += fmt::format("{}cluster {}\n", text.empty() ? "" : "\n", cluster);
@@ -184,7 +184,7 @@ json::Value ancestry_json(const std::string& name, const Ancestry& image, const 
   return object;
 }
 
-std::string lineage_json(const std::vector<LineageReport>& reports, const SourceMap& sources) {
+std::string lineage_json(const std::vector<LineageView>& reports, const SourceMap& sources) {
   json::Value::Array clusters;
   for (const auto& [cluster, lineage] : reports) {
     json::Value::Array images, untraced;
@@ -225,7 +225,7 @@ diagram::Node lineage_node(schema::BlockType kind, const std::string& name, std:
           .details = std::move(lines)};
 }
 
-diagram::Picture lineage_picture(const LineageReport& report) {
+diagram::Picture lineage_picture(const LineageView& report) {
   using schema::BlockType;
   diagram::Picture drawn;
   drawn.cluster = report.cluster;
@@ -253,7 +253,7 @@ diagram::Picture lineage_picture(const LineageReport& report) {
   return drawn;
 }
 
-std::string render_lineage(const std::vector<LineageReport>& reports, const PictureFormat& format,
+std::string render_lineage(const std::vector<LineageView>& reports, const PictureFormat& format,
                            const SourceMap& sources) {
   if (format.name == "text") return lineage_text(reports, sources);
   if (format.name == "json") return lineage_json(reports, sources);

@@ -33,9 +33,9 @@ std::string latest_tag(const std::vector<std::string>& tags, std::string current
   return current;
 }
 
-class OutdatedReport {
+class OutdatedList {
  public:
-  explicit OutdatedReport(Environment& environment) : environment_(environment) {}
+  explicit OutdatedList(Environment& environment) : environment_(environment) {}
 
   void add_image(const dockerfile::ImageName& name, const std::string& pinned, RegistryLogins& logins) {
     const auto state = pin::query_tag(name, logins, environment_);
@@ -108,7 +108,7 @@ int run_lock_outdated(const Options& options, Environment& environment) {
       }
     }
   }
-  OutdatedReport report(environment);
+  OutdatedList report(environment);
   for (const auto& [reference, use] : images) report.add_image(use.name, use.digest, logins);
   // Only the packages in the source are queried, because other URLs in herd.lock have not been validated.
   const auto& compilation = check.runs.front()->compilation;

@@ -92,9 +92,9 @@ bool changes_something(const std::vector<diff::ClusterPlan>& cluster_plans) {
   });
 }
 
-std::string show(const diff::Report& report, const std::string& format) {
-  if (format == "json") return diff::json(report);
-  return format == "markdown" ? diff::markdown(report) : diff::text(report);
+std::string show(const diff::Plan& plan, const std::string& format) {
+  if (format == "json") return diff::json(plan);
+  return format == "markdown" ? diff::markdown(plan) : diff::text(plan);
 }
 
 /// Returns the diagnostics of the comparison, which have the highest codes, without those of the compilation.

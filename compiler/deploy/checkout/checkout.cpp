@@ -170,9 +170,9 @@ bool Checkout::is_lock_current() const {
 /// Returns whether the generated directory has the files that `herdc build` would write.
 bool Checkout::is_generated() const {
   DiagnosticSink conflicts;
-  const auto report = output::plan_tree(cluster().tree, tools::facts_of(project_, cluster()),
-                                        settings_.output_directory, conflicts);
-  return report && !conflicts.has_errors() && report->is_up_to_date();
+  const auto outcome = output::preview_tree(cluster().tree, tools::facts_of(project_, cluster()),
+                                            settings_.output_directory, conflicts);
+  return outcome && !conflicts.has_errors() && outcome->is_up_to_date();
 }
 
 bool Checkout::require_up_to_date() const {

@@ -34,12 +34,12 @@ void compare_ordinal(const model::Ordinals& before, const std::string& service, 
 }
 
 /// Performs a dry run for every cluster, so that a conflict in one prevents writing any.
-Status plan_all(const Project& project, const pipeline::Compilation& c, const std::string& directory,
-                DiagnosticSink& sink) {
+Status preview_all(const Project& project, const pipeline::Compilation& c, const std::string& directory,
+                   DiagnosticSink& sink) {
   for (const auto& cluster : c.clusters) {
-    if (const auto plan = output::plan_tree(cluster.tree, facts_of(project, cluster), directory, sink);
-        !plan) {
-      return plan.failure();
+    if (const auto preview = output::preview_tree(cluster.tree, facts_of(project, cluster), directory, sink);
+        !preview) {
+      return preview.failure();
     }
   }
   return success();
@@ -93,27 +93,27 @@ void check_modes_in_git(const artifact::Tree& tree, const std::string& directory
       .with_hint(fmt::format("run `git -c core.fileMode=true add {}`, and commit", root));
 }
 
-Result<TreeReports> write_generated(const Project& project, CompiledProject& run,
-                                    const std::string& directory) {
+Result<TreeOutcomes> write_generated(const Project& project, CompiledProject& run,
+                                     const std::string& directory) {
   const auto& c = run.compilation;
   for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
   const bool lock_changed = !(c.lock == c.lowered.lock);
   if (!run.sink.has_errors() && (lock_changed || c.clusters.size() > 1)) {
-    if (const auto plan = plan_all(project, c, directory, run.sink); !plan) return plan.failure();
+    if (const auto preview = preview_all(project, c, directory, run.sink); !preview) return preview.failure();
   }
   // herd.lock comes first, so that a crash before the generated files cannot lose ordinals.
   if (!run.sink.has_errors() && lock_changed) {
     if (const auto replaced = write_lock_file(project, c.lowered.lock); !replaced) return replaced.failure();
   }
 
-  TreeReports reports;
+  TreeOutcomes outcomes;
   for (const auto& cluster : c.clusters) {
     if (run.sink.has_errors()) break;
-    auto report = output::write_tree(cluster.tree, facts_of(project, cluster), directory, run.sink);
-    if (!report) return report.failure();
-    reports.emplace_back(cluster.tree.name, std::move(*report));
+    auto outcome = output::write_tree(cluster.tree, facts_of(project, cluster), directory, run.sink);
+    if (!outcome) return outcome.failure();
+    outcomes.emplace_back(cluster.tree.name, std::move(*outcome));
   }
-  return reports;
+  return outcomes;
 }
 
 }  // namespace herdc::tools

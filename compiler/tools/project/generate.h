@@ -18,12 +18,12 @@ void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& c
 void check_modes_in_git(const artifact::Tree& tree, const std::string& directory, DiagnosticSink& sink,
                         platform::Environment& environment);
 
-/// The reports by the name of their generated directory.
-using TreeReports = std::vector<std::pair<std::string, output::Report>>;
+/// The outcomes by the name of their generated directory.
+using TreeOutcomes = std::vector<std::pair<std::string, output::Outcome>>;
 
 /// Writes herd.lock, and the generated files of each cluster below `directory`. Reports conflicts to the sink
 /// of `run`, and writes nothing once that has an error. Fails for an I/O error.
-Result<TreeReports> write_generated(const Project& project, CompiledProject& run,
-                                    const std::string& directory);
+Result<TreeOutcomes> write_generated(const Project& project, CompiledProject& run,
+                                     const std::string& directory);
 
 }  // namespace herdc::tools

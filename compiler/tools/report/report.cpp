@@ -39,9 +39,9 @@ std::string_view level_of(const Finding& finding) {
   return is_error(finding.code.severity) ? "error" : "warning";
 }
 
-std::string report_lines(const Report& report) {
+std::string render_lines(const Results& results) {
   std::string text;
-  for (const auto& finding : report.findings) {
+  for (const auto& finding : results.findings) {
     text += fmt::format("{}:{}:{}: {}[{}]: {}\n", printable(finding.place.path),
                         std::max(1u, finding.place.begin.line), std::max(1u, finding.place.begin.column),
                         level_of(finding), code_text(finding.code), printable(finding.message));
@@ -49,9 +49,9 @@ std::string report_lines(const Report& report) {
   return text;
 }
 
-std::string report_github(const Report& report) {
+std::string render_github(const Results& results) {
   std::string text;
-  for (const auto& finding : report.findings) {
+  for (const auto& finding : results.findings) {
     auto message = printable(finding.message);
     for (const auto& hint : finding.hints) message += "\n" + printable(hint);
     text +=
@@ -61,10 +61,10 @@ std::string report_github(const Report& report) {
   return text;
 }
 
-std::string report_junit(const Report& report) {
+std::string render_junit(const Results& results) {
   std::vector<TestResult> results;
-  for (const auto& project : report.projects) results.push_back({"compiles", project, {}, ""});
-  for (const auto& finding : report.findings) {
+  for (const auto& project : results.projects) results.push_back({"compiles", project, {}, ""});
+  for (const auto& finding : results.findings) {
     const auto name = fmt::format("{}:{}:{}", code_text(finding.code), finding.place.begin.line,
                                   finding.place.begin.column);
     results.push_back({name, finding.place.path, {finding.message}, finding.text});
@@ -117,15 +117,15 @@ json::Value row(const Finding& finding) {
 
 }  // namespace
 
-std::string report_json(const Report& report) {
+std::string render_json(const Results& results) {
   Array rows;
-  for (const auto& finding : report.findings) rows.push_back(row(finding));
+  for (const auto& finding : results.findings) rows.push_back(row(finding));
   Object document{{"version", 1},
-                  {"projects", Array(report.projects.begin(), report.projects.end())},
+                  {"projects", Array(results.projects.begin(), results.projects.end())},
                   {"findings", rows},
-                  {"omitted", static_cast<std::int64_t>(report.omitted)},
-                  {"allowed", static_cast<std::int64_t>(report.suppressed)}};
-  document.insert(report.properties.begin(), report.properties.end());
+                  {"omitted", static_cast<std::int64_t>(results.omitted)},
+                  {"allowed", static_cast<std::int64_t>(results.suppressed)}};
+  document.insert(results.properties.begin(), results.properties.end());
   return json::write(document);
 }
 
@@ -221,21 +221,21 @@ Object result(const Finding& finding, std::int64_t rule_index) {
 
 }  // namespace
 
-std::string report_sarif(const Report& report) {
+std::string render_sarif(const Results& results) {
   std::map<int, diagnostics::Code> codes;
-  for (const auto& finding : report.findings) codes.emplace(finding.code.number, finding.code);
+  for (const auto& finding : results.findings) codes.emplace(finding.code.number, finding.code);
   Array rules, results;
   std::map<int, std::int64_t> index;
   for (const auto& [number, code] : codes) {
     index[number] = static_cast<std::int64_t>(rules.size());
     rules.emplace_back(rule(code));
   }
-  for (const auto& finding : report.findings) {
+  for (const auto& finding : results.findings) {
     results.emplace_back(result(finding, index.at(finding.code.number)));
   }
   const Object driver{{"name", "herdc"}, {"version", std::string(pipeline::version())}, {"rules", rules}};
   Object run{{"tool", Object{{"driver", driver}}}, {"columnKind", "unicodeCodePoints"}, {"results", results}};
-  if (!report.properties.empty()) run["properties"] = report.properties;
+  if (!results.properties.empty()) run["properties"] = results.properties;
   return json::write(Object{{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
                             {"version", "2.1.0"},
                             {"runs", Array{run}}});

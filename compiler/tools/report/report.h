@@ -42,26 +42,26 @@ struct Finding {
 };
 
 /// The results of `herdc check` for all projects, or of `herdc audit`.
-struct Report {
+struct Results {
   std::vector<Finding> findings;
   std::vector<std::string> projects;  ///< the files that were compiled
   std::size_t suppressed = 0;
   std::size_t omitted = 0;         ///< findings beyond `--max errors`
-  json::Value::Object properties;  ///< further members of the JSON report, and the SARIF run's properties
+  json::Value::Object properties;  ///< further members of the JSON output, and the SARIF run's properties
 };
 
 /// Returns "error" or "warning".
 std::string_view level_of(const Finding& finding);
 
 /// Renders one `path:line:column: severity[CODE]: message` line per finding.
-std::string report_lines(const Report& report);
+std::string render_lines(const Results& results);
 /// Renders GitHub Actions workflow commands, which annotate the lines of a pull request.
-std::string report_github(const Report& report);
+std::string render_github(const Results& results);
 /// Renders the JSON format described in docs/reference/reports.md.
-std::string report_json(const Report& report);
+std::string render_json(const Results& results);
 /// Renders SARIF 2.1.0 for code scanning services.
-std::string report_sarif(const Report& report);
+std::string render_sarif(const Results& results);
 /// Renders JUnit XML with one test case per project and per finding.
-std::string report_junit(const Report& report);
+std::string render_junit(const Results& results);
 
 }  // namespace herdc::tools
