@@ -220,8 +220,9 @@ void add_deploy(CLI::App& app, Options& options) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->needs(adopt);
-  add_names(app, "--take-over", "HOST", remote.take_over,
-            "Claim hosts that have no record of this deployment, as after a rename; restarts nothing");
+  add_names(
+      app, "--take-over", "HOST", remote.take_over,
+      "Claim hosts that have no ownership record of this deployment, as after a rename; restarts nothing");
   add_names(app, "--accept-new-host", "HOST[=FINGERPRINT]", remote.new_hosts,
             "Trust the SSH host key of a newly installed host, if you confirm it or it has this fingerprint")
       ->excludes("--dry-run");

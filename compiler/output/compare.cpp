@@ -85,7 +85,7 @@ class Comparer {
     const auto found = found_.snapshot.entries.find(path);
     return found == found_.snapshot.entries.end() ? nullptr : &found->second;
   }
-  const FileRecord* facts_of(const std::string& path) const {
+  const ManifestEntry* facts_of(const std::string& path) const {
     const auto found = found_.manifest.files.find(path);
     return found == found_.manifest.files.end() ? nullptr : &found->second;
   }

@@ -81,7 +81,8 @@ void fill(Content& content, const artifact::Tree& tree, const ManifestFacts& fac
   for (const auto& [path, artifact] : tree.artifacts) {
     const auto emitted = facts.emitted_owners.find(artifact.owner);
     const auto& owner = emitted == facts.emitted_owners.end() ? artifact.owner : emitted->second;
-    listed.emplace_hint(listed.end(), path, FileRecord{artifact.executable, (file++)->second.sha256, owner});
+    listed.emplace_hint(listed.end(), path,
+                        ManifestEntry{artifact.executable, (file++)->second.sha256, owner});
   }
   const std::string attributes(attributes_name);
   content.files[attributes] = {attributes_text, false, sha256(attributes_text), {}};

@@ -91,8 +91,8 @@ void read_file(Reader& reader, const std::string& path, const json::Value& value
   reader.path(path);
   reader.file = path;
   reader.object(&value, "the entry");
-  FileRecord file{reader.executable(value.member("mode"), "the mode"),
-                  reader.digest(value.member("sha256"), "the digest"), owner};
+  ManifestEntry file{reader.executable(value.member("mode"), "the mode"),
+                     reader.digest(value.member("sha256"), "the digest"), owner};
   if (!manifest.files.emplace(path, std::move(file)).second) {
     reader.keep(fmt::format("`{}` is listed twice", printable(path)));
   }

@@ -26,19 +26,19 @@ struct ManifestFacts {
   std::map<std::string, std::string> emitted_owners = {};
 };
 
-struct FileRecord {
+struct ManifestEntry {
   bool executable = false;  ///< mode 0755; else 0644
   std::string sha256;       ///< Empty if a merge left the contents undetermined.
   std::string owner;        ///< "service zookeeper"
 
-  bool operator==(const FileRecord&) const = default;
+  bool operator==(const ManifestEntry&) const = default;
 };
 
 /// The contents of `herd.manifest.json`, which lists the generated files except itself. It contains no
 /// timestamp or local host name, so builds are reproducible.
 struct Manifest {
   ManifestFacts facts;
-  std::map<std::string, FileRecord> files;  ///< by path
+  std::map<std::string, ManifestEntry> files;  ///< by path
   bool conflicted = false;  ///< The text has conflict markers; `files` and `facts` combine both sides.
 };
 

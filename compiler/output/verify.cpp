@@ -87,7 +87,7 @@ class Verifier {
   }
 
  private:
-  Status listed(const std::string& path, const FileRecord& facts) {
+  Status listed(const std::string& path, const ManifestEntry& facts) {
     const auto entry_at = snapshot_.entries.find(path);
     if (entry_at == snapshot_.entries.end()) {
       return found_.push_back({"missing", path, facts.owner}), success();
@@ -103,7 +103,7 @@ class Verifier {
     return bytes(path, entry, facts);
   }
 
-  Status bytes(const std::string& path, const Entry& entry, const FileRecord& facts) {
+  Status bytes(const std::string& path, const Entry& entry, const ManifestEntry& facts) {
     if (entry.size <= max_file_bytes) {
       const auto text = reader_.read(path);
       if (!text) return text.failure();
