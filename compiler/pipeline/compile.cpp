@@ -196,6 +196,8 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     const bool acyclic = build_graph(cluster, inputs, sink);
     ended("graph");
     if (last <= Phase::graph || !acyclic || !cluster.model.cluster.valid()) continue;
+    // After a limit, the model lacks its edges, and may be too large for the checks of the generators.
+    if (session->evaluator().budget().is_exhausted()) continue;
 
     cluster.third_party = image::third_party_images(cluster.model);
     if (c.lock.usable) {

@@ -98,4 +98,25 @@ class LimitedMemory(Case):
             self.assert_stops_early(source, "output=10000000", "HERD5002")
 
 
+class LimitedTime(Case):
+    """Each source needs more than 20 seconds if a step is quadratic in the length of `after`."""
+
+    def check_quickly(self, source, *words):
+        self.cluster(more=source)
+        before = os.times().children_user
+        result = self.herdc("check", *words)
+        sanitized = b"__asan_init" in Path(HERDC).read_bytes()
+        self.assertLess(os.times().children_user - before, 100 if sanitized else 8)
+        return result
+
+    def test_apps_that_come_after_each_other(self):
+        source = f'app all for i in 1..300 {{ {SMALL}, args = ["x"], after = values(all) }}\n'
+        self.assert_one(self.check_quickly(source, "--max=edges=89500"), "HERD4003")
+
+    def test_an_app_that_comes_after_many(self):
+        source = f'app low for i in 1..5000 {{ {SMALL}, args = ["x"] }}\n' \
+                 f'app high {{ {SMALL}, args = ["x"], after = values(low) }}\n'
+        self.assert_code(self.check_quickly(source), 0)
+
+
 main()

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/backend/marathon/validate.h"
@@ -49,15 +50,10 @@ std::string quoted_excerpt(std::string_view text) {
   return "\"" + printable(text.substr(0, 60)) + (text.size() > 60 ? "…" : "") + "\"";
 }
 
-bool equal(const Document& left, const Document& right) {
-  return print_json(left).finish("", "", false).bytes == print_json(right).finish("", "", false).bytes;
-}
-
 bool has_duplicates(const Document::Array& items) {
-  for (std::size_t i = 0; i < items.size(); ++i) {
-    for (std::size_t j = 0; j < i; ++j) {
-      if (equal(items[i], items[j])) return true;
-    }
+  std::set<std::string> seen;
+  for (const auto& item : items) {
+    if (!seen.insert(print_json(item).finish("", "", false).bytes).second) return true;
   }
   return false;
 }
