@@ -111,8 +111,10 @@ RuleFunction check_overcommit;
 RuleFunction check_missing_limits;
 RuleFunction check_tmpfs_size;
 
-// products.cpp
+// products/jvm.cpp
 RuleFunction check_jvm_heap;
+
+// products/zookeeper.cpp
 RuleFunction check_zookeeper_ids;
 RuleFunction check_zookeeper_paths;
 

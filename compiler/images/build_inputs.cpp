@@ -17,7 +17,7 @@
 namespace herdc::image {
 namespace {
 
-// scripts/builder.sh expects `--network=none` first.
+// runtime/images/catalog.sh expects `--network=none` first.
 std::vector<BuildFlag> build_flags(const model::Model& model, model::ImageView image, DiagnosticSink& sink) {
   std::vector<BuildFlag> flags;
   if (image.hermetic().is_true()) flags.push_back({"network", "--network=", "none", image.hermetic().span()});

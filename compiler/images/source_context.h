@@ -17,7 +17,7 @@ void check_source_context(model::ImageView image, const model::SourceContext& co
 /// Sets `Context::checkout_digest` of each image that depends on files in `project`, by reading those files.
 ///
 /// The digest covers the path, contents and executable bit of each file, the target of each link, and the
-/// digests of the parent images. runtime/images/context.sh computes the same value. Fails if a
+/// digests of the parent images. runtime/images/checkout.sh computes the same value. Fails if a
 /// file cannot be read.
 Status hash_checkout(const model::Model& model, const graph::DependencyGraph& graph,
                      const FileSystem& project, Contexts& images);

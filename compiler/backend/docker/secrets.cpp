@@ -1,4 +1,5 @@
-// Secrets of services, as files in /run/secrets and as environment variables. See scripts/secrets.sh.
+// Secrets of services, as files in /run/secrets and as environment variables.
+// See runtime/service/secrets.sh.
 
 #include <fmt/format.h>
 

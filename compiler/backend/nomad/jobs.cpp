@@ -85,7 +85,7 @@ void flatten(const Document& value, const std::string& path, bool is_app, std::v
   }
 }
 
-/// A run-once job runs again if a field of `definition_digest` in scripts/launch/batch.sh changes.
+/// A run-once job runs again if a field of `definition_digest` in runtime/batch.sh changes.
 void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
   if (step.action != backend::Action::update_in_place) return;
   static const Regex defining(

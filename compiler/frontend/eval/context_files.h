@@ -33,7 +33,7 @@ std::string find_ignore_file(const FileSystem& files, const std::string& directo
 /// file.
 ///
 /// Leaves out `.git`, herd.lock, generated directories and special files. Does not enter an ignored directory
-/// unless a `!` pattern can match in it. runtime/images/context.sh must select the same
+/// unless a `!` pattern can match in it. runtime/images/context_files.sh must select the same
 /// entries. Fails for an invalid pattern or an unreadable file.
 Result<model::SourceContext> scan_context(const FileSystem& files, const std::string& directory,
                                           const std::string& ignore_path);
