@@ -45,9 +45,7 @@ TEST_CASE("location, message, excerpt, notes and hints") {
 
 TEST_CASE("the parts of a condition are aligned") {
   Shown shown("require a > b\n");
-  shown.sink.report(catalog::unknown_name, shown.span(8, 13), "a")
-      .with_part("ä", "1")
-      .with_part("bbb", "\x1b");
+  shown.sink.report(catalog::unknown_name, shown.span(8, 13), "a").parts = {{"ä", "1"}, {"bbb", "\x1b"}};
   CHECK(shown.text().find("  where:\n"
                           "    ä   = 1\n"
                           "    bbb = \\u{1b}\n") != std::string::npos);
@@ -101,9 +99,9 @@ TEST_CASE("output never exceeds the requested width") {
     const auto begin = static_cast<std::uint32_t>(before.size());
     shown.sink.report(catalog::unknown_name, shown.span(begin, begin + 3 + 40), word + word + word)
         .with_label("a label that does not fit beside the place, and goes below it, in several lines at that")
-        .with_part("count", word)
         .with_note(shown.span(0, 1), "one two " + word)
-        .with_hint("say `" + word + " " + word + "`, or `two words` at the end of a line that is full");
+        .with_hint("say `" + word + " " + word + "`, or `two words` at the end of a line that is full")
+        .parts = {{"count", word}};
     const auto text = render_text(shown.sink.sorted(), shown.sources, {false, 80, "a/b/"});
     for (const auto& line : split(text, "\n")) CHECK(utf8::length(line) <= 80);
     for (const auto& line : split(text, "\n")) CHECK_FALSE(line.ends_with(": "));

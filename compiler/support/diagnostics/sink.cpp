@@ -156,11 +156,6 @@ Diagnostic& Diagnostic::about(Span the_block) {
   return *this;
 }
 
-Diagnostic& Diagnostic::with_part(std::string text, std::string value) {
-  parts.push_back({std::move(text), std::move(value)});
-  return *this;
-}
-
 Diagnostic& DiagnosticSink::add(Diagnostic diagnostic) {
   return list_.emplace_back(std::move(diagnostic));
 }

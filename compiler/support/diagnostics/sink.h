@@ -56,7 +56,6 @@ struct Diagnostic {
   /// Adds a fix that replaces `place` with `text`, and that `--fix` applies if `safe` is true.
   Diagnostic& with_safe_fix(std::string title, Span place, std::string text, bool safe = true);
   Diagnostic& about(Span the_block);
-  Diagnostic& with_part(std::string text, std::string value);
 };
 
 /// Returns whether `code` is reported by the scanner or the parser (HERD1000 to HERD1999).
