@@ -53,16 +53,16 @@ void select_ancestors(const Lineage& all, const std::string& name, Lineage& sele
 }
 
 std::vector<LineageView> select_lineage(const pipeline::Compilation& c, const std::string& name) {
-  std::vector<LineageView> reports;
+  std::vector<LineageView> views;
   for (const auto& cluster : c.clusters) {
     if (name.empty()) {
-      reports.push_back({cluster.tree.name, cluster.images.lineage});
+      views.push_back({cluster.tree.name, cluster.images.lineage});
     } else if (const auto key = find_lineage_key(cluster, name); !key.empty()) {
-      reports.push_back({cluster.tree.name, {}});
-      select_ancestors(cluster.images.lineage, key, reports.back().lineage);
+      views.push_back({cluster.tree.name, {}});
+      select_ancestors(cluster.images.lineage, key, views.back().lineage);
     }
   }
-  return reports;
+  return views;
 }
 
 int report_unknown_image(const pipeline::Compilation& c, const std::string& name, Environment& environment) {
@@ -123,9 +123,9 @@ class LineageTree {
 };
 
 /// Prints a tree for each image that no other image needs. All other images appear in these trees.
-std::string lineage_text(const std::vector<LineageView>& reports, const SourceMap& sources) {
+std::string lineage_text(const std::vector<LineageView>& views, const SourceMap& sources) {
   std::string text;
-  for (const auto& [cluster, lineage] : reports) {
+  for (const auto& [cluster, lineage] : views) {
     text += fmt::format("{}cluster {}\n", text.empty() ? "" : "\n", cluster);
     if (lineage.images.empty()) text += "\nno images are declared\n";
     std::set<std::string> parents;
@@ -184,9 +184,9 @@ json::Value ancestry_json(const std::string& name, const Ancestry& image, const 
   return object;
 }
 
-std::string lineage_json(const std::vector<LineageView>& reports, const SourceMap& sources) {
+std::string lineage_json(const std::vector<LineageView>& views, const SourceMap& sources) {
   json::Value::Array clusters;
-  for (const auto& [cluster, lineage] : reports) {
+  for (const auto& [cluster, lineage] : views) {
     json::Value::Array images, untraced;
     for (const auto& [name, image] : lineage.images) images.push_back(ancestry_json(name, image, sources));
     for (const auto& [name, suppressed] : lineage.untraced) {
@@ -225,19 +225,19 @@ diagram::Node lineage_node(schema::BlockType kind, const std::string& name, std:
           .details = std::move(lines)};
 }
 
-diagram::Picture lineage_picture(const LineageView& report) {
+diagram::Picture lineage_picture(const LineageView& view) {
   using schema::BlockType;
   diagram::Picture drawn;
-  drawn.cluster = report.cluster;
+  drawn.cluster = view.cluster;
   drawn.subject = "image lineage";
   std::map<std::string, std::size_t> indices;
-  for (const auto& [name, image] : report.lineage.images) {
+  for (const auto& [name, image] : view.lineage.images) {
     indices[name] = drawn.nodes.size();
     drawn.nodes.push_back(lineage_node(image.is_third_party ? BlockType::base : BlockType::image, name,
                                        box_lines(image), image.suppressed));
   }
   std::set<diagram::Edge> edges;
-  for (const auto& [name, image] : report.lineage.images) {
+  for (const auto& [name, image] : view.lineage.images) {
     for (const auto& parent : image.parents) {
       const auto [to, is_new] = indices.emplace(parent.name, drawn.nodes.size());
       if (is_new) drawn.nodes.push_back(lineage_node(BlockType::base, parent.name, {"the empty image"}, {}));
@@ -247,18 +247,18 @@ diagram::Picture lineage_picture(const LineageView& report) {
     }
   }
   drawn.edges.assign(edges.begin(), edges.end());
-  for (const auto& [name, suppressed] : report.lineage.untraced) {
+  for (const auto& [name, suppressed] : view.lineage.untraced) {
     drawn.nodes.push_back(lineage_node(BlockType::app, name, {"runs undeclared images"}, suppressed));
   }
   return drawn;
 }
 
-std::string render_lineage(const std::vector<LineageView>& reports, const PictureFormat& format,
+std::string render_lineage(const std::vector<LineageView>& views, const PictureFormat& format,
                            const SourceMap& sources) {
-  if (format.name == "text") return lineage_text(reports, sources);
-  if (format.name == "json") return lineage_json(reports, sources);
+  if (format.name == "text") return lineage_text(views, sources);
+  if (format.name == "json") return lineage_json(views, sources);
   diagram::Pictures pictures;
-  for (const auto& report : reports) pictures.push_back(lineage_picture(report));
+  for (const auto& view : views) pictures.push_back(lineage_picture(view));
   return format.write(pictures);
 }
 
@@ -273,9 +273,9 @@ int run_lineage(const Options& options, Environment& environment) {
   const auto run = compile_project(*project, options, environment);
   if (const int code = show_diagnostics(*run, options, environment); code != exit_success) return code;
   const auto& c = run->compilation;
-  const auto reports = select_lineage(c, names_file ? "" : options.image);
-  if (reports.empty()) return report_unknown_image(c, options.image, environment);
-  return write_picture(render_lineage(reports, format, c.sources), format, options, environment);
+  const auto views = select_lineage(c, names_file ? "" : options.image);
+  if (views.empty()) return report_unknown_image(c, options.image, environment);
+  return write_picture(render_lineage(views, format, c.sources), format, options, environment);
 }
 
 }  // namespace herdc::cli

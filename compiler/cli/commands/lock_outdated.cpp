@@ -108,14 +108,14 @@ int run_lock_outdated(const Options& options, Environment& environment) {
       }
     }
   }
-  OutdatedList report(environment);
-  for (const auto& [reference, use] : images) report.add_image(use.name, use.digest, logins);
+  OutdatedList list(environment);
+  for (const auto& [reference, use] : images) list.add_image(use.name, use.digest, logins);
   // Only the packages in the source are queried, because other URLs in herd.lock have not been validated.
   const auto& compilation = check.runs.front()->compilation;
   for (const auto& [root, wanted] : compilation.program.git_packages) {
-    report.add_package(root, compilation.lock.git_packages.at(root));
+    list.add_package(root, compilation.lock.git_packages.at(root));
   }
-  return report.finish();
+  return list.finish();
 }
 
 }  // namespace herdc::cli
