@@ -41,7 +41,7 @@ class SourceOutline {
     std::optional<std::size_t> parent;
     std::vector<std::size_t> children;
   };
-  /// All lines with the same path. `lines` and `text` are empty until `read` fills them.
+  /// All lines with the same path. The members after `shown_lines` are empty until `read` fills them.
   struct Block {
     std::vector<std::size_t> shown_lines;
     std::map<std::string_view, Block> children;

@@ -24,7 +24,7 @@ PROGRAMS = {"lsb_release"}
 CONTAINER_COMMANDS = r'attach|cp|diff|exec|export|logs|run|top|"\$\{\w+\[@\]\}"'
 
 # These functions stream such output to the user, and the runtime does not read it.
-UNREAD_OUTPUT = {("service/exec", "execute"), ("nomad/nodes", "engine_exec"), ("job/run", "report_run")}
+UNREAD_OUTPUT = {("service/exec", "execute"), ("nomad/nodes", "engine_exec"), ("job/run", "conclude_run")}
 
 
 class Module:

@@ -11,7 +11,7 @@
 #include "compiler/support/platform/streams.h"
 #include "compiler/support/platform/system.h"
 
-/// `herdc restart`, `herdc drain`, `herdc undrain` and `herdc reboot`.
+/// `herdc restart`, `herdc stop`, `herdc start`, `herdc drain`, `herdc undrain` and `herdc reboot`.
 namespace herdc::cli {
 namespace {
 

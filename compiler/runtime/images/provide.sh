@@ -7,7 +7,7 @@ import images/built images/catalog images/checkout images/engine images/options 
 # The results of provide_image. In a dry run, the IDs may be empty.
 provided_id=''        # the digest of the image's configuration, as in herd.lock
 provided_engine_id='' # its ID in this engine
-provided_build_tag=''   # the reference of this particular build
+provided_build_tag='' # the reference of this particular build
 
 # Tests whether herd.lock records a build of the present sources.
 is_lock_current() { [[ -n $locked_id && $locked_context == "${checkout_digests[$selected_name]}" ]]; }

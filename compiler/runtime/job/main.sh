@@ -4,8 +4,7 @@ import common/messages common/outcomes common/paths common/pins common/project c
 import job/decision job/definition job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
-import service/settings
-import service/status service/volumes
+import service/settings service/status service/volumes
 
 job_usage() {
   cat <<END
@@ -148,7 +147,7 @@ deploy_job() {
   fi
   if [[ $job_action == run ]]; then
     run_job
-    report_run on_failure
+    conclude_run on_failure
   fi
   print_service_report "$job_action"
 }
@@ -164,7 +163,7 @@ await_earlier_run() {
   fi
   finish_run
   if [[ $awaited_key == "$job_key" ]]; then
-    report_run on_failure
+    conclude_run on_failure
   fi
 }
 
@@ -212,7 +211,7 @@ run_job_now() {
     die "$waiting" "job $service is already running"
   fi
   run_job
-  report_run always
+  conclude_run always
   print_service_report ''
 }
 
