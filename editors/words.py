@@ -68,7 +68,8 @@ def textmate(text, words):
 
 def main():
     herdc, check = sys.argv[1], "--check" in sys.argv[2:]
-    reference = json.loads(subprocess.run([herdc, "reference", "--format=json"], check=True, capture_output=True).stdout)
+    result = subprocess.run([herdc, "reference", "--format=json"], check=True, capture_output=True)
+    reference = json.loads(result.stdout)
     words = word_lists(reference)
     stale = False
     for path, write in ((VIM, vim), (TEXTMATE, textmate)):

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs the generated scripts for the core of examples/factual on each of its three hosts, with the real Docker client
 # and a fake engine that records requests. Every field of the create request is compared with docker_client.json, which
-# is written manually, and with the compiler's model. A second run, --dry-run, --status and the group's script must send no
-# mutating request, and the script must refuse to run on the wrong host.
+# is written manually, and with the compiler's model. A second run, --dry-run, --status and the group's script must
+# send no mutating request, and the script must refuse to run on the wrong host.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

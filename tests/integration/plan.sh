@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# For each of 30 edits (plan.py), three things must agree: `herdc plan`, --dry-run of the generated scripts on three hosts,
-# and the requests that the real Docker client sends to a fake engine.
+# For each of 30 edits (plan.py), three things must agree: `herdc plan`, --dry-run of the generated scripts on three
+# hosts, and the requests that the real Docker client sends to a fake engine.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

@@ -118,7 +118,8 @@ statuses() {
   provision 0 first
   rm -rf "/disk/ssd/mesos slave"
   provision 3 first --status
-  [[ $(cat /tmp/out) == 'cow1: mesos-slave is running, but out of date (see --dry-run)' ]] || fail "$step: $(cat /tmp/out)"
+  [[ $(cat /tmp/out) == 'cow1: mesos-slave is running, but out of date (see --dry-run)' ]] ||
+    fail "$step: $(cat /tmp/out)"
   rm -f "$STATE/active/mesos-slave"
   provision 1 first --status
 }

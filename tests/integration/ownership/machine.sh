@@ -5,7 +5,9 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 core=$sent/tree/core state=/var/lib/herd units=/etc/systemd/system
-probe() { call "$1" probe "${@:2}" '' '' "$release" 'service:db=core/db.sh --dry-run' 'service:dump=core/dump.sh --dry-run'; }
+probe() {
+  call "$1" probe "${@:2}" '' '' "$release" 'service:db=core/db.sh --dry-run' 'service:dump=core/dump.sh --dry-run'
+}
 instances() { "$docker" inspect --format '{{.Id}} {{.State.StartedAt}}' db dump; }
 files() { find "$state" /srv -printf '%p %T@\n'; }
 assert_undisturbed() { [[ $(instances) == "$original" ]] || fail "a container was restarted"; }
