@@ -138,9 +138,9 @@ templates="--restart=always '--env=URL=db://\${secret:password|url}' app:1 '--pa
   HERD_SECRETS='' web --dry-run # as at boot
   assert_log keep
 
-  write_file "$HERD_SECRETS/password" 'n@w one'
+  write_file "$HERD_SECRETS/password" 'p@ss' # a part of the previous one
   fail_docker --nth=1 'start *'
-  on_docker 'logs *' 'echo "tried p@ss word and n%40w%20one"'
+  on_docker 'logs *' 'echo "tried p@ss word and p%40ss"'
   web
   assert_output 'web: replace' 'env-secret password: changed' 'tried [secret] and [secret]'
   assert_file "$state/env-secrets/web/password" 'p@ss word'
