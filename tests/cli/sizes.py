@@ -45,7 +45,7 @@ class SameFindings(Case):
 class LimitedOutput(Case):
     def test_many_errors(self):
         self.cluster(more="".join(f"service s{i} {{}}\n" for i in range(3000)) + "let x = 1 + true\n")
-        for words in (["check"], ["build"], ["check", "--short"], ["check", "--format=json"],
+        for words in (["check"], ["build"], ["check", "--format=short"], ["check", "--format=json"],
                       ["check", "--format=sarif"]):
             with self.subTest(words):
                 result = self.herdc(*words)
@@ -96,6 +96,27 @@ class LimitedMemory(Case):
                        f'service copy for i in 1..300 {{ {SMALL}, on = ops, config {{ files = ["large.txt"], '
                        f'to = "/x" }} }}\n'):
             self.assert_stops_early(source, "output=10000000", "HERD5002")
+
+
+class LimitedTime(Case):
+    """Each source needs more than 20 seconds if a step is quadratic in the length of `after`."""
+
+    def check_quickly(self, source, *words):
+        self.cluster(more=source)
+        before = os.times().children_user
+        result = self.herdc("check", *words)
+        sanitized = b"__asan_init" in Path(HERDC).read_bytes()
+        self.assertLess(os.times().children_user - before, 100 if sanitized else 8)
+        return result
+
+    def test_apps_that_come_after_each_other(self):
+        source = f'app all for i in 1..300 {{ {SMALL}, args = ["x"], after = values(all) }}\n'
+        self.assert_one(self.check_quickly(source, "--max=edges=89500"), "HERD4003")
+
+    def test_an_app_that_comes_after_many(self):
+        source = f'app low for i in 1..5000 {{ {SMALL}, args = ["x"] }}\n' \
+                 f'app high {{ {SMALL}, args = ["x"], after = values(low) }}\n'
+        self.assert_code(self.check_quickly(source), 0)
 
 
 main()
