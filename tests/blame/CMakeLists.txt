@@ -14,7 +14,7 @@ foreach(case chronos/jobs dhcp/networks dns/zones
              haproxy/forms haproxy/options haproxy/routing haproxy/schedulers haproxy/shared-address haproxy/versions
              images/steps marathon/further marathon/old marathon/several marathon/typed mesos/agents mesos/clusterd
              nomad/clients nomad/jobs pxe/boot pxe/installation services/network services/options services/start-order
-             kubernetes/objects services/config services/jobs stdlib/databases)
+             kubernetes/objects services/config services/encryption services/jobs stdlib/databases)
   herdc_test(blame/${case} SET sweep COMMAND soundness ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests/golden/${case})
 endforeach()
 # Cases written for this test, one in each subdirectory.

@@ -18,7 +18,7 @@ class Encryption(Case):
         return re.findall(r"cleartext_servers\+=\('(.*)'\)", settings)
 
     def test_ssh_is_the_only_exception(self):
-        git = 'service git { image = debian, on = "ops1", memory = 64MiB, cpus = 1, args = ["git"], ports { ssh = 22 } }'
+        git = 'service git { image = debian, on = "ops1", memory = 64MiB, cpus = 1, ports { ssh = 22 } }'
         for fields, more, expected in [
             ("", "", ["tcp 22:22 10.0.0.1/32 10.0.0.2/32"]),
             ("ssh { port = 2222 }", git, ["tcp 22:22 10.0.0.2/32", "tcp 2222:2222 10.0.0.1/32 10.0.0.2/32"]),

@@ -33,7 +33,7 @@ setup() {
   # A public key is its private key in capitals.
   stub wg 'case $1 in genkey) cat "$FAKE/next-key" ;; pubkey) tr a-z A-Z ;; show) cat "$FAKE/handshakes" ;; esac'
   stub wireguard-go
-  stub nft
+  stub nft 'return 127'
   stub sshd 'cat "$FAKE/sshd"'
   stub conntrack '[[ $1 != --dump ]] || cat "$FAKE/connections"'
   key a >"$FAKE/next-key"

@@ -113,8 +113,16 @@ route_peers() { require_tunnel && change_stage listening routed; }
 drop_cleartext() { require_tunnel && change_stage routed enforced; }
 
 # These three switch the encryption off, in this order.
-accept_cleartext() { ! has_tunnel || change_stage enforced routed; }
-unroute_peers() { ! has_tunnel || change_stage routed listening; }
+accept_cleartext() {
+  has_tunnel || return 0
+  change_stage enforced routed
+}
+
+unroute_peers() {
+  has_tunnel || return 0
+  change_stage routed listening
+}
+
 delete_tunnel() {
   has_tunnel || return 0
   remove_tunnel || die "$failed" "failed to remove the tunnel"

@@ -46,10 +46,12 @@ read_tunnel() {
   # shellcheck source=/dev/null # generated for each project
   source "$prefix.conf"
   while read -r name value; do
-    [[ -z $name ]] || peer_address[$name]=$value
+    [[ -n $name ]] || continue
+    peer_address[$name]=$value
   done <"$prefix.peers"
   while read -r name value; do
-    [[ -z $name ]] || peer_key[$name]=$value
+    [[ -n $name ]] || continue
+    peer_key[$name]=$value
   done <"$tunnel_directory/public.keys"
 }
 

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The firewall rules and the routes of a stage of the tunnel. All functions need read_tunnel.
 #
-# Routes alone do not fail closed: they neither stop a peer's cleartext, nor a process that selects the interface. So the
-# chains HERD-ENC-FROM and HERD-ENC-TO see each packet from or to a peer that is outside the tunnel, and end with DROP.
-# Their exceptions are inserted, and so precede the DROP of every deployment on the host.
+# Routes alone do not fail closed: they stop neither a peer's cleartext, nor a process that selects the interface. So
+# the chains HERD-ENC-FROM and HERD-ENC-TO see each packet from or to a peer that is outside the tunnel, and end with
+# DROP. Their exceptions are inserted, and so precede the DROP of every deployment on the host.
 import common/blocks encryption/files
 
 readonly bypass_mark=0x8000000 # as in tunnel.sh
@@ -40,8 +40,9 @@ print_encryption_rules() {
   printf 'iptables/mangle %s\n' '-I PREROUTING -j HERD-ENC-IN' '-I POSTROUTING -j HERD-ENC-OUT' \
     "-A HERD-ENC-OUT -o $tunnel_interface -p tcp --tcp-flags SYN,RST SYN -j TCPMSS --clamp-mss-to-pmtu"
   # The peers accept no other address from this host, such as that of a second link.
-  printf 'iptables/nat %s\n' '-I POSTROUTING -j HERD-ENC-SNAT' \
-    "-A HERD-ENC-SNAT -o $tunnel_interface ! -s $tunnel_address -m addrtype --src-type LOCAL -j SNAT --to $tunnel_address"
+  echo 'iptables/nat -I POSTROUTING -j HERD-ENC-SNAT'
+  echo "iptables/nat -A HERD-ENC-SNAT -o $tunnel_interface ! -s $tunnel_address -m addrtype --src-type LOCAL" \
+    "-j SNAT --to-source $tunnel_address"
   for entry in "${cleartext_servers[@]}"; do
     read -r -a words <<<"$entry"
     print_exception "${words[@]}"

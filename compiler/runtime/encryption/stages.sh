@@ -49,7 +49,9 @@ set_stage() {
   fi
   tunnel_file stage
   write_durably "$REPLY" 0644 "$stage" && read_tunnel && apply_tunnel "$transition" || return
-  [[ -z $transition ]] || apply_tunnel
+  if [[ -n $transition ]]; then
+    apply_tunnel
+  fi
 }
 
 # Removes this deployment from the tunnel. Without another one, it also deletes the tunnel and the private key.

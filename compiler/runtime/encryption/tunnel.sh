@@ -42,7 +42,9 @@ create_interface() (
   ip link add "$interface" type wireguard 2>/dev/null && return
   for descriptor in "/proc/$BASHPID/fd"/*; do # the daemon must not keep the locks and the pipes of a deployment
     descriptor=${descriptor##*/}
-    ((descriptor <= 2)) || exec {descriptor}>&-
+    if ((descriptor > 2)); then
+      exec {descriptor}>&-
+    fi
   done
   WG_I_PREFER_BUGGY_USERSPACE_TO_POLISHED_KMOD=1 setsid --wait wireguard-go "$interface" </dev/null >/dev/null ||
     die "the kernel has no WireGuard, and wireguard-go has not started; it needs /dev/net/tun"
@@ -54,7 +56,8 @@ print_configuration() {
   printf '%s\n' '[Interface]' "PrivateKey = $(<"$directory/private.key")" "ListenPort = $port" "FwMark = $bypass_mark"
   while read -r peer key; do
     [[ -n $key ]] || continue
-    printf '%s\n' '[Peer]' "PublicKey = $key" "Endpoint = $peer:$port" "AllowedIPs = $peer/32" 'PersistentKeepalive = 25'
+    printf '%s\n' '[Peer]' "PublicKey = $key" "Endpoint = $peer:$port" "AllowedIPs = $peer/32" \
+      'PersistentKeepalive = 25'
   done <"$directory/public.keys"
 }
 
@@ -74,9 +77,10 @@ configure_interface() {
   fi
   # A peer's packets arrive on both interfaces, which the strict reverse-path filter would not accept.
   tee "${HERD_ROOT-}/proc/sys/net/ipv4/conf"/{"$link","$interface"}/rp_filter <<<2 >/dev/null
-  print_configuration | wg "$command" "$interface" /dev/stdin &&
-    ip link set dev "$interface" mtu "${mtu:-$((link_mtu - overhead_bytes))}" up ||
+  if ! print_configuration | wg "$command" "$interface" /dev/stdin ||
+    ! ip link set dev "$interface" mtu "${mtu:-$((link_mtu - overhead_bytes))}" up; then
     die "cannot use UDP port $port; if another program has it, set \`encryption { port = ... }\`"
+  fi
 }
 
 # Prints the arguments of ip(8) for each rule and route, without `add`. Without `protocol kernel`, systemd-networkd

@@ -167,7 +167,9 @@ load_rules() {
   fi
   if ! load_tables "$rules"; then
     # The network starts even so, and a failure of the isolation at boot must not open the host to cleartext.
-    [[ $(list_table iptables/mangle) =~ $table_chains ]] || load_tables "$(grep HERD-ENC <<<"$rules")"
+    if [[ ! $(list_table iptables/mangle) =~ $table_chains ]]; then
+      load_tables "$(grep HERD-ENC <<<"$rules")"
+    fi
     return 1
   fi
   mkdir -p "${loaded_file%/*}" && list_chains >"$loaded_file"

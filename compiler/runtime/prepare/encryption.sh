@@ -47,7 +47,7 @@ require_same_link() {
   is_tunnel_shared || return 0
   read -r present_address present_port _ <"$tunnel_directory/link"
   [[ $present_address:$present_port == "$address:$tunnel_port" ]] ||
-    die "$could_not_run" "another deployment has its tunnel on $present_address:$present_port; use that address and port"
+    die "$could_not_run" "another deployment has its tunnel on $present_address:$present_port; use the same"
 }
 
 # WireGuard accepts only a peer's own packets, and not those that it forwards.
@@ -65,12 +65,19 @@ require_tunnel_in_firewall() {
   tunnel_file stage
   [[ $(print_files "$REPLY") != @(routed|enforced) ]] || return 0
   link=$(ip -o -4 address show to "$address/32" | awk -v own="$tunnel_interface" '$2 != own { print $2; exit }')
-  rules=$({ iptables --wait -t filter -S; nft list ruleset; } 2>/dev/null | grep -vE 'HERD-|TCPMSS|maxseg' |
-    grep -iE 'accept|goto|jump') || return 0
+  rules=$(print_admitting_rules) || return 0
   if grep -qE -- "(-[io] $link |ifname .*\"$link\")" <<<"$rules" && [[ $rules != *"$tunnel_interface"* ]]; then
-    die "$could_not_run" "the firewall has rules for $link, but none for $tunnel_interface, which will carry the traffic" \
-      "of the other hosts. Add those that it needs. With ufw: ufw allow in on $tunnel_interface"
+    die "$could_not_run" "the firewall has rules for $link, but none for $tunnel_interface, which will carry the" \
+      "traffic of the other hosts. Add those that it needs. With ufw: ufw allow in on $tunnel_interface"
   fi
+}
+
+# Prints the rules of other programs that may accept a packet. Fails if there are none.
+print_admitting_rules() {
+  {
+    iptables --wait -t filter -S || true
+    nft list ruleset || true
+  } 2>/dev/null | grep -v HERD- | grep -iE 'accept|goto|jump'
 }
 
 install_wireguard() {
@@ -115,8 +122,10 @@ require_no_foreign_peer() {
 
 prepare_tunnel_units() {
   if ! has_systemd; then
-    [[ -e $tunnel_program ]] || log "systemd is not running; at boot, run $firewall_directory/load before the network" \
-      "starts, and \`$tunnel_program start\` afterwards"
+    if [[ ! -e $tunnel_program ]]; then
+      log "systemd is not running; at boot, run $firewall_directory/load before the network starts, and" \
+        "\`$tunnel_program start\` afterwards"
+    fi
     return 0
   fi
   install_unit "$early_firewall_unit" "$(print_early_firewall_unit)" || true

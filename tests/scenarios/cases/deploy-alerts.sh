@@ -5,7 +5,7 @@ received=$WORK/received
 mkdir "$received" && touch "$received/webhook"
 start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received"
 change cluster.herd '  webhook = key["webhook"]' '  webhook = key["webhook"], interval = 15s'
-# This check needs the database and the cache. Each opens a connection, so nine of them every 2 s would occupy half a CPU.
+# This check needs the database and the cache. Nine connections to those every 2 s would occupy half a CPU.
 change cluster.herd 'interval = 2s, to = web.ports.http, check = "/health"' 'to = web.ports.http, check = "/"'
 cat >>"$source/cluster.herd" <<'END'
 volume orders { host_path = "/srv/orders" }

@@ -1,5 +1,5 @@
-# examples/database with `encryption`, `isolation` and a virtual IP address: switching the encryption on, a reboot, and the
-# loss of the primary's host. The proxy runs on two of the three hosts, so both ways to its address are used.
+# examples/database with `encryption`, `isolation` and a virtual IP address: switching the encryption on, a reboot, and
+# the loss of the primary's host. The proxy runs on two of the three hosts, so both ways to its address are used.
 source "$scenarios/deploy/database.sh"
 source "$scenarios/deploy/capture.sh"
 vip=$network.50

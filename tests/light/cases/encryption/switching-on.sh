@@ -25,4 +25,4 @@ deploy --locked
 assert_matches '^No changes\.'
 expect 0 workstation herdc status
 assert_equal "the mode of the key" 600 "$(on ops100 stat --format %a /etc/herd/wireguard/private.key)"
-! grep -rqF "$(on ops100 cat /etc/herd/wireguard/private.key)" "$source" "$home" || fail "a private key has left its host"
+! grep -rqF "$(on ops100 cat /etc/herd/wireguard/private.key)" "$source" "$home" || fail "a key has left its host"
