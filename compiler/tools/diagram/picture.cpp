@@ -8,6 +8,7 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/routes.h"
+#include "compiler/model/topology/servers.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
 
@@ -74,7 +75,7 @@ void add_services(PictureBuilder& builder, std::map<HostId, std::vector<Containe
     for (const auto host : builder.model.hosts_of(id)) {
       // A job needs its resources only while it runs.
       if (node.kind != BlockType::job) containers[host].push_back({name(builder.model, id), requested});
-      ++node.instances;
+      if (!topology::is_publisher(builder.model, id)) ++node.instances;  // it shares the node of `pxe`
       node.requested = node.requested + requested;
     }
   }
