@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/output/write.h"
+#include "compiler/support/platform/environment.h"
 #include "compiler/tools/project/project.h"
 
 /// Writing the results of a compilation, for `herdc build` and `herdc deploy`.

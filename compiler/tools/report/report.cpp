@@ -62,15 +62,15 @@ std::string render_github(const Results& results) {
 }
 
 std::string render_junit(const Results& results) {
-  std::vector<TestResult> results;
-  for (const auto& project : results.projects) results.push_back({"compiles", project, {}, ""});
+  std::vector<TestResult> cases;
+  for (const auto& project : results.projects) cases.push_back({"compiles", project, {}, ""});
   for (const auto& finding : results.findings) {
     const auto name = fmt::format("{}:{}:{}", code_text(finding.code), finding.place.begin.line,
                                   finding.place.begin.column);
-    results.push_back({name, finding.place.path, {finding.message}, finding.text});
-    results.back().counts = finding.fails;
+    cases.push_back({name, finding.place.path, {finding.message}, finding.text});
+    cases.back().counts = finding.fails;
   }
-  return junit(results);
+  return junit(cases);
 }
 
 namespace {
@@ -224,17 +224,17 @@ Object result(const Finding& finding, std::int64_t rule_index) {
 std::string render_sarif(const Results& results) {
   std::map<int, diagnostics::Code> codes;
   for (const auto& finding : results.findings) codes.emplace(finding.code.number, finding.code);
-  Array rules, results;
+  Array rules, rows;
   std::map<int, std::int64_t> index;
   for (const auto& [number, code] : codes) {
     index[number] = static_cast<std::int64_t>(rules.size());
     rules.emplace_back(rule(code));
   }
   for (const auto& finding : results.findings) {
-    results.emplace_back(result(finding, index.at(finding.code.number)));
+    rows.emplace_back(result(finding, index.at(finding.code.number)));
   }
   const Object driver{{"name", "herdc"}, {"version", std::string(pipeline::version())}, {"rules", rules}};
-  Object run{{"tool", Object{{"driver", driver}}}, {"columnKind", "unicodeCodePoints"}, {"results", results}};
+  Object run{{"tool", Object{{"driver", driver}}}, {"columnKind", "unicodeCodePoints"}, {"results", rows}};
   if (!results.properties.empty()) run["properties"] = results.properties;
   return json::write(Object{{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
                             {"version", "2.1.0"},
