@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.com:5000/haproxy:eb6cfae49456bb047c73e2a51ebe9cb5
+    registry.example.com:5000/haproxy:43fabd9737d645be779ad65aee809416
   )
   host_names=(
     ops100:10.0.0.100

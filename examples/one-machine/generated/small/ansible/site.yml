@@ -22,6 +22,19 @@
   roles:
     - { role: herd, herd_phase: prepare, when: not ansible_check_mode }
 
+- name: Connect the hosts
+  hosts: herd_hosts
+  gather_facts: false
+  strategy: linear
+  roles:
+    - { role: herd, herd_phase: tunnel, when: not ansible_check_mode }
+
+- name: Deliver the images
+  hosts: herd_hosts
+  gather_facts: false
+  roles:
+    - { role: herd, herd_phase: images, when: not ansible_check_mode }
+
 - name: Update one host at a time
   hosts: herd_hosts
   gather_facts: false

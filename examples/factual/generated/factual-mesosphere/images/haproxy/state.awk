@@ -9,7 +9,7 @@
 # - A static server is up before its first check. A backend that has some, and loses a server that was in use, is
 #   written to the file `unproven`.
 # - An unseen server of a leader-only backend starts as down, so that it receives no requests before its first check.
-# - A server on a host in the file `drained` is in maintenance, unless its backend is leader-only.
+# - A server on a host in the file `drained` is in maintenance, unless its backend selects the members with one role.
 # - A check that a deployment has disabled, because the route was about to change, is enabled again.
 #
 # fresh is "yes" on a cold start. Only the slots are kept then.
@@ -33,6 +33,7 @@ file == 1 && $1 ~ /^server(-template)?$/ {
   else if (!(section in heir)) heir[section] = $2
 }
 file == 1 && $1 == "http-check" && $NF == "elected_time" { leader[section] = 1 }
+file == 1 && / on-marked-down / { selects_role[section] = 1 }
 file == 1 { next }
 
 # Keeps the current line, for the server or template `name`. The check port 9 is a placeholder that the refresher sets.
@@ -105,7 +106,8 @@ END {
     split(address[order[i]], place, ":")
     name = part[2]
     sub(/.*:/, "", name)
-    if (((part[1] in leader) || (name in is_drained)) && !(order[i] in seen) && place[1] ~ /^[0-9.]+$/)
+    is_in_maintenance = (name in is_drained) && !(part[1] in selects_role)
+    if (((part[1] in leader) || is_in_maintenance) && !(order[i] in seen) && place[1] ~ /^[0-9.]+$/)
       printf "0 %s 0 %s %s 0 %d 1 1 0 8 2 0 6 0 0 0 - %s - %d %d - - 0\n", part[1], part[2], place[1],
         !(part[1] in leader), place[2], tls[order[i]], check_port[order[i]]
   }

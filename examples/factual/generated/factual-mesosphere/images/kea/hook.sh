@@ -27,6 +27,7 @@ die() {
 # A server without an entry was removed from `on`. It gets no pools, because the others have taken over its addresses.
 # `herd-pull check` has neither HOST_NAME nor a network, so it validates the first server's entry without interfaces.
 # Kea listens on one address of each interface in a declared network. HOST_ADDRESS takes precedence over a virtual IP.
+# The tunnel of `encryption` has HOST_ADDRESS too, but carries no DHCP.
 render() { # DIR
   local -a libraries=(/usr/lib/*/kea/hooks/libdhcp_lease_cmds.so)
   jq --slurpfile servers "$1/servers.json" --slurpfile links <(ip -json -4 address show up) \
@@ -35,7 +36,7 @@ render() { # DIR
     def is_in($subnet): ($subnet | split("/")) as [$first, $length]
       | number - ($first | number) | . >= 0 and . < pow(2; 32 - ($length | tonumber));
     def interfaces($subnets): [
-      $links[0][] | .ifname as $interface | [.addr_info[]?.local // empty]
+      $links[0][] | select(.ifname != "wg-herd") | .ifname as $interface | [.addr_info[]?.local // empty]
       | first((.[] | select(. == $own)), (.[] | select(is_in($subnets[])))) | "\($interface)/\(.)"
     ];
     ($servers[0] | .[if $name == "" then keys[0] else $name end]) as $server

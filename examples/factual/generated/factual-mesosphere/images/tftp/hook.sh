@@ -72,7 +72,9 @@ serve() {
   trap 'exit 0' TERM INT
   cat "$served/access.pipe" &
   nginx -e stderr -c "$served/nginx.conf" &
-  in.tftpd --foreground --ipv4 --address "$HOST_ADDRESS:69" --user nobody --secure "$served/tftp" &
+  # With `encryption`, only these ports can send to a host that has no tunnel yet.
+  in.tftpd --foreground --ipv4 --address "$HOST_ADDRESS:69" --port-range 65000:65499 --user nobody \
+    --secure "$served/tftp" &
   set +m
   wait -n || true
   die "nginx or tftpd exited"

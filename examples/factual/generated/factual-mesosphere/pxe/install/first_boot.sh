@@ -113,6 +113,9 @@ fi
 touch "$state/releases/$release"
 call deliver "$release" || die "the files were not installed"
 call run "$release" "machines/$group/prepare.sh" >/dev/null || (($? == waiting)) || die "prepare.sh failed"
+if [[ -e tree/machines/$group/encryption.conf ]]; then # the other hosts do not have its key yet
+  finish "first boot has started no service; run \`herdc deploy --accept-new-host $host\`"
+fi
 query 'steps(own)' | while read -r kind name is_ensemble obstacle; do
   if [[ -z $obstacle ]]; then
     obstacle=$(start "$kind" "$name" "$is_ensemble")

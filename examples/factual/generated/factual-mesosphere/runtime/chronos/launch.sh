@@ -67,7 +67,7 @@ keep_password() {
   [[ $mode == launch && -n ${HERD_RELEASE-} ]] || return 0
   if [[ -n ${HERD_SECRETS-} && -f $HERD_SECRETS/$secret ]]; then
     (umask 077 && mkdir -p "$copies" && cp -- "$HERD_SECRETS/$secret" "$copies/")
-  elif [[ $secret == - && -z $plan ]]; then
+  elif [[ $secret == - && -z $dry_run ]]; then
     rm -rf -- "$copies"
   fi
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Capturing the output of other scripts, and removing the delivered secrets from it.
-import common/report
+import common/lists common/report
 
 captured_reports='' # the standard output of the last command, without the secrets
 captured_log=''     # its standard error
@@ -11,21 +11,16 @@ secret_lines=()      # the longest come first, because one may contain another
 # begin_capture DIRECTORY: keeps the output in DIRECTORY, and hides each line of the files in DIRECTORY/secrets. Lines
 # of fewer than four bytes, such as the braces of JSON, would match too much.
 begin_capture() {
-  local file line group
-  local -a by_length=() lines
+  local file line
   capture_directory=$1
   for file in "$capture_directory"/secrets/*; do
     [[ -f $file ]] || continue
     while IFS= read -r line || [[ -n $line ]]; do
       ((${#line} >= 4)) || continue
-      by_length[${#line}]+=$line$'\n'
+      secret_lines+=("$line")
     done <"$file"
   done
-
-  for group in "${by_length[@]}"; do
-    mapfile -t lines <<<"${group%$'\n'}"
-    secret_lines=("${lines[@]}" "${secret_lines[@]}")
-  done
+  sort_longest_first secret_lines
 }
 
 # redact TEXT: returns the text without the secrets in REPLY.

@@ -19,3 +19,18 @@ join_with() {
   done
   REPLY=${REPLY#"$separator"}
 }
+
+# sort_longest_first ARRAY_NAME: sorts an array of strings without newlines by their length.
+sort_longest_first() {
+  local -n sorted_lines=$1
+  local line group
+  local -a by_length=() lines
+  for line in "${sorted_lines[@]}"; do
+    by_length[${#line}]+=$line$'\n'
+  done
+  sorted_lines=()
+  for group in "${by_length[@]}"; do
+    mapfile -t lines <<<"${group%$'\n'}"
+    sorted_lines=("${lines[@]}" "${sorted_lines[@]}")
+  done
+}

@@ -1,12 +1,12 @@
 # Prints PROXY/BACKEND/NAME for each server in the configuration of `proxy` that the draining of its host affects. No
-# other host could take the requests for a leader, or for a private port, whose server is called `local`.
+# other host could take the requests for a private port, whose server is called `local`. In a route with `only`, any
+# member may become the leader meanwhile, and one in the other role would never pass the check for its return.
 
 /^[a-z]/ {
   backend = $2
-  has_leader = 0
+  selects_role = 0
 }
 
-# Only the leading Mesos master passes this check.
-$1 == "http-check" && $NF == "elected_time" { has_leader = 1 }
+/ on-marked-down / || ($1 == "http-check" && $NF == "elected_time") { selects_role = 1 }
 
-$1 == "server" && !has_leader && $2 !~ /(^|:)local$/ { print proxy "/" backend "/" $2 }
+$1 == "server" && !selects_role && $2 !~ /(^|:)local$/ { print proxy "/" backend "/" $2 }

@@ -3,7 +3,8 @@
 import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
-import deploy/alerts deploy/connections deploy/moves deploy/scripts deploy/session deploy/transfer deploy/usage
+import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
+import deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -48,6 +49,15 @@ declare -gA operations=(
   ['connect']='admitted report_connections'
   ['count_layers']='admitted count_layers'
 
+  ['tunnel']='admitted report_tunnel'
+  ['set_peers']='exclusive set_peers'
+  ['await_handshakes']='admitted await_handshakes'
+  ['route_peers']='exclusive route_peers'
+  ['drop_cleartext']='exclusive drop_cleartext'
+  ['accept_cleartext']='exclusive accept_cleartext'
+  ['unroute_peers']='exclusive unroute_peers'
+  ['delete_tunnel']='exclusive delete_tunnel'
+
   ['routes']='admitted report_routes'
   ['certificates']='admitted check_certificates'
   ['hand_over']='admitted hand_over'
@@ -56,7 +66,7 @@ declare -gA operations=(
   ['restore_routes']='admitted restore_routes'
 
   ['hold']='exclusive hold_routes'
-  ['release']='exclusive release_routes'
+  ['end_holds']='exclusive end_holds'
   ['await_reload']='admitted await_reload'
 
   ['offer_volume']='exclusive offer_volume'

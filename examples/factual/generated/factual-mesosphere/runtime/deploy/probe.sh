@@ -8,7 +8,7 @@ import common/capture common/cluster_hosts common/lists common/messages common/o
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
-import deploy/releases deploy/scripts deploy/session
+import deploy/encryption deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -44,6 +44,7 @@ probe() {
   cd "$work/tree" || exit "$could_not_run"
   report_files
   report_os
+  report_tunnel ${probe_runs_checks:+--checks}
   run_probe_commands "$@"
   if [[ -z $probe_needs_docker ]]; then
     read_volume_states

@@ -27,7 +27,7 @@ declare -gA container=()
 
 readonly guard_targets=/.herd-disks
 
-# Fills the table anew. Fails if Docker does not respond, and then returns its error in REPLY.
+# Fills the table again. Fails if Docker does not respond, and then returns its error in REPLY.
 list_containers() {
   local format='{{.ID}} {{.Names}} {{.State}} {{.Image}} {{json (.Label "org.herdc.service")}}'
   local listing id names name state reference label

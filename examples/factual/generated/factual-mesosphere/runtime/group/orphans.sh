@@ -55,7 +55,7 @@ handle_orphan() {
 # script accept this host.
 runs_elsewhere() {
   local script=$generated_directory/core/$1.sh
-  [[ -e $script ]] && HERD_HOST=$host "$script" --plan &>/dev/null
+  [[ -e $script ]] && HERD_HOST=$host "$script" --dry-run &>/dev/null
 }
 
 # leave_through_script list|prune SERVICE: lets the service's own script report or remove its container.
@@ -64,7 +64,7 @@ leave_through_script() {
   local -a words=()
   case ${options[mode]}:$1 in
     status:*) words=(--status) ;;
-    plan:* | describe:*) words=(--plan) ;;
+    plan:* | describe:*) words=(--dry-run) ;;
     up:prune) words=(--leave ${options[force]:+--force}) ;;
   esac
   if [[ -n $report_fd && ${options[mode]} == up ]]; then

@@ -2,18 +2,18 @@
 # core/herd.retire.sh, which removes the deployment from a host that has left the cluster.
 import common/messages common/paths common/project common/this_host docker/client group/orphans
 import host/adoptions host/firewall host/holds host/inventory host/ownership host/records host/volume_files
-import service/options
+import encryption/files encryption/stages service/options
 
 retire_usage() {
   cat <<END
 Usage: $script_name [--dry-run] [--json] [--force] [--remove NAME]
 
 Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers and those that they have
-adopted, its secrets, systemd units, firewall rules and generated files, and the holds on Docker's packages. The data in
-its volumes is kept. The script is idempotent.
+adopted, its secrets, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's packages. The
+data in its volumes is kept. The script is idempotent.
 
 Options:
-  --dry-run      Show what would be done; --plan is an alias
+  --dry-run      Show what would be done
   --json         Print reports as JSON, and the log on the standard error
   --remove NAME  Remove only the containers of that service
   --force        Remove a member of an ensemble although its rolling-update gate objects
@@ -71,6 +71,9 @@ retire_host() {
   fi
   remove_agent
   remove_units
+  if read_tunnel; then
+    remove_tunnel || die "$failed" "failed to remove the tunnel"
+  fi
   if [[ -e $firewall_directory/load ]]; then
     with_network_lock drop_rules "${rule_files[@]}" || die "$failed" "failed to unload the firewall rules"
   fi

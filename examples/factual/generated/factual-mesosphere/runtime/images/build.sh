@@ -93,7 +93,7 @@ process_image() {
 
   provide_image
   if [[ -n $wants_push ]]; then
-    push_image "$provided_engine_id" "$provided_release"
+    push_image "$provided_engine_id" "$provided_build_tag"
   fi
   if is_bundle_wanted "$name"; then
     bundle_image "$provided_id"

@@ -17,7 +17,7 @@ An image is kept if a running or stopped container uses it, if the generated dir
 the last three images of a service on this host. Images from other sources or of other deployments are never removed.
 
 Options:
-  --dry-run  Show what would be removed; --plan is an alias
+  --dry-run  Show what would be removed
   --help     Show this help and exit
 
 Exit status: 0 success, 1 an image could not be removed, 2 could not run.
@@ -31,7 +31,7 @@ gc_main() {
   read_images
   for word in "$@"; do
     case $word in
-      --dry-run | --plan) is_dry_run=yes ;;
+      --dry-run) is_dry_run=yes ;;
       --help | -h) gc_usage && return ;;
       *) die "$could_not_run" "unknown option $word; see --help" ;;
     esac

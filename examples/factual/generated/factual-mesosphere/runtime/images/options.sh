@@ -27,7 +27,7 @@ image is written to built.json, for \`herdc lock --built\`. An image is reused o
 that merely carries the tag, such as the result of \`docker commit\`, is rebuilt.
 
 Options:
-  --dry-run         Show what would be done; --plan is an alias
+  --dry-run         Show what would be done
   --json            Print the progress as JSON lines, and the log on standard error
   --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
   --project DIR     Directory that contains the herd sources \
@@ -60,7 +60,7 @@ parse_build_options() {
     fi
 
     case $word in
-      --dry-run | --plan) is_dry_build=yes ;;
+      --dry-run) is_dry_build=yes ;;
       --json) start_reports ;;
       --outdated) only_outdated=yes ;;
       --push) wants_push=yes ;;

@@ -7,7 +7,7 @@ import images/built images/catalog images/checkout images/engine images/options 
 # The results of provide_image. In a dry run, the IDs may be empty.
 provided_id=''        # the digest of the image's configuration, as in herd.lock
 provided_engine_id='' # its ID in this engine
-provided_release=''   # the reference of this particular build
+provided_build_tag='' # the reference of this particular build
 
 # Tests whether herd.lock records a build of the present sources.
 is_lock_current() { [[ -n $locked_id && $locked_context == "${checkout_digests[$selected_name]}" ]]; }
@@ -40,10 +40,10 @@ provide_image() {
   if [[ -z $provided_id ]]; then
     provided_id=$(configuration_of "$provided_engine_id") || die "$failed" "cannot export image $selected_name"
   fi
-  release_tag "$selected_reference" "$provided_id" "$checkout_digest"
-  provided_release=$REPLY
+  build_tag "$selected_reference" "$provided_id" "$checkout_digest"
+  provided_build_tag=$REPLY
   ensure_tag "$provided_engine_id" "$selected_reference" # dependent images refer to it by this tag
-  ensure_tag "$provided_engine_id" "$provided_release"
+  ensure_tag "$provided_engine_id" "$provided_build_tag"
   record_build "$selected_key" "$provided_engine_id" "$provided_id" "$checkout_digest" "$digest"
 }
 

@@ -108,8 +108,9 @@ wait_for_container() {
   timeout --foreground "$seconds_left" docker wait "$id" &>/dev/null {service_lock}>&- {run_lock}>&-
 }
 
-# report_run always|on_failure: logs the result of the last run, and when to print its output. Exits if it has failed.
-report_run() {
+# conclude_run always|on_failure: logs the result of the last run, and exits if it has failed. The argument tells when
+# to print the output of the run.
+conclude_run() {
   if [[ $1 == always ]]; then
     docker logs --tail 1000 "$service" 2>&1 | hide_secrets || true
   elif [[ ${last_run[result]} == failed ]]; then

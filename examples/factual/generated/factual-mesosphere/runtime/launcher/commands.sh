@@ -68,7 +68,7 @@ command_launch() {
   if [[ $kind == app ]]; then
     find_health
   fi
-  if [[ -z $plan ]]; then
+  if [[ -z $dry_run ]]; then
     check_dependencies
   fi
   if [[ $method == keep && $health == unhealthy && -z ${given[wait]-} ]]; then
@@ -77,7 +77,7 @@ command_launch() {
 
   guard_data
   announce
-  if [[ -z $plan ]]; then
+  if [[ -z $dry_run ]]; then
     destroy_instances
     engine apply
     engine wait
@@ -111,7 +111,7 @@ command_rollback() {
   set_method 'roll back'
   guard_data
   announce
-  [[ -z $plan ]] || return 0
+  [[ -z $dry_run ]] || return 0
   engine restore
 }
 
@@ -122,14 +122,14 @@ command_run() {
 
   set_method run
   announce
-  [[ -z $plan ]] || return 0
+  [[ -z $dry_run ]] || return 0
   engine run
 }
 
 command_exec() {
   [[ $kind == app ]] || abort "$could_not_run" "$id is a job, and $(advice --exec "\`herdc exec\`") requires an app"
   [[ -n $exists ]] || abort "$could_not_run" "$id is not deployed"
-  [[ -z $plan ]] || return 0
+  [[ -z $dry_run ]] || return 0
   if ((${#arguments[@]} > 0)); then
     engine exec "${arguments[@]}" || exit
   else

@@ -72,7 +72,7 @@ guard_data() {
   done <"$work/instances"
 
   if [[ -n $is_lost ]]; then
-    [[ -n $plan ]] || abort "$failed" "$id: $lost"
+    [[ -n $dry_run ]] || abort "$failed" "$id: $lost"
     set_notes "$lost"
   elif may_change_data "$names" || ((count == 0)); then
     return 0
@@ -84,7 +84,7 @@ guard_data() {
   fi
 
   [[ -n $problem ]] || return 0
-  [[ -n $plan ]] || abort "$failed" "$id: $problem"
+  [[ -n $dry_run ]] || abort "$failed" "$id: $problem"
   set_error "$problem"
   raise "$failed"
 }

@@ -68,7 +68,7 @@ handle_declared() {
     set_notes "skipped: herd.lock does not pin ${missing_pins[$name]}"
     raise "$failed"
     report
-  elif [[ $mode == launch && -z $plan ]]; then
+  elif [[ $mode == launch && -z $dry_run ]]; then
     connect
     engine ping || true # the subshell could not remember which address works
     launch_isolated "$1"
@@ -118,7 +118,7 @@ handle_undeclared() {
       mark_has_data
     fi
     announce
-    if [[ -n $prune && -z $plan && -z $has_data ]]; then
+    if [[ -n $prune && -z $dry_run && -z $has_data ]]; then
       engine remove
       set_health absent
     fi
@@ -131,7 +131,7 @@ handle_agent() {
   set_current_agent "${given[host]}"
   connect
   log "$mode"
-  [[ -z $plan ]] || return 0
+  [[ -z $dry_run ]] || return 0
   engine "$mode"
 }
 

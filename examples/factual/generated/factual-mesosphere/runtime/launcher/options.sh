@@ -4,7 +4,7 @@ import common/messages launcher/engine launcher/process launcher/tables
 
 # Each row is NAME[=VALUE] and the help.
 options=(
-  'dry-run Show what would be done; --plan is an alias'
+  'dry-run Show what would be done'
   'status Print the status of each app and job'
   'json Print the report as JSON lines, and the log on standard error'
   'rollback Restore the previous version of each NAME'
@@ -40,8 +40,8 @@ default_wait=600
 
 mode=launch # or the name of the option that selects another command
 
-# The options without a value. `plan` is --dry-run.
-plan='' json='' follow='' timestamps='' prune='' force='' adopt='' take_over='' no_rollback='' tty=''
+# The options without a value.
+dry_run='' json='' follow='' timestamps='' prune='' force='' adopt='' take_over='' no_rollback='' tty=''
 
 arguments=()                                     # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
@@ -60,7 +60,7 @@ select_also() { selected+=("$@"); }
 
 # --- For the commands ---
 
-is_read_only() { [[ -n $plan || $mode == status ]]; }
+is_read_only() { [[ -n $dry_run || $mode == status ]]; }
 
 # Turns a launch that has failed into a rollback.
 switch_to_rollback() { mode=rollback; }
@@ -132,7 +132,6 @@ parse_options() {
   while (($# > 0)); do
     case $1 in
       -h) set_option help ;;
-      --dry-run | --plan) plan=yes ;;
       --) arguments=("${@:2}") && break ;;
       -*)
         option=${1%%=*}

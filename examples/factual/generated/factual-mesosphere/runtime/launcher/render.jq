@@ -1,4 +1,4 @@
-# Prints a report line for a person. $mode, $prune and $plan are the variables of options.sh, and $destroy is
+# Prints a report line for a person. $mode, $prune and $dry_run are the variables of options.sh, and $destroy is
 # the option that deletes the data.
 def status:
   if .health == "absent" then .health
@@ -12,7 +12,7 @@ def removal:
   if .has_data then
     "keep: no longer declared, but has persistent volumes (--prune \($destroy) deletes it and its data)"
   elif $prune == "" then "remove: no longer declared (--prune removes it)"
-  elif $plan != "" then "remove: no longer declared"
+  elif $dry_run != "" then "remove: no longer declared"
   else "remove" end;
 
 def headline: if $mode == "status" then status elif .action == "remove" then removal else .method // .action end;

@@ -41,7 +41,7 @@ announce() {
     return 0
   fi
   describe
-  query line --arg mode "$mode" --arg prune "$prune" --arg plan "$plan" \
+  query line --arg mode "$mode" --arg prune "$prune" --arg dry_run "$dry_run" \
     --arg destroy "$(launch_option "--destroy=$id")" launcher/render.jq | print_lines ''
 }
 

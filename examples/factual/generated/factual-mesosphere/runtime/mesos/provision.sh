@@ -10,7 +10,7 @@ drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
 provision_usage() {
   cat <<END
 Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS]
-       [--timeout SECONDS] [--spread SECONDS]
+       [--monitor SECONDS] [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
 
@@ -19,16 +19,16 @@ to the masters. The agent is restarted only if something changed. Changes that a
 require --drained. It also installs the secrets of the agent and of the apps that it can run.
 
 Options:
-  --dry-run         Show what would be done; --plan is an alias
+  --dry-run         Show what would be done
   --status          Print the agent's status and exit with 0 (up to date), 3 (out of date) or 1 (not running or
                     not registered)
   --json            Print a JSON report, and the log on standard error; --status then exits with 0
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
-  --wait SECONDS    Time that the agent must stay up after a restart (default: $settle_seconds)
-  --timeout SECONDS Time that the agent may take to register with the masters; 0 skips that check
+  --wait SECONDS    Timeout for the agent to register with the masters; 0 skips that check
                     (default: $registration_seconds)
+  --monitor SECONDS Time for which the agent must stay up after a restart (default: $settle_seconds)
   --spread SECONDS  Stagger the restarts of the pool's agents over this period
   --help            Show this help and exit
 
@@ -44,7 +44,7 @@ END
 read_options() {
   while (($#)); do
     case $1 in
-      --dry-run | --plan) set_mode plan ;;
+      --dry-run) set_mode plan ;;
       --status) set_mode status ;;
       --json) start_reports ;;
       --drained) drained=yes ;;
@@ -54,12 +54,12 @@ read_options() {
         select_app "$2"
         shift
         ;;
-      --wait | --spread | --timeout)
+      --wait | --monitor | --spread)
         [[ ${2-} =~ ^[0-9]{1,6}$ ]] || abort "$could_not_run" "$1 requires a number of seconds"
         case $1 in # base 10, even with a leading zero
-          --wait) set_settle_seconds $((10#$2)) ;;
+          --wait) set_registration_seconds $((10#$2)) ;;
+          --monitor) set_settle_seconds $((10#$2)) ;;
           --spread) spread=$((10#$2)) ;;
-          --timeout) set_registration_seconds $((10#$2)) ;;
         esac
         shift
         ;;
@@ -252,7 +252,7 @@ status_of_running() {
     add_note "$(registration_problem)"
     conclude "$failed"
   elif [[ -z $quiet ]]; then
-    print_line "$host: $program is running, but out of date (see --plan)"
+    print_line "$host: $program is running, but out of date (see --dry-run)"
     conclude "$waiting"
   fi
   print_line "$host: $program is running and up to date, with ip $ip"

@@ -2,8 +2,9 @@
 # machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
 import common/messages common/paths common/project common/report common/this_host
 import host/conflicts host/ownership host/takeover
-import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/firewall
-import prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer prepare/steps
+import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/encryption
+import prepare/firewall prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer
+import prepare/steps
 
 # Set by the script, like the variables of the agent in firewall.sh.
 group=''                 # the name of the group of machines
@@ -23,10 +24,11 @@ It adds the cluster's hosts to /etc/hosts and removes their names from loopback 
 creates the declared directories, installs, holds and configures Docker, sets up time synchronization, installs units
 that start the services at boot and stop them at shutdown, and enables memory accounting in the kernel. It admits the
 cluster's hosts to the ports with allow_from = "cluster", restricts the port of a Mesos agent, and switches the
-isolation of containers on or off. If the cluster has alerts, it installs the timer of report.sh.
+isolation of containers on or off. If the cluster has alerts, it installs the timer of report.sh. With encryption, it
+installs WireGuard and creates the host's key; herdc deploy or the playbook then connects the hosts.
 
 Options:
-  --dry-run    Show what would be done; --plan is an alias
+  --dry-run    Show what would be done
   --json       Print a report as JSON, and the log on the standard error
   --docker     Only install Docker if it is missing, so that images can be built here
   --names      Only update /etc/hosts
@@ -47,7 +49,7 @@ prepare_main() {
   load_project
   for word in "$@"; do
     case $word in
-      --dry-run | --plan) begin_dry_preparation ;;
+      --dry-run) begin_dry_preparation ;;
       --json) start_reports ;;
       --docker) task=builder ;;
       --names) task=names ;;
@@ -92,7 +94,9 @@ prepare_host() {
   prepare_directories "${directories[@]}"
   prepare_daemon_json # first, so that a newly installed dockerd starts with these settings
   prepare_docker
-  prepare_firewall # after Docker, which brings iptables
+  # These follow Docker, which brings iptables. A new host's cleartext is dropped before `allow_from` admits the host.
+  prepare_encryption "$group"
+  prepare_firewall
   prepare_isolation
   apply_log_limits
   prepare_clock

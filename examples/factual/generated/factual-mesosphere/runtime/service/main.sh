@@ -17,7 +17,7 @@ If the service sets rolling_update.gate, that program, the rolling-update gate, 
 container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
-  --dry-run       Show what would be done; --plan is an alias
+  --dry-run       Show what would be done
   --status        Print the status of the container, and run its checks
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error

@@ -16,7 +16,7 @@ healthy. To add a host, run core/$service.sh on it first. To remove a host, run 
 core/$service.sh --leave on that host, unless it is permanently lost.
 
 Options:
-  --dry-run  Show what would be done; --plan is an alias
+  --dry-run  Show what would be done
   --json     Print a report as JSON, and the log on the standard error
   --help     Show this help and exit
 
@@ -31,7 +31,7 @@ members_main() {
   local word operation=apply
   for word in "$@"; do
     case $word in
-      --dry-run | --plan) operation=plan ;;
+      --dry-run) operation=plan ;;
       --json) start_reports ;;
       --help | -h) members_usage && return ;;
       *) die "$could_not_run" "unknown option $word; see --help" ;;

@@ -190,6 +190,7 @@ hide_secrets() {
       done
     done
   fi
+  sort_longest_first parts # one may contain another
 
   while IFS= read -r line || [[ -n $line ]]; do
     for part in "${parts[@]}"; do

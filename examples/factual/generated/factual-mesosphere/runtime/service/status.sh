@@ -21,7 +21,7 @@ plan_service() {
   log_missing_volumes
   if was_interrupted; then
     log "a previous run was interrupted or is waiting for other hosts;" \
-      "$(advice 'a run without --plan' 'a deployment') resumes it first"
+      "$(advice 'a run without --dry-run' 'a deployment') resumes it first"
   fi
   assume_recovered
   decide

@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # Keeping a service stopped, for `herdc stop`. Without a restart policy, Docker does not start its containers, and a
-# record makes every version of the service's script refuse to, until one is run with --start.
+# marker file makes every version of the service's script refuse to, until one is run with --start.
 import common/messages common/project docker/containers host/records
 import service/containers service/lock service/options service/settings
 
-stop_record() { REPLY=$deployment/kept-stopped/$service; }
+stop_marker() { REPLY=$deployment/kept-stopped/$service; }
 
-is_kept_stopped() { stop_record && [[ -e $owners/$REPLY ]]; }
+is_kept_stopped() { stop_marker && [[ -e $owners/$REPLY ]]; }
 
-# Implements --stop. The record comes first, so that no reboot undoes a part of it.
+# Implements --stop. The marker file comes first, so that no reboot undoes a part of it.
 keep_stopped() {
   local role
   lock_service
@@ -16,7 +16,7 @@ keep_stopped() {
   if ! exists "$service" && ! exists "$service.prev"; then
     die "$could_not_run" "$service has no container on this host"
   fi
-  stop_record
+  stop_marker
   write_record "$REPLY"
 
   for role in "${!id_of[@]}"; do # an unfinished update has several
@@ -38,4 +38,4 @@ refuse_if_kept_stopped() {
     "run \`herdc start $service\` or \`herdc deploy --start\`, or deploy other services with --only")"
 }
 
-forget_stop() { stop_record && update_record "$REPLY"; }
+forget_stop() { stop_marker && update_record "$REPLY"; }

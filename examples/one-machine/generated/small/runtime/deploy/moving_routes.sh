@@ -62,12 +62,12 @@ hold_routes() {
   write_volume_file "$state_root/data/$proxy" held "$list"
 }
 
-# release_routes PROXY: ends all holds. The file comes last, so that the next deployment repeats a release that failed.
-release_routes() {
+# end_holds PROXY: resumes all held routes. The file comes last, so that the next deployment retries after a failure.
+end_holds() {
   local proxy=$1 remaining
   if is_running_now "$proxy"; then
     remaining=$(haproxy_command "$proxy" "clear acl $held_list; show acl $held_list" '0x.*') || remaining=unknown
-    [[ -z $remaining ]] || die "$failed" "proxy $proxy cannot release its routes"
+    [[ -z $remaining ]] || die "$failed" "proxy $proxy cannot resume its held routes"
   fi
   write_volume_file "$state_root/data/$proxy" held '' # a reload needs the file
 }

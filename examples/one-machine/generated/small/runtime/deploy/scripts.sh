@@ -161,7 +161,7 @@ pull_for_services() {
   pull_once_each "$release" "${names[@]}" || return
   for name in "${names[@]}"; do
     if grep -q '^data_versions+=' -- "$release/core/$name.sh"; then
-      run_script "$release" "core/$name.sh" --plan "$@" || return
+      run_script "$release" "core/$name.sh" --dry-run "$@" || return
     fi
   done
 }

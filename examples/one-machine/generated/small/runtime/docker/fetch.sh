@@ -12,7 +12,7 @@ fetch_image() {
   find_local_image "$reference" "$id" "$digest" ||
     pull_image "$reference" "$digest" ||
     load_image "$reference" "$id" "$image_architecture" ||
-    report_missing_image "$reference" "$id"
+    log_missing_image "$reference" "$id"
 }
 
 # plan_image REFERENCE ID DIGEST ARCHITECTURE: logs what fetch_image would do. REPLY is empty unless the image is
@@ -30,14 +30,14 @@ plan_image() {
     log "image: load $bundle"
   else
     fetch_failure[registry]=${name:-no digest in herd.lock}${name:+ is unreachable}
-    report_missing_image "$reference" "$id"
+    log_missing_image "$reference" "$id"
     return 1
   fi
   REPLY=''
 }
 
-# report_missing_image REFERENCE ID: logs why an image is unavailable, and fails.
-report_missing_image() {
+# log_missing_image REFERENCE ID: logs why an image is unavailable, and fails.
+log_missing_image() {
   local reference=$1 id=$2
   log_error "image $reference${id:+ ($id)} not found locally, in the registry or in a bundle:"
   print_line "  | local: not found" >&2

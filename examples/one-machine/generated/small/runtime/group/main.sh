@@ -29,7 +29,7 @@ If a service sets rolling_update.gate, that program, the rolling-update gate, mu
 container. It keeps too many members of an ensemble from stopping at once.
 
 Options:
-  --dry-run       Show what would be done; --plan is an alias
+  --dry-run       Show what would be done
   --status        Print the status of each container
   --json          Print reports as JSON, and the log on the standard error
   --wait SECONDS  Timeout for each service to become healthy (default: 60)

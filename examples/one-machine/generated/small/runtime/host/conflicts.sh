@@ -89,7 +89,7 @@ compare_unrecorded() {
   done
 
   for other in "${!is_rival[@]}"; do
-    rivals[$other]="cluster $other was deployed to this host without a record of its environment and project"
+    rivals[$other]="cluster $other was deployed to this host without an ownership record"
     rivals[$other]+=" (services:${services_of[$other]:- none})"
     claimable=yes
   done

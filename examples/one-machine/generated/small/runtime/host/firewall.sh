@@ -6,7 +6,7 @@
 # `mangle`, which packets pass before `filter`, so no rule of Docker or of a firewall there can accept a packet first.
 #
 # The chain HERD-LOCAL is in `filter`, and accepts packets before a firewall such as ufw drops them.
-# isolation.sh adds the chains that start with HERD-ISO.
+# isolation.sh adds the chains that start with HERD-ISO, and encryption/rules.sh those with HERD-ENC.
 #
 # Each network and each service keeps its rules in a file, from which load_firewall.sh rebuilds the chains.
 import common/files common/messages common/paths common/project host/ownership
@@ -157,6 +157,16 @@ set_rules() {
   if ! firewall_is_active; then
     activate_firewall
   fi
+}
+
+# replace_rules NAME RULES: works like set_rules, but keeps no previous rules. Needs the network lock.
+replace_rules() {
+  local file=$firewall_directory/$1.rules rules=$2
+  if ! has_contents "$file" "$rules"; then
+    rm -f -- "$firewall_state"
+    write_durably "$file" 0644 "$rules" || return
+  fi
+  firewall_is_active || activate_firewall
 }
 
 # drop_rules FILE...: deletes and unloads files of rules. Needs the network lock.

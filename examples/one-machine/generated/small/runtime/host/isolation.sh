@@ -8,7 +8,7 @@
 #   isolation.host.rules    refuses connections. Without this file, the others have no effect.
 #   SERVICE.access.rules    marks those that the service may open, and records those that it may not
 #   SERVICE.exempt.rules    suspends the isolation on this host, because the service's container has no such address
-import common/cluster_hosts common/project common/this_host host/firewall host/ownership
+import common/blocks common/cluster_hosts common/project common/this_host host/firewall host/ownership
 
 readonly allowed_mark=0x1000000
 readonly local_mark=0x2000000 # allowed if the destination is an address of this host
@@ -44,14 +44,6 @@ destination() {
   done
 }
 
-# is_in_block ADDRESS BLOCK: tests whether an IPv4 address is in a CIDR block.
-is_in_block() {
-  local -a a b
-  IFS=. read -r -a a <<<"$1"
-  IFS=./ read -r -a b <<<"$2"
-  ((((a[0] ^ b[0]) << 24 | (a[1] ^ b[1]) << 16 | (a[2] ^ b[2]) << 8 | (a[3] ^ b[3])) >> (32 - b[4]) == 0))
-}
-
 # mac_prefix_of SERVICE: returns in REPLY the bytes with which the MAC addresses of its containers start. The two lowest
 # bits of the first one mean a locally administered unicast address.
 mac_prefix_of() {
@@ -77,7 +69,7 @@ isolate_network() {
   bridge_of "${1#herd-}"
   bridge=$REPLY
   isolation_chain
-  printf '%s\n' {iptables,ip6tables}"/mangle -A HERD-ISO -i $bridge -j $REPLY"
+  printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -A HERD-ISO -i $bridge -j $REPLY"
 }
 
 # --- The rules of the host ---
@@ -95,6 +87,7 @@ print_host_isolation() {
     echo "iptables/mangle -A $chain -d $block -g $chain-DENY"
   done
   if [[ $isolation_mode == enforce ]]; then
+    print_translation_guard "$chain"
     print_refusal iptables "$chain-DENY"
     print_refusal ip6tables "$chain-DENY"
   fi
@@ -121,6 +114,19 @@ print_examination() {
   done
 }
 
+# print_translation_guard CHAIN: keeps a forbidden packet from being translated. The client would ignore the reset from
+# the new destination, and a virtual IP address would lead a packet with `local_mark` to another host.
+print_translation_guard() {
+  local chain=$1 block
+  printf 'iptables/nat %s\n' '-I PREROUTING -j HERD-ISO' \
+    "-A $chain -m mark --mark $allowed_mark/$allowed_mark -j RETURN" \
+    "-A $chain -m mark --mark $local_mark/$local_mark -m addrtype --dst-type LOCAL -j RETURN" \
+    "-A $chain -m addrtype --dst-type LOCAL -j ACCEPT"
+  for block in "${isolated_blocks[@]}"; do
+    echo "iptables/nat -A $chain -d $block -j ACCEPT"
+  done
+}
+
 # print_refusal PROGRAM CHAIN: only the table `filter` can reject a packet, but another rule there may accept it first.
 # The table `security` comes last, and then drops it.
 print_refusal() {
@@ -140,7 +146,7 @@ is_host_isolated() { [[ -e $firewall_directory/$first_name.isolation.host.rules 
 exempt_service() {
   local rules
   isolation_chain
-  rules=$(printf '%s\n' {iptables,ip6tables}"/mangle -I $REPLY -j RETURN")
+  rules=$(printf '%s\n' {iptables/{mangle,nat},ip6tables/mangle}" -I $REPLY -j RETURN")
   with_network_lock set_rules "$first_name.$1.exempt" "$rules"
 }
 
@@ -188,7 +194,7 @@ print_grants() {
           match=" -d $REPLY:00:00/$service_mask"
           ;;
         local:*)
-          is_in_block "$address" "${place#*:}" || continue
+          is_in_blocks "$address" "${place#*:}" || continue
           match='' mark=$local_mark
           ;;
         *) match=" --ip-dst $place" ;;

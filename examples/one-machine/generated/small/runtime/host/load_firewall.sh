@@ -5,7 +5,7 @@
 # fails, dockerd does not start any container.
 #
 # Each line of a file is "4 RULE" or "6 RULE", by IP version, or "@DEPLOYMENT MATCH", which admits that cluster's hosts.
-# A rule of the isolation is "PROGRAM/TABLE RULE", and names chains that start with HERD-ISO; see isolation.sh.
+# A rule of the isolation or of the encryption is "PROGRAM/TABLE RULE". It names chains that match `table_chains`.
 set -uo pipefail
 export LC_ALL=C PATH=${PATH:+$PATH:}/usr/sbin:/usr/bin:/sbin:/bin
 
@@ -14,7 +14,8 @@ readonly loaded_file=${HERD_ROOT-}/run/herd/firewall.loaded
 readonly bridge_settings=${HERD_ROOT-}/proc/sys/net/bridge
 
 # The allowed packets are marked before any is refused. The last table tells whether the others have such rules.
-readonly isolation_tables=(ebtables/nat {ip6tables,iptables}/{security,filter,mangle})
+readonly tables=({ebtables,iptables}/nat {ip6tables,iptables}/{security,filter,mangle})
+readonly table_chains='HERD-(ISO|ENC)[^ ]*'
 
 # Replaces each line `@DEPLOYMENT MATCH` with a rule for each address that prepare.sh has written to /etc/hosts. A
 # deployment runs prepare.sh first, so a new host is admitted before any of its services needs a port of another host.
@@ -84,53 +85,58 @@ list_table() {
   fi 2>/dev/null
 }
 
-has_isolation_chains() { [[ $(list_table iptables/mangle) == *HERD-ISO* ]]; }
-
-# load_isolation_table PROGRAM/TABLE RULES: replaces the chains of the isolation and the jumps to them, atomically.
-load_isolation_table() {
+# load_table PROGRAM/TABLE RULES: replaces the `table_chains` and the jumps to them, atomically.
+load_table() {
   local table=$1 rules=$2 present wanted policy='- [0:0]'
   local -a restore=("${table%/*}-restore" --wait)
   present=$(list_table "$table")
-  [[ $rules$present == *HERD-ISO* ]] || return 0
+  [[ $rules$present =~ $table_chains ]] || return 0
   if [[ $table == ebtables/* ]]; then
     restore=(ebtables-nft-restore) policy=RETURN
   fi
-  wanted=$(grep -oE 'HERD-ISO[^ ]*' <<<"$rules" | sort -u)
+  wanted=$(grep -oE "$table_chains" <<<"$rules" | sort -u)
   {
     echo "*${table#*/}"
     if [[ $rules == *DOCKER-USER* && $present != *'-N DOCKER-USER'* ]]; then # at boot
       echo ":DOCKER-USER $policy"
     fi
-    grep -oE 'HERD-ISO[^ ]*' <<<"$rules $present" | sort -u | sed "s/.*/:& $policy/" # this creates or empties them
-    sed -nE 's/^-A ([A-Z-]+ -j HERD-ISO)$/-D \1/p' <<<"$present"
-    sed -n 's/^-N HERD-ISO/HERD-ISO/p' <<<"$present" | grep -vxF -e "${wanted:-none}" | sed 's/^/-X /'
+    grep -oE "$table_chains" <<<"$rules $present" | sort -u | sed "s/.*/:& $policy/" # this creates or empties them
+    sed -nE "/^-A HERD-/!s/^-A ([A-Z-]+ -j $table_chains)\$/-D \\1/p" <<<"$present"
+    sed -nE "s/^-N ($table_chains)/\\1/p" <<<"$present" | grep -vxF -e "${wanted:-none}" | sed 's/^/-X /'
     printf '%s\n' ${rules:+"$rules"} COMMIT
   } | "${restore[@]}" --noflush
 }
 
-# load_isolation_chains RULES
-load_isolation_chains() {
+# load_tables RULES
+load_tables() {
   local rules=$1 table
   if [[ $rules == *' -j HERD-ISO'* ]]; then
     # Otherwise iptables sees no packet between the containers of a network. Docker 28 no longer sets this.
     [[ -d $bridge_settings ]] || modprobe br_netfilter || return
     tee "$bridge_settings"/bridge-nf-call-{iptables,ip6tables} <<<1 >/dev/null || return
-  elif ! has_isolation_chains; then
+  elif [[ ! $rules$(list_table iptables/mangle) =~ $table_chains ]]; then
     return 0
   fi
-  for table in "${isolation_tables[@]}"; do
+  for table in "${tables[@]}"; do
     if [[ $table != ip6tables/* || -e /proc/net/if_inet6 ]]; then
-      load_isolation_table "$table" "$(sed -n "s|^$table ||p" <<<"$rules")" || return
+      load_table "$table" "$(sed -n "s|^$table ||p" <<<"$rules")" || return
     fi
   done
 }
 
-list_isolation_chains() {
-  local table
-  has_isolation_chains || return 0
-  grep -H . "$bridge_settings"/bridge-nf-call-{iptables,ip6tables}
-  for table in "${isolation_tables[@]}"; do
-    list_table "$table" | sed -n "/^-A .*HERD-ISO/s|^|$table |p"
+list_tables() {
+  local table mangle
+  mangle=$(list_table iptables/mangle)
+  [[ $mangle =~ $table_chains ]] || return 0
+  if [[ $mangle == *HERD-ISO* ]]; then
+    grep -H . "$bridge_settings"/bridge-nf-call-{iptables,ip6tables}
+  fi
+  if [[ $mangle == *HERD-ENC* ]]; then # a rule before its jumps could accept cleartext
+    grep -m 1 '^-A PREROUTING ' <<<"$mangle"
+    grep -m 1 '^-A POSTROUTING ' <<<"$mangle"
+  fi
+  for table in "${tables[@]}"; do
+    list_table "$table" | sed -nE "/^-A .*$table_chains/s|^|$table |p"
   done
 }
 
@@ -147,7 +153,7 @@ list_chains() {
       / -[jg] / && !/ -j (CONNMARK|DROP|DSCP|LOG|MARK|NFLOG|TCPMSS|TOS|TTL)( |$)/ { print program, $0 }'
   done
   iptables --wait -t filter -S 2>/dev/null | grep -E '^-A (HERD-LOCAL |INPUT -j HERD-LOCAL$)'
-  list_isolation_chains
+  list_tables
   return 0
 }
 
@@ -159,7 +165,13 @@ load_rules() {
   if [[ -e /proc/net/if_inet6 ]]; then
     load_chains ip6tables "$(sed -n 's/^6 //p' <<<"$rules")" || return
   fi
-  load_isolation_chains "$rules" || return
+  if ! load_tables "$rules"; then
+    # The network starts even so, and a failure of the isolation at boot must not open the host to cleartext.
+    if [[ ! $(list_table iptables/mangle) =~ $table_chains ]]; then
+      load_tables "$(grep HERD-ENC <<<"$rules")"
+    fi
+    return 1
+  fi
   mkdir -p "${loaded_file%/*}" && list_chains >"$loaded_file"
 }
 

@@ -49,7 +49,7 @@ locate_builds() {
     key=$REPLY
     [[ -n ${built_id[$key]-} ]] || continue
     keys+=("$key")
-    release_tag "${reference_of[$name]}" "${built_id[$key]}" "${built_context[$key]-}"
+    build_tag "${reference_of[$name]}" "${built_id[$key]}" "${built_context[$key]-}"
     expected+=("${reference_of[$name]}" "$REPLY")
   done
 

@@ -20,9 +20,9 @@ connect_to_engine() {
   fi
 }
 
-# release_tag REFERENCE ID CHECKOUT_DIGEST: returns in REPLY the reference of one particular build. Editing a context in
+# build_tag REFERENCE ID CHECKOUT_DIGEST: returns in REPLY the reference of one particular build. Editing a context in
 # the checkout does not change REFERENCE, so each build of it gets a part of its ID.
-release_tag() {
+build_tag() {
   local reference=$1 id=${2#sha256:} checkout_digest=$3
   REPLY=$reference${checkout_digest:+-${id:0:12}}$architecture_tag
 }

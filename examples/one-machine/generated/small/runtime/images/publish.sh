@@ -3,18 +3,18 @@
 import common/messages docker/bundles docker/client docker/fetch docker/images
 import images/built images/catalog images/engine images/options images/progress
 
-# push_image ENGINE_ID RELEASE: Marathon apps use the reference RELEASE once herd.lock records a build, and the plain
+# push_image ENGINE_ID BUILD_TAG: Marathon apps use BUILD_TAG once herd.lock records a build, and the plain
 # reference until then.
 push_image() {
-  local engine_id=$1 release=$2 plain=$selected_reference$architecture_tag name
-  local -a names=("$release")
+  local engine_id=$1 build_tag=$2 plain=$selected_reference$architecture_tag name
+  local -a names=("$build_tag")
   report_build_step "$selected_name" push
   if [[ -n $is_dry_build ]]; then
-    log "push ($plain)" # the ID in RELEASE may not be known yet
+    log "push ($plain)" # the ID in BUILD_TAG may not be known yet
     return 0
   fi
 
-  if [[ $release != "$plain" && -z $locked_id ]]; then
+  if [[ $build_tag != "$plain" && -z $locked_id ]]; then
     names+=("$plain")
   fi
   for name in "${names[@]}"; do

@@ -4,8 +4,7 @@ import common/messages common/outcomes common/paths common/pins common/project c
 import job/decision job/definition job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
-import service/settings
-import service/status service/volumes
+import service/settings service/status service/volumes
 
 job_usage() {
   cat <<END
@@ -19,7 +18,7 @@ runs any other job unless the same definition has already succeeded on this host
 Options:
   --run           Run the job now and print its output, even if it has already succeeded; ARGUMENTs follow its own
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
-  --dry-run       Show what would be done; --plan is an alias
+  --dry-run       Show what would be done
   --status        Print the result of the last run and the time of the next one, and run the checks
   --print         Print the \`docker run\` command for this host, without the values of secrets
   --json          Print a report as JSON, and the log on the standard error
@@ -148,7 +147,7 @@ deploy_job() {
   fi
   if [[ $job_action == run ]]; then
     run_job
-    report_run on_failure
+    conclude_run on_failure
   fi
   print_service_report "$job_action"
 }
@@ -164,7 +163,7 @@ await_earlier_run() {
   fi
   finish_run
   if [[ $awaited_key == "$job_key" ]]; then
-    report_run on_failure
+    conclude_run on_failure
   fi
 }
 
@@ -212,7 +211,7 @@ run_job_now() {
     die "$waiting" "job $service is already running"
   fi
   run_job
-  report_run always
+  conclude_run always
   print_service_report ''
 }
 

@@ -31,7 +31,7 @@ isolate_host() {
   local name=$first_name.isolation.host rules
   local file=$firewall_directory/$name.rules
   rules=$(print_host_isolation)
-  if has_contents "$file" "$rules" && [[ ! -e $file.old ]] && firewall_is_active; then
+  if has_contents "$file" "$rules" && firewall_is_active; then
     return 0
   fi
   begin_change "update in place: isolation: $isolation_mode" || return 0
@@ -39,7 +39,7 @@ isolate_host() {
   if ! is_host_isolated; then
     exempt_deployed_services || return
   fi
-  with_network_lock set_rules "$name" "$rules" && with_network_lock drop_rules "$file.old"
+  with_network_lock replace_rules "$name" "$rules"
 }
 
 # The rules cannot tell the containers apart that were created before the isolation.

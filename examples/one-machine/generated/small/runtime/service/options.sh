@@ -48,7 +48,7 @@ parse_options() {
         parse_seconds wait --wait "${2-}"
         shift
         ;;
-      --dry-run | --plan) is_dry_run=yes ;;
+      --dry-run) is_dry_run=yes ;;
       *) parse_option "$1" ;;
     esac
     shift

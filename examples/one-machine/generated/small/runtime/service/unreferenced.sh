@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Reporting the connections that the service's container has tried, but that its source does not reference.
-import common/outcomes common/paths common/this_host docker/containers host/firewall host/inventory
+import common/blocks common/outcomes common/paths common/this_host docker/containers host/firewall host/inventory
 import host/isolation host/ownership service/settings
 
 readonly max_reported_connections=20 # for each protocol; an intruder may scan all ports
@@ -71,18 +71,10 @@ service_on_host_port() {
 is_at() {
   case $2 in
     container:*) return 1 ;;
-    local:*) has_address "$1" && is_in_block "$address" "${2#*:}" ;;
-    *) is_in_block "$1" "$2" ;;
+    local:*) has_address "$1" && is_in_blocks "$address" "${2#*:}" ;;
+    *) is_in_blocks "$1" "$2" ;;
   esac
 }
 
 # is_cluster_address ADDRESS
-is_cluster_address() {
-  local block
-  for block in "${isolated_blocks[@]}"; do
-    if is_in_block "$1" "$block"; then
-      return 0
-    fi
-  done
-  has_address "$1"
-}
+is_cluster_address() { is_in_blocks "$1" "${isolated_blocks[@]}" || has_address "$1"; }

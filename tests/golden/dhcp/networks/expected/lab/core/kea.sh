@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:177e72d521df79b2859b5f322d8b7d5a
+    registry.example.com:5000/kea:dafc79a348a58b27331dc25aa0c26ba8
   )
   host_network_ports=(
     67/udp

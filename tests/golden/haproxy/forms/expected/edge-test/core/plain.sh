@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/plain,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/plain,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/plain,target=/etc/hosts'
-    edge-test/haproxy:3d9c8624860f3eb051b73a3712de0027
+    edge-test/haproxy:f127fe4605add16e19b70e02bf1c6cfd
   )
   host_names=(
     edge1:10.88.0.1

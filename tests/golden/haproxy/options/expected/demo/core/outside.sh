@@ -32,7 +32,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/outside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/outside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside,target=/etc/hosts'
-    demo/haproxy:3d9c8624860f3eb051b73a3712de0027
+    demo/haproxy:f127fe4605add16e19b70e02bf1c6cfd
   )
   host_names=(
     edge1:10.0.0.1

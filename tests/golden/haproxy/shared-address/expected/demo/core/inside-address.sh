@@ -34,7 +34,7 @@ definition() {
     --env=CHECKS=8000
     --env=GROUP_ID=7
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside-address,target=/etc/hosts'
-    demo/keepalived:36e66d3fd0e2ba6e91f521ffa26ac18b
+    demo/keepalived:7b31362eb2394a0f4481713932d043d3
   )
 }
 

@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/inside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/inside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside,target=/etc/hosts'
-    demo/haproxy:3d9c8624860f3eb051b73a3712de0027
+    demo/haproxy:f127fe4605add16e19b70e02bf1c6cfd
   )
   host_network_ports=(
     8000/tcp

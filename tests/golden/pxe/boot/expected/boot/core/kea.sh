@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    boot/kea:3fa308161d75ac183a32be6d941b356f
+    boot/kea:520eae85c64b313854204cc24a6ef231
   )
   host_network_ports=(
     67/udp

@@ -33,7 +33,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    rack/tftp:403e7d660c6c3708227d9fe9130a934c
+    rack/tftp:23c3737606d718b38d8c0e772d51a9ea
   )
   host_network_ports=(
     8069/tcp

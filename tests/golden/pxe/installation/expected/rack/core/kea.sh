@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    rack/kea:ceb6208d7ab4a5b7f52846e022d6c37e
+    rack/kea:59e3c6cbb0cd153915272c4425c2b0f2
   )
   host_network_ports=(
     67/udp

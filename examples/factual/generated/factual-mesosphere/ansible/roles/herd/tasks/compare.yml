@@ -84,7 +84,7 @@
         argv: >-
           {%- set words = herd_call + ['probe'] + herd_claim + ['', '', herd_release.stdout] -%}
           {%- for entry in herd_resources if 'command' in entry -%}
-            {%- set command = entry.command + entry.options + ['--plan'] -%}
+            {%- set command = entry.command + entry.options + ['--dry-run'] -%}
             {%- set _ = words.append(entry.kind ~ ':' ~ entry.name ~ '=' ~ command | map('quote') | join(' ')) -%}
           {%- endfor -%}
           {{ words }}
@@ -95,6 +95,19 @@
   ansible.builtin.set_fact:
     herd_reports: >-
       {{ (herd_identity.results[0].stdout_lines | default([]) + herd_probe.stdout.splitlines()) | select('match', '[{]') | map('from_json') | list }}
+
+- name: Compare the tunnel with the source
+  ansible.builtin.set_fact:
+    herd_tunnel: "{{ herd_report }}"
+    herd_changes_tunnel: "{{ herd_differs }}"
+  vars:
+    herd_report: "{{ herd_reports | selectattr('kind', '==', 'tunnel') | first | default({}) }}"
+    herd_wanted: "{{ herd_cluster.get('encryption', {}) }}"
+    herd_differs: >-
+      {{ herd_is_machine and (herd_report | length > 0 if not herd_wanted else
+           herd_report.get('stage') != 'enforced' or 'key' not in herd_report or herd_report.port != herd_wanted.port
+           or herd_report.get('generation', 0) | int < herd_wanted.generation | int) }}
+  changed_when: ansible_check_mode and herd_differs | bool
 
 # A scheduler or an ensemble that cannot be examined is no obstacle, because this deployment may start or repair it.
 - name: Refuse unsafe changes
@@ -114,6 +127,9 @@
       The members of {{ report.resource }} change, which requires `herdc deploy`.
       {% endif %}
       {% endfor %}
+      {% if herd_changes_tunnel | bool and groups.herd_hosts | difference(herd_selected + groups.herd_schedulers | default([])) %}
+      This run changes the encryption, which would cut off the hosts that --limit excludes. Only `herdc deploy` can add a host while another is down.
+      {% endif %}
       {{ ' ' }}
 
 # A resource has no report before Docker is installed, or before its first launch.

@@ -6,6 +6,7 @@ ansible_pipelining: true # noqa: var-naming
 herd_tree: "{{ role_path | dirname | dirname | dirname }}"
 herd_is_first: "{{ inventory_hostname == ansible_play_hosts[0] }}"
 herd_has_failed: "{{ 'herd_failed' in groups or ansible_play_hosts | length < herd_selected | length }}"
+herd_tunnel_hosts: "{{ herd_selected | reject('in', groups.herd_schedulers | default([])) | list }}"
 
 # The remaining variables describe `herd_host`, which a task sets if it acts on another host.
 herd_host: "{{ inventory_hostname }}"
