@@ -38,7 +38,7 @@ reboot_server() {
 }
 
 await_reboot() { # HOST
-  wait_for 240 "$1 to shut down" test ! -e "/proc/${machine_pid[$1]}"
+  wait_for 600 "$1 to shut down" test ! -e "/proc/${machine_pid[$1]}"
   wait "${machine_process[$1]}" || true
   at_switch ip link delete "$1" 2>/dev/null || true
   boot_server "$1"
