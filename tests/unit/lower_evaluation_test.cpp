@@ -21,8 +21,10 @@ struct Project {
   Lowered lowered;
 
   explicit Project(const std::string& text, const Limits& limits = {}, const Lock& lock = {}) {
-    files.add("cluster.herd",
-              "cluster demo { domain = \"example.com\", targets { mesos = \"1.11\" } }\n" + text);
+    files.add(
+        "cluster.herd",
+        "cluster demo { domain = \"example.com\", encryption = false, targets { mesos = \"1.11\" } }\n" +
+            text);
     files.add("key.asc", "a key");
     for (const std::string module : {"haproxy", "bind", "kea"}) {
       standard.add(module + "/" + module + ".herd",
