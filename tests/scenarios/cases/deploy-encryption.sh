@@ -17,6 +17,7 @@ service sender {
   args   = ["python3", "-u", "/etc/sender.py", "$marker", "$vip", "$(addresses | xargs)"]
   config { content { "/etc/sender.py" = template("sender.py") } }
   ports { discard = "9/udp" }
+  health { command = ["true"] }
 }
 END
 cp "$scenarios/deploy/marker_sender.py" "$source/sender.py"
