@@ -34,7 +34,7 @@ class Encryption(Case):
         source = (self.directory / "cluster.herd").read_text()
         self.write("cluster.herd", re.sub(r"(?m)^(cluster \S+ \{)", r"\1\n  encryption = true\n", source))
         ports = sorted(" ".join(line.split()[:2]) for line in self.exceptions())
-        self.assertEqual(ports, ["tcp 22:22", "tcp 53:53", "tcp 8069:8069", "tcp 8081:8081", "udp 53:53",
+        self.assertEqual(ports, ["tcp 22:22", "tcp 53:53", "tcp 8069:8069", "tcp 8180:8180", "udp 53:53",
                                  "udp 65000:65499", "udp 67:67", "udp 68:68", "udp 69:69"])
 
     def test_init_turns_it_on_for_public_addresses(self):
