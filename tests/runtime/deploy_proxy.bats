@@ -369,9 +369,9 @@ END
 
 @test "draining a host spares leaders, private ports and the last healthy server" {
   printf '%s\n' 'backend master' '  http-check expect string elected_time' '  server ops2 10.0.0.2:5050' \
-    'backend primary' '  default-server on-marked-down shutdown-sessions' '  server ops2 10.0.0.2:5432' \
+    'backend db' '  default-server on-marked-down shutdown-sessions' '  server ops2 10.0.0.2:5432' \
     'backend own' '  server a:local a:80' 'backend last' '  server a:ops2 10.0.0.2:90' >>"$CONFIG"
-  start_proxy "'servers=web/ops1 web/ops2 master/ops1 master/ops2 primary/ops1 primary/ops2 own/a:local own/b last/a:ops2'"
+  start_proxy "'servers=web/ops1 web/ops2 master/ops1 master/ops2 db/ops1 db/ops2 own/a:local own/b last/a:ops2'"
   deploy exclude 60 lb '' ops2 local
   assert_changes 'web/ops2 state maint'
   assert_report routes lb '"notes":["route last of proxy lb still uses ops2, because it has no other healthy server"]'
