@@ -156,8 +156,9 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
     }
   }
 
-  if (const auto tunnel = topology::encryption_of(model))
+  if (const auto tunnel = topology::encryption_of(model)) {
     root.put("encryption", describe_tunnel(model, tunnel));
+  }
 
   auto& resources = root.put("resources", Document::array(span));
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {

@@ -82,8 +82,9 @@ void Survey::find_firewalls() {
   if (!has_new_host && !has_new_peer) return;
   auto others = known_.other_machines();
   for (const auto& host : scope.cluster.hosts) {
-    if (has_new_peer && host.is_agent && !host.is_retired && !scope.hosts.contains(host.name))
+    if (has_new_peer && host.is_agent && !host.is_retired && !scope.hosts.contains(host.name)) {
       others.insert(host.name);
+    }
   }
   known_.identify(others);
   for (const auto& host : others) {
