@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import ctest
+import evidence
 import frozen
 import inputs
 import record
@@ -164,6 +165,7 @@ def read_keys(root, tests):
 def run_recorded(root, build, tests, keys, options, deadline=math.inf):
     """Runs slow tests, and records each result as soon as it is known. Returns the outcomes."""
     variant = next((name for name in VARIANTS if os.environ.get(name)), None)
+    names = [test.name for test in recorded(ctest.list_tests(build))]
     outcomes = []
 
     def on_outcome(outcome):
@@ -181,6 +183,7 @@ def run_recorded(root, build, tests, keys, options, deadline=math.inf):
             line += "  not recorded, because its inputs changed while it ran"
         elif not is_ci():
             record.add(RECORD, outcome, keys[outcome.name], since=STARTED, exists=declared.has_entry)
+            evidence.write(ROOT, names, record.read(RECORD))
         print(line, flush=True)
 
     schedule.run(build, tests, schedule.history(record.read(RECORD), tests, keys), options.jobs, deadline, on_outcome)
@@ -246,7 +249,7 @@ def run_stale(options):
             if test.name not in started and test.name in entries and entries[test.name].result == ctest.FAILED:
                 print(f"{test.name} failed earlier and did not fit; run it with -R")
         if outcomes:
-            print(f"next: commit {RECORD.relative_to(ROOT)}")
+            print(f"next: commit {RECORD.relative_to(ROOT)} and {evidence.PAGE}")
         return print_summary(outcomes, skips_fail=is_ci())
 
 

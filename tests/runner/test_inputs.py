@@ -1,4 +1,4 @@
-"""Checks the declarations in tests/inputs.toml against the tests of the build directory in the first argument."""
+"""Checks tests/inputs.toml and tests/evidence.toml against the tests of the build directory in the first argument."""
 import fnmatch
 import re
 import sys
@@ -6,8 +6,10 @@ import unittest
 from pathlib import Path
 
 import ctest
+import evidence
+import record
 from inputs import Inputs
-from main import ROOT, SETS, STALE_SETS, recorded
+from main import RECORD, ROOT, SETS, STALE_SETS, recorded
 
 TESTS = recorded(ctest.list_tests(sys.argv.pop(1)))
 INPUTS = Inputs(ROOT)
@@ -66,6 +68,22 @@ class Declarations(unittest.TestCase):
             declared = {Path(path).parts[1] for path in INPUTS.of(test.name) if path.startswith("stdlib/")}
             with self.subTest(test.name):
                 self.assertEqual(set(MODULE.findall(own)) - declared - {"debian"}, set())
+
+
+class Evidence(unittest.TestCase):
+    names = [test.name for test in TESTS]
+
+    def test_each_pattern_matches_a_test(self):
+        for row in evidence.read_rows(ROOT):
+            self.assertEqual([pattern for pattern in row["tests"] if not fnmatch.filter(self.names, pattern)], [])
+
+    def test_each_test_is_in_a_row(self):
+        listed = {name for row in evidence.read_rows(ROOT) for name in evidence.tests_of(row, self.names)}
+        self.assertEqual({test.name for test in TESTS if test.set != "soak"} - listed, set())
+
+    def test_the_table_agrees_with_the_record(self):
+        self.assertEqual((ROOT / evidence.PAGE).read_text(),
+                         evidence.updated_page(ROOT, self.names, record.read(RECORD)), evidence.__doc__)
 
 
 class Reach(unittest.TestCase):

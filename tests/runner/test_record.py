@@ -9,6 +9,7 @@ import unittest
 from pathlib import Path
 
 import ctest
+import evidence
 import record
 import schedule
 
@@ -33,6 +34,8 @@ FILES = {
         own = { slow = ["NAME.sh"] }
         groups = { shared = ["library"] }
         tests = { "slow/one" = ["@shared", "guide.md#sh host"], "slow/two" = ["library"], "slow/random" = [] }""",
+    evidence.ROWS: 'row = [{ subject = "Scripts", programs = "sh", tests = ["slow/one", "slow/t*"] }]',
+    evidence.PAGE: f"Before\n{evidence.BEGIN}{evidence.END}After\n",
     "one.sh": "exit 0\n",
     "two.sh": "exit 0\n",
     "library/script.sh": "echo\n",
@@ -87,6 +90,15 @@ class Runner(unittest.TestCase):
         while not (self.root / name).exists():
             self.assertLess(time.monotonic(), limit, f"{name} did not appear")
             time.sleep(0.05)
+
+    def test_the_table_names_each_test_without_a_pass(self):
+        self.write("one.sh", "exit 1\n")
+        self.run_tests("-R", "slow/one", status=1)
+        page = self.root / evidence.PAGE
+        self.assertIn("| Scripts | sh | 0 of 2. **Failed:** `slow/one`. **Not run:** `slow/two` |", page.read_text())
+        self.write("one.sh", "exit 0\n")
+        self.run_stale()
+        self.assertRegex(page.read_text(), r"(?s)^Before\n.*\| Scripts \| sh \| 2 of 2, since [-\d]+ \|\n.*After\n$")
 
     def test_only_declared_inputs_make_a_test_stale(self):
         self.assertEqual(self.run_stale(), ["slow/one", "slow/two"])
