@@ -7,8 +7,8 @@
 #include "compiler/cli/remote.h"
 #include "compiler/cli/restoration.h"
 #include "compiler/deploy/checkout/builds.h"
+#include "compiler/deploy/checkout/deploy_checkout.h"
 #include "compiler/deploy/checkout/generated_secrets.h"
-#include "compiler/deploy/checkout/release.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
 
@@ -240,7 +240,7 @@ class DeployCommand {
     deploy::BuildRequest request{.network = options_.remote.build_network,
                                  .signing_key = options_.remote.signing_key,
                                  .identities = ssh_identities(options_, environment_),
-                                 .confirm = [this](const auto& question) { return confirm(question); }};
+                                 .ask = [this](const auto& question) { return confirm(question); }};
     if (const auto& patterns = options_.remote.build_hosts; !patterns.empty()) {
       const auto hosts = remote_.find_hosts(patterns, "--build-host");
       if (!hosts) return fail(hosts.failure().message);

@@ -144,7 +144,7 @@ bool ImageBuilds::forget_lost_builds() {
   // An image that no service runs is on no host. It is needed only to build another one.
   auto lost = find_lost(deployed);
   lost.merge(find_lost(parents_of(checkout_.outdated_images())));
-  while (!lost.empty()) {
+  while (!lost.empty()) {  // each image that becomes outdated needs its own parents
     auto builds = cluster().model.builds;
     for (const auto& key : lost) {
       emit_(Event::finding(fmt::format("note: {} is built again, because no reachable machine has it", key)));
@@ -181,7 +181,7 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
   if (!host) return check(host.failure());
   const auto title = fmt::format("Build {}{} ({})", count_noun(builds.size(), "image"),
                                  host->empty() ? "" : " on " + *host, join(keys_of(builds), ", "));
-  if (!host->empty() && !request.confirm(title + ", and install Docker there if it is missing?")) {
+  if (!host->empty() && !request.ask(title + ", and install Docker there if it is missing?")) {
     return false;
   }
 

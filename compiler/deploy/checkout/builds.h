@@ -7,13 +7,13 @@
 namespace herdc::deploy {
 
 struct BuildRequest {
-  Names build_hosts = {};        ///< those that are preferred to the local Docker engine
+  Names build_hosts = {};        ///< the hosts that are preferred to the local Docker engine
   std::string network = {};      ///< empty for Docker's default
   Secrets passwords = {};        ///< of the registries
   std::string signing_key = {};  ///< this and the next are the arguments of `SignedBuilds::choose_key`
   Words identities = {};
-  /// Asks whether to use a host.
-  std::function<bool(const std::string& question)> confirm = {};
+  /// Asks the user whether to build on a host.
+  std::function<bool(const std::string& question)> ask = {};
 };
 
 /// Gives each image of a checkout a build. New builds are recorded in herd.lock, or else signed if the
@@ -21,7 +21,7 @@ struct BuildRequest {
 /// declined.
 class ImageBuilds {
  public:
-  /// `hosts` returns those of the checkout's last compilation.
+  /// `hosts` returns the hosts of the checkout's last compilation.
   ImageBuilds(Checkout& checkout, pin::RegistryLogins& logins, std::function<Hosts()> hosts,
               const EventSink& emit, Environment& environment);
 
@@ -36,8 +36,9 @@ class ImageBuilds {
   /// Builds and audits the outdated images, on one Docker engine for each architecture, and records them.
   bool build_outdated(const BuildRequest& request);
 
-  /// Keeps a host that has supplied herd.lock from supplying an image too. Only the `known` builds and the
-  /// signed ones are exempt. Returns false for any other if the project signs its builds.
+  /// Checks the builds of sources that came from the hosts, because a host could forge a build together with
+  /// its image. If a build is not among the `known` ones, no host may supply images any more. If the project
+  /// signs its builds, such a build must be signed instead, or this returns false.
   bool distrust_unsigned_builds(const Builds& known);
 
   const ImageSuppliers& suppliers() const { return suppliers_; }

@@ -281,7 +281,8 @@ Snapshot take_snapshot(const SourceCollector& collector, const tools::Project& p
   auto candidates = copied_files(snapshot, model);
   if (candidates.empty()) return snapshot;
 
-  // Only git knows the user's own rules. They say nothing about a project that they ignore as a whole.
+  // Only git knows all of the user's ignore rules. If they match the entry file too, they ignore the whole
+  // project, and so do not identify its private files.
   candidates.insert(project.entry);
   const auto ignored = platform::ignored_files(project.root, candidates, environment);
   if (std::ranges::count(ignored, project.entry) == 0) {

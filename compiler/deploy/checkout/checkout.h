@@ -22,8 +22,8 @@ class Checkout {
     std::string output_directory;  ///< the parent of the generated directories
     bool is_dry_run = false;       ///< herd.lock changes only in memory, and no file is written
     bool is_locked = false;        ///< a missing pin or project ID is an error
-    std::optional<std::string> signers =
-        {};  ///< see `read_signers`; builds then never reach the file herd.lock
+    /// The result of `read_signers`. If it is set, builds are never written to herd.lock.
+    std::optional<std::string> signers = {};
   };
 
   /// The callbacks of the command.
@@ -60,9 +60,9 @@ class Checkout {
   /// Reads the build contexts, and sets `outdated_images`.
   bool find_outdated_images();
   const std::vector<pin::OutdatedBuild>& outdated_images() const { return outdated_; }
+  enum class Contexts { complete, placeholders };
   /// Requires a build of each image in herd.lock, for a version that cannot be built again. If the build
   /// contexts are `placeholders`, they are not compared with the builds.
-  enum class Contexts { complete, placeholders };
   bool require_recorded_builds(Contexts contexts);
   /// Requires that herd.lock and the generated files are up to date, for `--locked`. That includes the
   /// builds, unless they are signed.
@@ -88,18 +88,18 @@ class Checkout {
   bool is_lock_current() const;
   bool is_generated() const;
   bool fail(const std::string& message) const;
-  /// Works like `fail`, with the message of a command that contacts no host.
+  /// Works like `fail`, but prints "herdc: MESSAGE", as the commands that contact no host do.
   bool fail_locally(const Failure& failure) const;
 
   tools::Project& project_;
   const Settings settings_;
   const Observer observer_;
   Environment& environment_;
-  bool is_in_memory_ =
-      settings_.is_dry_run;  ///< changes of herd.lock and the generated files are not written
+  /// If set, changes of herd.lock and the generated files are not written.
+  bool is_in_memory_ = settings_.is_dry_run;
   std::optional<platform::TemporaryDirectory> temporary_;  ///< set for signed builds
-  tools::Project collected_;
-  SourceCollector* collector_ = nullptr;  ///< the files of `collected_`
+  tools::Project collected_;                               ///< `project_`, read through `collector_`
+  SourceCollector* collector_ = nullptr;                   ///< the files of `collected_`
   std::unique_ptr<tools::CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
   std::vector<pin::OutdatedBuild> outdated_;

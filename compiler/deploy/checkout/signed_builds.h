@@ -37,8 +37,8 @@ class SignedBuilds {
   /// Returns the build to use for each image of `cluster`, whose contexts must have their digests. `locked`
   /// are the builds in herd.lock.
   ///
-  /// The latest signed build takes precedence, because it may have replaced a lost one in herd.lock. If there
-  /// is neither, the result has the latest build of other files, which counts as outdated.
+  /// The latest signed build takes precedence, because it may have replaced a lost one in herd.lock. If
+  /// neither matches the present build context, the result has an earlier build, which counts as outdated.
   Builds select(const pipeline::Cluster& cluster, const Builds& locked);
   /// Returns the keys of the images for which `select` has rejected a signature, and found no other build,
   /// since the last call.
@@ -82,8 +82,8 @@ class SignedBuilds {
   const platform::TemporaryDirectory directory_;
   std::string key_file_;
   std::map<std::string, Entry> entries_;  ///< by their line, of which each host has a copy
-  std::vector<std::vector<Entry*>>
-      lists_;  ///< those of each call of `add`, the last one to be deployed at the end
+  /// The entries of each call of `add`. In each list, the most recently deployed entry is last.
+  std::vector<std::vector<Entry*>> lists_;
   Names rejected_;
 };
 

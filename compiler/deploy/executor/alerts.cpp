@@ -11,7 +11,7 @@
 namespace herdc::deploy {
 namespace {
 
-// In intervals of the alerts.
+// In multiples of `interval_seconds`.
 constexpr int silence_length = 8, renewal_period = 2, test_length = 4;
 constexpr std::chrono::seconds slowest_report(120);
 
@@ -60,6 +60,7 @@ Silence::~Silence() {
   if (!renewals_.joinable()) return;
   renewals_.request_stop();
   renewals_.join();
+  // The last renewal gives the hosts a whole silence in which to report their new state.
   if (!was_interrupted()) notify(hosts_, arguments_);
 }
 

@@ -14,10 +14,10 @@ struct Event {
     progress,  ///< work on a host or an image has started or advanced
     waiting,   ///< that work was refused for now, and will be repeated
     done,
-    log,     ///< output of a script, which is shown only on request
-    output,  ///< output that the user has asked for
-    finding,
-    note,
+    log,      ///< output of a script, which is shown only on request
+    output,   ///< output that the user has asked for
+    finding,  ///< a warning or a remark for the standard error, whose message has its own prefix
+    note,     ///< a manual step
     error,
     summary,
   };

@@ -157,7 +157,7 @@ class HostClient {
 
   /// Creates a volume that no service may use yet, and returns its storage.
   TextAnswer receive(const DataMove::Volume& volume) const;
-  /// Each prepares a host for `copy_from`. The first one measures the volume.
+  /// Each prepares a host for `copy_from`: the old one, which also measures the volume, and the new one.
   TransferAnswer offer_volume(const std::string& storage) const;
   Answer expect_volume(const std::string& storage, std::int64_t bytes) const;
   enum class Pass { first, last, repair, verify };
@@ -169,7 +169,8 @@ class HostClient {
   Answer seal_volumes(const DataMove& move) const;
   Answer leave_volumes(const DataMove& move) const;
   Answer thaw_volumes(const DataMove& move) const;
-  /// Leaves the container running, until `end_surge` stops it or `discard_test` kills it.
+  /// Starts a container that no client can reach. It runs until `end_surge` stops it or `discard_test` kills
+  /// it.
   Answer test_service(const Service& service) const;
   Answer discard_test(const Service& service) const;
   Answer open_volumes(const DataMove& move) const;
@@ -240,18 +241,19 @@ class HostClient {
 
   // --- Alerts ---
 
-  /// Runs the command of the cluster's alerts. Exits with status 3 if the notifier is not running here.
+  /// Runs the command of the cluster's alerts. The answer is waiting if the notifier is not running here.
   Answer notify(const Words& arguments) const;
   /// Adds a test alert to the host's report, and waits for its message. The log describes each receiver.
   Answer test_alerts(std::chrono::seconds limit) const;
 
   // --- Maintenance ---
 
-  /// The alerts do not excuse a host that is drained only until the end of the command.
+  /// Records whether the host is drained. If that `is_temporary`, it lasts only until the end of the command,
+  /// and does not suppress the host's alerts.
   Answer mark(HostState state, bool is_temporary) const;
   Answer reboot(const Reboot& reboot) const;
   enum class System { same, reinstalled };
-  /// Exits with status 3 until the host has booted that system. Takes the lock again.
+  /// Takes the lock again. The answer is waiting until the host has booted that system.
   Answer confirm_boot(System system) const;
   /// Reports the reasons against a reinstallation.
   ReportAnswer check_reinstallation() const;

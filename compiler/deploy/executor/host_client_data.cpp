@@ -1,9 +1,8 @@
 // The operations of `HostClient` that move data. runtime/deploy/moves.sh describes their order.
 
-#include <fmt/format.h>
 #include <herdc/embedded_relay_script.h>
 
-#include <ranges>
+#include <array>
 
 #include "compiler/deploy/executor/host_client.h"
 #include "compiler/support/base/assert.h"

@@ -40,6 +40,7 @@ class Hosts {
 
   /// Returns a host of the cluster, or a local one without a group for a launcher that runs on this machine.
   const Deployment::Host& operator[](const std::string& name) const { return hosts_.at(name); }
+  /// Returns whether `name` is a host of the cluster, which may be an agent, and not such a local one.
   bool is_machine(const std::string& name) const { return !hosts_.at(name).group.empty(); }
   /// Returns all hosts of the cluster, also those outside the scope.
   Names machines() const;

@@ -23,7 +23,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Limits the decompressed size of all files in an archive.
-constexpr std::uint64_t unpack_allowance = std::uint64_t{32} << 30;
+constexpr std::uint64_t max_unpacked_bytes = std::uint64_t{32} << 30;
 
 /// Returns the path of a blob in an archive. The "sha256:" of `digest` is optional.
 std::string member_of(const std::string& digest) {
@@ -32,7 +32,7 @@ std::string member_of(const std::string& digest) {
 
 /// Calls `read` with the decompressed bytes of `stream`.
 Status read_decompressed(const ByteStream& stream, const std::function<Status(const ByteStream&)>& read) {
-  oci::Budget budget(unpack_allowance);
+  oci::Budget budget(max_unpacked_bytes);
   auto peeked = oci::peek([&] {
     auto chunk = stream();
     if (chunk) budget.count_read(chunk->size());
@@ -55,8 +55,8 @@ Status ImageArchives::store_blob(const ByteStream& contents, Additions& added) {
   auto chunk = contents();
   for (; chunk && !chunk->empty(); chunk = contents()) {
     added.bytes += chunk->size();
-    if (added.bytes > unpack_allowance) {
-      return Failure{"the image is larger than " + format_size(unpack_allowance)};
+    if (added.bytes > max_unpacked_bytes) {
+      return Failure{"the image is larger than " + format_size(max_unpacked_bytes)};
     }
     hash.update(*chunk);
     if (!(file << *chunk)) return platform::system_failure("write", path);

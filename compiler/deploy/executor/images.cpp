@@ -100,8 +100,8 @@ Status provide_parents(const Hosts& hosts, const ImageBuild& build, const Words&
   return success();
 }
 
-/// Returns the images that herdc builds for services on a host, by reference. Its report only selects among
-/// these.
+/// Returns the images that herdc builds for services on a host, by reference. The host's report only selects
+/// among these, so that it cannot request any other image.
 std::map<std::string, Deployment::Image> own_images(const std::vector<const Deployment::Service*>& services,
                                                     const Deployment::Host& host) {
   std::map<std::string, Deployment::Image> own;
@@ -121,7 +121,7 @@ class ImageSender {
 
   /// Unless `is_complete`, omits the layers that the host reports to have.
   Answer send(const Deployment::Image& image, bool is_complete) const {
-    tell("exporting " + image.name);
+    show_progress("exporting " + image.name);
     const auto layers = archives_.unpack(image);
     if (!layers) return {status_not_sent, layers.failure().message};
     const auto omitted = is_complete ? 0 : host_.count_layers(*layers).count;
@@ -137,16 +137,16 @@ class ImageSender {
       const auto chunk = (*archive)();
       sent += chunk ? chunk->size() : 0;
       const auto percent = sent * 20 / size * 5;  // in steps of 5
-      if (percent != shown_percent) tell(message, {fmt::format("{} %", percent)});
+      if (percent != shown_percent) show_progress(message, {fmt::format("{} %", percent)});
       shown_percent = percent;
       return chunk;
     };
-    tell(message);
+    show_progress(message);
     return host_.load_image(input);
   }
 
  private:
-  void tell(std::string message, Words details = {}) const {
+  void show_progress(std::string message, Words details = {}) const {
     emit_(Event::progress(std::move(message), std::move(details)).on(host_.name()).about("images"));
   }
 

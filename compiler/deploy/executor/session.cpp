@@ -26,7 +26,8 @@ bool present(Plan& plan, const EventSink& emit) {
   return plan.refusals.empty();
 }
 
-/// Runs an operation on each machine, even after an interrupt. Returns false after an error event.
+/// Runs an operation on each host in the scope that is neither an agent nor retired, even after an interrupt.
+/// Returns false after an error event.
 bool on_all_machines(const Hosts& hosts, const EventSink& emit,
                      const std::function<Answer(const HostClient&)>& operation) {
   auto machines = hosts.scope.hosts;
@@ -193,9 +194,9 @@ class Session {
   ClusterLock lock_{hosts_, request_.is_dry_run};
   Survey survey_{hosts_, known_, emit_};
   RecordStore records_{hosts_, known_, emit_};
-  const Hooks hooks_{.between_batches = [this] { lock_.refresh(); },
+  const Hooks hooks_{.keep_lock = [this] { lock_.refresh(); },
                      .redeploy = [this](const std::string& host) { return redeploy(host); },
-                     .confirm = request_.ask};
+                     .ask = request_.ask};
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;
   Clock::time_point start_ = Clock::now();

@@ -14,7 +14,7 @@ struct Request {
   bool is_dry_run = false;
   /// Is called after the planned changes have been reported, and before the first is made.
   std::function<bool()> confirm = [] { return true; };
-  /// Asks a question about something that only a step could find out.
+  /// Asks the user a question that arises during a step, such as whether to restore the backup that it found.
   std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };
   HistoryEntry entry = {};    ///< is added to the history if the command changes something
   std::string snapshot = {};  ///< the result of `write_snapshot`, which is stored with the entry

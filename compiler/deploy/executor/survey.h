@@ -23,7 +23,8 @@ class Survey {
   /// route.
   void find_excluded_parties();
 
-  /// Identifies the machines outside the scope if a host is new, because their firewalls must admit it.
+  /// Identifies the machines outside the scope if a host is new, or is joining the tunnel, because their
+  /// firewalls and tunnels must admit it.
   void find_firewalls();
 
   /// Finds the reasons against the reinstallation of `targets`.

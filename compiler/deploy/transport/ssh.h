@@ -67,7 +67,7 @@ class SshTransport : public Transport {
   std::atomic<int> running_ = 0;         ///< the number of first attempts in progress
   std::counting_semaphore<> retries_;    ///< limits the number of concurrent retries
   std::mutex mutex_;                     ///< guards the members below
-  std::set<std::string> need_password_;  ///< hosts; the others never receive it
+  std::set<std::string> need_password_;  ///< the hosts whose sudo needs it; no other receives it
   std::set<std::string> have_shared_;    ///< the hosts that have received shared files
 };
 

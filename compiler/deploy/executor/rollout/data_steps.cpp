@@ -35,7 +35,8 @@ std::string describe_backup_time(std::time_t time) {
   return fmt::format("{:%F %T} UTC, {} ago", fmt::gmtime(time), age);
 }
 
-/// Carries out one move. Its copy of that learns the names of the anonymous volumes.
+/// Carries out one move. It keeps its own `DataMove`, in which `receive` fills in the storage of each volume,
+/// because only the new host can name an anonymous one.
 class Mover {
  public:
   Mover(DataMove move, const Attempt& attempt)
@@ -68,7 +69,8 @@ class Mover {
     if (answer.ok()) answer = test_services();
     if (!answer.ok()) return go_back(answer);
 
-    // There is no way back from here, because a test that ends in order may have effects elsewhere.
+    // There is no way back from here, because a test container that shuts down cleanly may have effects
+    // outside its volumes. `go_back` kills it instead.
     const auto host = new_host_.tolerating(1);
     for (const auto* service : tested_services()) {
       if (auto ended = host.end_surge({*service}); !ended.ok()) return ended;
@@ -91,7 +93,7 @@ class Mover {
     rollout_.progress.tell(attempt_.step, Event::progress(activity));
   }
 
-  /// Makes a script's request to wait, which no later round would help, a failure.
+  /// Turns a waiting answer into a failure, where repeating the step in a later round would not help.
   static Answer as_failure(Answer answer, const std::string& reason) {
     if (answer.is_waiting()) answer = Answer::failure(reason + ":\n" + answer.log);
     return answer;
@@ -109,7 +111,7 @@ class Mover {
     show(fmt::format("{} {}", activity, volume.name));
     auto shown = MoveTimes::Clock::now();
     return new_host_.copy_from(old_host(), volume, pass, [&](std::string_view percentage) {
-      rollout_.hooks.between_batches();
+      rollout_.hooks.keep_lock();
       if (MoveTimes::Clock::now() - shown < std::chrono::seconds(2)) return;
       shown = MoveTimes::Clock::now();
       show(fmt::format("{} {}: {}", activity, volume.name, percentage));
@@ -208,8 +210,8 @@ class Mover {
 
     rollout_.emit(Event::summary(
         fmt::format("The latest backup of {} is from {}.", volume.name, describe_backup_time(*time))));
-    return rollout_.hooks.confirm("Restore it?") ? Answer::success()
-                                                 : Answer::failure("the restore was declined");
+    return rollout_.hooks.ask("Restore it?") ? Answer::success()
+                                             : Answer::failure("the restore was declined");
   }
 
   Answer restore() {
@@ -239,8 +241,8 @@ class Mover {
     return move_.has_old_copy() ? old_host().leave_volumes(move_) : Answer::success();
   }
 
-  /// Returns the services that need no other one of the move, which their test could not reach. A restore has
-  /// no tests, because the user has given up the old copy.
+  /// Returns the services to test. One that needs another service of the move is left out, because it could
+  /// not reach that one's test container. A restore has no tests, because the user has given up the old copy.
   std::vector<const Deployment::Service*> tested_services() const {
     auto services = move_.services;
     std::erase_if(services, [&](const auto* service) {
@@ -257,7 +259,7 @@ class Mover {
     auto result = Answer::success();
     for (const auto* service : tested_services()) {
       show(fmt::format("testing {} where no client can reach it", service->name));
-      has_tests_ = true;
+      has_started_tests_ = true;
       const auto answer = new_host_.test_service(*service);
       if (!answer.ok()) return as_failure(answer, service->name + " has not become healthy");
       result.notes.insert(result.notes.end(), answer.notes.begin(), answer.notes.end());
@@ -271,9 +273,8 @@ class Mover {
     show("returning to the old copy");
     const int interrupts = platform::InterruptCounter::count();
     for (const auto* service : tested_services()) {
-      if (has_tests_) {
-        new_host_.tolerating(interrupts).discard_test(*service);  // no client reaches one that stays
-      }
+      // A failure is harmless, because no client can reach a test container.
+      if (has_started_tests_) new_host_.tolerating(interrupts).discard_test(*service);
     }
     const auto host = old_host().tolerating(interrupts);
     if (const auto answer = host.thaw_volumes(move_); !answer.ok()) {
@@ -296,7 +297,7 @@ class Mover {
   const Attempt& attempt_;
   Rollout& rollout_;
   const HostClient& new_host_;
-  bool has_tests_ = false;
+  bool has_started_tests_ = false;
 };
 
 void note_old_copies(const DataMove& move, Rollout& rollout) {

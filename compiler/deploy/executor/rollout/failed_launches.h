@@ -25,9 +25,10 @@ class FailedLaunches {
   bool is_held_up(const Step& step) const;
 
   const Scope& scope_;
-  Names launchers_;
-  Names broken_;                    ///< the apps and jobs that have failed or were skipped
-  bool has_skipped_party_ = false;  ///< of a handover, on whose order the later ones rely
+  Names launchers_;  ///< the launchers that have failed or were skipped
+  Names broken_;     ///< the apps and jobs that have failed or were skipped
+  /// Set once a party of a handover has been skipped. The later parties rely on it, so they are skipped too.
+  bool has_skipped_party_ = false;
 };
 
 }  // namespace herdc::deploy

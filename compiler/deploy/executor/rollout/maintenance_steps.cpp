@@ -19,7 +19,7 @@ Answer await_boot(HostClient::System system, int seconds, const Attempt& attempt
       Clock::now() + std::chrono::seconds(std::max(seconds, rollout.hosts.settings.wait_seconds));
   while (true) {
     platform::pause(std::chrono::seconds(3));
-    rollout.hooks.between_batches();
+    rollout.hooks.keep_lock();
     auto answer = attempt.host.confirm_boot(system);
     const bool is_booting = answer.is_lost() || answer.is_waiting();
     if (!is_booting || rollout.progress.must_stop() || Clock::now() >= deadline) return answer;
@@ -34,6 +34,7 @@ Status export_images(const Hosts& hosts, const std::string& host, ImageArchives&
     std::ranges::copy_if(service->images, std::back_inserter(images),
                          [&](const auto& image) { return image.architecture == hosts[host].architecture; });
   }
+  // A host that runs the image of stdlib/registry loses the registry too.
   if (hosts.scope.cluster.has_registry &&
       std::ranges::count(images, "registry", &Deployment::Image::name) == 0) {
     return success();

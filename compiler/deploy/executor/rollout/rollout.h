@@ -5,9 +5,11 @@
 namespace herdc::deploy {
 
 struct Hooks {
-  std::function<void()> between_batches = [] {};               ///< is called regularly
+  /// Refreshes the lock. Steps that take long, such as a reboot or a copy, call it too, from their threads.
+  std::function<void()> keep_lock = [] {};
   std::function<bool(const std::string& host)> redeploy = {};  ///< carries out a `Redeploy`
-  std::function<bool(const std::string& question)> confirm = [](const std::string&) { return true; };
+  /// See `Request::ask`.
+  std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };
 };
 
 struct RolloutResult {

@@ -25,7 +25,7 @@ std::map<std::string, Words> Traffic::servers_of(const Deployment::Service& serv
     for (const auto& proxy_host : proxy.hosts) {
       // Only the host's own proxy reaches a private port. For an outdated proxy, it may still be published.
       const bool may_have_server = !route.is_local || proxy_host == host || outdated.contains(proxy_host);
-      if (may_have_server && !lost_proxies_.contains(proxy_host)) {
+      if (may_have_server && !lost_proxy_hosts_.contains(proxy_host)) {
         servers[proxy_host].push_back(route.server_prefix + host);
       }
     }
@@ -78,7 +78,7 @@ Traffic::Drained Traffic::drain(const Batch& batch, const Surges& surges) {
     if (answer.is_lost() && !scope_.hosts.contains(host)) {  // it is probably excluded because it is down
       progress_.note(host, "the proxy was not drained: " + answer.reason());
       drained.proxy_hosts.erase(host);
-      lost_proxies_.insert(host);
+      lost_proxy_hosts_.insert(host);
     } else if (answer.is_waiting()) {
       refusal = answer.reason();
     } else if (!answer.ok()) {

@@ -54,7 +54,7 @@ class Traffic {
   const Scope& scope_;
   const Plan& plan_;
   Progress& progress_;
-  Names lost_proxies_;  ///< hosts outside the scope that could not be reached
+  Names lost_proxy_hosts_;  ///< those outside the scope that could not be reached
 };
 
 /// Returns the `endpoints` that `host` has reported, except those that would let it send the requests of the

@@ -20,7 +20,7 @@ bool require_part(const std::map<std::string, Type>& answers, const Step& step, 
     if (answer.is_lost()) rollout.progress.abandon(host);
     rollout.progress.fail(Step{step.work, host, step.action}, answer);
   }
-  rollout.hooks.between_batches();
+  rollout.hooks.keep_lock();
   return !rollout.progress.must_stop();
 }
 

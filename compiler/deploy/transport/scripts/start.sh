@@ -11,7 +11,7 @@
 # With `files`, the input starts with an archive, and the first argument is a script in it or in the shared files. Those
 # arrive as its member shared.tar.gz, and only for root, who alone can write to `parent`.
 kept=$parent/herd-shared.tar.gz
-# The file stays open, because another run may replace it. The status asks for the files again.
+# The file stays open, because another run may replace it. Status 75 makes ssh.cpp send the files again.
 if [ -n "$digest" ]; then
   [ -f "$kept" ] || exit 75
   exec 4<"$kept"

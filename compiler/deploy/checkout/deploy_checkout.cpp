@@ -1,4 +1,4 @@
-#include "compiler/deploy/checkout/release.h"
+#include "compiler/deploy/checkout/deploy_checkout.h"
 
 #include "compiler/deploy/executor/local_history.h"
 
