@@ -51,7 +51,7 @@ require_free_lock() {
   die "$locked" "another deployment holds the lock: $holder"
 }
 
-# take_lock OWNER BREAK
+# take_lock OWNER BREAK: takes the deployment lock, or exits like require_free_lock.
 take_lock() {
   local owner=$1 breakable=$2
   require_free_lock "$breakable" # without waiting for the holder's present operation

@@ -97,17 +97,17 @@ compare_unrecorded() {
 
 # Sets `unrecorded` from the releases and the containers on this host.
 find_unrecorded() {
-  local releases other link
-  for releases in "$state_root"/releases/*; do
-    other=${releases##*/}
-    if [[ ! -d $releases/services ]] || has_history "$other"; then
+  local directory other link
+  for directory in "$state_root"/releases/*; do
+    other=${directory##*/}
+    if [[ ! -d $directory/services ]] || has_history "$other"; then
       continue
     fi
     unrecorded+=("$other")
     if [[ -d $state_root/tree/$other/slaves ]]; then
       unrecorded+=("$other agent:")
     fi
-    for link in "$releases"/services/*; do
+    for link in "$directory"/services/*; do
       [[ -L $link ]] || continue
       unrecorded+=("$other ${link##*/}")
     done
