@@ -1,8 +1,6 @@
 // The rule that root resolves no path through a directory that a container can write to. The container could
 // replace a part of that path with a symbolic link to any directory of the host.
 
-#include <fmt/format.h>
-
 #include <map>
 #include <set>
 

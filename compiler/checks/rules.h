@@ -48,9 +48,11 @@ RuleFunction check_closed_ports;
 RuleFunction check_localhost_ports;
 RuleFunction check_advertised_addresses;
 RuleFunction check_port_settings;
-RuleFunction check_port_variables;
 RuleFunction check_health_ports;
 RuleFunction check_docker_bridge;
+
+// port_variables.cpp
+RuleFunction check_port_variables;
 
 // storage.cpp
 RuleFunction check_prepared_directories;
@@ -85,16 +87,18 @@ RuleFunction check_host_names;
 RuleFunction check_links;
 RuleFunction check_public_ports;
 RuleFunction check_public_traffic;
-RuleFunction check_secret_arguments;
 
 // security.cpp
 RuleFunction check_host_networking;
 RuleFunction check_capabilities;
 RuleFunction check_wildcard_addresses;
 RuleFunction check_docker_env;
+RuleFunction check_secret_arguments;
+RuleFunction check_literal_secrets;
+
+// unsafe_programs.cpp
 RuleFunction check_agent_addresses;
 RuleFunction check_safeguards;
-RuleFunction check_literal_secrets;
 
 // nested_volumes.cpp
 RuleFunction check_nested_volumes;

@@ -54,7 +54,7 @@ void check_docker_variables(const Declaration& owner, model::MapView<AnyView> en
   }
 }
 
-/// Checks the ENV instructions in the last stage of an image's own Dockerfile.
+/// Checks the ENV instructions in the target stage of an image's own Dockerfile.
 void check_dockerfile_env(ImageView image, const model::InputFile& file, DiagnosticSink& sink) {
   for (const auto& instruction :
        dockerfile::stage_chain(dockerfile::parse(file.bytes), model::build_options(image))) {

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <set>
 
 #include "compiler/checks/queries.h"
@@ -130,7 +129,7 @@ struct DataDirectory {
   bool is_volume = false;  ///< Docker mounts an anonymous volume here, even below another mount.
 };
 
-/// Adds the paths of the `VOLUME` instructions in the last stage, in both shell form and JSON form.
+/// Adds the paths of the `VOLUME` instructions in the target stage, in both shell form and JSON form.
 void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file,
                             std::vector<DataDirectory>& directories) {
   for (const auto& instruction :
@@ -287,7 +286,8 @@ void check_hidden_files(const Model& model, DiagnosticSink& sink) {
   }
 }
 
-/// Without these settings, the rules about data directories and their owners find nothing.
+/// The rules about data directories and their owners need the `ImageSettings` of each base, which the
+/// herd.lock of an older herdc lacks.
 void check_recorded_settings(const Model& model, DiagnosticSink& sink) {
   std::set<DeclId> reported;
   for (const auto workload : all<Workload>(model)) {
@@ -396,8 +396,7 @@ void check_requires_mount(const Model& model, DiagnosticSink& sink) {
         sink.report(catalog::no_requires_mount, volume.host_path().span(), volume->path)
             .with_hint(
                 "add a mount point, such as `requires_mount = \"/disk/ssd\"`, so that no data is written to "
-                "the "
-                "root disk while that disk is not mounted");
+                "the root disk while that disk is not mounted");
       }
     }
   }

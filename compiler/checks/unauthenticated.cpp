@@ -1,7 +1,5 @@
 // The rule about every path to a program that does not authenticate its clients: ports, routes and ingresses.
 
-#include <fmt/format.h>
-
 #include <set>
 
 #include "compiler/checks/addresses.h"

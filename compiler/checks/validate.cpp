@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <map>
-#include <set>
 
 #include "compiler/checks/alerts.h"
 #include "compiler/checks/generated_secrets.h"
@@ -421,7 +420,7 @@ void validate_fit(const Model& model, std::string_view name, Field field, std::v
   }
 }
 
-/// Returns the span of the `address` of a host's `machines`, or that of the declaration.
+/// Returns the span of a host's own `address`, or else of that of its `machines`, or else of its group.
 Span address_span(const Model& model, const model::Host& host) {
   if (const auto own = host.fields.find("address"); own != host.fields.end() && !own->second.is_none()) {
     return own->second.span;

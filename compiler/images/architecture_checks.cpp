@@ -1,7 +1,5 @@
 #include "compiler/images/architecture_checks.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 
@@ -35,8 +33,7 @@ class ArchitectureCheck {
                  "schedulers pull only its build for " + pulled)
               .with_hint(
                   "restrict the apps and jobs that use it to one architecture with `placement`, or declare "
-                  "an "
-                  "image for each");
+                  "an image for each");
         }
       }
     }

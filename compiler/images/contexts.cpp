@@ -163,7 +163,7 @@ class ContextBuilder {
       return declared != result_.references.end() ? declared->second
                                                   : pin_reference(model_, reference.text, span, sink);
     };
-    DockerfileContext surroundings{image.span, image.name, {}, context.options, resolve};
+    DockerfileContext surroundings{image.span, {}, context.options, resolve};
     if (context.source != nullptr) {
       for (const auto& entry : context.source->entries) {
         if (entry.kind != FileKind::directory) surroundings.context[entry.path] = entry.root_evidence;

@@ -18,7 +18,7 @@ bool is_number(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), is_digit);
 }
 
-/// Returns the last USER in the final stage of a user-written Dockerfile, if any.
+/// Returns the last USER in the target stage of a user-written Dockerfile, if any.
 std::optional<ProcessUser> last_user(const Model& model, model::ImageView image) {
   const auto& named = *image.dockerfile();
   std::optional<ProcessUser> found;

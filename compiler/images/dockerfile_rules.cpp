@@ -1,7 +1,5 @@
 #include "compiler/images/dockerfile_rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 #include <utility>

@@ -10,7 +10,8 @@ namespace herdc::image {
 /// Formats a size for Docker without rounding: "2g", "1536m", "100b".
 std::string docker_size(model::Bytes size);
 
-/// Reports the values of a service or an app that are outside Docker's ranges or are not whole seconds.
+/// Reports the values of a service or an app that are outside Docker's ranges, and a `stop_timeout` that is
+/// not a whole number of seconds.
 void check_limits(const model::Declaration& declaration, DiagnosticSink& sink);
 
 }  // namespace herdc::image

@@ -135,7 +135,8 @@ class RecipeBuilder {
         {health.span()});
   }
 
-  // Steps always run as root, so an inherited user is reset before them and restored afterward.
+  // Steps need root, so the `user` of a parent image is reset before them and restored afterward. The USER of
+  // a base or of a user-written Dockerfile is not reset.
   void add_steps() {
     const auto user = inherited_user(model_, image_);
     const auto steps = image_.steps();

@@ -27,7 +27,6 @@ inline Span span_in(FileId file, dockerfile::Range range) {
 /// The image declaration and the project that a user-written Dockerfile belongs to.
 struct DockerfileContext {
   Span image;  ///< The span of the declaration.
-  std::string name;
   ContextFiles context;
   dockerfile::BuildOptions options;
   Resolve resolve;

@@ -1,7 +1,6 @@
 #include "compiler/images/users.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 namespace herdc::image {

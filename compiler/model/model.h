@@ -152,8 +152,7 @@ struct Build {
 struct ImageSettings {
   std::vector<std::string> volumes;  ///< The paths of its `VOLUME` instructions.
   std::string user;                  ///< As in `USER`; empty for root.
-  std::vector<std::string>
-      health;  ///< As in Docker's `Healthcheck.Test`: {"CMD", "program", …}; may be empty.
+  std::vector<std::string> health;   ///< As in Docker's `Healthcheck.Test`: {"CMD", …}; may be empty.
 
   bool operator==(const ImageSettings&) const = default;
 };

@@ -84,7 +84,8 @@ std::vector<const Declaration*> image_ancestry(const Model& model, const Value* 
 std::vector<DeclId> image_lineage(const Model& model, const Declaration& workload);
 std::vector<DeclId> image_lineage(const Model& model, DeclId image);
 
-/// Returns the `init_env` entries of all images in that lineage, with their spans.
+/// Returns the `init_env` entries of all images in that lineage, with their spans. Includes those of an
+/// `official_database`, unless its `base` has its own list.
 std::map<std::string, Span> init_variables(const Model& model, const Declaration& workload);
 
 /// An entry of `external_init_env`.
@@ -102,7 +103,8 @@ std::map<std::string, ExternalInitVariable> external_init_variables(const Model&
 std::map<std::string, CheckView> checks_of(const Model& model, const Declaration& workload);
 
 /// Returns the value that shows that anyone who can connect to a service or an app controls it: the
-/// `unauthenticated` of its image, or else its `provides`. The result is absent if there is no such value.
+/// `unauthenticated` of its image, or else its `provides` unless it has the output `token`. The result is
+/// absent if there is no such value.
 View unauthenticated(const Model& model, const Declaration& declaration);
 
 /// Returns the reference that a `base` requests, or std::nullopt after an error in its declaration.
@@ -130,7 +132,8 @@ struct Replication {
 };
 
 /// Returns the `replication` of a service or an app: its own field, or else that of the nearest image or base
-/// that sets one.
+/// that sets one. An official database without configured replicas defaults to `single`. The mode is
+/// `unknown` if a workload writes data to a volume and only its image is declared stateless.
 Replication replication_of(const Model& model, const Declaration& workload);
 
 /// Returns whether two services have a host in common. Start order applies only on such hosts.

@@ -56,7 +56,6 @@ struct Intended {
     const Path top{block.kind.text(), block.name.text()};
     if (block.kind == "variable") return add_entry(top, block.fields.front().value);
     facts.insert(top);
-    if (block.component) facts.insert(top / "from" / block.component->text());
     for (const auto& field : block.fields) {
       auto at = top;
       for (const auto& word : field.group ? field.group->words() : Path{}) {

@@ -59,12 +59,8 @@ std::vector<const Edge*> shortest_cycle(const Subgraph& subgraph, std::size_t st
     for (const auto next : boost::make_iterator_range(adjacent_vertices(at, subgraph.graph))) {
       if (component[next] != component[start] || came_from.contains(next)) continue;
       came_from[next] = at;
-      if (next == start) {
-        queue.clear();
-      } else {
-        queue.push_back(next);
-      }
       if (next == start) break;
+      queue.push_back(next);
     }
     if (came_from.contains(start)) break;
   }
@@ -145,8 +141,8 @@ std::set<DeclId> with_dependencies(const Subgraph& subgraph, DeclId id) {
   return found;
 }
 
-/// Makes the services that await the health of another one follow those that have it in `after_start`, unless
-/// that creates a cycle. It may become healthy only once the latter have joined it.
+/// If A has B in `after_start` and C waits until B is healthy, starts A before C, unless that creates a
+/// cycle. B may become healthy only once A has joined it.
 void start_joiners_first(const Model& model, Subgraph& subgraph) {
   for (const auto joiner : subgraph.vertices) {
     const auto joined = model::as<model::ServiceView>(model[joiner]).after_start().to_vector();

@@ -305,7 +305,7 @@ class MatrixBuilder {
     grant_socket(name, routed->owner, std::move(socket), span);
   }
 
-  /// A proxy asks the schedulers for the tasks of an app.
+  /// A proxy queries the schedulers for the tasks of an app.
   void add_app(DeclId app, Span span) {
     const auto named = model::schedulers_of(model_[app]);
     for (const auto id : named.empty() ? marathons_of(model_) : named) grant_client_ports(id, span);

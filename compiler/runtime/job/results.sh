@@ -6,7 +6,7 @@
 import common/files common/waiting docker/containers host/inventory job/definition
 import service/containers service/description service/settings
 
-# The results of inspect_run.
+# The results of inspect_run. `run_state` is one of these:
 #
 #   absent    There is no container.
 #   idle      The container has not started, or its result has been recorded.

@@ -82,7 +82,7 @@ Assessment assess_new_build(const oci::Image& image, const ExpectedBuild& build,
                             const Expectations& expectations);
 
 /// Compares `image` with a new build of `assessment.build`, and raises its level or reports the differences.
-/// Both images need `oci::Detail::entries`. A failure is the reason, followed by lines of the builder's log.
+/// Both images need `oci::Detail::entries`. `rebuilt` is the result of `rebuild_image`, and may be a failure.
 void assess_rebuild(Assessment& assessment, const oci::Image& image, const Result<oci::Image>& rebuilt,
                     const Expectations& expectations);
 

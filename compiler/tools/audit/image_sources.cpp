@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <ostream>
-#include <tuple>
 
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/streams.h"

@@ -126,7 +126,7 @@ class Rebuild {
   const pipeline::Cluster& cluster_;
   const RebuildSettings& settings_;
   std::map<std::string, const image::Context*> images_;  ///< those to build, by name
-  /// Of the temporary names. No builder looks for these in a public registry.
+  /// The start of the temporary names. No builder looks for `localhost/` in a public registry.
   const std::string prefix_ = "localhost/herdc-rebuild-" + platform::random_hex(16) + "/";
   const platform::TemporaryDirectory copy_;
 };

@@ -17,8 +17,8 @@ struct RebuildSettings {
 /// Builds an image and all of the project's images that it needs from scratch, and reads the result.
 ///
 /// Runs a private copy of images/build.sh in which the images have temporary names, and removes them
-/// afterwards. So it neither uses nor changes an earlier build. A failure is the reason, followed by the last
-/// lines of the log. An interrupt ends the process after the clean-up.
+/// afterwards. So it neither uses nor changes an earlier build. The message of a failure has the reason on
+/// its first line, and then the end of the log. An interrupt ends the process after the clean-up.
 Result<oci::Image> rebuild_image(const ExpectedBuild& build, const RebuildSettings& settings,
                                  platform::Environment& environment);
 

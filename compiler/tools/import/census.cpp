@@ -189,7 +189,7 @@ std::string digest_of(const Container& container) {
   return "";
 }
 
-/// Reports the reasons why a container cannot be recreated from a Dockerfile.
+/// Reports the reasons why a container is a "pet", which cannot be recreated from a Dockerfile.
 void report_pet(Draft& draft, const std::string& host, const Container& container) {
   const auto report = [&](std::string text) {
     draft.remarks[{Remark::Kind::census, std::move(text)}].insert(host + "/" + container.name());

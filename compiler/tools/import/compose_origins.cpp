@@ -1,7 +1,5 @@
 #include "compiler/tools/import/compose_origins.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 

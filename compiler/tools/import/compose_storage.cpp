@@ -63,7 +63,8 @@ Name ServiceConverter::declare_named_volume(const std::string& key) {
   return block.name;
 }
 
-/// Writes the directory of the project only once. It stays the one on this machine if the data may be there.
+/// Returns `path`, with a variable in place of the Compose project's directory. The variable's value is that
+/// directory if the data may be on this machine, and /srv/PROJECT otherwise.
 Expression ServiceConverter::host_path_of(const std::string& path) {
   const auto& directory = project_.directory;
   if (running_ != nullptr || directory.size() < 2 || !is_absolute_below(path, directory)) return path;

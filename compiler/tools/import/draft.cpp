@@ -210,7 +210,7 @@ void Draft::report_kept_values() {
     const bool is_secret = std::ranges::any_of(secrets, [&](const Secret& secret) {
       return secret.variable.name == name && secret.variable.value == value;
     });
-    // A harmless value may have become a number with another unit.
+    // A value that is no secret is always reported: it may be in the source as a number with another unit.
     if (!is_secret || std::ranges::any_of(written, [&](const Block* block) {
           return std::ranges::any_of(block->fields, has_value);
         })) {

@@ -37,11 +37,9 @@ struct Field {
   bool is(const Name& name) const { return !group && key == name.text(); }
 };
 
-/// A top-level declaration: `KIND NAME from COMPONENT { … }`. The kind `variable` is a `let`, whose value is
-/// its only field.
+/// A top-level declaration: `KIND NAME { … }`. The kind `variable` is a `let`, whose value is its only field.
 struct Block {
   Name kind, name;
-  std::optional<Name> component = {};
   std::string comment = {};
   bool is_from_arguments = false;  ///< the user has given its fields, so `repair` drops none
   bool is_needed = false;          ///< it is written even if it is auxiliary and no field uses it
@@ -124,7 +122,7 @@ struct Draft {
 
   /// Drops each field that still has the value of a secret, as a loss.
   void drop_exposed_secrets();
-  /// Reports each of `private_values` that is in a string of a written block.
+  /// Reports each of `private_values` that has not become a secret, or is still in a written block.
   void report_kept_values();
   /// Masks the secrets in the text of a remark.
   std::string without_secrets(std::string text) const;

@@ -26,20 +26,20 @@ using Words = std::vector<std::string>;
 
 constexpr std::size_t largest_file = 1 << 20;
 
-/// Runs a git command in the directory of `path`, with the file's name after `last_word`. Returns "" if it
-/// fails.
-std::string ask_git(const std::string& path, Words words, const std::string& last_word,
+/// Runs a git command in the directory of `path`. Its last argument is `name_prefix` and the file's name.
+/// Returns the output, or "" if it fails.
+std::string run_git(const std::string& path, Words words, const std::string& name_prefix,
                     Environment& environment) {
   const auto repository = platform::GitRepository::open(parent_path(path), environment);
   if (!repository) return "";
-  words.push_back(last_word + fs::path(path).filename().string());
+  words.push_back(name_prefix + fs::path(path).filename().string());
   const auto result = (*repository)->run(words);
   return result.exit_code == 0 ? result.output : "";
 }
 
 /// Returns the file as the last commit has it. One that git encrypts has no readable value there.
 std::string committed_text(const std::string& path, Environment& environment) {
-  return ask_git(path, {"cat-file", "blob"}, "HEAD:./", environment);
+  return run_git(path, {"cat-file", "blob"}, "HEAD:./", environment);
 }
 
 /// Returns whether git ignores `path`, or passes it through a filter such as git-crypt. Outside a repository,
@@ -54,7 +54,7 @@ bool is_ignored(const std::string& path, const std::string& directory, Environme
   if (fs::is_directory(path, error)) relative += "/file";
   if (!dockerfile::git_ignored_files(**files, {relative}).empty()) return true;
   static const Regex no_filter("(?s)|.*: (unspecified|unset|lfs)\n");
-  return !no_filter.matches(ask_git(path, {"check-attr", "filter", "--"}, "", environment));
+  return !no_filter.matches(run_git(path, {"check-attr", "filter", "--"}, "", environment));
 }
 
 /// Adds the scalars of `input`, at any depth.

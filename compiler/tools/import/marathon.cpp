@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "compiler/model/schema/foreign_fields.h"
 #include "compiler/support/base/regex.h"

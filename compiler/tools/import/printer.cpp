@@ -13,6 +13,12 @@ namespace {
 
 constexpr std::size_t longest_inline_group = 76;
 
+/// Escapes `text` for use inside a string literal.
+std::string escaped_text(std::string_view text) {
+  const auto escaped = replace_all(replace_all(text, "\\", "\\\\"), "\"", "\\\"");
+  return printable(replace_all(replace_all(escaped, "\n", "\\n"), "\t", "\\t"));
+}
+
 std::string string_literal(std::string_view text) {
   return "\"" + escaped_text(text) + "\"";
 }
@@ -116,8 +122,7 @@ class Renderer {
       text_ += fmt::format("let {} = {}\n", block.name.text(), value);
       return;
     }
-    text_ += fmt::format("{} {}{} {{", block.kind.text(), block.name.text(),
-                         block.component ? " from " + block.component->text() : "");
+    text_ += fmt::format("{} {} {{", block.kind.text(), block.name.text());
     const auto* separator = is_one_line ? " " : "\n";
     Indices all(block.fields.size());
     std::iota(all.begin(), all.end(), 0);
@@ -198,11 +203,6 @@ class Renderer {
 };
 
 }  // namespace
-
-std::string escaped_text(std::string_view text) {
-  const auto escaped = replace_all(replace_all(text, "\\", "\\\\"), "\"", "\\\"");
-  return printable(replace_all(replace_all(escaped, "\n", "\\n"), "\t", "\\t"));
-}
 
 std::string to_source(const Expression& value) {
   return std::visit(ExpressionPrinter{}, value.data);

@@ -24,7 +24,4 @@ struct Rendering {
 /// Prints the blocks of `draft`, except for the auxiliary ones that no field uses.
 Rendering render(const Draft& draft);
 
-/// Escapes `text` for use inside a string literal.
-std::string escaped_text(std::string_view text);
-
 }  // namespace herdc::importer

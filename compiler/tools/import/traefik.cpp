@@ -1,7 +1,5 @@
 #include "compiler/tools/import/traefik.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "compiler/support/base/regex.h"
