@@ -57,12 +57,12 @@ Lines outline(std::string_view text) {
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     line->depth = depth = is_blank_or_comment(line->text) ? depth : depth_of(line->text);
   }
-  std::vector<std::size_t> subsection_name;  // stack of following lines, shallowest at the bottom
-  for (auto i = lines.size(); i-- > 0; subsection_name.push_back(i)) {
-    while (!subsection_name.empty() && lines[subsection_name.back()].depth > lines[i].depth) {
-      subsection_name.pop_back();
+  std::vector<std::size_t> following;  // stack of following lines, shallowest at the bottom
+  for (auto i = lines.size(); i-- > 0; following.push_back(i)) {
+    while (!following.empty() && lines[following.back()].depth > lines[i].depth) {
+      following.pop_back();
     }
-    lines[i].end = subsection_name.empty() ? lines.size() : subsection_name.back();
+    lines[i].end = following.empty() ? lines.size() : following.back();
   }
   return lines;
 }
@@ -139,14 +139,14 @@ class Comparison {
   using UnmatchedByText = std::unordered_map<std::string_view, std::pair<Siblings, Siblings>>;
   UnmatchedByText unmatched_by(const Siblings& old, const Siblings& now, const Matching& found,
                                std::string_view (*text_of)(const Lines&, std::size_t)) const {
-    UnmatchedByText unmatched_by;
+    UnmatchedByText unmatched;
     for (std::size_t i = 0; i < old.size(); ++i) {
-      if (!found.is_matched[i]) unmatched_by[text_of(before_, old[i])].first.push_back(i);
+      if (!found.is_matched[i]) unmatched[text_of(before_, old[i])].first.push_back(i);
     }
     for (std::size_t i = 0; i < now.size(); ++i) {
-      if (found.of[i] == none) unmatched_by[text_of(after_, now[i])].second.push_back(i);
+      if (found.of[i] == none) unmatched[text_of(after_, now[i])].second.push_back(i);
     }
-    return unmatched_by;
+    return unmatched;
   }
 
   /// Matches identical sections first, then those with the same heading, and finally renamed sections.

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "compiler/diff/access.h"
 #include "compiler/diff/excerpts.h"
 #include "compiler/diff/groups.h"

@@ -79,12 +79,12 @@ bool starts_item(std::string_view text, std::size_t at) {
 }
 
 /// Returns whether `text` contains the renamed fragment as a whole item.
-bool contains_fragment(std::string_view text, const Fragment& fragment, const NameRenames& other) {
-  auto words = apply_renames(fragment.line.substr(0, fragment.end), other);
-  words.erase(0, apply_renames(fragment.line.substr(0, fragment.begin), other).size());
+bool contains_fragment(std::string_view text, const Fragment& fragment, const NameRenames& renames) {
+  auto item = apply_renames(fragment.line.substr(0, fragment.end), renames);
+  item.erase(0, apply_renames(fragment.line.substr(0, fragment.begin), renames).size());
   const auto end = terminator_at(fragment.line, fragment.end);
-  for (auto at = text.find(words); at != std::string_view::npos; at = text.find(words, at + 1)) {
-    if (starts_item(text, at) && terminator_at(text, at + words.size()) == end) return true;
+  for (auto at = text.find(item); at != std::string_view::npos; at = text.find(item, at + 1)) {
+    if (starts_item(text, at) && terminator_at(text, at + item.size()) == end) return true;
   }
   return false;
 }
@@ -161,12 +161,12 @@ NameRenames name_renames(const PathRenames& paths) {
   return found;
 }
 
-std::string apply_renames(std::string_view line, const NameRenames& words) {
-  if (words.empty()) return std::string(line);
+std::string apply_renames(std::string_view line, const NameRenames& renames) {
+  if (renames.empty()) return std::string(line);
   std::string result;
   for (const auto& [text, is_reference] : tokenize_line(line)) {
-    const auto other = is_reference ? words.find(text) : words.end();
-    result += other == words.end() ? text : other->second;
+    const auto other = is_reference ? renames.find(text) : renames.end();
+    result += other == renames.end() ? text : other->second;
   }
   return result;
 }
@@ -237,21 +237,21 @@ bool SourceDiff::differs_only_by_renames(Span span) const {
          exists_in_other(span, renames_);
 }
 
-bool SourceDiff::exists_in_other(Span span, const NameRenames& words) const {
+bool SourceDiff::exists_in_other(Span span, const NameRenames& renames) const {
   const auto& file = revision_.sources[span.file];
   auto& [own, other] = versions(span.file);
   const auto number = revision_.sources.start(span).line;
-  const auto locate = revision_.sources.line(span.file, number);
-  const auto line = own.normalize(locate);
+  const auto raw_line = revision_.sources.line(span.file, number);
+  const auto line = own.normalize(raw_line);
   const auto begin = span.begin - file.line_starts[number - 1];
-  const auto length_to = [&](std::size_t end) { return own.normalize(locate.substr(0, end)).size(); };
+  const auto length_to = [&](std::size_t end) { return own.normalize(raw_line.substr(0, end)).size(); };
   const auto fragment = extend_to_key({line, length_to(begin), length_to(begin + span.end - span.begin)});
   const bool is_inside = line.substr(0, fragment.begin).find('{') != std::string::npos;
   auto block = heads_in_other(own.heads_of(number - 1));
   const bool is_known_head =
       block.size() == 1 && fragment.begin == 0 && other.unique_line(block);  // avoids scanning the whole file
   if (!is_inside && !is_known_head) block.pop_back();
-  return contains_fragment(other.text_of(block), fragment, words);
+  return contains_fragment(other.text_of(block), fragment, renames);
 }
 
 Span SourceDiff::counterpart(Span span) const {

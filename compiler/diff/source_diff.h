@@ -31,7 +31,7 @@ NameRenames name_renames(const PathRenames& paths);
 
 /// Applies renames to the references in a normalized line or line prefix: "zk.connect" → "zookeeper.connect".
 /// Keys and string literals stay unchanged, except for interpolations.
-std::string apply_renames(std::string_view line, const NameRenames& words);
+std::string apply_renames(std::string_view line, const NameRenames& renames);
 
 /// The source text of one revision that the other revision lacks.
 class SourceDiff {

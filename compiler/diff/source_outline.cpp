@@ -93,8 +93,8 @@ const std::string& SourceOutline::text_of(const Heads& block) {
 
 std::optional<std::size_t> SourceOutline::unique_line(const Heads& heads) {
   const auto* found = find(heads);
-  if (found == nullptr || found->shown_lines.size() != 1) return std::nullopt;
-  return found->shown_lines.front();
+  if (found == nullptr || found->line_numbers.size() != 1) return std::nullopt;
+  return found->line_numbers.front();
 }
 
 const SourceOutline::Block* SourceOutline::find(const Heads& heads) {
@@ -109,7 +109,7 @@ const SourceOutline::Block* SourceOutline::find(const Heads& heads) {
 }
 
 void SourceOutline::read(Block& block) const {
-  for (const auto first : block.shown_lines) {
+  for (const auto first : block.line_numbers) {
     block.text += normalize(lines_[first].text) + '\n';
     for (const auto line : lines_[first].children) add(line, block);
   }
@@ -117,7 +117,7 @@ void SourceOutline::read(Block& block) const {
 }
 
 void SourceOutline::add(std::size_t line, Block& block) const {
-  block.children[head_of(lines_[line].text)].shown_lines.push_back(line);
+  block.children[head_of(lines_[line].text)].line_numbers.push_back(line);
   block.text += block.lines.emplace_back(normalize(lines_[line].text)) + '\n';
 }
 

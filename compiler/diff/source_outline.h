@@ -41,9 +41,9 @@ class SourceOutline {
     std::optional<std::size_t> parent;
     std::vector<std::size_t> children;
   };
-  /// All lines with the same path. The members after `shown_lines` are empty until `read` fills them.
+  /// All lines with the same path. The members after `line_numbers` are empty until `read` fills them.
   struct Block {
-    std::vector<std::size_t> shown_lines;
+    std::vector<std::size_t> line_numbers;
     std::map<std::string_view, Block> children;
     std::vector<std::string> lines;  ///< sorted
     std::string text;

@@ -12,7 +12,7 @@ namespace {
 
 using schema::BlockType;
 
-/// The fields that no engine supports, although its table need not list them.
+/// The fields that are unsupported unless the table of an engine lists them.
 constexpr schema::FieldId host_only_fields[] = {
     schema::field::job::after_start, schema::field::job::host_links, schema::field::secret::mount_as,
     schema::field::secret::owner, schema::field::secret::mode};

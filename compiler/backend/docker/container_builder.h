@@ -62,7 +62,7 @@ void add_isolation(ContainerBuilder& builder);
 std::string port_numbers(model::PortView port, std::int64_t first, std::string_view separator = "-");
 
 /// Adds the flags for name resolution, devices, GPUs and privileges, and those of `docker_flags`. Call it
-/// after `add_networking`.
+/// after `add_networking`, whose host entries `extra_hosts` must not repeat.
 void add_options(ContainerBuilder& builder);
 
 /// Adds the flags of `docker_flags`. Reports those that have a field, belong to the scripts or weaken

@@ -2,11 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/model/topology/ports.h"
-#include "compiler/support/base/text.h"
 
 namespace herdc::docker {
 

@@ -146,7 +146,7 @@ backend::Resource job_resource(backend::Resource container, model::JobView job,
   return container;
 }
 
-void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
+void complete_job_step(const backend::Transition& transition, backend::Step& step) {
   using backend::Action;
   if (step.action != Action::add && step.action != Action::replace) return;
   const auto& model = transition.after.model;

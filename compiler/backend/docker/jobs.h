@@ -23,7 +23,6 @@ backend::Resource job_resource(backend::Resource container, model::JobView job,
                                const image::Contexts& images);
 
 /// Changes the action of a step to `run` if the deployment runs its job.
-void complete_job_step(const backend::Transition& transition, const backend::Resource* old,
-                       backend::Step& step);
+void complete_job_step(const backend::Transition& transition, backend::Step& step);
 
 }  // namespace herdc::docker

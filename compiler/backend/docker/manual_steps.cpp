@@ -150,10 +150,10 @@ void complete_service_step(const backend::Transition& transition, const backend:
   for (const auto& change : step.changes) add_ownership_change(change, step);
 }
 
-void complete_host_job_step(const backend::Transition& transition, const backend::Resource* old,
+void complete_host_job_step(const backend::Transition& transition, const backend::Resource*,
                             backend::Step& step) {
   drop_implied_changes(step.changes);
-  complete_job_step(transition, old, step);
+  complete_job_step(transition, step);
 }
 
 /// prepare.sh installs the boot unit of the host's current group but does not know that of its old group.

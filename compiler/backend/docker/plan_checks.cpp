@@ -28,14 +28,14 @@ bool holds_data(const model::Model& model, const HostMount& mounted) {
 }
 
 DataMounts data_mounts_by_host(const model::Model& model) {
-  DataMounts new_mounts;
+  DataMounts data_mounts;
   auto by_host = model::mounts_by_host(model);
   for (std::uint32_t i = 0; i < by_host.size(); ++i) {
     auto& mounts = by_host[i];
     std::erase_if(mounts, [&](const HostMount& mounted) { return !holds_data(model, mounted); });
-    if (!mounts.empty()) new_mounts.emplace(model.hosts[model::HostId{i}].name, std::move(mounts));
+    if (!mounts.empty()) data_mounts.emplace(model.hosts[model::HostId{i}].name, std::move(mounts));
   }
-  return new_mounts;
+  return data_mounts;
 }
 
 /// A writable mount in the new revision, with the old mounts on the same host.
@@ -188,9 +188,9 @@ struct DataMountsDiff {
   const DataMounts &old, &now;
 };
 
-std::span<const HostMount> mounts_on(const DataMounts& new_mounts, const std::string& name) {
-  const auto found = new_mounts.find(name);
-  return found == new_mounts.end() ? std::span<const HostMount>() : found->second;
+std::span<const HostMount> mounts_on(const DataMounts& mounts, const std::string& host) {
+  const auto found = mounts.find(host);
+  return found == mounts.end() ? std::span<const HostMount>() : found->second;
 }
 
 /// One mount point of a service that changes its host.

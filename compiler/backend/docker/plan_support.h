@@ -10,9 +10,9 @@ namespace herdc::docker {
 /// The kinds of the resources that `state` produces.
 extern const std::array<backend::ResourceKind, 5> resource_kinds;
 
-/// Warns about services that would start without their data or with the data of another service.
+/// Reports services that would start without their data or with the data of another service.
 ///
-/// The scripts record the owner of each directory in a marker file, and never move data.
+/// The scripts record the owner of each directory in a marker file. Data moves only with `--move`.
 void check_data_changes(const backend::PlanContext& context);
 
 /// Warns about services whose host port would still be held by a container of the old revision.

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/deploy/planner/moves.h"
+#include "compiler/deploy/planner/route_moves.h"
 
 namespace herdc::deploy {
 

@@ -82,6 +82,7 @@ class MoveFinder {
 
   // --- What has to move ---
 
+  /// Returns the service's only host, or else its only selected host without a container of it, or else "".
   std::string new_host_of(const Service& service) const {
     auto hosts = service.hosts;
     if (hosts.size() > 1) {
@@ -93,6 +94,7 @@ class MoveFinder {
     return hosts.size() == 1 ? hosts.front() : "";
   }
 
+  /// Records a reported mount if the source now has its data on another host or at another path.
   void add_departure(const std::string& host, const MountReport& mount) {
     const auto* state = state_of(draft_, host, mount.storage);
     const bool is_committed =
@@ -108,6 +110,7 @@ class MoveFinder {
     const auto* declared = find_writable(*service, example_host, &Mount::target, mount.target);
     if (declared == nullptr) declared = find_writable(*service, example_host, &Mount::volume, mount.resource);
     const bool is_anonymous = mount.resource == mount.target && !mount.storage.starts_with('/');
+    // An anonymous volume follows its service to another host. A declared one moves unless it is in place.
     if (declared == nullptr ? !is_anonymous || to == host
                             : to == host && declared->storage == mount.storage) {
       return;
@@ -168,6 +171,7 @@ class MoveFinder {
     return true;
   }
 
+  /// Returns whether --allow-data-change names a volume, and neither --move nor --restore does.
   bool is_left_behind(const DataMove::Volume& volume) const {
     const auto is_named = [&](const std::string& name) { return has_name(volume, name); };
     return std::ranges::any_of(scope_.changeable_volumes, is_named) &&
@@ -320,6 +324,7 @@ class MoveFinder {
     }
   }
 
+  /// Refuses a move whose old copy stays in use, whose paths are nested, or whose destination is taken.
   void guard_place(const DataMove& move, const DataMove::Volume& volume) {
     if (volume.old_storage.empty()) return;
     for (const auto& service : cluster_.services) {

@@ -8,7 +8,7 @@ namespace herdc::deploy {
 
 // --- data_moves.cpp ---
 
-/// Sets `Draft::moves` to those that the scope asks for, and adds their volumes to `Draft::moved`. Refuses a
+/// Sets `Draft::moves` to those of --move and --restore, and adds their volumes to `Draft::moved`. Refuses a
 /// move that is ambiguous or incomplete.
 void find_moves(Draft& draft);
 

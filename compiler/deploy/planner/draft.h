@@ -26,7 +26,7 @@ struct Draft {
   bool is_healthy(const std::string& host, const std::string& service) const;
   /// Returns the hosts that are drained. The proxies remember those outside the scope.
   Names drained_hosts() const;
-  /// Refuses the deployment, unless that has been done for the same reason.
+  /// Adds a refusal to the plan, unless it already has the same one.
   void refuse(std::string reason);
 
   /// The option that a refusal names besides --allow-data-change.
@@ -37,7 +37,7 @@ struct Draft {
                   Remedy remedy = Remedy::none);
 };
 
-/// Returns how the data of a service can get to another place.
+/// Returns the option that moves the data of a service. Members with a gate or a quorum cannot use `--move`.
 inline Draft::Remedy remedy_for(const Deployment::Service& service) {
   return service.is_gated || service.is_ensemble ? Draft::Remedy::none : Draft::Remedy::move;
 }

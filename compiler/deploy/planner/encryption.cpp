@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/draft.h"
-#include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {

@@ -3,6 +3,8 @@
 // Each requirement is added unless it contradicts an earlier one: first those of ports, volumes and jobs,
 // then the start order, then "new targets before their proxy", and last "previous targets after it". A route
 // whose requirements are not all met is held, which makes any order safe.
+//
+// A stage has a position in the original order, and a turn in the new one.
 
 #include <fmt/format.h>
 

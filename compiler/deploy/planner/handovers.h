@@ -1,11 +1,11 @@
 #pragma once
 
 #include "compiler/deploy/planner/draft.h"
-#include "compiler/deploy/planner/moves.h"
+#include "compiler/deploy/planner/route_moves.h"
 
 /// Plans the routes, ports and volumes that pass from one service to another. After each step of the plan:
 ///
-/// - each proxy sends requests only to containers that can serve them, in the sense of moves.h;
+/// - each proxy sends requests only to containers that can serve them, in the sense of route_moves.h;
 /// - no two containers have the same port or exclusive volume, unless the source declares that.
 namespace herdc::deploy {
 

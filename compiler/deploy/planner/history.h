@@ -38,7 +38,7 @@ const HistoryEntry* previous_deployment(const History& history);
 /// deployment whose `sources` start with it.
 std::vector<const HistoryEntry*> entries_at(const History& history, const std::string& prefix);
 
-/// The number of digits of `HistoryEntry::sources` that `entries_at` needs. Nobody can forge that many.
+/// The number of digits of `HistoryEntry::sources` that `entries_at` needs. That many cannot be forged.
 inline constexpr std::size_t sources_digits = 32;
 
 /// Returns the last successful deployment of an unmodified commit, or null. Ignores the rollbacks to an
@@ -46,7 +46,7 @@ inline constexpr std::size_t sources_digits = 32;
 const HistoryEntry* deployment_of(const History& history, const std::string& commit);
 
 /// Tests whether `id` is a plausible result of `previous_deployment` for a history that contains `own`:
-/// either nobody else has deployed since, or somebody has replaced the last version in `own`.
+/// either there has been no other deployment since, or one has replaced the last version in `own`.
 bool can_be_previous(const History& own, const std::string& id);
 
 }  // namespace herdc::deploy

@@ -6,7 +6,6 @@
 
 #include "compiler/deploy/planner/draft.h"
 #include "compiler/support/base/assert.h"
-#include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {

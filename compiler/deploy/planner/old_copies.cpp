@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
 
 #include "compiler/deploy/planner/data_moves.h"
 #include "compiler/support/base/text.h"
@@ -43,8 +42,8 @@ bool writes_to(const Deployment::Service& service, const std::string& host, cons
   return service.runs_on(host) && service.volumes.contains(volume);
 }
 
-/// Returns whether a host may say that it has restored a volume. It could otherwise have the only copy on
-/// another host marked as old.
+/// Returns whether a copy is restored, and the source declares that volume there. Without the second test, a
+/// forged report could have the only copy on another host marked as old.
 bool is_credible_restore(const Draft& draft, const Copy& copy) {
   const auto is_declared = [&](const Deployment::Mount& mount) {
     return mount.is_writable && mount.volume == copy.line->resource && mount.storage == copy.line->storage;
@@ -89,7 +88,8 @@ class OldCopyPlanner {
   }
 
  private:
-  /// Returns the planned move that has `storage` on `host` as a volume's `member`, or null.
+  /// Returns the planned move whose `host` is that of `copy`, and that has its storage as the `member` of a
+  /// volume. Returns null if there is none.
   const DataMove* find_move(const Copy& copy, std::string DataMove::* host,
                             std::string DataMove::Volume::* member) const {
     for (const auto& move : draft_.moves) {
@@ -109,6 +109,7 @@ class OldCopyPlanner {
            std::ranges::count(scope_.cluster.hosts, line.peers.front(), &Deployment::Host::name) > 0;
   }
 
+  /// Handles a copy that is old, or that a move or a restore has not finished.
   void plan_copy(const Copy& copy) {
     const auto& line = *copy.line;
     if (is_unfinished(draft_, copy.host, line)) {
@@ -125,6 +126,7 @@ class OldCopyPlanner {
     if (users.empty()) delete_or_keep(copy.host, line.resource, line.storage);
   }
 
+  /// Refuses to deploy the service of an unfinished move, unless this deployment finishes that move.
   void require_continuation(const Copy& old) {
     const auto& line = *old.line;
     if (find_move(old, &DataMove::from, &DataMove::Volume::old_storage) == nullptr &&

@@ -148,7 +148,7 @@ std::vector<Stage> order_steps(Draft& draft) {
   std::ranges::stable_sort(draft.steps, {}, [](const Step& step) { return step.work.index(); });
   std::map<StageKey, Stage> by_key;
   const auto& cluster = draft.scope.cluster;
-  const auto early = moving_services(draft);
+  const auto early = moving_services(draft);  // they precede all other services, and keep their own order
   for (const auto& step : draft.steps) {
     auto key = stage_of(cluster, step);
     if (auto& phase = std::get<Phase>(key); phase == Phase::services && !draft.moves.empty()) {

@@ -38,7 +38,7 @@ struct Report {
   Strings changes, notes;
   std::string health, waiting, error;
 
-  /// Returns whether the resource works. A job does unless its last run has failed.
+  /// Returns whether the resource is healthy. A job is unless its last run has failed.
   bool is_healthy() const;
 };
 

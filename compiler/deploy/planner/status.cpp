@@ -26,7 +26,7 @@ std::string version_of(const std::string& image) {
   return image.starts_with(prefix) ? image.substr(prefix.size(), 12) : "";
 }
 
-/// Each adds the members that only its kind of line has to a row.
+/// Each overload copies the members that are specific to its kind of line into a row.
 void add_details(const ServiceReport& line, StatusRow& row) {
   if (line.unfinished) row.drift.emplace_back("the last update is unfinished");
   if (line.action == Report::Action::keep) {
