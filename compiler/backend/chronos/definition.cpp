@@ -141,7 +141,7 @@ class JobBuilder {
           .with_hint(
               "set `schedule` or `after`; a job that runs once during a deployment needs a host in `on`");
     } else {
-      // It compares the parents' total numbers of successes (`JobGraph.getExecutableChildren`).
+      // Chronos compares the parents' total numbers of successes (`JobGraph.getExecutableChildren`).
       if (parents.size() > 1) {
         sink_.report(catalog::several_parents, std::next(parents.begin())->second->span, job_->path)
             .with_note(job_->span, "the job is declared here")

@@ -28,7 +28,7 @@ void check_moved_health_paths(const backend::PlanContext& context);
 /// port.
 void add_service_port_routes(model::Model& model, model::DeclId proxy, ProvenanceGraph* provenance);
 
-/// Reports each `service_ports` that selects no port, and each app that it lists in vain.
+/// Reports each `service_ports` that selects no port, and each listed app without a service port.
 void check_service_ports(const model::Model& model, DiagnosticSink& sink);
 
 /// Reports the labels of apps that configure marathon-lb, if the cluster has a proxy.

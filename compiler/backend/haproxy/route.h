@@ -55,7 +55,7 @@ struct Slots {
   std::string port;       ///< see `backend::Discovery`
   std::vector<Span> spans;
   bool lists_unhealthy = false;  ///< see `backend::Discovery`
-  /// The `port` of the port that checks use, or else its `service`. Empty if they use the routed port.
+  /// `Discovery::port` of the port that checks use, or else `Discovery::service`. Empty for the routed port.
   std::string check_port = {};
 };
 

@@ -257,7 +257,7 @@ Value vip_environment(ProxyView proxy, ProvenanceGraph* provenance) {
   return model::make_shared_value(std::move(env), proxy.vip().span());
 }
 
-/// It reads the list of drained hosts from the proxy's `volume`.
+/// Creates the keepalived service, which reads the list of drained hosts from the proxy's `volume`.
 Declaration vip_service(ProxyView proxy, DeclId volume, ProvenanceGraph* provenance) {
   const auto span = derive_span(provenance, proxy.vip().span(), {proxy->span});
   return generated_service(

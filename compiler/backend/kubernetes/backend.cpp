@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <atomic>
-#include <set>
 #include <unordered_map>
 
 #include "compiler/backend/kubernetes/builder.h"

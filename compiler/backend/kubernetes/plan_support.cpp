@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/model/schedulers.h"

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/formats/artifact/shell_words.h"

@@ -16,9 +16,9 @@ model::PortView http_port(model::ServiceView service) {
   return ports.size() == 1 ? (*ports.begin()).second : ports["http"];
 }
 
-/// Returns the name of a Marathon service, its password and the URLs of its API.
-launcher::Row marathon_endpoints(launcher::Script& script, const model::Model& model, DeclId id,
-                                 DiagnosticSink& sink) {
+/// Returns the row of a Marathon service: its name, the secret for its API and the URLs of that API.
+launcher::Row scheduler_row(launcher::Script& script, const model::Model& model, DeclId id,
+                            DiagnosticSink& sink) {
   const model::ServiceView service(model[id]);
   launcher::Row marathon{service->name,
                          {service->span, service.ports().span(), service.on().span(), service.name().span(),
@@ -64,7 +64,7 @@ void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, 
                           .scheduler_columns = "secret for the API, URLs",
                           .workloads = std::move(apps)};
   for (const auto id : topology::marathons_of(model)) {
-    script.schedulers.push_back(marathon_endpoints(script, model, id, sink));
+    script.schedulers.push_back(scheduler_row(script, model, id, sink));
   }
   if (script.schedulers.empty()) {
     script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});

@@ -9,7 +9,7 @@
 
 namespace herdc::nomad {
 
-/// Generates the files in nomad/.
+/// Generates the files in nomad/, and those in slaves/ for each pool of Nomad clients.
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink);
 
 /// Reports what `emit` would report for the valid declarations of a model that has errors.

@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <herdc/embedded_nomad_scripts.h>
 
-#include <algorithm>
-
 #include "compiler/backend/nomad/client_pool.h"
 #include "compiler/images/packages.h"
 #include "compiler/model/schedulers.h"

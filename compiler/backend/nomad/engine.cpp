@@ -1,7 +1,5 @@
 // The support table of Nomad, and the discovery of tasks.
 
-#include <array>
-
 #include "compiler/backend/nomad/backend.h"
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/model/topology/engines/nomad.h"

@@ -9,6 +9,7 @@
 namespace herdc::prometheus {
 namespace {
 
+// The largest number of simultaneous failures for which tests are generated.
 constexpr std::size_t tested_failures = 2;
 
 // The files of `config` in stdlib/prometheus/prometheus.herd.

@@ -15,7 +15,7 @@ using Names = Deployment::Names;
 struct Cluster {
   const model::Model& model;
   const SourceMap& sources;
-  model::ServiceView evaluator;
+  model::ServiceView evaluator;  ///< the Prometheus service, which has the `alerts` block
   Deployment deployment;
   checks::FailureModel failures;
 

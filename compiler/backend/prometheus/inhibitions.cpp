@@ -1,7 +1,5 @@
 // The inhibition rules of Alertmanager. Their sources are the outages of stdlib/prometheus/alerts.yml.
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "compiler/backend/prometheus/cluster.h"
@@ -95,6 +93,7 @@ class InhibitionBuilder {
     }
   }
 
+  /// A check with `covers_peers` fails on the other members while one member is down.
   void add_peer_checks(const Deployment::Service& service) {
     Names names;
     for (const auto& [name, check] : model::checks_of(model_, model_[service.id])) {

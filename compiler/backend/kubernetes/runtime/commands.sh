@@ -5,7 +5,7 @@ import common/messages kubernetes/health kubernetes/kubectl kubernetes/objects l
 import launcher/health launcher/json launcher/options launcher/process launcher/retries launcher/state
 
 run=''    # the name of the Job that --run creates from a CronJob
-claims='' # the result of engine_has_data
+claims='' # the persistent volume claims that engine_has_data has found, for engine_remove
 
 # --- Waiting ---
 

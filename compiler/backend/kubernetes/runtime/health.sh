@@ -86,6 +86,7 @@ engine_instances() {
     done
 }
 
+# Annotates the live revision, which makes it a target of rollbacks.
 mark_healthy() {
   local object
   object=$(query_names revisions '.[-1] | values | select(was_healthy | not) | reference')

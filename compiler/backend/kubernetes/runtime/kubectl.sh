@@ -6,7 +6,7 @@ context='' namespace='' # of the current scheduler
 
 readonly kinds=deployments,statefulsets,cronjobs,jobs,services,ingresses,poddisruptionbudgets,configmaps,secrets
 
-# The source decides, so the fields that others have changed are taken back.
+# --force-conflicts resets the generated fields that another field manager has changed.
 readonly apply=(apply --server-side --field-manager herdc --force-conflicts --validate=strict --filename)
 
 kube_once() { kubectl --context "$context" --namespace "$namespace" "$@"; }

@@ -6,7 +6,7 @@ import launcher/options launcher/process launcher/secrets launcher/state launche
 
 instance=''         # the name of the objects of the current app or job
 manifest='' keys='' # its file, and the keys of its Secret
-registries=()       # those that it pulls from with a login
+registries=()       # the registries that it pulls from with a login
 live_secret=''      # its Secret as JSON; no value is written to a file
 secret=''           # the new Secret, if that must be applied
 revision=''         # identifies the values of that Secret in the pod template

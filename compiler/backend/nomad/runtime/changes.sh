@@ -21,6 +21,7 @@ compare() {
   query desired --slurpfile live "$work/live" nomad/omitted_changes.jq >>"$work/changes"
 }
 
+# The desired job keeps the live time of the last restart and revision of the secrets, which the source does not have.
 # Nomad does not replace the tasks of a failed deployment, so a launch without changes restarts them.
 engine_compare() {
   edit desired --slurpfile live "$work/live" --argjson secrets "${#secrets[@]}" '.Job.Meta += ($live[0].Meta // {}

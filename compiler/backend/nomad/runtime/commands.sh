@@ -16,6 +16,7 @@ engine_logs() {
 }
 
 # Stops the job and its runs before it deletes anything, and purges the job last, so that a retry finds it again.
+# engine_has_data must have written $work/volumes.
 engine_remove() {
   local one runs
   api DELETE "/v1/job/$job"

@@ -69,7 +69,7 @@ engine_instances() {
     --arg prefix "$job." nomad/instances.jq
 }
 
-# Nomad gives up an unreachable task only together with its client.
+# engine_destroy JOB@CLIENT: Nomad gives up an unreachable task only together with its client.
 engine_destroy() {
   local node_prefix=${1##*@} node volume
   for node in $(query_names allocations --arg node "$node_prefix" \

@@ -6,7 +6,7 @@ import launcher/tables
 
 job=''     # the ID of the current app or job in Nomad
 trigger='' # once, scheduled or manual for a job, and `-` for an app
-secrets=() # as in `workloads`
+secrets=() # each is file:NAME or env:NAME
 
 engine_select() {
   set_id "$scheduler/$name"
