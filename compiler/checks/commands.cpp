@@ -207,6 +207,7 @@ bool may_install(const Model& model, StepView step, const std::vector<StepView>&
     return std::ranges::any_of(step.apt(),
                                [&](auto name) { return name->find(tool.family) != std::string::npos; });
   }
+  if (step.package()) return true;  // its contents and its dependencies are unknown
   if (const auto command = step.run()) {
     return command->find(tool.name) != std::string::npos || may_install_anything(*command, steps);
   }

@@ -129,6 +129,10 @@ struct DataDirectory {
   bool is_volume = false;  ///< Docker mounts an anonymous volume here, even below another mount.
 };
 
+std::string without_final_slash(const std::string& path) {
+  return path.substr(0, path.find_last_not_of('/') + 1);
+}
+
 /// Adds the paths of the `VOLUME` instructions in the target stage, in both shell form and JSON form.
 void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file,
                             std::vector<DataDirectory>& directories) {
@@ -141,7 +145,7 @@ void add_dockerfile_volumes(model::ImageView image, const model::InputFile& file
       for (const auto& item : split(replace_all(replace_all(word.text, "[", ","), "]", ","), ",")) {
         const auto path = replace_all(item, "\"", "");
         if (path.starts_with('/') && path.find('$') == std::string::npos) {
-          directories.push_back({path, span, true});
+          directories.push_back({without_final_slash(path), span, true});
         }
       }
     }
@@ -155,7 +159,7 @@ std::vector<DataDirectory> data_directories(const Model& model, Workload workloa
   for (const auto id : model::image_lineage(model, *workload)) {
     if (const auto* settings = model::settings_of(model, id)) {
       for (const auto& path : settings->volumes) {
-        directories.push_back({path.substr(0, path.find_last_not_of('/') + 1), model[id].span, true});
+        directories.push_back({without_final_slash(path), model[id].span, true});
       }
     }
     const auto image = model::as<ImageView>(model[id]);

@@ -150,24 +150,34 @@ void validate_image(ImageView image, DiagnosticSink& sink) {
   for (const auto& [name, check] : image.checks()) validate_check(check, sink);
 }
 
+struct DeclaredMount {
+  model::MountView mount;
+  bool is_of_task;  ///< of an app, or of a job on a scheduler
+};
+
+/// Returns the mounts of all services, apps and jobs.
+std::vector<DeclaredMount> all_mounts(const Model& model) {
+  std::vector<DeclaredMount> mounts;
+  const auto add = [&](auto owner) {
+    const bool is_task = owner->kind == schema::BlockType::app || model::scheduler_of(*owner).valid();
+    for (const auto& [target, mount] : owner.mounts()) mounts.push_back({mount, is_task});
+  };
+  std::ranges::for_each(all<Workload>(model), add);
+  std::ranges::for_each(all<model::JobView>(model), add);
+  return mounts;
+}
+
 bool is_mounted_writable(const Model& model, VolumeView volume) {
-  for (const auto workload : all<Workload>(model)) {
-    for (const auto& [target, mount] : workload.mounts()) {
-      if (mount.volume() == model.id_of(*volume) && !mount.read_only().is_true()) return true;
-    }
-  }
-  return false;
+  return std::ranges::any_of(all_mounts(model), [&](const DeclaredMount& one) {
+    return one.mount.volume() == model.id_of(*volume) && !one.mount.read_only().is_true();
+  });
 }
 
 /// Only services and jobs on a host can have a volume without a form, which is a named Docker volume.
 bool is_mounted_by_task(const Model& model, VolumeView volume) {
-  const auto mounts_it = [&](auto task) {
-    return std::ranges::any_of(
-        task.mounts(), [&](const auto& mount) { return mount.second.volume() == model.id_of(*volume); });
-  };
-  return std::ranges::any_of(all<AppView>(model), mounts_it) ||
-         std::ranges::any_of(all<model::JobView>(model),
-                             [&](auto job) { return model::scheduler_of(*job).valid() && mounts_it(job); });
+  return std::ranges::any_of(all_mounts(model), [&](const DeclaredMount& one) {
+    return one.is_of_task && one.mount.volume() == model.id_of(*volume);
+  });
 }
 
 bool validate_volume_form(const Model& model, VolumeView volume, DiagnosticSink& sink) {
@@ -219,20 +229,17 @@ void check_driver_paths(model::ExternalVolumeView external, DiagnosticSink& sink
 
 /// Schedulers create a missing path as a directory, and have their own settings for propagation.
 void validate_bind_mounts(const Model& model, DiagnosticSink& sink) {
-  for (const auto workload : all<Workload>(model)) {
-    const bool is_task = workload->kind == schema::BlockType::app || model::scheduler_of(*workload).valid();
-    for (const auto& [target, mount] : workload.mounts()) {
-      const auto volume = model::as<VolumeView>(model, mount.volume());
-      for (const auto& [name, field] :
-           {std::pair{"type", volume.type()}, {"propagation", mount.propagation()}}) {
-        if (field && volume->valid && (is_task || !volume.host_path()) &&
-            sink.find(catalog::out_of_range.code, field.span()) == nullptr) {
-          sink.report(catalog::out_of_range, field.span(), name,
-                      is_task ? "unset for an app or a job on a scheduler"
-                              : "unset for a volume without `host_path`",
-                      "set")
-              .with_fix(diagnostics::removal_fix(field.span()));
-        }
+  for (const auto& [mount, is_task] : all_mounts(model)) {
+    const auto volume = model::as<VolumeView>(model, mount.volume());
+    for (const auto& [name, field] :
+         {std::pair{"type", volume.type()}, {"propagation", mount.propagation()}}) {
+      if (field && volume->valid && (is_task || !volume.host_path()) &&
+          sink.find(catalog::out_of_range.code, field.span()) == nullptr) {
+        sink.report(catalog::out_of_range, field.span(), name,
+                    is_task ? "unset for an app or a job on a scheduler"
+                            : "unset for a volume without `host_path`",
+                    "set")
+            .with_fix(diagnostics::removal_fix(field.span()));
       }
     }
   }

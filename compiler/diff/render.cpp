@@ -147,7 +147,7 @@ json::Value::Array json_strings(const std::vector<std::string>& lines) {
 }
 
 json::Value change_value(const Change& change) {
-  json::Value::Object object{{"name", change.name}, {"place", change.location}};
+  json::Value::Object object{{"name", change.name}, {"location", change.location}};
   if (change.lines.empty()) {
     object["before"] = change.before;
     object["after"] = change.after;
@@ -168,12 +168,13 @@ json::Value step_value(const Step& step) {
                              {"name", step.name}};
   if (!step.host.empty()) object["host"] = step.host;
   if (!step.location.empty()) {
-    object["place"] = step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
+    object["location"] =
+        step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
   }
   if (!step.because.empty()) object["because"] = step.because;
-  if (!step.description.empty()) object["contents"] = step.description;
+  if (!step.description.empty()) object["description"] = step.description;
   if (!step.stops_first.empty()) object["stops_first"] = step.stops_first;
-  if (!step.manual_steps.empty()) object["by_hand"] = json_strings(step.manual_steps);
+  if (!step.manual_steps.empty()) object["manual_steps"] = json_strings(step.manual_steps);
   return object;
 }
 
@@ -206,7 +207,7 @@ json::Value cluster_value(const ClusterPlan& cluster_plan) {
   json::Value::Array access;
   for (const auto& [client, verb, destination, location] : cluster_plan.access) {
     access.emplace_back(json::Value::Object{
-        {"client", client}, {"change", verb}, {"destination", destination}, {"place", location}});
+        {"client", client}, {"change", verb}, {"destination", destination}, {"location", location}});
   }
   if (!access.empty()) object["access"] = std::move(access);
   return object;
@@ -215,7 +216,7 @@ json::Value cluster_value(const ClusterPlan& cluster_plan) {
 json::Value finding_value(const Finding& finding) {
   return json::Value::Object{{"code", finding.code},
                              {"severity", finding.severity},
-                             {"place", finding.place},
+                             {"location", finding.place},
                              {"message", finding.message},
                              {"help", json_strings(finding.help)}};
 }

@@ -253,7 +253,7 @@ service parts {
     def test_all_lines_as_json(self):
         lines = json.loads(self.herdc("blame", "core/web.sh", "--format", "json").out)["lines"]
         self.assertEqual([line["line"] for line in lines], list(range(1, len(lines) + 1)))
-        self.assertTrue(all(":" in line["place"] for line in lines))
+        self.assertTrue(all(":" in line["location"] for line in lines))
 
     def test_a_tree_of_other_sources(self):
         self.assert_code(self.herdc("build"), 0)

@@ -44,7 +44,7 @@ class Formats(Check):
         first = document["findings"][0]
         self.assertEqual((first["code"], first["name"], first["severity"], first["help"]),
                          ("HERD3001", "unknown_field", "error", ["did you mean `memory`?"]))
-        self.assertEqual(first["place"], {"path": "cluster.herd", "begin": {"line": 2, "column": 72},
+        self.assertEqual(first["location"], {"path": "cluster.herd", "begin": {"line": 2, "column": 72},
                                           "end": {"line": 2, "column": 78}})
 
     def sarif(self, *words):
@@ -247,8 +247,8 @@ class Projects(Check):
     def test_settings_are_each_project_s_own(self):
         self.write("a/herd.toml", '[check]\nselect = ["HERD3001"]\n')
         findings = json.loads(self.herdc("check", "--format=json", "a", "b").out)["findings"]
-        self.assertEqual([f["code"] for f in findings if f["place"]["path"].startswith("a/")], ["HERD3001"])
-        self.assertGreater(len([f for f in findings if f["place"]["path"].startswith("b/")]), 1)
+        self.assertEqual([f["code"] for f in findings if f["location"]["path"].startswith("a/")], ["HERD3001"])
+        self.assertGreater(len([f for f in findings if f["location"]["path"].startswith("b/")]), 1)
 
     def test_nothing_there(self):
         (self.directory / "empty").mkdir()

@@ -15,7 +15,7 @@ LEAST = {"found": 1, "the cause's line": 0.98, "exactly one diagnostic": 0.95, "
 
 
 def stands_at(finding, file, line):
-    place = finding["place"]
+    place = finding["location"]
     return place and Path(place["path"]).name == Path(file).name and place["begin"]["line"] == line
 
 
@@ -96,7 +96,7 @@ class Corpus(Case):
                 wrong.append(f"BAD FIX {fix['title']!r} leaves {[one['message'] for one in left]}")
         path.write_bytes(before)
         if wrong:
-            wrong.append(f"line {line}, found {[(one['code'], (one['place'] or {}).get('begin')) for one in found]}")
+            wrong.append(f"line {line}, found {[(one['code'], (one['location'] or {}).get('begin')) for one in found]}")
         return well, wrong
 
     def test_mistakes(self):

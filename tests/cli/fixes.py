@@ -53,7 +53,7 @@ def look_at(case):
         before, wrong = findings(directory), []
         for finding in before:
             for fix in finding["fixes"]:
-                path = directory / fix["edits"][0]["place"]["path"]
+                path = directory / fix["edits"][0]["location"]["path"]
                 original = path.read_bytes()
                 path.write_bytes(edited(original.decode(), fix["edits"]).encode())
                 kind = (finding["code"], finding["message"])

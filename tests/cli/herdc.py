@@ -48,7 +48,7 @@ def edited(text, edits):
     starts = [0] + [match.end() for match in re.finditer(r"\r\n|\r|\n", text)]
     for edit in reversed(edits):
         begin, end = (starts[at["line"] - 1] + at["column"] - 1
-                      for at in (edit["place"]["begin"], edit["place"]["end"]))
+                      for at in (edit["location"]["begin"], edit["location"]["end"]))
         text = text[:begin] + edit["text"] + text[end:]
     return text
 

@@ -131,6 +131,13 @@ class Isolation(Case):
                 self.assertLessEqual({"db:5434", "bare:*", "*:*"}, set(self.ports("web").split()))
                 self.assertIn(f"It is not isolated, because {reason}", self.herdc("check", "--breach", "web").out)
 
+    def test_a_driver_that_mounts_a_system_directory(self):
+        self.project('mounts { "/d" = data }', """volume data {
+            external { driver = "local", options { type = "none", o = "bind", device = "/root" } }
+            allow HERD3033 because "test"
+        }""")
+        self.assertIn("because it mounts /root of its host", self.herdc("check", "--breach", "web").out)
+
     def test_unknown_name(self):
         self.project()
         for command in "check", "graph":
@@ -153,7 +160,7 @@ class Isolation(Case):
                       "\nweb gains access to db:5432  (cluster.herd:17)\n", plan(admin, sql))
         self.assertIn("- `web gains access to db:5432` cluster.herd:17", plan(admin, sql, "--format", "markdown"))
         self.assertEqual(json.loads(plan([], sql, "--format", "json"))["clusters"][0]["access"],
-                         [{"client": "web", "change": "gains", "destination": "db:5432", "place": "cluster.herd:17"}])
+                         [{"client": "web", "change": "gains", "destination": "db:5432", "location": "cluster.herd:17"}])
         self.assertRegex(plan([], ["host_links = [22]"]), "update in place +service web on ops1 and ops2")
         off = sql + ["", HEAD.replace("enforce", "off")]
         self.assertIn("web keeps access to db:5432", plan(off, sql))

@@ -139,7 +139,7 @@ class Changes(Plan):
         self.assertEqual([(s["action"], s["gated"], s["name"], s["host"]) for s in steps],
                          [("replace", True, "zookeeper", f"ops{n}") for n in (1, 2, 3)])
         memory = next(c for c in steps[0]["changes"] if c["name"] == "memory")
-        self.assertEqual((memory["before"], memory["after"], memory["place"]), ("1g", "1536m", "cluster.herd:6"))
+        self.assertEqual((memory["before"], memory["after"], memory["location"]), ("1g", "1536m", "cluster.herd:6"))
         text = self.herdc("plan").out
         self.assertIn("zookeeper will be replaced on 3 of 3 ops hosts, one at a time", text)
 
@@ -251,7 +251,7 @@ a-service-with-a-much-longer-name-1, a-service-with-a-much-longer-name-2 and
         text = self.source()
         self.write("cluster.herd", text[:text.index("service master")])
         line = f"cluster.herd:{text[:text.index('service master')].count(chr(10)) + 1}"
-        self.assertEqual({(s["action"], s["name"], s["place"]) for s in self.steps() if s["kind"] == "service"},
+        self.assertEqual({(s["action"], s["name"], s["location"]) for s in self.steps() if s["kind"] == "service"},
                          {("remove", "master", f"{line} in old revision")})
         self.assertIn(f"remove           service master on ops1, ops2 and ops3  ({line} in old revision)\n",
                       self.herdc("plan").out)
@@ -301,7 +301,7 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
     def place_of(self, name, old, new):
         """Returns the location that the plan reports for one change, then reverts the edit."""
         self.edit((old, new))
-        place = next(change["place"] for step in self.steps() for change in step["changes"] if change["name"] == name)
+        place = next(change["location"] for step in self.steps() for change in step["changes"] if change["name"] == name)
         self.write("cluster.herd", self.source())
         return place
 
@@ -485,7 +485,7 @@ class Refused(Plan):
         """Every format includes the findings, because a pull request summary shows no other output."""
         self.edit(("ops[1..3]", "ops[1..5]"))
         found = json.loads(self.herdc("plan", "--format=json").out)["findings"]
-        self.assertEqual([(one["code"], one["severity"], one["place"]) for one in found],
+        self.assertEqual([(one["code"], one["severity"], one["location"]) for one in found],
                          [("HERD7031", "error", "cluster.herd:8")])
         self.assertIn("- **error** HERD7031 cluster.herd:8: ``", self.herdc("plan", "--format=markdown").out)
 

@@ -131,7 +131,7 @@ app tick { on = marathon, cmd = "sleep 1", cpus = 1, memory = 32MiB }
             "tick": "no image, 1 instance, 1 cpu, 32MiB, no health check",
             "news-image": "built on std.debian.image, 1 step",
             "front": "image news-image, 1 cpu, 64MiB, health check curl localhost"}
-        self.assertEqual({step["name"]: step["contents"] for step in self.steps() if "contents" in step}, said)
+        self.assertEqual({step["name"]: step["description"] for step in self.steps() if "description" in step}, said)
         text, markdown = self.herdc("plan").out, self.herdc("plan", "--format=markdown").out
         for words in said.values():
             self.assertIn(f"\n    {words}\n", text)
@@ -153,9 +153,9 @@ image quiet { dockerfile = "quiet/Dockerfile" }
 image later { base = own, steps = [{ run = "true" }] }
 image declared { base = std.debian.base, health { command = ["ask", "me"] } }
 """ + "".join(service.format("a-" + image, image) for image in ("own", "quiet", "later", "declared")))
-        said = {step["name"]: step["contents"].partition("64MiB, ")[2]
+        said = {step["name"]: step["description"].partition("64MiB, ")[2]
                 for step in self.steps() if step["kind"] == "service"
-                and "contents" in step}
+                and "description" in step}
         self.assertEqual(
             said, {"a-own": "health check curl --fail localhost", "a-later": "health check curl --fail localhost",
                    "a-quiet": "no health check", "a-declared": "health check ask me"})
@@ -198,7 +198,7 @@ app maps {
         self.assertIn(f"cluster.herd:{line}:5: warning[HERD7037]: removing app `maps` loses the data", found)
         self.assertIn("app maps {\n", found)
         finding, = json.loads(self.herdc("plan", "--format=json").out)["findings"]
-        self.assertEqual(finding["place"], f"cluster.herd:{line} in old revision")
+        self.assertEqual(finding["location"], f"cluster.herd:{line} in old revision")
 
     def test_a_cluster_of_another_name(self):
         self.edit(("cluster demo", "cluster live"))

@@ -37,7 +37,7 @@ class Shop(Plan):
 class ByHand(Shop):
     def by_hand(self, name):
         """Returns the manual steps, which must be the same for each host."""
-        found = [step.get("by_hand", []) for step in self.steps() if step["name"] == name]
+        found = [step.get("manual_steps", []) for step in self.steps() if step["name"] == name]
         self.assertEqual(found, [found[0]] * 3)
         return found[0]
 
@@ -77,7 +77,7 @@ class Members(Plan):
         self.edit((old, new))
         step, = [step for step in self.steps() if step["kind"] == "members of"]
         self.write("cluster.herd", self.source())
-        return without_preface(step["by_hand"])
+        return without_preface(step["manual_steps"])
 
     def test_one_more(self):
         self.assertEqual(self.todo("ops[1..3]", "ops[1..4]"), [
@@ -152,7 +152,7 @@ class Members(Plan):
         """The host is a new member despite its address, and `--leave` cannot run on the old host."""
         self.edit(('"ops[1..3]"', '["ops1", "ops2", "core3"]'))
         step, = [step for step in self.steps() if step["kind"] == "members of"]
-        self.assertEqual(without_preface(step["by_hand"]), [
+        self.assertEqual(without_preface(step["manual_steps"]), [
             PREPARE, "then core/zookeeper.sh on core3",
             "then core/zookeeper-members.sh on ops1 or ops2",
             "then core/zookeeper.sh on ops1 and ops2, one at a time"])
@@ -169,7 +169,7 @@ class Quorum(Plan):
     def todo(self, hosts):
         """Returns the manual steps, which must be the same for all hosts."""
         self.edit(("ops[1..3]", hosts))
-        found = {tuple(step["by_hand"]) for step in self.steps() if step["name"] == "master" and step.get("by_hand")}
+        found = {tuple(step["manual_steps"]) for step in self.steps() if step["name"] == "master" and step.get("manual_steps")}
         self.write("cluster.herd", self.source())
         self.assertEqual(len(found), 1)
         return without_preface(found.pop())
@@ -466,7 +466,7 @@ class Slaves(Plan):
         return CLUSTER + 'slaves cattle { hosts = "cow[1..9]", address = "10.0.1.\\(host.number)", masters = master }\n'
 
     def todo(self, host):
-        return next(step.get("by_hand", [])
+        return next(step.get("manual_steps", [])
                     for step in self.steps() if step["kind"] == "slaves" and step["host"] == host)
 
     def test_removed_slaves(self):

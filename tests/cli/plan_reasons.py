@@ -72,7 +72,7 @@ class Reasons(Plan):
         changes = [change for step in self.steps("--env=production") if step["name"] == resource
                    for change in step["changes"] if change["name"] == name]
         self.assertTrue(changes, name)
-        return changes[0]["place"], changes[0].get("because", "")
+        return changes[0]["location"], changes[0].get("because", "")
 
     def line(self, text):
         lines = (self.directory / "cluster.herd").read_text().splitlines()
@@ -341,7 +341,7 @@ class Behind(Plan):
     def test_names_of_other_machines(self):
         """Each group is configured with the addresses of the others."""
         self.edit(("10.0.0.", "10.0.7."))
-        places = {change["place"] for step in self.steps() if step["name"] == "box" for change in step["changes"]}
+        places = {change["location"] for step in self.steps() if step["name"] == "box" for change in step["changes"]}
         self.assertEqual(places, {self.line("machines ops")})
 
     def test_an_address_and_a_machine_more(self):
@@ -378,7 +378,7 @@ class Behind(Plan):
         self.edit(('to = "/etc/web"', 'to = "/etc/site"'))
         mount = next(change for step in self.steps() if step["name"] == "web" for change in step["changes"]
                      if change["name"] == "mount")
-        self.assertEqual(mount["place"], self.line("config {"))
+        self.assertEqual(mount["location"], self.line("config {"))
         self.assertEqual([line.rpartition("  (")[2] for line in mount["lines"]],
                          [f"{self.line('config {')} in old revision)", f"{self.line('config {')})"])
 
@@ -390,7 +390,7 @@ class Behind(Plan):
         self.edit((block, ""))
         mount = next(change for step in self.steps() for change in step["changes"] if change["name"] == "mount")
         line = int(self.line("config {").partition(":")[2])
-        self.assertEqual((mount["place"], mount["because"]),
+        self.assertEqual((mount["location"], mount["because"]),
                          (f"cluster.herd:{line} in old revision",
                           f"web.config changed, cluster.herd:{line + 1} in old revision"))
 
@@ -399,8 +399,8 @@ class Behind(Plan):
         self.edit(('volume files { host_path = "/srv/files" }\n', ""), ("  mounts { \"/files\" = files }\n", ""))
         volume, mounts = self.line("volume files"), self.line("= files")
         changes = {change["name"]: change for step in self.steps() for change in step["changes"]}
-        self.assertEqual(changes["directory /srv/files"]["place"], f"{volume} in old revision")
-        self.assertEqual(changes["mount"]["place"], f"{mounts} in old revision")
+        self.assertEqual(changes["directory /srv/files"]["location"], f"{volume} in old revision")
+        self.assertEqual(changes["mount"]["location"], f"{mounts} in old revision")
         self.assertEqual(changes["mount"]["because"], f"files was removed, {volume} in old revision")
         self.assertIn(f"directory /srv/files: set -> left behind  ({volume} in old revision)", self.herdc("plan").out)
         self.assertIn(f"`directory /srv/files: set -> left behind` {volume} in old revision, "

@@ -108,6 +108,19 @@ END
   assert_status 4
 }
 
+@test "only the holder renews the lock, also during an operation" {
+  local busy
+  write_file "$LOCK" 'mine {}' shop::ID
+  touch --date='-32 minutes' "$LOCK"
+  exec {busy}>"$LOCK.busy"
+  flock "$busy"
+  run_script machines/deploy.sh shop shop::ID ops1 other renew_lock
+  assert_status 2
+  deploy renew_lock
+  assert_status 0
+  [[ -n $(find "$LOCK" -mmin -1) ]]
+}
+
 check_unlock() { # HOLDER SENT_RECORD STATUS STORED_RECORD LOCK
   write_file "$LOCK" "$1 {}" shop::ID
   write_file "$OWNER/record" '1 old'

@@ -262,6 +262,17 @@ END
   assert_output 'stopped by a shutdown'
 }
 
+@test "a run that docker stop has ended has failed, whatever its exit status" {
+  restore_host succeeded
+  rm "$files"/{last,succeeded}
+  docker fake info DockerRootDir "$HERD_ROOT/docker"
+  write_file "$HERD_ROOT/docker/containers/$(docker fake get migrate id)/config.v2.json" \
+    '{"HasBeenManuallyStopped":true}'
+  job --status
+  assert_status 1
+  assert_output 'stopped before its end'
+}
+
 check_key_change() { # FLAGS OPTIONS EDIT STATUS
   local settings="external_init_env=('KEY PLACE' 'PASSWORD PLACE') secret_names=(key) secret_files=('$FAKE/key')
     secret_env=(PASSWORD=password) secret_env_files=('$FAKE/password')"

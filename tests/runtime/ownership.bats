@@ -115,6 +115,7 @@ END
   write_file "$units/herd-old-job-a.service" "ExecStart=$state/releases/old/services/a/core/a.sh --run"
   write_file "$units/herd-old-qa-ops.service" Environment=HERD_BOOT=1 "ExecStart=$state/tree/old-qa/core/ops-up.sh"
   write_file "$HERD_ROOT/etc/hosts" '# herd begin old' '10.0.0.1 ops1' '# herd end old'
+  write_file "$HERD_ROOT/etc/herd/firewall/web.rules" '@old -p tcp' '@old-qa -p udp'
 
   as_shop 'append_owner() { exit 9; }; take_over_host web'
   assert_status 9
@@ -124,6 +125,7 @@ END
   assert_equal "$(readlink "$state"/{tree/shop,releases/shop/services/web} | uniq)" "$state/releases/shop/0123"
   assert_file "$HERD_ROOT/run/herd/shop.drained" web/1
   assert_file "$HERD_ROOT/etc/hosts" $'# herd begin shop\n10.0.0.1 ops1\n# herd end shop'
+  assert_file "$HERD_ROOT/etc/herd/firewall/web.rules" $'@shop -p tcp\n@old-qa -p udp'
   assert_file "$units/herd-old-job-a.service" "ExecStart=$state/releases/shop/services/a/core/a.sh --run"
   assert_file "$units/multi-user.target.wants/herd-shop-ops.service" \
     $'Environment=HERD_BOOT=1\n'"ExecStart=$state/tree/shop/core/ops-up.sh"
@@ -154,6 +156,7 @@ check_refused_take_over() { # PREPARATION MESSAGE
 @test "a take-over neither merges deployments nor interrupts one" {
   each_row check_refused_take_over <<'END'
     owner shop ops1 shop::ID db                            | a take-over cannot merge deployments
+    write_file "$owners/shop/states" 'old /srv/db'         | a take-over cannot merge deployments
     owner blog ops1 blog::B db                             | a take-over cannot merge deployments
     write_file "$HERD_ROOT/run/herd/old.deployment" token  | a deployment of old is in progress
 END

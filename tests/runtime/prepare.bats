@@ -195,6 +195,7 @@ check_daemon_json() { # BEFORE FLAG_OF_DOCKERD AFTER MESSAGE; `=` means not rewr
     {"z": ["}{"], "a": 1}                | --live-restore | {"z":["}{"],"a":1,LIMITS}                   | : log-opts in
     {"log-driver": "syslog"}             |                | {"log-driver":"syslog","live-restore":true} | restore in
     {"data-root": "/swarm"}              | --log-opt=a=b  | =                                           |
+    {"data-root": "/swarm"}              | --log-driver=x | =                                           |
     {"live-restore":false,"log-opts":{}} |                | =                                           | : false, but
     {} {}                                |                | =                                           | step: fix
 END

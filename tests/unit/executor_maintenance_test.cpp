@@ -161,6 +161,17 @@ TEST_CASE("a new holder of a virtual IP address starts after the others know it"
   CHECK(next_round(plan.stages.back(), false).front().front()->host == "h2");
 }
 
+TEST_CASE("a host that --limit excludes does not count as a replica while the service leaves its data") {
+  Shop shop;
+  auto& database = shop.service("db");
+  database.is_replicated = true;
+  database.hosts = {"h1", "h9"};
+  shop.report("h1", "db", Report::Action::add).image.clear();
+  shop.report_container("h3", "db").volumes = {"rows"};
+  CHECK_THAT(join(shop.plan().refusals, "\n"),
+             ContainsSubstring("db would start on h1 without its data on h3"));
+}
+
 TEST_CASE("a retired host is emptied last, and not if it has the only data") {
   Shop shop;
   shop.cluster.hosts.back().is_retired = true;

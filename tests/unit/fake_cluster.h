@@ -153,6 +153,7 @@ class FakeCluster : public Transport {
     if (operation == "identify") return {0, R"({"kind": "host"})"};
     if (operation == "record" || operation == "log_command" || operation == "restore_routes") return {0};
     if (operation == "lock") return lock(call);
+    if (operation == "renew_lock") return {0};
     if (operation == "probe") return probe(call);
     if (operation == "member") return {0, service_line(call.host, arguments.at(1))};
     if (operation == "routes") return {0, R"({"kind": "routes"})"};

@@ -6,7 +6,7 @@
 
 #include "compiler/backend/kubernetes/builder.h"
 #include "compiler/images/data_owner.h"
-#include "compiler/images/release.h"
+#include "compiler/images/deployed_reference.h"
 #include "compiler/images/run_options.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/topology/logins.h"

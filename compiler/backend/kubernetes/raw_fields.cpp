@@ -6,7 +6,7 @@
 #include <array>
 
 #include "compiler/backend/kubernetes/builder.h"
-#include "compiler/images/release.h"
+#include "compiler/images/deployed_reference.h"
 #include "compiler/model/host_paths.h"
 #include "compiler/support/base/text.h"
 

@@ -9,8 +9,8 @@
 
 #include "compiler/backend/marathon/validate.h"
 #include "compiler/images/data_owner.h"
+#include "compiler/images/deployed_reference.h"
 #include "compiler/images/limits.h"
-#include "compiler/images/release.h"
 #include "compiler/images/run_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/apps.h"

@@ -5,7 +5,7 @@
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/images/config_entries.h"
 #include "compiler/images/data_owner.h"
-#include "compiler/images/release.h"
+#include "compiler/images/deployed_reference.h"
 #include "compiler/images/run_options.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/support/base/text.h"

@@ -7,7 +7,7 @@
 
 #include "compiler/backend/nomad/job_builder.h"
 #include "compiler/formats/artifact/merge.h"
-#include "compiler/images/release.h"
+#include "compiler/images/deployed_reference.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::nomad {

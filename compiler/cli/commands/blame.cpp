@@ -146,7 +146,7 @@ class Blame {
     for (const auto& line : lines) {
       rows.emplace_back(json::Value::Object{{"line", static_cast<std::int64_t>(line.number + 1)},
                                             {"text", std::string(line.text)},
-                                            {"place", primary_location(line)}});
+                                            {"location", primary_location(line)}});
     }
     return json::Value::Object{
         {"tree", found.cluster.tree.name}, {"path", found.file.path}, {"lines", std::move(rows)}};

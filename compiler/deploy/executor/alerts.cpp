@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <condition_variable>
-
+#include "compiler/deploy/executor/periodic.h"
 #include "compiler/deploy/executor/rollout/progress.h"
 #include "compiler/deploy/planner/silences.h"
 #include "compiler/support/base/text.h"
@@ -53,7 +52,8 @@ Silence::Silence(const Hosts& hosts, const Plan& plan, const HistoryEntry& entry
   if (const auto answer = notify(hosts, arguments_); !answer.ok() && !answer.is_waiting()) {
     emit(Event::finding("warning: cannot silence the alerts: " + answer.reason()));
   }
-  renewals_ = std::jthread([this](const std::stop_token& stop) { renew_until_stopped(stop); });
+  const std::chrono::seconds period(renewal_period * alerts->interval_seconds);
+  renewals_ = repeat_every(period, [this] { notify(hosts_, arguments_); });
 }
 
 Silence::~Silence() {
@@ -62,14 +62,6 @@ Silence::~Silence() {
   renewals_.join();
   // The last renewal gives the hosts a whole silence in which to report their new state.
   if (!was_interrupted()) notify(hosts_, arguments_);
-}
-
-void Silence::renew_until_stopped(const std::stop_token& stop) const {
-  const std::chrono::seconds period(renewal_period * hosts_.scope.cluster.alerts.value().interval_seconds);
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  const auto is_stopped = [&] { return stop.stop_requested(); };
-  while (!std::condition_variable_any().wait_for(lock, stop, period, is_stopped)) notify(hosts_, arguments_);
 }
 
 void post_deployment(const Hosts& hosts, const HistoryEntry& entry, const Summary::Ending& ending,

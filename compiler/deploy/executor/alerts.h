@@ -20,8 +20,6 @@ class Silence {
   ~Silence();
 
  private:
-  void renew_until_stopped(const std::stop_token& stop) const;
-
   const Hosts& hosts_;
   Words arguments_;  ///< of the notifier's command
   std::jthread renewals_;

@@ -1,5 +1,6 @@
 #include "compiler/deploy/executor/cluster_lock.h"
 
+#include "compiler/deploy/executor/periodic.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
 
@@ -52,10 +53,10 @@ std::map<std::string, ReportAnswer> ClusterLock::lock_and_probe(const Hosts& hos
   });
 }
 
-void ClusterLock::refresh() {
-  if (first_host_.empty() || Clock::now() - refreshed_ < std::chrono::minutes(5)) return;
-  HostClient(hosts_, first_host_).lock({});
-  refreshed_ = Clock::now();
+std::jthread ClusterLock::keep_renewing() const {
+  if (first_host_.empty()) return {};
+  // A failure may only mean that the host is rebooting. Its next step reports a lock that is really lost.
+  return repeat_every(std::chrono::minutes(5), [this] { HostClient(hosts_, first_host_).renew_lock(); });
 }
 
 Words ClusterLock::release(const std::function<HostClient::Records(const std::string& host)>& records_for) {

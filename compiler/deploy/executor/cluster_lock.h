@@ -1,5 +1,7 @@
 #pragma once
 
+#include <thread>
+
 #include "compiler/deploy/executor/identities.h"
 
 namespace herdc::deploy {
@@ -21,8 +23,9 @@ class ClusterLock {
   /// Locks and examines each host in the scope of `hosts`, with one command for both.
   std::map<std::string, ReportAnswer> lock_and_probe(const Hosts& hosts, HostClient::ProbeMode mode);
 
-  /// Keeps the lock of the first host, which expires after 30 minutes without a step there.
-  void refresh();
+  /// Renews the lock of the first host until the result is destroyed. That lock would expire after 30 minutes
+  /// without a step there.
+  [[nodiscard]] std::jthread keep_renewing() const;
 
   /// Stores `records_for` each host and releases its lock, even after an interrupt. The first host is last,
   /// so that the next deployment starts only when all records are stored. Returns a manual step for each
@@ -30,13 +33,10 @@ class ClusterLock {
   Words release(const std::function<HostClient::Records(const std::string& host)>& records_for);
 
  private:
-  using Clock = std::chrono::steady_clock;
-
   const Hosts& hosts_;
   const bool is_dry_run_;
   std::string first_host_;
   Names locked_;  ///< the hosts on which this command has tried to take the lock
-  Clock::time_point refreshed_ = Clock::now();
 };
 
 }  // namespace herdc::deploy

@@ -240,6 +240,10 @@ Answer HostClient::lock(const Locking& locking) const {
               {concat({{"lock"}, hosts_.take_over_option(name()), {hosts_.lock_owner, locking.breakable}})});
 }
 
+Answer HostClient::renew_lock() const {
+  return call(Duration::query, {{"renew_lock"}});
+}
+
 Answer HostClient::unlock(const Records& records) const {
   Files files;
   if (!records.record.empty()) files["record"] = {records.record};
@@ -642,7 +646,7 @@ Answer HostClient::enable_launcher(const Launcher& launcher) const {
 Answer HostClient::run_sent_launcher(const Launcher& launcher, const Words& arguments) const {
   const auto words = concat({hosts_.launcher_words(launcher), arguments});
   if (!launcher.is_local) {
-    return call(Duration::change, {concat({{"run_script"}, words}), hosts_.release_files(name())});
+    return call(Duration::job, {concat({{"run_script"}, words}), hosts_.release_files(name())});
   }
   const auto result =
       hosts_.run_locally(name(), limited(Duration::job, {words, hosts_.local_files(launcher)}));

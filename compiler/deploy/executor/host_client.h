@@ -35,8 +35,9 @@ class HostClient {
   struct Locking {
     std::string breakable = {};  ///< "any", or the token of a lock that may be taken over
   };
-  /// Takes the lock, or keeps it from expiring.
   Answer lock(const Locking& locking) const;
+  /// Keeps the lock from expiring, without waiting for a running step.
+  Answer renew_lock() const;
 
   /// What a host stores when it is unlocked.
   struct Records {

@@ -68,7 +68,7 @@ RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& a
     return result;
   }
 
-  const bool prunes = hosts.scope.prune && !plan.is_maintenance;
+  const bool prunes = hosts.scope.prune && hosts.scope.only.empty() && !plan.is_maintenance;
   result.has_succeeded = end_adoptions(hosts, HostClient::AdoptionEnd::commit, emit) &&
                          (!prunes || on_all_machines(hosts, emit, &HostClient::prune_adopted));
   return result;
@@ -122,6 +122,7 @@ class Session {
   bool apply() {
     if (request_.is_dry_run) return true;
     if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
+    const auto renewals = lock_.keep_renewing();
     if (!require_sendable_images(plan_, hosts_, archives_, emit_)) return false;
     ending_.has_applied = true;
     start_ = Clock::now();
@@ -194,8 +195,7 @@ class Session {
   ClusterLock lock_{hosts_, request_.is_dry_run};
   Survey survey_{hosts_, known_, emit_};
   RecordStore records_{hosts_, known_, emit_};
-  const Hooks hooks_{.keep_lock = [this] { lock_.refresh(); },
-                     .redeploy = [this](const std::string& host) { return redeploy(host); },
+  const Hooks hooks_{.redeploy = [this](const std::string& host) { return redeploy(host); },
                      .ask = request_.ask};
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;

@@ -231,7 +231,10 @@ class MoveFinder {
   /// Plans to restore a volume whose host is lost, or which has become empty.
   void add_restore_without_source(const Service& job, const std::string& name) {
     const auto& host = job.hosts.front();
-    const auto& service = *writer_of(cluster_, name, host);
+    const auto* writer = writer_of(cluster_, name, host);
+    if (writer == nullptr)
+      return refuse(fmt::format("volume {} holds no data of a service on {}", name, host));
+    const auto& service = *writer;
     const auto& mount = *find_writable(service, host, &Mount::volume, name);
     const auto recorded = recorded_hosts(service, name);
     const auto is_moved = [&](const std::string& other) { return draft_.moved[other].contains(name); };

@@ -61,7 +61,7 @@ class HandoverPlanner {
     for (const auto& step : draft_.steps) {
       const auto* line =
           step.is<UpdateService>() ? draft_.find<ServiceReport>(step.host, step.name()) : nullptr;
-      if (line == nullptr) continue;
+      if (line == nullptr || scope_.service(step.name()).job) continue;  // a job takes nothing over
       for (const auto& blocker : line->blockers) {
         const auto space = blocker.find(' ');
         transfers.push_back({step.host, blocker.substr(0, space), step.name(), blocker.substr(space + 1)});

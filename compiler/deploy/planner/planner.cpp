@@ -234,16 +234,25 @@ Record::VolumesByHost locate_data(const Deployment::Service& service, const Draf
 
 /// Refuses to start a service on a host that does not have the data which the service has written so far.
 void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
-  auto new_hosts = hosts_with<UpdateService>(draft, service.name);
-  std::erase_if(new_hosts, [&](const auto& host) {
+  const auto has_container = [&](const std::string& host) {
     const auto* line = draft.find<ServiceReport>(host, service.name);
     return line != nullptr && !line->image.empty();
-  });
-  const bool has_other_copies =
-      (service.is_replicated || service.is_gated) && new_hosts.size() < service.hosts.size();
-  if (new_hosts.empty() || has_other_copies) return;
+  };
+  auto new_hosts = hosts_with<UpdateService>(draft, service.name);
+  std::erase_if(new_hosts, has_container);
+  if (new_hosts.empty()) return;
 
-  for (const auto& [host, volumes] : locate_data(service, draft)) {
+  const auto data = locate_data(service, draft);
+  const bool leaves_a_host =
+      std::ranges::any_of(data, [&](const auto& one) { return !service.runs_on(one.first); });
+  // While the service leaves a host, one that --limit excludes may be new too.
+  const auto has_copy = [&](const std::string& host) {
+    return std::ranges::count(new_hosts, host) == 0 &&
+           (!leaves_a_host || has_container(host) || data.contains(host));
+  };
+  if ((service.is_replicated || service.is_gated) && std::ranges::any_of(service.hosts, has_copy)) return;
+
+  for (const auto& [host, volumes] : data) {
     const auto* identity = draft.find<IdentityReport>(host);
     if (!service.runs_on(host)) {
       draft.guard_data(host, volumes,

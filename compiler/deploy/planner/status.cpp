@@ -195,12 +195,11 @@ class StatusTable {
     std::map<std::string, const WorkloadReport*> lines;
     for (const auto* line : report_.workloads_on(launcher.name)) lines.emplace(line->resource, line);
     const auto* result = report_.find<LauncherReport>(launcher.name);
+    std::string why_missing = "not launched from this host yet";
+    if (result != nullptr) why_missing = result->error.empty() ? "not reported" : result->error;
     for (const auto& name : scope_.workloads_of(launcher)) {
       const auto* line = lines[name];
-      auto& row = line != nullptr
-                      ? add(line->id, line)
-                      : add_problem(name, "unknown",
-                                    result == nullptr ? "not launched from this host yet" : result->error);
+      auto& row = line != nullptr ? add(line->id, line) : add_problem(name, "unknown", why_missing);
       if (line != nullptr && !line->is_healthy()) {
         std::ranges::copy(line->notes, std::back_inserter(row.drift));
       }

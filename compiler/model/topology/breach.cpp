@@ -18,11 +18,19 @@ using model::DeclId;
 using model::Model;
 using model::ServiceView;
 
+/// Returns the paths of the host that a volume may mount. A driver may take one as the name or in any option.
+std::vector<std::string> host_paths_of(model::VolumeView volume) {
+  std::vector<std::string> paths = {volume.external().name().value_or("")};
+  for (const auto path : volume.host_path().variants()) paths.push_back(*path);
+  for (const auto& [name, value] : volume.external().options()) paths.push_back(value.text().value_or(""));
+  std::erase_if(paths, [](const std::string& path) { return !path.starts_with('/'); });
+  return paths;
+}
+
 /// Returns whether a mount gives access to files of the host's system. herdc's servers keep their own below
 /// its directory.
-bool is_host_access(const Breach::Volume& volume) {
-  return volume.storage.starts_with('/') && !volume.storage.starts_with("/var/lib/herd/data/") &&
-         model::exposes_host(volume.storage, volume.is_writable);
+bool is_host_access(const std::string& path, bool is_writable) {
+  return !path.starts_with("/var/lib/herd/data/") && model::exposes_host(path, is_writable);
 }
 
 /// Adds the settings of HERD4179, each of which may give the intruder the host.
@@ -55,7 +63,10 @@ void add_exceptions(const Model& model, ServiceView service, Breach& breach) {
   for (const auto& bypass : bypasses_of(model, service)) reasons.push_back("it " + bypass.reason);
   add_host_privileges(service, reasons);
   for (const auto& volume : breach.volumes) {
-    if (is_host_access(volume)) reasons.push_back(fmt::format("it mounts {} of its host", volume.storage));
+    for (const auto& path : host_paths_of(model::VolumeView(model[volume.id]))) {
+      if (is_host_access(path, volume.is_writable))
+        reasons.push_back(fmt::format("it mounts {} of its host", path));
+    }
   }
 }
 

@@ -69,6 +69,7 @@ run_earlier_version() {
       cp -- "$copy" "$work/secrets/"
     fi
   done
+  begin_capture "$work" # to redact those too
   HERD_RELEASE=$release collect run_with_json "$release/core/$name.sh" "${@:3}" || status=$?
   printf %s "$captured_log" >&2 || true
   return "$status"

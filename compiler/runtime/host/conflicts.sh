@@ -147,5 +147,7 @@ find_unrecorded_containers() {
 # A take-over renames one deployment. It does not merge two that both have services on this host.
 can_take_over() {
   local -a own_claims=("$owners/$deployment"/services/*)
-  ((${#rivals[@]} <= 1)) && [[ -n ${rivals[$deployment]-} || ! -e ${own_claims[0]} ]]
+  ((${#rivals[@]} <= 1)) || return 1
+  # The records of a rival with another name replace this deployment's, which may still guard an old copy of a volume.
+  [[ -n ${rivals[$deployment]-} ]] || { [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"; }
 }

@@ -92,14 +92,14 @@ json::Value row(const Finding& finding) {
   Array notes;
   for (const auto& note : finding.notes) {
     Object row{{"text", note.text}};
-    if (note.place) row["place"] = place_of(*note.place);
+    if (note.place) row["location"] = place_of(*note.place);
     notes.emplace_back(std::move(row));
   }
   Array fixes;
   for (const auto& fix : finding.fixes) {
     Array edits;
     for (const auto& edit : fix.edits) {
-      edits.emplace_back(Object{{"place", place_of(edit.place)}, {"text", edit.text}});
+      edits.emplace_back(Object{{"location", place_of(edit.place)}, {"text", edit.text}});
     }
     fixes.emplace_back(Object{{"title", fix.title}, {"safe", fix.safe}, {"edits", edits}});
   }
@@ -107,7 +107,7 @@ json::Value row(const Finding& finding) {
                 {"name", std::string(finding.code.name)},
                 {"severity", std::string(level_of(finding))},
                 {"fails", finding.fails},
-                {"place", place_of(finding.place)},
+                {"location", place_of(finding.place)},
                 {"message", finding.message},
                 {"label", finding.label},
                 {"notes", notes},

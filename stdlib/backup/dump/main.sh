@@ -1,6 +1,7 @@
 #!/bin/bash
 # Entry point of the jobs of `std.backup.dump`, which run the image of the database. The variables are those of the
-# database and of repository.sh, and BACKUP_SERVER, which is the name of the server.
+# database and of repository.sh, and BACKUP_SERVER, which is the name of the server. For `recover`, BACKUP_MOUNTS has
+# the paths of its volumes, separated by colons.
 #
 #   main.sh backup [--start-over]     Back up a dump, and delete the expired backups. --start-over accepts that the
 #                                     server has lost its tables, or that the earlier backups are gone.
@@ -18,7 +19,7 @@
 #   load_dump              Replace its databases with those in these files, and fail at the first error
 #   run_scratch FLAG...    Run an empty server in /scratch that listens on 127.0.0.1, and accepts `log_in_scratch`
 #   run_server FLAG...     Run a server that listens on 127.0.0.1, with the variables and the volumes of the real one
-#   data_directory         Print where that keeps its data
+#   data_directory FLAG... Print where that keeps its data
 # shellcheck disable=SC2154 # variables are shared with repository.sh
 # shellcheck source=/dev/null
 set -euo pipefail
@@ -87,10 +88,24 @@ test_latest() { # SERVER_FLAG...
   load latest
 }
 
+is_in_volume() { # PATH
+  local mount
+  local -a mounts
+  IFS=: read -ra mounts <<<"$BACKUP_MOUNTS"
+  for mount in "${mounts[@]}"; do
+    [[ $1/ != "${mount%/}"/* ]] || return 0
+  done
+  return 1
+}
+
 recover() { # SERVER_FLAG...
-  local server
+  local server directory
+  directory=$(data_directory "$@")
+  is_in_volume "$directory" ||
+    die "the restored data would be in $directory, which is not in a volume of $BACKUP_SERVER; for MySQL and MariaDB," \
+      "add the service's \`--datadir=PATH\` to the \`test_args\` of $BACKUP_NAME"
   # A second server would damage the data of one that is running.
-  [[ -z $(find "$(data_directory)" ! -type d ! -name '.herd-volume*' 2>/dev/null | head -n 1) ]] ||
+  [[ -z $(find "$directory" ! -type d ! -name '.herd-volume*' 2>/dev/null | head -n 1) ]] ||
     die "the volume of $BACKUP_SERVER is not empty; use \`herdc deploy --restore\`"
   rm -rf /docker-entrypoint-initdb.d/*
   (umask 022 && cd / && run_server "$@") &>/tmp/scratch.log 9>&- &

@@ -70,4 +70,12 @@ run_server() { # FLAG...
     --event-scheduler=OFF "$@"
 }
 
-data_directory() { echo /var/lib/mysql; }
+data_directory() { # FLAG...
+  local flag directory=/var/lib/mysql
+  for flag; do
+    if [[ $flag == --datadir=* ]]; then
+      directory=${flag#*=}
+    fi
+  done
+  echo "$directory"
+}

@@ -25,6 +25,14 @@ launch 0
 launch 0 --rollback db
 same "$(<"$WORK/disk/starts")" $'one\ntwo\none' "the data"
 
+log "pruning keeps the objects that a renamed app has taken over"
+cat >>cluster.herd <<<'app shop from small { group = "retail", name = "web", cmd = "exec sleep 3600" }'
+build
+launch 0
+edit 'group = "retail", name = "web"' 'name = "retail-web"'
+launch 0 --prune --only retail-web
+kube get deployment retail-web >/dev/null || fail "the renamed app was removed"
+
 log "pruning removes only this cluster's objects, and data only with --destroy"
 declare_only </dev/null
 remaining() {

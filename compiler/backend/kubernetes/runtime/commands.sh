@@ -176,6 +176,9 @@ engine_destroy() {
 }
 
 engine_list() {
+  if [[ -n $prune ]]; then
+    list_owned # a renamed app may just have taken over the objects of its old name
+  fi
   query owned 'group_by(declared_name)[]
     | "\(.[0] | declared_name | values) \(if any(.kind | endswith("Job")) then "job" else "app" end)"'
 }

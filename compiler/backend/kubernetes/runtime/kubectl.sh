@@ -39,11 +39,15 @@ fetch() {
   kube "$2" --output json "${@:3}" | jq -s '[.[] | (.items // [.])[] | select(.kind == "Secret").data = {}]' >"$work/$1"
 }
 
-# Lists the objects of this cluster in $work/owned. Those with an owner reference are the runs of CronJobs.
 engine_connect() {
-  local selector=app.kubernetes.io/managed-by=herdc,app.kubernetes.io/part-of=$cluster
   namespace=${1%% *} context=${1#* }
   set_addresses "the context $context"
+  list_owned
+}
+
+# Lists the objects of this cluster in $work/owned. Those with an owner reference are the runs of CronJobs.
+list_owned() {
+  local selector=app.kubernetes.io/managed-by=herdc,app.kubernetes.io/part-of=$cluster
   if ! kubectl config get-contexts -- "$context" >/dev/null || ! fetch owned get "$kinds" --selector "$selector"; then
     abort "$could_not_run" "cannot list the objects of $scheduler with the context $context"
   fi

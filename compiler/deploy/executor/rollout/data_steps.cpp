@@ -111,7 +111,6 @@ class Mover {
     show(fmt::format("{} {}", activity, volume.name));
     auto shown = MoveTimes::Clock::now();
     return new_host_.copy_from(old_host(), volume, pass, [&](std::string_view percentage) {
-      rollout_.hooks.keep_lock();
       if (MoveTimes::Clock::now() - shown < std::chrono::seconds(2)) return;
       shown = MoveTimes::Clock::now();
       show(fmt::format("{} {}: {}", activity, volume.name, percentage));

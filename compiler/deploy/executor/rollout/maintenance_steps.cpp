@@ -19,7 +19,6 @@ Answer await_boot(HostClient::System system, int seconds, const Attempt& attempt
       Clock::now() + std::chrono::seconds(std::max(seconds, rollout.hosts.settings.wait_seconds));
   while (true) {
     platform::pause(std::chrono::seconds(3));
-    rollout.hooks.keep_lock();
     auto answer = attempt.host.confirm_boot(system);
     const bool is_booting = answer.is_lost() || answer.is_waiting();
     if (!is_booting || rollout.progress.must_stop() || Clock::now() >= deadline) return answer;

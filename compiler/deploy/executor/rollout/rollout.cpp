@@ -16,7 +16,6 @@ constexpr std::chrono::milliseconds first_pause(500);
 /// Runs a batch, unless an earlier update has crashed or the gate objects.
 void offer_batch(const Batch& batch, const Stage& stage, Rollout& rollout) {
   const Step& first = *batch.front();
-  rollout.hooks.keep_lock();
   rollout.updates.recheck_before(batch);
   if (rollout.progress.must_stop()) return;
   if (const auto objection = find_gate_objection(rollout.hosts, stage, first); !objection.empty()) {
@@ -56,7 +55,6 @@ void run_stage(Stage& stage, Rollout& rollout) {
 void judge_trials(Rollout& rollout, const std::function<bool(const Step&)>& selected) {
   for (auto& step : rollout.plan.stages | std::views::join) {
     if (!is_on_trial(step) || was_interrupted() || !selected(step)) continue;
-    rollout.hooks.keep_lock();
     rollout.progress.begin(Batch{&step});
     step.is_done = false;
     run_step(step, rollout);

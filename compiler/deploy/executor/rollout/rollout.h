@@ -5,8 +5,6 @@
 namespace herdc::deploy {
 
 struct Hooks {
-  /// Refreshes the lock. Steps that take long, such as a reboot or a copy, call it too, from their threads.
-  std::function<void()> keep_lock = [] {};
   std::function<bool(const std::string& host)> redeploy = {};  ///< carries out a `Redeploy`
   /// See `Request::ask`.
   std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };

@@ -20,7 +20,6 @@ bool require_part(const std::map<std::string, Type>& answers, const Step& step, 
     if (answer.is_lost()) rollout.progress.abandon(host);
     rollout.progress.fail(Step{step.work, host, step.action}, answer);
   }
-  rollout.hooks.keep_lock();
   return !rollout.progress.must_stop();
 }
 
@@ -69,8 +68,10 @@ Outcome run(const Encrypt&, const Attempt& attempt) {
 void run_batch(const Decrypt&, const Batch& batch, Rollout& rollout) {
   const auto changed = hosts_of_batch(batch);
   for (const auto* step : batch) rollout.progress.begin(*step);
+  // As when the routes are added, one interrupt lets that part finish.
+  const auto unroute_peers = [](const HostClient& host) { return host.tolerating(1).unroute_peers(); };
   if (require_part(on_each(rollout.hosts, changed, &HostClient::accept_cleartext), *batch.front(), rollout) &&
-      require_part(on_each(rollout.hosts, changed, &HostClient::unroute_peers), *batch.front(), rollout)) {
+      require_part(on_each(rollout.hosts, changed, unroute_peers), *batch.front(), rollout)) {
     run_steps(batch, rollout);
   }
 }

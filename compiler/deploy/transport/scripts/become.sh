@@ -4,7 +4,7 @@
 if [ "$(id -u)" = 0 ]; then
   exec "$@"
 fi
-if [ -n "$group" ] && id -Gn | grep -qw "$group"; then
+if [ -n "$group" ] && id -Gn | tr ' ' '\n' | grep -qxF "$group"; then
   exec "$@"
 fi
 exec sudo -n "$@"

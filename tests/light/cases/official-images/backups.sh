@@ -44,6 +44,7 @@ for service in db maria; do
   assert_notes "$service"
   refused "is not empty" herdc run "$service-backup-recover"
 done
+refused "not in a volume of maria" herdc run maria-backup-recover -- --datadir=/data
 sed -i 's|/srv/new/|/srv/|' "$source/cluster.herd"
 deploy --move data-db,data-maria --delete-old-copy data-db,data-maria
 assert_notes db
