@@ -25,14 +25,6 @@ launch 0
 launch 0 --rollback db
 same "$(<"$WORK/disk/starts")" $'one\ntwo\none' "the data"
 
-log "pruning keeps the objects that a renamed app has taken over"
-cat >>cluster.herd <<<'app shop from small { group = "retail", name = "web", cmd = "exec sleep 3600" }'
-build
-launch 0
-edit 'group = "retail", name = "web"' 'name = "retail-web"'
-launch 0 --prune --only retail-web
-kube get deployment retail-web >/dev/null || fail "the renamed app was removed"
-
 log "pruning removes only this cluster's objects, and data only with --destroy"
 declare_only </dev/null
 remaining() {
@@ -47,3 +39,12 @@ assert_output 'k8s/lab_echo.v1: remove' 'k8s/tick: remove' \
 remaining | grep -x pod/db-0 >/dev/null || fail "the app with a volume was removed"
 launch 0 --prune --destroy k8s/db
 same "$(remaining)" $'configmap/kube-root-ca.crt\nconfigmap/other' "the remaining objects"
+
+log "pruning keeps the objects that a renamed app has taken over"
+declare_only <<<'app shop from small { group = "/retail", name = "web", cmd = "exec sleep 3600" }'
+launch 0
+edit 'group = "/retail", name = "web"' 'name = "retail-web"'
+launch 0 --prune
+kube get deployment retail-web >/dev/null || fail "the renamed app was removed"
+declare_only </dev/null
+launch 0 --prune

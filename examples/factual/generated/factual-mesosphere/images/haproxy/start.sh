@@ -364,7 +364,9 @@ main() {
   start_renewer
   while :; do
     code=0
-    wait -n || code=$?
+    if [[ -z $wake ]]; then # a signal may have arrived during the start or the last reload
+      wait -n || code=$?
+    fi
     if [[ $wake == reload ]]; then
       wake=''
       if [[ -z $stopping ]]; then

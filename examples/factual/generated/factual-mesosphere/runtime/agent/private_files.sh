@@ -67,12 +67,13 @@ add_secret() {
   add_variable "$app" "$variable" "$value"
 }
 
-# fits_env_file VALUE FILE: FILE has the value. Docker reads an environment file line by line, with a buffer of 64 KiB,
-# and prints invalid UTF-8 in its error.
+# fits_env_file VALUE FILE: tests whether VALUE, which was read from FILE, can be a line of an environment file. Docker
+# reads that file line by line, with a buffer of 64 KiB, and prints invalid UTF-8 in its error.
 fits_env_file() {
   [[ $1 != *[$'\r\n']* ]] && ((${#1} < 60000)) && iconv -f UTF-8 -t UTF-32 <"$2" &>/dev/null
 }
 
+# Fills `private_sources` and `private_texts` from the rows of `private_entries` for this host and the selected apps.
 read_private_entries() {
   local i app variable secret text hosts
   for ((i = 0; i < ${#private_entries[@]}; i += 5)); do
@@ -126,9 +127,9 @@ request_restart() {
   fi
 }
 
-# has_older_task PATH: succeeds if the executor of one of the app's tasks started before a file of the app was
+# has_older_task PATH: succeeds if the Mesos executor of one of the app's tasks started before a file of the app was
 # installed. The restart is thus requested until it has happened, however a deployment ends. Source for the fields of
-# `stat`: proc(5).
+# /proc/PID/stat: proc(5).
 has_older_task() {
   local environment installed boot executor
   local -a fields
@@ -192,7 +193,7 @@ install_app_secrets() {
   fi
 }
 
-# Also notes a change that an earlier run has not finished.
+# Removes the agent's unused files. Also sets `private_changed` if an earlier run has not finished its change.
 remove_unused_own_files() {
   remove_unused_private "$private"/{{,env-}secrets/*,environment,docker/config.json}
   if [[ -d $private/previous ]]; then
@@ -200,7 +201,7 @@ remove_unused_own_files() {
   fi
 }
 
-# The init wrapper of every package sources /etc/default/$program.
+# Installs the files of a Mesos agent. The init wrapper of every package sources /etc/default/$program.
 install_agent_files() {
   local line="[ ! -f $private/environment ] || . $private/environment" defaults=$system_root/etc/default/$program
   install_private environment

@@ -20,7 +20,7 @@ fetch_jobs() {
   fetch_jobs
 }
 
-# Reads the job from the last list. Its description holds the record.
+# Reads the job from the last list. Its description holds the launch record.
 engine_fetch() {
   query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live"
   load live --arg cluster "$cluster" '(.description | parse_record | record_variables) + {exists: (. != null),

@@ -8,6 +8,7 @@ watched_list='' # those that were not drained because they are the only healthy 
 surge_list=''   # the temporary servers for surge containers
 next_routes=''  # a directory with the configurations that the proxies receive later in the deployment, as PROXY.cfg
 
+# `move_releases` in host/takeover.sh repeats these names.
 locate_drain_files() {
   drained_list=$run_root/$deployment.drained
   watched_list=$drained_list.watched

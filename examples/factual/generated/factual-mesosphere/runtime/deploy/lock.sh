@@ -51,7 +51,7 @@ require_free_lock() {
   die "$locked" "another deployment holds the lock: $holder"
 }
 
-# take_lock OWNER BREAK
+# take_lock OWNER BREAK: takes the deployment lock, or exits like require_free_lock.
 take_lock() {
   local owner=$1 breakable=$2
   require_free_lock "$breakable" # without waiting for the holder's present operation
@@ -65,6 +65,11 @@ take_lock() {
 # require_lock [--shared]: exits unless the caller holds the lock, and keeps it from expiring.
 require_lock() {
   enter_operation "$@"
+  renew_lock
+}
+
+# Like require_lock, but does not wait for a running operation, such as the caller's own copy of a volume.
+renew_lock() {
   holds_lock || die "$could_not_run" "$lost_lock"
   touch --no-create -- "$run_root/$deployment.deployment"
 }

@@ -101,7 +101,8 @@ run_probe_commands() {
   finish_service_probes 0
 }
 
-# share_answers ENTRY...: finds out what all services would otherwise ask for themselves. They report any error.
+# share_answers ENTRY...: runs the queries that each fork would otherwise repeat. After an error, the forks repeat the
+# query and report that error.
 share_answers() {
   if read_inventory; then
     inspect_deployment
@@ -228,7 +229,7 @@ report_containers() {
   done
 }
 
-# report_records SERVICE: adds what must follow a service or a job to another host.
+# report_records SERVICE: adds the state that must follow a service or a job to another host.
 report_records() {
   local file=$state_root/jobs/$1/last-success
   if [[ -r $file ]]; then

@@ -22,7 +22,8 @@ run_script() {
 
 # --- Services ---
 
-# update_service RELEASE SERVICE [OPTION...]
+# update_service RELEASE SERVICE [OPTION...]: runs the script of a service. If it succeeds, services/SERVICE then links
+# to RELEASE, and former/SERVICE to the release that had deployed the service before.
 update_service() {
   local release=$1 name=$2 deployed status=0
   admit "$name"
@@ -68,6 +69,7 @@ run_earlier_version() {
       cp -- "$copy" "$work/secrets/"
     fi
   done
+  begin_capture "$work" # to redact those too
   HERD_RELEASE=$release collect run_with_json "$release/core/$name.sh" "${@:3}" || status=$?
   printf %s "$captured_log" >&2 || true
   return "$status"

@@ -2,7 +2,7 @@
 # Finding images in the local engine.
 #
 # herd.lock identifies an image by the digest of its configuration, which is its ID in Docker's classic image store. The
-# IDs of the containerd image store are digests of manifests, which differ with the way that the image has taken.
+# IDs of the containerd image store are digests of manifests, which depend on how the image was transferred.
 import common/paths docker/client
 
 declare -gA image_named=() # the engine's ID for each reference or ID that has been found

@@ -5,8 +5,8 @@
 # peer's next packet (Linux 6.12, `nf_nat_oif_changed`). It keeps a connection that was translated to a fixed address.
 import common/paths encryption/files
 
-# Replaces each masqueraded TCP connection to a peer with an equal one of that kind. Needs read_tunnel, and the rules of
-# print_transition_rules.
+# Replaces the conntrack entry of each masqueraded TCP connection to a peer with one that is translated to a fixed
+# address. Needs read_tunnel, and the rules of print_transition_rules.
 detach_connections() {
   local client server client_port server_port translated
   local -a connection
@@ -21,8 +21,8 @@ detach_connections() {
   done
 }
 
-# Prints "CLIENT SERVER CLIENT_PORT SERVER_PORT ADDRESS:PORT" for each of them. A line of conntrack(8) has
-# "src=… dst=… sport=… dport=…" twice, the second time for the replies.
+# Prints "CLIENT SERVER CLIENT_PORT SERVER_PORT ADDRESS:PORT" for each translated TCP connection to a peer. A line of
+# conntrack(8) has "src=… dst=… sport=… dport=…" twice, the second time for the replies.
 print_connections() {
   conntrack --dump --proto tcp --src-nat --state ESTABLISHED 2>/dev/null | awk -v peers="${peer_address[*]}" '
     BEGIN { count = split(peers, list, " "); for (i = 1; i <= count; ++i) is_peer[list[i]] }

@@ -97,17 +97,17 @@ compare_unrecorded() {
 
 # Sets `unrecorded` from the releases and the containers on this host.
 find_unrecorded() {
-  local releases other link
-  for releases in "$state_root"/releases/*; do
-    other=${releases##*/}
-    if [[ ! -d $releases/services ]] || has_history "$other"; then
+  local directory other link
+  for directory in "$state_root"/releases/*; do
+    other=${directory##*/}
+    if [[ ! -d $directory/services ]] || has_history "$other"; then
       continue
     fi
     unrecorded+=("$other")
     if [[ -d $state_root/tree/$other/slaves ]]; then
       unrecorded+=("$other agent:")
     fi
-    for link in "$releases"/services/*; do
+    for link in "$directory"/services/*; do
       [[ -L $link ]] || continue
       unrecorded+=("$other ${link##*/}")
     done
@@ -147,5 +147,7 @@ find_unrecorded_containers() {
 # A take-over renames one deployment. It does not merge two that both have services on this host.
 can_take_over() {
   local -a own_claims=("$owners/$deployment"/services/*)
-  ((${#rivals[@]} <= 1)) && [[ -n ${rivals[$deployment]-} || ! -e ${own_claims[0]} ]]
+  ((${#rivals[@]} <= 1)) || return 1
+  # The records of a rival with another name replace this deployment's, which may still guard an old copy of a volume.
+  [[ -n ${rivals[$deployment]-} ]] || { [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"; }
 }

@@ -13,7 +13,8 @@ readonly rules_directory=${HERD_ROOT-}/etc/herd/firewall
 readonly loaded_file=${HERD_ROOT-}/run/herd/firewall.loaded
 readonly bridge_settings=${HERD_ROOT-}/proc/sys/net/bridge
 
-# The allowed packets are marked before any is refused. The last table tells whether the others have such rules.
+# The tables are loaded in this order, so that the allowed packets are marked before any is refused. If the last one,
+# iptables/mangle, has none of the `table_chains`, the others are not examined.
 readonly tables=({ebtables,iptables}/nat {ip6tables,iptables}/{security,filter,mangle})
 readonly table_chains='HERD-(ISO|ENC)[^ ]*'
 
@@ -47,7 +48,7 @@ load_local_chain() {
   } | iptables-restore --wait --noflush
 }
 
-# load_chains iptables|ip6tables RULES: replaces the other two chains, and puts them first, atomically.
+# load_chains iptables|ip6tables RULES: replaces HERD-INPUT and HERD-FORWARD, and puts them first, atomically.
 load_chains() {
   local program=$1 rules=$2 present hook
   present=$("$program" --wait -t mangle -S 2>/dev/null)

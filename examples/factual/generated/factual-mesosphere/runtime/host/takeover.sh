@@ -30,6 +30,7 @@ take_over_host() (
     move_releases "$old_name"
     move_units "$old_name"
     move_hosts_block "$old_name"
+    move_firewall_clients "$old_name"
     sync --file-system "$state_root" "$system_root/etc"
   fi
   append_owner
@@ -161,4 +162,15 @@ move_hosts_block() {
   else
     sed -i -E "s/^(# herd (begin|end)) $pattern\$/\\1 $deployment/" "$system_hosts_file"
   fi
+}
+
+# move_firewall_clients OLD_NAME: points the rules that admit the hosts of that block to its new name. They expand to
+# the same addresses, so nothing needs to be loaded. See load_firewall.sh.
+move_firewall_clients() {
+  local pattern="^@${1//./\\.} " file
+  for file in "$system_root"/etc/herd/firewall/*.rules*; do
+    if grep -qs -- "$pattern" "$file"; then
+      write_durably "$file" 0644 "$(sed "s/$pattern/@$deployment /" "$file")"
+    fi
+  done
 }

@@ -44,8 +44,8 @@ set_volume_state() {
   done
 }
 
-# change_volume_state STORAGE STATE [PEERS [PEER_STORAGE]]: does the same for a storage that has a line. The empty
-# STATE deletes that.
+# change_volume_state STORAGE STATE [PEERS [PEER_STORAGE]]: like set_volume_state, for a storage that already has a
+# line. With the empty STATE, save_volume_states deletes the line.
 change_volume_state() {
   require_printable "$@"
   state_of[$1.state]=$2
@@ -53,7 +53,7 @@ change_volume_state() {
   state_of[$1.peer_storage]=${4:--}
 }
 
-# Writes the variables above to the record, which stays even if it is empty: only then does that survive a power loss.
+# Writes the variables above to the record. An empty record is written too, because a power loss could undo a deletion.
 save_volume_states() {
   local storage field line
   local -a lines=()
@@ -80,17 +80,17 @@ is_part_of() {
 
 # --- The last pass ---
 #
-# A volume is frozen while its last changes are copied. That ends with the lock of the deployment, because its data is
-# still the valid one.
+# A volume is frozen while its last changes are copied. The freeze ends when the deployment lock changes hands or is
+# released, because this copy is still the valid one.
 
-# freeze_storage STORAGE...: freezes these volumes, and no others. The caller must hold that lock.
+# freeze_storage STORAGE...: freezes these volumes, and no others. The caller must hold the deployment lock.
 freeze_storage() {
   local token
   read -r token _ <"$run_root/$deployment.deployment"
   printf '%s\n' "$token" "$@" >"$run_root/$deployment.frozen"
 }
 
-# is_frozen STORAGE
+# is_frozen STORAGE: tests whether the holder of the deployment lock has frozen it, or a directory above it.
 is_frozen() {
   local token whole
   local -a lines

@@ -14,7 +14,7 @@ declare -gA built_engine_id=() # its ID in this engine; empty if the image is go
 
 has_written_builds=''
 
-# Reads the file, except for the builds of other sources.
+# Reads the file, and drops each entry whose reference is no longer that of its image.
 read_builds() {
   local line key=''
   local -A built_reference=()

@@ -6,7 +6,7 @@
 import common/files common/waiting docker/containers host/inventory job/definition
 import service/containers service/description service/settings
 
-# The results of inspect_run.
+# The results of inspect_run. `run_state` is one of these:
 #
 #   absent    There is no container.
 #   idle      The container has not started, or its result has been recorded.
@@ -67,6 +67,8 @@ read_ended_run() {
   ended=$(format_time "${container[$id.finished]}")
   if has_contents "$job_directory/interrupted" "$id"; then
     reason='stopped by a shutdown' # it has not finished its work, even if it has exited with status 0
+  elif [[ $reason == 'exit code 0' ]] && has_stop_flag "$id" true; then
+    reason='stopped before its end'
   fi
   if [[ $reason == 'exit code 0' ]]; then
     set_last_run "$id" "$run_key" succeeded "$ended"

@@ -44,7 +44,8 @@ decide() {
   fi
 }
 
-# Exits if a dependency has failed and this launch would change something, or if it must wait until the others are done.
+# Exits if a dependency has failed and this launch would change something. Exits with `postponed` for an unchanged app
+# that is not healthy, and for its dependents, because the launch of another app may repair it.
 check_dependencies() {
   local other
   for other in ${dependencies[$name]-}; do

@@ -1,6 +1,6 @@
 # The functions that every query of a launcher can use.
 
-# Decodes the record that the scheduler keeps for an app or a job. A missing or damaged one becomes {}.
+# Decodes the launch record that the scheduler keeps for an app or a job. A missing or damaged one becomes {}.
 def parse_record: [strings | fromjson? | objects][0] // {};
 
 # Names the members of a record after the variables of state.sh.

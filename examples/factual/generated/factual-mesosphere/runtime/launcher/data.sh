@@ -13,7 +13,7 @@ import launcher/current launcher/engine launcher/options launcher/process launch
 
 lost='' # describes the lost instances
 
-# is_destroyed ID STATE
+# is_destroyed ID STATE: succeeds if --destroy names the instance, and its state permits deleting it.
 is_destroyed() { [[ " ${destroyed[*]} " == *" $1 "* && $2 == @(unused|lost) ]]; }
 
 # destroy_options ID...: prints the options that delete instances.
@@ -39,7 +39,7 @@ read_instances() {
   done <"$work/instances"
 }
 
-# may_change_data VOLUMES
+# may_change_data VOLUMES: succeeds if --allow-data-change names each of the comma-separated volumes.
 may_change_data() {
   local volume
   for volume in ${1//,/ }; do

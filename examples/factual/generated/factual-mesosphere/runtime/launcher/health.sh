@@ -79,7 +79,8 @@ give_up() {
 }
 
 # await_healthy COMMAND...: waits until the app is healthy, and a new version has stayed so. COMMAND rereads its state,
-# and exits if the deployment failed. The app has clearly failed after two crashes.
+# and exits if the deployment failed. Gives up after two crashes, or at the deadline, which each further healthy task
+# extends.
 await_healthy() {
   local logged='' healthy_since='' monitor=0 most_updated=0 crash earlier_crashes=''
   local -A seen=()

@@ -30,6 +30,7 @@ connect() {
 
 # --- Declared apps and jobs ---
 
+# Runs the command on the current app or job, and reports it. `connect` must have been called.
 handle_connected() {
   engine fetch
   check_owner
@@ -95,7 +96,7 @@ handle_all_declared() {
   done
 }
 
-# --- Other things ---
+# --- Undeclared apps and jobs, and agents ---
 
 # Reports or removes the apps and jobs of this deployment that are no longer declared for the current scheduler.
 handle_undeclared() {

@@ -35,7 +35,7 @@ abort() {
   exit "$1"
 }
 
-# raise STATUS: records a result that does not stop the script. A failure takes precedence over a timeout.
+# raise STATUS: records a result that does not stop the script. The lowest status wins, so a failure outranks a timeout.
 raise() {
   if ((exit_status == 0 || $1 < exit_status)); then
     exit_status=$1

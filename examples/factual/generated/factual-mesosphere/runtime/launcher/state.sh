@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # What the launcher knows about the current app or job. An engine reports it with `load` and the other functions here.
 #
-# The scheduler keeps a record of each app and job: its owner, and the digest and the instance count of the definition
-# that was last submitted.
+# The scheduler keeps a launch record of each app and job: its owner, and the digest and the instance count of the
+# definition that was last submitted. "Record" in the launchers always means that.
 import common/messages launcher/current launcher/engine launcher/json launcher/options launcher/process launcher/tables
 
 # The live state.
@@ -12,7 +12,7 @@ marked=''       # the object that names it, if there are several
 live_count=''   # the number of instances
 live_version='' # the scheduler's name for the live definition, if the engine needs it
 count_before='' # `live_count` before this launch
-owner='' recorded_digest='' recorded_count=''
+owner='' recorded_digest='' recorded_count='' # from the launch record
 
 # The generated definition.
 declared_count=''
@@ -22,7 +22,7 @@ digest='' # of the other fields
 method=''   # keep, add, update in place, replace, restart, run, roll back or remove
 count=''    # the number of instances to submit
 drift=''    # explains why that is not the declared count
-record=''   # the new record, as JSON
+record=''   # the new launch record, as JSON
 obstacle='' # why there is no rollback
 
 # The health.

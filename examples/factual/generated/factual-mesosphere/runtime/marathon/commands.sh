@@ -70,7 +70,7 @@ await_unlocked() {
     logged=yes
     pause "$id is still locked by $locks; try again later, or use $(launch_option --force)"
   done
-  if [[ -z $logged ]]; then
+  if [[ -z $logged ]]; then # a conflict without a lock: the caller must not repeat its request forever
     pause "Marathon has not accepted the change of $id"
   fi
 }
@@ -119,13 +119,13 @@ is_updated() { has_new_version && [[ $live_count == "$count" && -z $(find_change
 # Submits `update`. The owner is recorded first, so that an interruption leaves no app without one. A new count is
 # pending until the app is healthy, because cancelling the deployment restores the old count.
 submit() {
-  local pending=.
+  local pending=. # a jq filter for the record
   if [[ ${live_count:-$count} != "$count" ]]; then
     pending='.instances = "pending"'
   fi
   save_record '.owner = $new.owner'
   set_health ''
-  change is_updated "send_$update"
+  change is_updated "send_$update" # send_definition or send_instances
 
   # Marathon 1.4 introduced both `killSelection` and updates that replace the definition.
   holds live --slurpfile desired "$work/desired" '($desired[0] | normal) as $desired

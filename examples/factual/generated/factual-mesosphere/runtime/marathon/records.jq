@@ -1,5 +1,5 @@
-# The record of an app. Marathon replaces the tasks if any field except `instances` changes, even a label. The record is
-# therefore the label of another app, which has no instances. In addition to the members of every record, it has these:
+# The launch record of an app. Marathon replaces the tasks if any field except `instances` changes, even a label. The
+# record is therefore the label of another app, which has no instances. On Marathon, it has these additional members:
 #
 #   fingerprint  The digest of Marathon's copy of the submitted definition
 #   version      The version that the last request created

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# The desired and the live state of an app, and its record, which records.jq describes.
+# The desired and the live state of an app, and its launch record, which records.jq describes.
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import common/messages launcher/current launcher/engine launcher/http launcher/json launcher/process launcher/state
 import launcher/tables
 
-readonly records=/herdc-records # the group of the apps that hold the records
+readonly records=/herdc-records # the group of the apps that hold the launch records
 
-fingerprint='' # of the live app
+fingerprint='' # the digest of Marathon's copy of the definition, without `instances`
 
 fetch_live() {
   fetch live "/v2/apps$id" '.app.id | type == "string"'

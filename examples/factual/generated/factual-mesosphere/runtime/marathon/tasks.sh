@@ -3,7 +3,7 @@
 # shellcheck disable=SC2016 # the variables in single quotes are those of jq
 import launcher/current launcher/http launcher/json launcher/process launcher/state marathon/state
 
-stalled_polls=0
+stalled_polls=0 # the number of consecutive polls in which the deployment was stalled
 
 engine_health() { load live marathon/health.jq; }
 

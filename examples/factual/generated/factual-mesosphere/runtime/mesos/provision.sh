@@ -4,7 +4,7 @@ import agent/address agent/log agent/private_files agent/services agent/values c
 import common/project common/report common/this_host mesos/defaults mesos/differences mesos/init mesos/package
 import mesos/registration mesos/values mesos/versions
 
-spread=0
+spread=0                 # the value of --spread, until this run has waited
 drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
 
 provision_usage() {
@@ -114,8 +114,8 @@ may_change() {
   needs_drain=yes
 }
 
-needs_drain=''
-stopped='' # set when this run stopped the agent
+needs_drain='' # set if the changes require a drained agent, and this one is drained
+stopped=''     # set when this run stopped the agent
 
 # Deletes the checkpoint, so that the agent registers as a new one. The agent is stopped before the final check for
 # executors, so no task can start in between.
@@ -212,7 +212,7 @@ restart_agent() {
   finish "$failed"
 }
 
-changed=''
+changed='' # set if the flags on disk change
 
 apply_changes() {
   may_change || return 0

@@ -82,7 +82,7 @@ check_live_restore() {
 check_log_options() {
   local driver=${daemon_settings['log-driver']-'"json-file"'}
   is_listed "$driver" '"json-file"' '"local"' || return 0 # the other drivers have no size limit
-  if [[ -z ${daemon_settings['log-opts']-} ]] && ! is_flag_of_dockerd log-opt; then
+  if [[ -z ${daemon_settings['log-opts']-} ]] && ! is_flag_of_dockerd log-opt && ! is_flag_of_dockerd log-driver; then
     missing_settings+=(log-opts)
   fi
 }

@@ -44,7 +44,8 @@ drain_servers() {
   await_idle_servers "${servers[@]}"
 }
 
-# drain_server SECONDS PEERS SERVER[=ENDPOINTS]
+# drain_server SECONDS PEERS SERVER[=ENDPOINTS]: drains one server and adds it to `drained_list`. The only healthy
+# server of a backend is added to `watched_list` instead.
 drain_server() {
   local seconds=$1 peers=$2 entry=$3 server table
   if ! table=$(print_backend_table "${entry%%=*}"); then
@@ -159,7 +160,7 @@ await_server_check() {
   fi
 }
 
-# has_recovered SERVER PATTERN
+# has_recovered SERVER PATTERN: tests whether a server passes its check now, or its status no longer matches PATTERN.
 has_recovered() { confirm_server "$1" || lacks_server_status "$@"; }
 
 # lacks_server_status SERVER PATTERN: fails if the proxy is running and does not respond, because the status is then

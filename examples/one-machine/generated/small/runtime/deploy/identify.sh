@@ -3,7 +3,7 @@
 import common/paths common/project common/report common/this_host
 import deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
 
-# identify SERVICE...
+# identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
   local first_line=''
   local -a global_addresses

@@ -21,6 +21,7 @@ declare -gA operations=(
   ['record']='claiming print_record'
   ['probe']='claiming probe'
   ['lock']='claiming take_lock'
+  ['renew_lock']='none renew_lock'
   ['unlock']='none unlock'
   ['take_over']='locked take_over'
   ['deliver']='locked deliver'

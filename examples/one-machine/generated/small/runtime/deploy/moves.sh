@@ -12,7 +12,7 @@
 import common/messages common/paths common/project common/report docker/containers docker/volumes
 import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
 
-readonly max_start_seconds=120 # the wait for a script that has passed its checks before the freeze
+readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
 
 # freeze_volumes SERVICE,... STORAGE...: stops those containers of the services that mount one of the volumes, in that
 # order, and keeps any from starting. Returns 3, and stops nothing, while one of them is a running job.

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # Releases: the versions of the generated files on this host. /var/lib/herd/releases/DEPLOYMENT has:
 #
-#   ID             a release, named after its checksums
-#   previous       a link to the release before the current one, to which /var/lib/herd/tree/DEPLOYMENT links
+#   ID             a release, named after its checksums. /var/lib/herd/tree/DEPLOYMENT links to the current one.
+#   previous       a link to the release before the current one
 #   services/NAME  a link to the release that last deployed a service, so that a reboot starts that version
 #   former/NAME    a link to the release of the version before that
+#   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
 import common/files common/messages common/paths common/project deploy/session host/ownership
 
 releases='' # that directory

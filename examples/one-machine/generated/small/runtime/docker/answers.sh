@@ -3,7 +3,7 @@
 # functions return the status of the command, or `over_limit`.
 import common/untrusted
 
-readonly command_seconds=600 # for a command of the source, which may have much to do
+readonly command_seconds=600 # the limit for a command that the user has configured, which may be slow
 
 # container_lines SECONDS PATTERN ARG...: runs docker, and prints the lines of its standard output that match PATTERN.
 container_lines() { docker_within "$1" "${@:3}" 2>/dev/null | accept_lines "$2"; }
@@ -14,8 +14,8 @@ container_message() { docker_within "$@" 2>&1 </dev/null | accept_message; }
 # container_first_line SECONDS ARG...: runs docker without input, and prints the first line of its output or its errors.
 container_first_line() { docker_within "$@" 2>&1 </dev/null | accept_first_line; }
 
-# docker_within SECONDS ARG...: `docker run` passes the first signal on to its container, which can ignore it. So that
-# gets a name, by which it is removed.
+# docker_within SECONDS ARG...: runs docker with a time limit. `docker run` passes the first signal on to its container,
+# which can ignore it, so the container gets a name by which it is removed.
 docker_within() {
   local seconds=$1 command=$2 name='' status=0 start=$SECONDS
   local -a limits=(--kill-after=5 "$seconds")

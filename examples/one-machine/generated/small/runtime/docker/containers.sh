@@ -64,12 +64,18 @@ is_running_state() { [[ $1 == running || $1 == paused || $1 == restarting ]]; }
 # is_running_now NAME: tests whether a container is in the state `running`. Asks Docker each time, without the table.
 is_running_now() { [[ $(docker container inspect --format '{{.State.Status}}' "$1" 2>/dev/null) == running ]]; }
 
-# has_finished ID: tests whether an inspected container has exited with status 0 by itself. Many programs do the same
-# on `docker stop`, which the API does not tell apart. Source: HasBeenManuallyStopped in moby's daemon/kill.go.
+# has_finished ID: tests whether an inspected container has exited with status 0 by itself.
 has_finished() {
   local id=$1
   [[ ${container[$id.state]} == exited && ${container[$id.exit_reason]} == 'exit code 0' ]] || return 1
-  docker_setting DockerRootDir && grep -qsF '"HasBeenManuallyStopped":false' "$REPLY/containers/$id/config.v2.json"
+  has_stop_flag "$id" false
+}
+
+# has_stop_flag ID true|false: tests what Docker has noted about the last exit. Many programs exit with status 0 on
+# `docker stop`, which the API does not tell apart. Source: HasBeenManuallyStopped in moby's daemon/kill.go.
+has_stop_flag() {
+  local id=$1 value=$2
+  docker_setting DockerRootDir && grep -qsF "\"HasBeenManuallyStopped\":$value" "$REPLY/containers/$id/config.v2.json"
 }
 
 # --- Inspecting ---

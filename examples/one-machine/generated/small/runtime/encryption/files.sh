@@ -96,7 +96,8 @@ store_keys() {
   write_durably "$tunnel_directory/public.keys" 0644 "$keys"
 }
 
-# create_key FILE: `write_durably` would let other users open its temporary file.
+# create_key FILE: writes a new private key. The umask keeps other users from opening the temporary file of
+# write_durably before its mode is set.
 create_key() (
   local key
   key=$(wg genkey) || return

@@ -20,7 +20,7 @@ is_tunnel_current() {
   firewall_is_active && { ((EUID != 0)) || bash "$tunnel_program" check; }
 }
 
-# apply_tunnel [RULES]: loads them, with further firewall RULES.
+# apply_tunnel [RULES]: loads the rules and the routes of the present stage, with further firewall RULES.
 apply_tunnel() {
   local rules
   rules=$(print_encryption_rules && echo "${1-}") || return
@@ -40,7 +40,7 @@ start_tunnel() {
   with_network_lock bash "$tunnel_program" start
 }
 
-# set_stage listening|routed|enforced
+# set_stage listening|routed|enforced: the routes change on entering or leaving `listening`; see connections.sh.
 set_stage() {
   local stage=$1 transition=''
   if [[ $stage != "$tunnel_stage" && ($stage == listening || $tunnel_stage == listening) ]]; then

@@ -11,7 +11,8 @@ has_services='' # `yes` if GROUP-up.d must exist
 services=()      # "SERVICE HOST..."
 blocking_jobs=() # the jobs among them that must succeed before the rest is deployed
 
-declare -gA comes_after_start=() # those of `comes_after` that need not be healthy when a service starts
+# For each service, those in its `comes_after` that must have started before it, but need not be healthy yet.
+declare -gA comes_after_start=()
 
 host_services=() # the services of this host, in start order
 on_trial=()      # those that have started, but whose health has not been judged

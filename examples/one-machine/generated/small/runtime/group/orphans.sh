@@ -35,7 +35,7 @@ handle_orphans() {
   return "$worst"
 }
 
-# is_orphan SERVICE ONLY DECLARED...
+# is_orphan SERVICE ONLY DECLARED...: tests whether a service is undeclared, and equals ONLY unless that is empty.
 is_orphan() { [[ -n $1 && $1 == "${2:-$1}" ]] && ! is_listed "$1" "${@:3}"; }
 
 # handle_orphan list|prune ID

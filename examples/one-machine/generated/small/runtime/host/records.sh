@@ -9,11 +9,13 @@
 #   filled/NAME     the paths of those of its volumes that held data after the last run
 #   states          see volume_states.sh
 #   adopted/NAME    see adoptions.sh
-#   replaced        the same
+#   replaced        see adoptions.sh
+#   drained         exists while the host is drained, and contains `temporary` if it is expected back
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
 #   kept-stopped/   has a file for each service that must stay stopped; see service/stop.sh
 #   record          the deployment record, which only herdc reads
 #   builds          see deploy/builds.sh
+#   commands/       see deploy/history.sh
 import common/files common/messages common/paths
 
 owners=${HERD_OWNERS:-$state_root/owners}

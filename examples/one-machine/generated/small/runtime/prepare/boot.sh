@@ -53,7 +53,7 @@ WantedBy=multi-user.target
 END
 }
 
-# prepare_watcher GROUP BOOT_UNIT: the unit must be running, because systemd stops no other one at shutdown.
+# prepare_watcher GROUP BOOT_UNIT: also starts the unit, because at shutdown systemd runs ExecStop only for active ones.
 prepare_watcher() {
   local unit=herd-$first_name.watcher.service is_new=''
   if install_unit "$unit" "$(print_watcher_unit "$@")"; then
@@ -102,7 +102,7 @@ link_generated_directory() {
   replace_link "$generated_directory" "$link"
 }
 
-# install_unit UNIT TEXT: fails if the unit is up to date.
+# install_unit UNIT TEXT: writes a unit file. Returns 1 if it was already up to date, and exits if it cannot be written.
 install_unit() {
   local unit=$1 text=$2
   ! has_contents "$unit_directory/$unit" "$text" || return 1

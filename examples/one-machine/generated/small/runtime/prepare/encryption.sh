@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installing WireGuard, the host's key and the units of the tunnel. A new tunnel only listens. It carries traffic once a
-# deployment has exchanged the keys of all hosts, which deploy/encryption.sh does. So does switching it off.
+# deployment has exchanged the keys of all hosts. deploy/encryption.sh does that, and also switches the tunnel off.
 import common/blocks common/cluster_hosts common/files common/messages common/paths common/project common/this_host
 import encryption/files encryption/stages host/firewall prepare/boot prepare/packages prepare/steps
 
@@ -25,7 +25,8 @@ prepare_encryption() {
   fi
 }
 
-# A port that only the user's SSH configuration names would depend on the tunnel.
+# Exits unless a port of sshd is reachable outside the tunnel. The compiler makes an exception only for the SSH port in
+# the source, and does not know one that is set in the user's SSH configuration.
 require_ssh_exception() {
   local port entry
   local -a ports words
@@ -93,7 +94,7 @@ install_wireguard() {
   done
 }
 
-# Tries it in a network namespace of its own, so that nothing changes. Only root can.
+# Creates an interface in a temporary network namespace, so that nothing changes. Only root can; other users assume yes.
 has_kernel_wireguard() { ((EUID != 0)) || unshare --net ip link add probe type wireguard 2>/dev/null; }
 
 prepare_key() {

@@ -8,7 +8,8 @@ desired_block=()   # the lines of the block, with its markers
 desired_names=''   # the names in the block, in lowercase, with a space on both sides of each
 present_block=()   # the lines of the block that is in the file
 new_hosts_lines=() # the file as it should be
-has_loopback_names=''
+
+has_loopback_names='' # `yes` if a loopback entry of the file has the name of a host of the cluster
 
 prepare_hosts_file() {
   local must_write='' message
