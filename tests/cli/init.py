@@ -86,8 +86,10 @@ class Init(Case):
         one, two = (self.directory / name / "secrets/db-password" for name in ("one", "two"))
         self.assertNotEqual(one.read_text(), two.read_text())
         self.assertEqual(one.stat().st_mode & 0o777, 0o600)
-        subprocess.run("git init --quiet && git check-ignore --quiet one/secrets/db-password", shell=True,
-                       cwd=self.directory, check=True)
+        # Git has only the file that ignores the secrets, so a clone ignores them too.
+        added = subprocess.run("git init --quiet && git add one && git ls-files one/secrets", shell=True,
+                               cwd=self.directory, check=True, capture_output=True, text=True)
+        self.assertEqual(added.stdout, "one/secrets/.gitignore\n")
 
     def test_each_project_has_its_own_id(self):
         self.init("one"), self.init("two")

@@ -95,3 +95,8 @@ check_end() { # PREPARATION CODE RECORDS CONTAINERS
     docker stop web          | end_adoptions commit; prune_adopted | deleted | web.pre-herd:exited db:running web:exited
 END
 }
+
+@test "pruning removes only the named containers, also after their services have left the host" {
+  check_end 'docker rm --force db; rm "$owners/shop/services/db"' \
+    'end_adoptions commit; prune_adopted db.pre-herd' deleted 'web.pre-herd:exited web:running'
+}

@@ -186,7 +186,7 @@ class FakeCluster : public Transport {
     } else if (operation == "run" && arguments.at(1).starts_with("core/")) {
       return run_service_script(call);
     } else {
-      expect(call.has("images/gc.sh") || operation == "prune_adopted", "an unknown operation");
+      expect(call.has("images/gc.sh"), "an unknown operation");
     }
     return {0};
   }

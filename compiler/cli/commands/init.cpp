@@ -9,6 +9,7 @@
 #include "compiler/cli/project.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/validation/declared_names.h"
+#include "compiler/support/base/git_names.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/tools/import/printer.h"
@@ -119,7 +120,7 @@ int run_init(const Options& options, Environment& environment) {
       {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id(starter_lock()))},
       {std::string(password_file), deploy::random_secret() + "\n"},
       {std::string(backup_key_file), deploy::random_secret() + "\n"},
-      {"secrets/.gitignore", "*\n"}};
+      {"secrets/.gitignore", ignore_everything_else}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
   if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment);
       !written) {

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "compiler/deploy/executor/host_client.h"
+#include "compiler/support/base/git_names.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/git.h"
@@ -78,7 +79,8 @@ Status generate_secret(const Deployment::Secret& source, const SecretSettings& s
   const auto& path = source.generated_file;
   const auto ignore_file = join_path(parent_path(path), ".gitignore");
   if (!is_in(root, parent_path(path))) {
-    if (auto created = platform::create_file({root, ignore_file}, "*\n"); !created) return created;
+    if (auto created = platform::create_file({root, ignore_file}, ignore_everything_else); !created)
+      return created;
   }
 
   const bool is_ignored = platform::find_top(root)

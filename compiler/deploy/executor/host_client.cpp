@@ -531,8 +531,8 @@ Answer HostClient::end_adoptions(AdoptionEnd end) const {
   return call(Duration::change, {{"end_adoptions", arguments.at(static_cast<std::size_t>(end))}});
 }
 
-Answer HostClient::prune_adopted() const {
-  return call(Duration::change, {{"prune_adopted"}});
+Answer HostClient::prune_adopted(const Words& containers) const {
+  return call(Duration::change, {concat({{"prune_adopted"}, containers})});
 }
 
 // --- Proxies ---

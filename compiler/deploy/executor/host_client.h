@@ -152,7 +152,7 @@ class HostClient {
     restore,
   };
   Answer end_adoptions(AdoptionEnd end) const;
-  Answer prune_adopted() const;
+  Answer prune_adopted(const Words& containers) const;
 
   // --- Moving data; see runtime/deploy/moves.sh ---
 

@@ -26,20 +26,15 @@ bool present(Plan& plan, const EventSink& emit) {
   return plan.refusals.empty();
 }
 
-/// Runs an operation on each host in the scope that is neither an agent nor retired, even after an interrupt.
-/// Returns false after an error event.
-bool on_all_machines(const Hosts& hosts, const EventSink& emit,
-                     const std::function<Answer(const HostClient&)>& operation) {
+/// Ends the adoptions on each host in the scope that is neither an agent nor retired, even after an
+/// interrupt. Returns false after an error event.
+bool end_adoptions(const Hosts& hosts, HostClient::AdoptionEnd end, const EventSink& emit) {
+  if (!hosts.settings.adopts) return true;
   auto machines = hosts.scope.hosts;
   std::erase_if(machines, [&](const auto& host) { return !hosts.keeps_records(host); });
   const int interrupts = platform::InterruptCounter::count();
-  const auto call = [&](const HostClient& host) { return operation(host.tolerating(interrupts)); };
+  const auto call = [&](const HostClient& host) { return host.tolerating(interrupts).end_adoptions(end); };
   return require_all(on_each(hosts, machines, call), emit);
-}
-
-bool end_adoptions(const Hosts& hosts, HostClient::AdoptionEnd end, const EventSink& emit) {
-  return !hosts.settings.adopts ||
-         on_all_machines(hosts, emit, [&](const HostClient& host) { return host.end_adoptions(end); });
 }
 
 /// Replaces the successors of all adopted containers with those containers again.
@@ -54,8 +49,7 @@ void restore_adopted(Plan& plan, const Hosts& hosts, const EventSink& emit) {
   }
 }
 
-/// Works like `execute`. Restores all adopted containers after a failure, and otherwise removes them if that
-/// is requested.
+/// Works like `execute`. Restores all adopted containers after a failure.
 RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& archives,
                                 const EventSink& emit, const Hooks& hooks) {
   // Commits the adoptions of an earlier run that was killed at its end, so that a failure of this run does
@@ -68,9 +62,7 @@ RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& a
     return result;
   }
 
-  const bool prunes = hosts.scope.prune && hosts.scope.only.empty() && !plan.is_maintenance;
-  result.has_succeeded = end_adoptions(hosts, HostClient::AdoptionEnd::commit, emit) &&
-                         (!prunes || on_all_machines(hosts, emit, &HostClient::prune_adopted));
+  result.has_succeeded = end_adoptions(hosts, HostClient::AdoptionEnd::commit, emit);
   return result;
 }
 

@@ -28,6 +28,7 @@ class HostPlanner {
     add_script(SetUpHost{}, *setup);
     for (const auto* service : scope_.services_on(host_.name)) plan_service(*service, setup->needs_docker);
     plan_removals();
+    plan_adopted_containers();
     plan_agent();
 
     const auto is_linked = [&](const auto& name) { return std::ranges::count(files->linked, name) > 0; };
@@ -232,6 +233,13 @@ class HostPlanner {
         add(RemoveService{name, service}, "remove", {"the data is kept"});
       }
     }
+  }
+
+  void plan_adopted_containers() {
+    if (!scope_.prune || !scope_.only.empty()) return;
+    std::vector<std::string> names;
+    for (const auto* line : report_.all<AdoptedReport>()) names.push_back(line->resource);
+    if (!names.empty()) add(RemoveAdopted{names}, "remove", {join(names, ", "), "the volumes are kept"});
   }
 
   void plan_agent() {

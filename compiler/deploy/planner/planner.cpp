@@ -36,7 +36,8 @@ enum class Phase {
   retired_services,  ///< in reverse start order
   old_copies,
   retirement,
-  revocation,  ///< until a host is retired, it may need the tunnel
+  revocation,          ///< until a host is retired, it may need the tunnel
+  adopted_containers,  ///< they are the way back until everything else has succeeded
   cleanup,
 };
 
@@ -111,6 +112,7 @@ StageKey stage_of(const Deployment& cluster, const Step& step) {
       },
       [](const Retire&) { return StageKey{Phase::retirement, 0, ""}; },
       [](const RevokeKeys&) { return StageKey{Phase::revocation, 0, ""}; },
+      [](const RemoveAdopted&) { return StageKey{Phase::adopted_containers, 0, ""}; },
       [](const RemoveOldImages&) { return StageKey{Phase::cleanup, 0, ""}; },
       [](const auto&) { return StageKey{Phase::hosts, 0, ""}; }};
   return std::visit(stage, step.work);

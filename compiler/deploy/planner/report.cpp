@@ -123,6 +123,8 @@ void read_members(MemberReader& read, ContainerReport& line) {
   read("is_kept_stopped", line.is_kept_stopped);
 }
 
+void read_members(MemberReader&, AdoptedReport&) {}
+
 void read_members(MemberReader& read, MountReport& line) {
   read("service", line.service);
   read("target", line.target);
@@ -212,6 +214,7 @@ constexpr LineKind line_kinds[] = {
     {"launcher", read_line<LauncherReport>},   {"app", read_line<WorkloadReport>},
     {"job", read_line<WorkloadReport>},        {"mount", read_line<MountReport>},
     {"volume", read_line<VolumeReport>},       {"tunnel", read_line<TunnelReport>},
+    {"adopted", read_line<AdoptedReport>},
 };
 
 /// Adds the number of the line's list items to `items`. Returns std::nullopt if it is invalid.

@@ -90,6 +90,9 @@ struct ContainerReport : Report {
   bool is_kept_stopped = false;
 };
 
+/// A container that a service has replaced with --adopt, and that --prune can remove.
+struct AdoptedReport : Report {};
+
 /// A volume of a container. `resource` is its name.
 struct MountReport : Report {
   std::string service, target, storage;
@@ -148,9 +151,9 @@ struct WorkloadReport : Report {
 };
 
 using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsReport, SetupReport, ServiceReport,
-                                ContainerReport, MountReport, VolumeReport, CheckReport, UsageReport,
-                                MembersReport, RoutesReport, RouteTableReport, ImageReport, AgentReport,
-                                LauncherReport, WorkloadReport, TunnelReport>;
+                                ContainerReport, AdoptedReport, MountReport, VolumeReport, CheckReport,
+                                UsageReport, MembersReport, RoutesReport, RouteTableReport, ImageReport,
+                                AgentReport, LauncherReport, WorkloadReport, TunnelReport>;
 
 /// Returns the members of a line that do not depend on its kind.
 const Report& common_part(const ReportLine& line);

@@ -38,6 +38,11 @@ struct DeliverImages {
 
 struct RemoveOldImages {};
 
+/// Removes the containers that services have replaced with --adopt.
+struct RemoveAdopted {
+  std::vector<std::string> containers;
+};
+
 /// Removes the deployment from a retired host.
 struct Retire {};
 
@@ -242,12 +247,12 @@ struct Reinstall {};
 struct Redeploy {};
 
 /// The steps of one stage run in the order of this list.
-using Work =
-    std::variant<TakeOver, DeliverFiles, SetUpHost, Encrypt, Decrypt, DeliverImages, RestoreServers,
-                 UpdateService, AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch,
-                 StopWorkloads, PruneAgent, RemoveOldImages, MarkHost, ExcludeHosts, RestartApp, MarkAgent,
-                 AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire, StopService, HoldRoutes,
-                 ConfirmRoutes, KeepStopped, PrepareMove, SwitchData, FenceData, DeleteCopy, RevokeKeys>;
+using Work = std::variant<TakeOver, DeliverFiles, SetUpHost, Encrypt, Decrypt, DeliverImages, RestoreServers,
+                          UpdateService, AwaitService, ChangeMembers, RemoveService, ProvisionAgent, Launch,
+                          StopWorkloads, PruneAgent, RemoveAdopted, RemoveOldImages, MarkHost, ExcludeHosts,
+                          RestartApp, MarkAgent, AwaitApps, Reboot, FetchOs, Reinstall, Redeploy, Retire,
+                          StopService, HoldRoutes, ConfirmRoutes, KeepStopped, PrepareMove, SwitchData,
+                          FenceData, DeleteCopy, RevokeKeys>;
 
 /// Some work on one host.
 struct Step {

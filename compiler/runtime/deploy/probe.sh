@@ -8,7 +8,7 @@ import common/capture common/cluster_hosts common/lists common/messages common/o
 import common/report common/this_host docker/client docker/containers docker/volumes host/conflicts host/data
 import host/firewall host/inventory host/isolation host/ownership host/records host/space host/takeover
 import host/volume_states deploy/lock deploy/moves deploy/moving_routes deploy/outcomes deploy/proxy deploy/reinstall
-import deploy/encryption deploy/releases deploy/scripts deploy/session
+import host/adoptions deploy/encryption deploy/releases deploy/scripts deploy/session
 
 readonly concurrent_probes=8
 
@@ -200,7 +200,7 @@ report_files() {
   print_report files "$host"
 }
 
-# Reports this deployment's containers, and the running ones that nothing manages.
+# Reports this deployment's containers, the adopted ones that can be pruned, and the running ones that nothing manages.
 report_containers() {
   local id state
   if [[ -z $has_inventory ]] && ! read_inventory; then
@@ -217,6 +217,9 @@ report_containers() {
       report_string service "${service_of[$id]}"
       report_records "${service_of[$id]}"
       report_volumes "$id" "${service_of[$id]}"
+    elif can_be_pruned "$id"; then
+      print_report adopted "${container[$id.name]}"
+      continue
     elif [[ $state != running || -n ${owner_of[$id]-} ]] || is_scheduled "$id"; then
       continue
     fi

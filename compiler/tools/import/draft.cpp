@@ -7,6 +7,7 @@
 
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/validation/declared_names.h"
+#include "compiler/support/base/git_names.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/printer.h"
@@ -169,7 +170,7 @@ Secret Draft::add_secret(const SecretVariable& variable) {
   const auto path = secrets_directory + "/" + block.name.text();
   block.set("command", List{"cat", path});
   // A final newline is removed from the output of the command, and another one from a variable.
-  block.files = {{path, variable.value + "\n"}, {secrets_directory + "/.gitignore", "*\n"}};
+  block.files = {{path, variable.value + "\n"}, {secrets_directory + "/.gitignore", ignore_everything_else}};
   return secrets.emplace_back(variable, block.name);
 }
 

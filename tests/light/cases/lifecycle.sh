@@ -90,6 +90,9 @@ assert_equal "the runs" "first compose broken" "$(runs)"
 log "an adoption"
 change cluster.herd '"broken"' '"adopted"'
 deploy --adopt
+deploy --prune --only mail
+expect 0 workstation herdc deploy --prune --dry-run
+assert_output 'adopted containers: remove' mail.pre-herd
 deploy --prune
 assert_working
 assert_empty "the adopted containers" on ops100 docker ps --all --quiet --filter name=pre-herd

@@ -107,7 +107,7 @@ printf '%s\n' '[req]' 'distinguished_name = subject' '[subject]' '[authority]' '
   'keyUsage = critical, keyCertSign' 'subjectKeyIdentifier = hash' >"$work/config"
 
 if is_missing ca.pem; then
-  create_file .gitignore echo '*'
+  create_file .gitignore printf '%s\n' '*' '!.gitignore' # committed, so that it protects each clone
 fi
 create_authority
 create_certificate server.pem server.global.nomad 'serverAuth, clientAuth'

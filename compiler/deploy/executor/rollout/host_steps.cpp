@@ -22,6 +22,10 @@ Outcome run(const DeliverImages& images, const Attempt& attempt) {
       deliver_images(rollout.hosts, attempt.step.host, images.services, rollout.archives, rollout.emit));
 }
 
+Outcome run(const RemoveAdopted& removal, const Attempt& attempt) {
+  return Outcome::of(attempt.host.prune_adopted(removal.containers));
+}
+
 Outcome run(const RemoveOldImages&, const Attempt& attempt) {
   auto answer = attempt.host.remove_old_images();
   if (answer.is_lost()) return Outcome::of(std::move(answer));

@@ -30,6 +30,7 @@ constexpr Wording wordings[] = {
     {"apps and jobs", "Launch the {}", "submitting, and waiting until the apps are healthy"},
     {"apps and jobs", "Remove the former {}", "stopping"},
     {nullptr, "Prune {}", "removing unused secrets"},
+    {"adopted containers", "Remove the {}", "removing"},
     {"cleanup", "Remove old images", "looking for old images"},
     {"host", "Mark the host", "recording its state"},
     {nullptr, "Update the drained hosts of {}", "waiting for the requests in progress and the health checks"},

@@ -73,6 +73,7 @@ Outcome run(const TakeOver&, const Attempt& attempt);
 Outcome run(const DeliverFiles& files, const Attempt& attempt);
 Outcome run(const SetUpHost&, const Attempt& attempt);
 Outcome run(const DeliverImages& images, const Attempt& attempt);
+Outcome run(const RemoveAdopted& removal, const Attempt& attempt);
 Outcome run(const RemoveOldImages&, const Attempt& attempt);
 Outcome run(const Retire&, const Attempt& attempt);
 

@@ -90,24 +90,32 @@ remove_successor() {
   rm -f -- "$state_root/state/$name.adoption" "$state_root/releases/$deployment"/{services,former}/"$name"
 }
 
-# Removes the container that each service has adopted, if the service is running or has completed. Its volumes stay.
+# prune_adopted [NAME...]: removes these adopted containers, or all, if they can be pruned. Their volumes stay.
 prune_adopted() {
-  local id name successor_id
+  local id name
   end_adoptions completed && read_inventory || return
-  [[ ! -e $owners/$deployment/adopted ]] || return 0
   for id in "${container_ids[@]}"; do
     name=${container[$id.name]}
-    [[ $name == *.pre-herd && ${container[$id.state]} != running ]] || continue
-    [[ ! -e $state_root/state/${name%.*}.adoption ]] || continue
-    successor_id=${container_named[${name%.*}]-}
-    is_listed "${name%.*}" "${service_of[@]}" || continue
-    [[ -n $successor_id ]] || continue
-    inspect_containers "$successor_id" || continue
-    [[ ${container[$successor_id.state]} == running ]] || has_finished "$successor_id" || continue
-
-    remove_container "$name" || return
-    echo "removed the adopted container $name" >&2
+    if is_listed "$name" "${@:-$name}" && can_be_pruned "$id"; then
+      remove_container "$name" || return
+      echo "removed the adopted container $name" >&2
+    fi
   done
+}
+
+# can_be_pruned ID: tests for an adopted container whose service is running, has completed, or has left this host.
+can_be_pruned() {
+  local id=$1 name=${container[$1.name]} successor_id
+  [[ $name == *.pre-herd && ${container[$id.state]} != running ]] || return 1
+  [[ ! -e $owners/$deployment/adopted && ! -e $state_root/state/${name%.*}.adoption ]] || return 1
+  if is_unclaimed_predecessor "$name"; then
+    grep -qsxF -- "$id" "$owners/$deployment/replaced"
+    return
+  fi
+
+  successor_id=${container_named[${name%.*}]-}
+  [[ -n $successor_id ]] && is_listed "${name%.*}" "${service_of[@]}" && inspect_containers "$successor_id" || return 1
+  [[ ${container[$successor_id.state]} == running ]] || has_finished "$successor_id"
 }
 
 # Removes the stopped containers that adoptions have left, whose variables may hold secrets. Their volumes stay.
