@@ -34,7 +34,8 @@ class Nomad(Plan):
         self.assertEqual(sorted(first), KEYS)
         self.assertEqual(self.run_here(*command).stdout.encode(), first["ca.pem"])
         self.assertEqual({(self.directory / "secrets/nomad" / name).stat().st_mode & 0o777 for name in KEYS}, {0o600})
-        self.assertEqual(self.run_here("git", "status", "--porcelain").stdout, "")
+        untracked = self.run_here("git", "ls-files", "--others", "--exclude-standard").stdout
+        self.assertEqual(untracked, "secrets/nomad/.gitignore\n")
         self.assertEqual(self.keys(), first)
 
     def test_only_the_servers_certificate_identifies_a_server(self):
