@@ -160,7 +160,8 @@ class Isolation(Case):
                       "\nweb gains access to db:5432  (cluster.herd:17)\n", plan(admin, sql))
         self.assertIn("- `web gains access to db:5432` cluster.herd:17", plan(admin, sql, "--format", "markdown"))
         self.assertEqual(json.loads(plan([], sql, "--format", "json"))["clusters"][0]["access"],
-                         [{"client": "web", "change": "gains", "destination": "db:5432", "location": "cluster.herd:17"}])
+                         [{"client": "web", "change": "gains", "destination": "db:5432",
+                           "location": "cluster.herd:17"}])
         self.assertRegex(plan([], ["host_links = [22]"]), "update in place +service web on ops1 and ops2")
         off = sql + ["", HEAD.replace("enforce", "off")]
         self.assertIn("web keeps access to db:5432", plan(off, sql))

@@ -301,7 +301,8 @@ service late { image = tool, on = ops, memory = 64MiB, cpus = 0.1, after = [web]
     def place_of(self, name, old, new):
         """Returns the location that the plan reports for one change, then reverts the edit."""
         self.edit((old, new))
-        place = next(change["location"] for step in self.steps() for change in step["changes"] if change["name"] == name)
+        place = next(change["location"] for step in self.steps() for change in step["changes"]
+                     if change["name"] == name)
         self.write("cluster.herd", self.source())
         return place
 

@@ -169,7 +169,8 @@ class Quorum(Plan):
     def todo(self, hosts):
         """Returns the manual steps, which must be the same for all hosts."""
         self.edit(("ops[1..3]", hosts))
-        found = {tuple(step["manual_steps"]) for step in self.steps() if step["name"] == "master" and step.get("manual_steps")}
+        found = {tuple(step["manual_steps"]) for step in self.steps()
+                 if step["name"] == "master" and step.get("manual_steps")}
         self.write("cluster.herd", self.source())
         self.assertEqual(len(found), 1)
         return without_preface(found.pop())

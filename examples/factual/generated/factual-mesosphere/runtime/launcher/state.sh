@@ -12,7 +12,9 @@ marked=''       # the object that names it, if there are several
 live_count=''   # the number of instances
 live_version='' # the scheduler's name for the live definition, if the engine needs it
 count_before='' # `live_count` before this launch
-owner='' recorded_digest='' recorded_count='' # from the launch record
+
+# From the launch record.
+owner='' recorded_digest='' recorded_count=''
 
 # The generated definition.
 declared_count=''
