@@ -64,8 +64,9 @@ void add_exceptions(const Model& model, ServiceView service, Breach& breach) {
   add_host_privileges(service, reasons);
   for (const auto& volume : breach.volumes) {
     for (const auto& path : host_paths_of(model::VolumeView(model[volume.id]))) {
-      if (is_host_access(path, volume.is_writable))
+      if (is_host_access(path, volume.is_writable)) {
         reasons.push_back(fmt::format("it mounts {} of its host", path));
+      }
     }
   }
 }
