@@ -79,8 +79,9 @@ Status generate_secret(const Deployment::Secret& source, const SecretSettings& s
   const auto& path = source.generated_file;
   const auto ignore_file = join_path(parent_path(path), ".gitignore");
   if (!is_in(root, parent_path(path))) {
-    if (auto created = platform::create_file({root, ignore_file}, ignore_everything_else); !created)
+    if (auto created = platform::create_file({root, ignore_file}, ignore_everything_else); !created) {
       return created;
+    }
   }
 
   const bool is_ignored = platform::find_top(root)

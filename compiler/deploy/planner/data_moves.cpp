@@ -232,8 +232,9 @@ class MoveFinder {
   void add_restore_without_source(const Service& job, const std::string& name) {
     const auto& host = job.hosts.front();
     const auto* writer = writer_of(cluster_, name, host);
-    if (writer == nullptr)
+    if (writer == nullptr) {
       return refuse(fmt::format("volume {} holds no data of a service on {}", name, host));
+    }
     const auto& service = *writer;
     const auto& mount = *find_writable(service, host, &Mount::volume, name);
     const auto recorded = recorded_hosts(service, name);
