@@ -50,11 +50,13 @@ lacks_silence() { ! has_silence; }
 log "a deployment sends its result to each receiver"
 deploy
 for host in "${machines[@]}"; do
+  # shellcheck disable=SC2016 # expanded by the shell on the host
   start "$host-reports" on "$host" bash -c \
     'while HERD_HOST=$0 /var/lib/herd/tree/e2e/machines/ops/report.sh; do sleep 5; done' "$host"
 done
 wait_for 60 "the result" test -s "$received/email" -a -s "$received/slack-$secret_marker"
 output=$(last "slack-$secret_marker" '.attachments[0].text')
+# shellcheck disable=SC2016 # the backticks are part of the message
 assert_matches '^\[e2e\] `herdc deploy --yes` by .* succeeded after [0-9]+ s'
 assert_equal "the email" "$output" "$(last email .subject)"
 assert_equal "the login" "herd@example.com $secret_marker" "$(last email '.login | join(" ")')"

@@ -2,6 +2,7 @@
 require wg wireguard-go conntrack socat ansible-playbook
 start_light_hosts ops100 ops110 ops120 ops130
 machines=(ops100 ops110 ops120)
+# shellcheck source=tests/scenarios/deploy/capture.sh
 source "$scenarios/deploy/capture.sh"
 cp "$light/cases/encryption/peer.sh" "$source/web/serve.sh"
 change cluster.herd 100..130 100..120

@@ -45,7 +45,9 @@ lose_power() { # HOST
   power_on "$1"
 }
 
-for fault in ${selected_sections[*]:-kill old-host new-host}; do
+faults=("${selected_sections[@]}")
+((${#faults[@]})) || faults=(kill old-host new-host)
+for fault in "${faults[@]}"; do
   for step in "${steps[@]}"; do
     log "$fault, after ${step# }"
     declare_next_place

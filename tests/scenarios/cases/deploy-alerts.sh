@@ -1,5 +1,6 @@
 # The alerts of examples/database, with a real webhook receiver: each failure gives exactly one message, and one when it
 # is repaired. Independent failures happen at the same time, which is faster.
+# shellcheck source=tests/scenarios/deploy/database.sh
 source "$scenarios/deploy/database.sh"
 received=$WORK/received
 mkdir "$received" && touch "$received/webhook"

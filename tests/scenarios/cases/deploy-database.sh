@@ -1,5 +1,6 @@
 # examples/database under a write load: failovers, a rolling update, the replacement of an etcd member, and a restore to
 # a point in time on a blank host. ops130 keeps the backups.
+# shellcheck source=tests/scenarios/deploy/database.sh
 source "$scenarios/deploy/database.sh"
 
 visit() {

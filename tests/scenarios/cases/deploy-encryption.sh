@@ -1,6 +1,8 @@
 # examples/database with `encryption`, `isolation` and a virtual IP address: switching the encryption on, a reboot, and
 # the loss of the primary's host. The proxy runs on two of the three hosts, so both ways to its address are used.
+# shellcheck source=tests/scenarios/deploy/database.sh
 source "$scenarios/deploy/database.sh"
+# shellcheck source=tests/scenarios/deploy/capture.sh
 source "$scenarios/deploy/capture.sh"
 vip=$network.50
 change cluster.herd 'cluster shop {' 'cluster shop { isolation = "enforce", encryption = false,'
@@ -63,6 +65,7 @@ report "none of $(wc -l <"$WORK/visits.log") visits failed"
 for host in "${machines[@]}"; do
   assert_equal "the requests from $host" "status 200" "$(on "$host" docker logs --since "$began" sender | sort -u)"
 done
+# shellcheck disable=SC2016 # a field of awk
 assert_empty "the times with several holders" awk '$2 > 1' "$WORK/holders"
 assert_equal "the holder and the primary" "$holder $leader" "$(holders ops110 ops120) $(primary)"
 start_capture

@@ -3,6 +3,7 @@
 on ops120 touch /srv/orders/stuck
 on ops120 dd if=/dev/zero of=/srv/orders/large bs=1k count=950 status=none
 on ops110 docker stop etcd
+# shellcheck disable=SC2016 # expanded by the shell on the host
 on ops100 sh -c 'chmod a-w /srv/shop/cache && kill -s KILL "$(docker inspect --format "{{.State.Pid}}" cache)"'
 causes=(
   'invoices is overdue \(on ops120\)'
