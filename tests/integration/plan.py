@@ -99,8 +99,8 @@ def done(recorded):
     created, gone, modified = set(), set(), set()
     for request in writing(recorded):
         name = (request["query"].get("name") or request["path"].split("/")[2]).split(".")[0]
-        # These requests are for gates, execs and tags.
-        if name == "create" or request["path"].startswith(("/exec/", "/images/", "/networks/")):
+        is_for_gate = name.startswith("herd-temporary-") or request["path"].endswith("/attach")
+        if is_for_gate or name == "create" or request["path"].startswith(("/exec/", "/images/", "/networks/")):
             continue
         if request["path"] == "/containers/create":
             created.add(name)

@@ -37,8 +37,6 @@ start_light_hosts() {
   start_switch
   start_light_workstation
   for host in "${machines[@]}"; do
-    mkdir -p "$WORK/$host" "$disks/$host"
-    copy_images "$disks/$host"
     boot_light_host "$host"
   done
   for host in workstation "${machines[@]}"; do
@@ -51,6 +49,10 @@ start_light_hosts() {
 # host keeps its files after `power_off`, but runs no boot unit.
 boot_light_host() {
   local host=$1
+  if [[ ! -d $disks/$host ]]; then
+    mkdir -p "$WORK/$host" "$disks/$host"
+    copy_images "$disks/$host"
+  fi
   start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
     --work "$WORK/$host" --disk "$disks/$host-root" --bind "$disks/$host:/var/lib/docker" "${host_options[@]}" -- \
     bash -c 'touch /run/booted; while :; do sleep infinity & wait; done'

@@ -30,7 +30,7 @@ value=$(<"$file")
 assert_equal "the length and the mode" "48 600" "${#value} $(stat --format=%a "$file")"
 assert_equal "the secret" "$value" "$(secret_in_container)"
 commit first
-assert_empty "the committed secrets" on workstation git ls-files secrets
+assert_equal "the committed files of secrets/" secrets/.gitignore "$(on workstation git ls-files secrets)"
 deploy --locked
 assert_matches '^No changes\.'
 

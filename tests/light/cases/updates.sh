@@ -64,8 +64,7 @@ assert_equal "the container" "$before" "$(instances web)"
 log "a new host changes neither the script nor the container"
 script=$(<"$tree/core/web.sh")
 change cluster.herd 100..100 100..110
-boot_light_host ops110
-wait_for 60 "dockerd on ops110" on ops110 docker version
+power_on ops110
 deploy
 assert_equal "the script" "$script" "$(<"$tree/core/web.sh")"
 assert_equal "the container" "$before" "$(instances web)"
