@@ -1,5 +1,5 @@
 # The backups on another machine replace lost volumes.
-change cluster.herd 'to = nearby' 'to = offsite'
+change cluster.herd '= nearby' '= offsite'
 deploy --allow-data-change uploads-backup-directory
 expect 0 workstation herdc status
 
