@@ -34,7 +34,7 @@ tree() {
 tree first ''
 tree replaced 's/00:aa:/00:bb:/'
 tree bad 's/128MiB/&, kea { option-data = [{ name = "no-such-option", data = "1" }] }/'
-tree larger 's/128MiB/160MiB, kea { interfaces-config = { interfaces = ["lan"] } }/'
+tree smaller 's/128MiB/112MiB, kea { interfaces-config = { interfaces = ["lan"] } }/'
 
 cached_images "$WORK/first-source"
 cp -a "$images/docker" "$data"

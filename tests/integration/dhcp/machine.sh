@@ -46,7 +46,7 @@ assert_fields ip=10.79.0.11
 [[ $(container) == "$before" ]] || fail "the container changed"
 
 log "a new container keeps the leases"
-expect_script 0 larger
+expect_script 0 smaller
 [[ $(container) != "$before" ]] || fail "the container was not replaced"
 lease 52:54:00:aa:00:11
 assert_fields ip=10.79.0.11

@@ -34,7 +34,8 @@ echo good >"$home/password"
 
 log "the service moves away from its data"
 change cluster.herd 'on      = ops' 'on      = "ops100"'
-deploy --prune
+refused HERD7036 herdc deploy --yes --prune # the other two hosts have data of their own
+deploy --prune --allow-data-change notes
 change cluster.herd 'on      = "ops100"' 'on      = "ops110"'
 refused "keeper would start on ops110 without its data on ops100" herdc deploy --yes --prune
 expect 0 ops100 docker exec keeper test -e /data/note
