@@ -102,7 +102,8 @@ class Soundness {
   std::vector<Edit> edits() const {
     auto all = edits_of(before_.c.program, before_.c.sources);
     for (std::uint32_t i = 0; i < before_.c.sources.size(); ++i) {
-      if (before_.c.sources[FileId{i}].path.ends_with(".yml")) {
+      const auto& path = before_.c.sources[FileId{i}].path;
+      if (path.ends_with(".yml") && files_.contains(path)) {  // the standard library has YAML files too
         for (auto& edit : edits_of_yaml(FileId{i}, before_.c.sources)) all.push_back(std::move(edit));
       }
     }
