@@ -130,6 +130,7 @@ Document describe_service(const backend::Input& input, const Deployment::Service
 
 Document describe_tunnel(const model::Model& model, model::EncryptionView tunnel) {
   auto root = Document::object(tunnel.span());
+  root.extra_origins = {tunnel.span()};
   root.put("port", Document::string(std::to_string(*tunnel.port()), tunnel.port().span()));
   root.put("generation",
            Document::string(std::to_string(*tunnel.key_generation()), tunnel.key_generation().span()));

@@ -11,9 +11,12 @@ std::string boot_unit_name(const GroupServices& group) {
 }
 
 std::vector<Span> origins_of_only_service(const GroupServices& group) {
-  if (group.services.size() != 1) return {};
-  const auto& service = group.services.front();
-  return {service.origins.front(), service.on};
+  std::vector<Span> origins;
+  for (const auto& service : group.services) {
+    if (service.on != group.services.front().on) return {};
+    origins.insert(origins.end(), {service.origins.front(), service.on});
+  }
+  return origins;
 }
 
 // The file name contains the cluster's name, so every line is attributed to the cluster too.

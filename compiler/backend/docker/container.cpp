@@ -121,6 +121,7 @@ void add_identity(ContainerBuilder& builder, const image::Contexts& images) {
   container.hosts_span = service.on().span();
   container.ports_span = service.ports().span();
   if (service.network().is_set()) container.network_span = service.network().span();
+  if (service.read_only().is_set()) container.read_only_span = service.read_only().span();
   container.ready_span = service.ready().span();
   // The service of a proxy has no `ready`, because its image has a health check.
   if (service.ready()) container.settle_seconds = service.ready()->milliseconds / 1000;

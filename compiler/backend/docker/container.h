@@ -156,7 +156,8 @@ struct Container {
   Span image_span;
   Span hosts_span;
   Span ports_span;
-  Span network_span;  ///< Unknown if `network` is not set.
+  Span network_span;    ///< Unknown if `network` is not set.
+  Span read_only_span;  ///< Unknown if `read_only` is not set.
   Span ready_span;
   Span isolation_span;  ///< Unknown unless the container is isolated.
   std::vector<Row> rows;

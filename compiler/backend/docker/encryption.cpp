@@ -38,9 +38,8 @@ std::vector<TunnelSetting> tunnel_settings(const model::Model& model) {
   std::vector<TunnelSetting> settings;
   const auto add_number = [&](std::string_view variable, std::string_view name, auto value) {
     if (!value) return;
-    settings.push_back({fmt::format("{}={}", variable, *value),
-                        fmt::format("{} {}", name, *value),
-                        {value.span(), tunnel.span()}});
+    settings.push_back(
+        {fmt::format("{}={}", variable, *value), fmt::format("{} {}", name, *value), {value.span()}});
   };
   add_number("tunnel_port", "UDP port", tunnel.port());
   add_number("tunnel_mtu", "MTU", tunnel.mtu());
@@ -62,6 +61,7 @@ std::vector<TunnelSetting> tunnel_settings(const model::Model& model) {
     settings.push_back({fmt::format("virtual_addresses+=({})", runtime::literal(*address + " " + holders)),
                         fmt::format("{} is reached at {}", *address, holders), std::move(origins)});
   }
+  for (auto& setting : settings) setting.origins.push_back(tunnel.span());
   return settings;
 }
 

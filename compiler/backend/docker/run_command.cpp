@@ -101,14 +101,11 @@ class CommandBuilder {
   void add_names_file() {
     auto mount =
         fmt::format("type=bind,source=/var/lib/herd/mounted-hosts/{},target=/etc/hosts", container_.service);
-    std::vector origins = {container_.span, container_.network_span};
     // Docker's own file is read-only together with the root directory.
-    if (const auto flag = std::ranges::find(container_.flags, "read-only", &Flag::name);
-        flag != container_.flags.end()) {
-      mount += ",readonly";
-      std::ranges::copy(flag->origins, std::back_inserter(origins));
-    }
-    add({"mount", ShellWord::literal(mount), origins});
+    if (std::ranges::count(container_.flags, "read-only", &Flag::name) > 0) mount += ",readonly";
+    add({"mount",
+         ShellWord::literal(mount),
+         {container_.span, container_.network_span, container_.read_only_span}});
     for (const auto& pool : container_.agent_pools) {
       result_.host_groups.push_back({pool.text.text(), pool.origins});
     }

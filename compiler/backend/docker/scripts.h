@@ -80,7 +80,8 @@ artifact::Lines boot_unit(const GroupServices& group);
 /// Returns the file name of that unit: herd-DEPLOYMENT-GROUP.service.
 std::string boot_unit_name(const GroupServices& group);
 /// Returns the origins of the group's only service, without which there would be no boot unit.
-/// The result is empty if the group has several services.
+/// The services that one `on` places, such as those of a proxy, count as one. The result is empty if the
+/// group has several.
 std::vector<Span> origins_of_only_service(const GroupServices& group);
 
 /// The one-time setup of a group of machines.

@@ -41,7 +41,9 @@ build_main() {
 plan_builds() {
   local name needed status=$converged
   for name in "${image_names[@]}"; do
-    select_image "$name" "$engine_architecture" && ! lacks_pins "$name" || continue
+    if ! select_image "$name" "$engine_architecture" || lacks_pins "$name"; then
+      continue
+    fi
     find_checkout_digest
     if is_lock_current; then
       continue

@@ -72,7 +72,9 @@ read_anonymous_record() {
   local file=$owners/$deployment/anonymous/$service name target
   [[ -f $file ]] || return 0
   while read -r name target; do
-    is_anonymous "$name" && [[ -n $target ]] || continue
+    if ! is_anonymous "$name" || [[ -z $target ]]; then
+      continue
+    fi
     recorded_at["$target"]=$name
   done <"$file"
 }

@@ -148,6 +148,9 @@ find_unrecorded_containers() {
 can_take_over() {
   local -a own_claims=("$owners/$deployment"/services/*)
   ((${#rivals[@]} <= 1)) || return 1
+  if [[ -n ${rivals[$deployment]-} ]]; then
+    return 0
+  fi
   # The records of a rival with another name replace this deployment's, which may still guard an old copy of a volume.
-  [[ -n ${rivals[$deployment]-} ]] || { [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"; }
+  [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"
 }
