@@ -17,7 +17,7 @@ cluster demo { domain = "example.com" }
 machines ops { hosts = "ops1", address = "10.0.0.1" }
 base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
 app chronos { cmd = "exec chronos", cpus = 1, memory = 1GiB, provides = "chronos", \
-ports = { libprocess = {}, http = {} } }
+ports = { libprocess = {}, http = {} }, allow HERD4158 because "a test" }
 """
 
 

@@ -152,6 +152,7 @@ class Draw:
             items.append(f'args = ["sleep", "{self.number()}", {self.value()}]')
         if self.volumes and self.maybe():
             items.append(f'mounts {{ "/data" = {self.rng.choice(self.volumes)} }}')
+            items.append('replication = "independent"')  # so that a route may lead to it
         if self.maybe(0.7):
             items.append(self.ports())
             self.with_ports.append(f"service-{i}")
