@@ -20,7 +20,7 @@ base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-
 machines ops { hosts = "ops[1..2]", address = "10.0.0.\\(host.number)", cpus = 4, memory = 8GiB }
 volume data { host_path = "/disk/data" }
 service worker { image = debian, on = ops, memory = 64MiB, cpus = 0.1, ports { http = 8081 } }
-secret hidden { file = "/etc/hidden" }
+secret hidden { command = ["cat", "/etc/hidden"] }
 """
 CLUSTER = b'cluster demo { domain = "example.com", registry = "registry.example.com:5000" }\n'
 # The fields that a block or record requires in addition to the field under test.
@@ -347,9 +347,9 @@ class Evil(Case):
 
     def arrived(self, owner, field, found, result):
         model = self.herdc("check", "--print=model").out if found else ""
-        for name, text, action, _, _ in found:
-            if action == "reject":  # accepted as long as the value is unused
-                self.assertIn("HERD5001", result.err, f"{name} in {owner}.{field}")
+        for n, (name, text, action, kind, _) in enumerate(found):
+            if action == "reject":  # accepted as long as the value or its declaration is unused
+                self.assertRegex(result.err, f"HERD5001|unused {kind} `x{10 + n}`", f"{name} in {owner}.{field}")
             else:
                 self.assertIn(shown(text), model, f"{name} in {owner}.{field}")
         for path in (self.directory / "generated").rglob("*"):

@@ -46,7 +46,9 @@ lose_power() { # HOST
 }
 
 faults=("${selected_sections[@]}")
-((${#faults[@]})) || faults=(kill old-host new-host)
+if ((${#faults[@]} == 0)); then
+  faults=(kill old-host new-host)
+fi
 for fault in "${faults[@]}"; do
   for step in "${steps[@]}"; do
     log "$fault, after ${step# }"
