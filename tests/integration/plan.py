@@ -100,6 +100,7 @@ def done(recorded):
     for request in writing(recorded):
         name = (request["query"].get("name") or request["path"].split("/")[2]).split(".")[0]
         is_for_gate = name.startswith("herd-temporary-") or request["path"].endswith("/attach")
+        # Gates, execs, tags and networks do not change the container of a service.
         if is_for_gate or name == "create" or request["path"].startswith(("/exec/", "/images/", "/networks/")):
             continue
         if request["path"] == "/containers/create":
