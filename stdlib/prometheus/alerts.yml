@@ -173,14 +173,15 @@ groups:
               or herd:known{kind!~"host|report"} and on (instance) herd:symptom{kind="report"}
               or herd:known{kind=~"check|route"} and on (instance, service) ALERTS{alertname="Outage", scope="member"}
           )
-      # A failure outlasts a short gap, and waits for the others with its cause, so that all are resolved together.
+      # A failure outlasts a short gap.
+      - record: herd:ongoing
+        expr: (herd:observed or on (id) herd:failure > time() - \(gap_seconds)) unless on (id) herd:undecided
+      # It also waits for the others with its cause, because Alertmanager would repeat those if it were resolved alone.
       # What was drained or stopped on request is given up after an hour.
       - record: herd:failure
         expr: |
-          (herd:observed unless on (id) herd:undecided) or on (id) (
-            herd:firing > time() - \(gap_seconds)
-              or herd:failure > time() - \(gap_seconds) unless on (id) herd:undecided
-              or herd:firing > time() - \(recovery_seconds) and on (cause) (herd:observed unless on (id) herd:undecided)
+          herd:ongoing or on (id) (
+            herd:firing > time() - \(recovery_seconds) and on (cause) herd:ongoing
               or herd:firing > time() - 3600 and on (id) herd:undecided
               or herd:firing and on (id) herd:undecided unless on (instance) herd:drained == 1
                 unless on (instance, service) herd:stopped

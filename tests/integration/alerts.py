@@ -197,13 +197,15 @@ class Alerts(unittest.TestCase):
         self.shop.assert_messages("hosts")
         self.shop.fail_check("edge", "route", range(5, 40), subject="port:5000").assert_messages("hosts", "routes")
 
-    def test_the_failures_with_one_cause_fire_together(self):
+    def test_the_failures_with_one_cause_fire_and_are_resolved_together(self):
         for delay, host in enumerate(["ops100", "ops110", "ops120"]):
-            self.shop.fail_check("edge", "route", range(3 + 3 * delay, 30), [host], "port:5000")
+            self.shop.fail_check("edge", "route", range(3 + 3 * delay, 30 + delay), [host], "port:5000")
         firing = 'count(ALERTS{alertname="Failure", alertstate="firing"})'
+        seconds = (END - 1) * INTERVAL
         self.shop.check(promql_expr_test=[{
-            "expr": f"min_over_time({firing}[{20 * INTERVAL}s:{INTERVAL}s])", "eval_time": f"{20 * INTERVAL}s",
+            "expr": f"min_over_time({firing}[{seconds}s:{INTERVAL}s])", "eval_time": f"{seconds}s",
             "exp_samples": [{"labels": "{}", "value": 3}]}])
+        self.shop.assert_messages("routes")
 
     def test_an_effect_that_outlasts_its_cause_is_reported(self):
         self.shop.fail("cache", CAUSE).fail("web", LASTING)
