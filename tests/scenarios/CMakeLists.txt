@@ -2,6 +2,8 @@
 # they can run in parallel. Three of them saturate two CPUs.
 set(heavy deploy-conformance-marathon deploy-mesos deploy-mesos-vm deploy-rack)
 set(soak chaos resize-ensemble stale-port)
+# examples/database on three hosts needs both CPUs. Beside another scenario, its checks exceed their time limits.
+set(serial deploy-alerts deploy-database deploy-encryption)
 
 file(GLOB cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.sh)
 foreach(file IN LISTS cases)
@@ -10,6 +12,8 @@ foreach(file IN LISTS cases)
     set(options SET heavy TIMEOUT 10800 SERIAL)
   elseif(name IN_LIST soak)
     set(options SET soak TIMEOUT ${HERDC_LONGEST_TEST})
+  elseif(name IN_LIST serial)
+    set(options SET e2e TIMEOUT ${HERDC_LONGEST_TEST} SERIAL)
   else()
     set(options SET e2e TIMEOUT ${HERDC_LONGEST_TEST})
   endif()
