@@ -36,9 +36,10 @@ build_set=(
 )
 
 test_set=(
-  git          # `herdc plan` and `herdc build --check` on real repositories
-  python3-yaml # reads generated inventories and Compose files
-  bats jq      # the unit tests of the runtime
+  git                     # `herdc plan` and `herdc build --check` on real repositories
+  iproute2 openssh-client # `herdc init` looks for an address and creates keys
+  python3-yaml            # reads generated inventories and Compose files
+  bats jq                 # the unit tests of the runtime
 )
 
 integration_set=(
@@ -51,7 +52,7 @@ integration_set=(
   gnupg gpgv               # `herdc lock` verifies the signatures of Debian repositories
   lego pebble              # the ACME client in that image, and an ACME server
   postgresql wrk           # a TCP client and server behind the proxy, and its benchmark
-  iproute2 iptables procps util-linux hostname
+  iptables procps util-linux hostname
   zstd faketime              # for the tests of `herdc audit`: compressed layers, and a rebuild on another day
   rsync attr acl libcap2-bin # moving volumes between light hosts, and the attributes that must survive
   strace ca-certificates curl
@@ -65,7 +66,6 @@ integration_set=(
   python3-ruamel.yaml                              # a YAML 1.2 parser for the test of the YAML printer
   pre-commit                                       # the hooks of .pre-commit-hooks.yaml
   ansible-core ansible-lint                        # the generated playbook, and vault files
-  openssh-client                                   # the test machines install openssh-server and systemd themselves
   bind9 bind9-utils bind9-dnsutils                 # the consumers of dns/, and dig
   kea-dhcp4-server udhcpc                          # the consumer of dhcp/, and a DHCP client
   nginx-light                                      # serves dns/, dhcp/ and pxe/ from git
