@@ -42,6 +42,11 @@ assert_output /dev/pts/
 guide 'herdc run report -- --since yesterday'
 assert_output 'report --since yesterday'
 
+guide 'herdc stop web'
+assert_equal "the versions" "down down down" "$(versions)"
+guide 'herdc start web'
+assert_equal "the versions" "v1 v1 v1" "$(versions)"
+
 start_load "$vip" www.test.example.com
 
 before=$(instances web edge edge-address)
