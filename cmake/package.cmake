@@ -52,7 +52,7 @@ string(CONCAT CPACK_PACKAGE_DESCRIPTION
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, openssh-client, skopeo")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "git, iproute2, openssh-client, skopeo")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS graphviz)
 include(CPack)
 add_custom_target(
