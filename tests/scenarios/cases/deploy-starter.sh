@@ -39,6 +39,9 @@ on ops110 sh -e <<'END'
 cp -a /srv/shop /root/
 mount -t tmpfs -o size=1m small /srv/shop
 cp -a /root/shop /srv/
+END
+expect 0 workstation herdc run backup # writes the guard of the new disk, without which no job starts
+on ops110 sh -e <<'END'
 touch --date "30 days ago" /srv/shop/backups/latest
 ! cat /dev/zero >/srv/shop/filler 2>/dev/null
 END
