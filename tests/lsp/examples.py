@@ -1,6 +1,6 @@
 """Types each example into the language server, and renames each of its declarations.
 
-With STRIDE=N, only every Nth position and declaration is tried.
+With STRIDE=N, only every Nth position and declaration is tried, starting at OFFSET.
 """
 import json
 import os
@@ -10,6 +10,8 @@ from client import Failed, ServerCase, offset_of
 from herdc import ROOT, main
 
 STRIDE = int(os.environ.get("STRIDE", "1"))
+OFFSET = int(os.environ.get("OFFSET", "0"))
+DECLARATION_STRIDE = min(STRIDE, 15)  # a file has far fewer declarations than positions
 
 
 def declarations(symbols):
@@ -31,7 +33,7 @@ class Examples(ServerCase):
 
     def test_typing(self):
         for path, text in self.sources():
-            for end in range(0, len(text) + 1, STRIDE):
+            for end in range(OFFSET, len(text) + 1, STRIDE):
                 with self.subTest(path=path, typed=text[:end][-60:]):
                     self.client.ask("completion", path, end, text[:end])
                     if end % 7 == 0:  # these compile the broken text as it is
@@ -49,7 +51,7 @@ class Examples(ServerCase):
                 self.directory).parts[1]
             known = self.errors(project)  # the post's own mistakes, and images that cannot be pinned offline
             symbols = self.client.ask("documentSymbol", path, 0, text)
-            for symbol in list(declarations(symbols))[::max(1, STRIDE // 4)]:
+            for symbol in list(declarations(symbols))[OFFSET::DECLARATION_STRIDE]:
                 with self.subTest(path=path, name=symbol["name"]):
                     self.rename(path, offset_of(text, symbol["selectionRange"]["start"]), symbol["name"],
                                 project, known, [one["name"] for one in symbols])
