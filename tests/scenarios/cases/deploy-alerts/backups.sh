@@ -20,5 +20,5 @@ expect_messages firing "${causes[@]}"
 on ops130 chmod 0700 /home/admin/backups
 run_on_primary 'ALTER TABLE lost RENAME TO visits' 'SELECT pg_switch_wal()'
 expect 0 workstation herdc run db-test-restore
-expect_messages resolved '.*db: ' "${causes[1]}" '.*route www.example.com of proxy edge'
+expect_messages resolved '.*db: ' "${causes[@]:1}"
 expect_calm
