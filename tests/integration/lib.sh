@@ -35,6 +35,15 @@ require_herdc() {
   [[ -x $HERDC ]] || fail "$HERDC is not executable"
 }
 
+# thaw_containers WORK [SUDO…]: resumes the paused containers of a test. With cgroup v1, SIGKILL does not end them, so
+# the test's PID namespace could never exit.
+thaw_containers() {
+  local state
+  for state in /sys/fs/cgroup/freezer/"${1##*/}"{,-*}/{,docker/}*/freezer.state; do
+    "${@:2}" tee "$state" <<<THAWED &>/dev/null || true # the container may have exited
+  done
+}
+
 # isolate "$@": re-executes this script as root, through sudo if necessary, in new PID and mount namespaces. Its
 # processes, mounts and work directory are cleaned up however it ends.
 isolate() {
@@ -60,6 +69,7 @@ isolate() {
       pid=$(pgrep -P "$pid" -x 'unshare|bash' | head -n 1) || true
       "${as_root[@]}" kill -KILL "$first" 2>/dev/null || true
     done
+    thaw_containers "$work" "${as_root[@]}"
     if [[ -n $inner ]]; then wait "$inner" 2>/dev/null || true; fi
     # Remove the cgroups that a killed dockerd or systemd leaves behind. Their processes may still be exiting.
     for _ in {1..50}; do

@@ -85,6 +85,7 @@ etc_before=$(own_etc)
 run_scenario 2> >(tee "$WORK/scenario.log" >&2) &
 status=0
 wait $! || status=$?
+thaw_containers "$WORK"
 if [[ -e $WORK/section ]]; then
   printf 'FAIL: in section %s of %s\n' "$(<"$WORK/section")" "$scenario" >&2
 fi

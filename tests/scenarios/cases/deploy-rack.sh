@@ -84,11 +84,10 @@ deploy --limit ops100 "${slow[@]}"
 
 log "another cluster's disk and a damaged image"
 on ops100 docker pause boot-system # it would repair the damage
-# With cgroup v1, SIGKILL does not end a paused container, so the cleanup after a failure would wait forever.
-trap 'on ops100 docker unpause boot-system' EXIT
 on ops100 dd if=/dev/zero of=/var/lib/herd/data/boot-system/current/root.tar.zst bs=1 count=8 seek=100000000 \
   conv=notrunc status=none
 refused 'container boot-system is paused' herdc status --limit ops100
+assert_matches '^ops100 +boot-system +unknown'
 blank_disks node11 4G 4G
 blank_disks node12 6G 1G
 machine=$(sed -n 's/.* machine=//p' "$tree/pxe/install/mirrored/settings.sh")
@@ -104,7 +103,6 @@ for host in "${nodes[@]}"; do
 done
 assert_equal "the disks" "$before" "$(checksum_of_disks node11 && checksum_of_disks node12)"
 on ops100 docker unpause boot-system
-trap - EXIT
 wait_for 600 "the image to be repaired" on ops100 docker exec boot-system herd-image health
 
 log "the installations"
