@@ -31,6 +31,6 @@ jobs:
           PYTHONPATH: tests/cli
         run: |
           "$HERDC" fmt --check examples
-          "$HERDC" build --check examples/one-machine
-          "$HERDC" plan examples/one-machine
+          "$HERDC" build --check examples/factual
+          "$HERDC" plan examples/factual
           python3 tests/lsp/features.py

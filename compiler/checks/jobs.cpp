@@ -51,7 +51,7 @@ void validate_job_times(model::JobView job, DiagnosticSink& sink) {
 }
 
 /// Returns why `herdc deploy --restore` could not use a job for `volume`, or "".
-std::string_view restore_obstacle(model::JobView job, model::DeclId volume) {
+std::string_view restore_blocker(model::JobView job, model::DeclId volume) {
   if (model::scheduler_of(*job).valid()) return "it runs on a scheduler";
   if (model::mode_of(job) != model::JobMode::manual) return "it would also run without being asked";
   for (const auto& [target, mount] : job.mounts()) {
@@ -63,8 +63,8 @@ std::string_view restore_obstacle(model::JobView job, model::DeclId volume) {
 void validate_restores(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
   if (!job->valid) return;
   for (const auto volume : job.restores()) {
-    if (const auto obstacle = restore_obstacle(job, *volume); !obstacle.empty()) {
-      sink.report(catalog::invalid_restore_job, volume.span(), job->path, model[*volume].path, obstacle)
+    if (const auto blocker = restore_blocker(job, *volume); !blocker.empty()) {
+      sink.report(catalog::invalid_restore_job, volume.span(), job->path, model[*volume].path, blocker)
           .with_hint("it needs a host in `on`, `schedule = \"manual\"`, and the volume in its `mounts`");
       return;
     }

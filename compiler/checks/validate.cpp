@@ -327,8 +327,8 @@ void validate_app(AppView app, DiagnosticSink& sink) {
 }
 
 /// Returns why several containers of a service cannot share a host, or "".
-std::string replica_obstacle(const Model& model, ServiceView service) {
-  if (auto obstacle = topology::overlap_obstacle(model, service); !obstacle.empty()) return obstacle;
+std::string replica_blocker(const Model& model, ServiceView service) {
+  if (auto blocker = topology::overlap_blocker(model, service); !blocker.empty()) return blocker;
   for (const auto& [name, port] : service.ports()) {
     if (port.publish().value_or(true) &&
         (port.last() || port.host_port().value_or(port.listen().value_or(0)) + *service.replicas() > 65536)) {
@@ -352,8 +352,8 @@ void validate_replicas(const Model& model, ServiceView service, DiagnosticSink& 
   if (count.value_or(1) == 1 || !service->valid) return;
   if (*count < 1 || *count > 64) {
     sink.report(catalog::out_of_range, count.span(), "replicas", "from 1 to 64", std::to_string(*count));
-  } else if (const auto obstacle = replica_obstacle(model, service); !obstacle.empty()) {
-    sink.report(catalog::invalid_replicas, count.span(), service->path, obstacle)
+  } else if (const auto blocker = replica_blocker(model, service); !blocker.empty()) {
+    sink.report(catalog::invalid_replicas, count.span(), service->path, blocker)
         .with_hint("remove `replicas`, and run the service on more hosts instead");
   }
 }

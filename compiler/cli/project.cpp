@@ -161,7 +161,7 @@ pin::Settings pin_settings(const Options& options) {
   return {options.refresh, options.unsigned_packages, options.update, options.quiet};
 }
 
-deploy::SecretSettings secret_settings(const Project& project, const Options& options) {
+remote::SecretSettings secret_settings(const Project& project, const Options& options) {
   const auto& directory = options.remote.secrets_directory;
   return {directory.empty() ? project.root : directory, options.remote.vault_password_files};
 }

@@ -25,7 +25,7 @@ std::optional<Project> open_project(const std::string& file, Environment& enviro
 /// Returns the settings that `options` specify.
 tools::CompileSettings settings_of(const Options& options, Environment& environment);
 pin::Settings pin_settings(const Options& options);
-deploy::SecretSettings secret_settings(const Project& project, const Options& options);
+remote::SecretSettings secret_settings(const Project& project, const Options& options);
 tools::ReadSettings read_settings(const Options& options);
 /// Compiles `project` as `options` specify. Records provenance in `origins` unless it is null.
 std::unique_ptr<CompiledProject> compile_project(const Project& project, const Options& options,

@@ -138,7 +138,7 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
 std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option) {
   const auto emit_with_hint = [&](deploy::Event event) {
     if (has_limit_option && scope_.hosts.size() > 1 &&
-        event.message.starts_with(deploy::unreachable_prefix)) {
+        event.message.starts_with(remote::unreachable_prefix)) {
       event.details.push_back(fmt::format("To continue without it, pass `--limit '!{}'`.", event.host));
     }
     emit(event);
@@ -162,7 +162,7 @@ Status Remote::open() {
   interrupts_.emplace();
   if (!options_.sudo_password_file.empty()) {
     output.flush();
-    const auto password = deploy::read_password(options_.sudo_password_file, "Sudo");
+    const auto password = remote::read_password(options_.sudo_password_file, "Sudo");
     if (!password) return password.failure();
     ssh_.sudo_password = split(*password, "\n").front();
   }
@@ -173,7 +173,7 @@ Status Remote::open() {
 Status Remote::accept_host_keys() {
   for (const auto& host : cluster_.hosts) {
     if (!new_hosts_.contains(host.name) || host.ssh.is_local) continue;
-    const auto key = deploy::fetch_host_key(host.ssh, ssh_);
+    const auto key = remote::fetch_host_key(host.ssh, ssh_);
     if (!key) return Failure{host.name + ": " + key.failure().message};
     const auto fact = fmt::format("{} presents the {} host key {}", host.name, key->type, key->fingerprint);
     if (const auto& expected = new_hosts_.at(host.name); !expected.empty()) {
@@ -184,7 +184,7 @@ Status Remote::accept_host_keys() {
     } else if (!confirm(fact + ". Trust it?")) {
       return Failure{fmt::format("the host key of {} was not accepted", host.name)};
     }
-    if (auto trusted = deploy::trust_host_key(host.ssh, ssh_, *key); !trusted) return trusted;
+    if (auto trusted = remote::trust_host_key(host.ssh, ssh_, *key); !trusted) return trusted;
     emit(Event::output(fact + ", which is now trusted").on(host.name));
   }
   return success();

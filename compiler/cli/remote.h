@@ -6,7 +6,7 @@
 #include "compiler/deploy/checkout/signed_builds.h"
 #include "compiler/deploy/executor/display/renderer.h"
 #include "compiler/deploy/executor/session.h"
-#include "compiler/deploy/transport/ssh.h"
+#include "compiler/remote/ssh.h"
 #include "compiler/tools/pin/registry_logins.h"
 
 /// What the commands that contact hosts share.
@@ -45,8 +45,8 @@ class Remote {
   Status open();
   /// Carries out `--accept-new-host`, after `open`.
   Status accept_host_keys();
-  deploy::SshTransport& transport() { return *transport_; }
-  deploy::Hosts hosts(deploy::Secrets secrets = {}) {
+  remote::SshTransport& transport() { return *transport_; }
+  deploy::Hosts hosts(remote::Secrets secrets = {}) {
     return {scope_, *tree_, settings_, *transport_, std::move(secrets)};
   }
 
@@ -65,10 +65,10 @@ class Remote {
   deploy::Deployment cluster_;
   deploy::Scope scope_{cluster_, {}};
   deploy::Settings settings_;
-  deploy::SshSettings ssh_;
+  remote::SshSettings ssh_;
   std::map<std::string, std::string> new_hosts_;  ///< the expected fingerprint of each, or ""
   std::optional<platform::InterruptCounter> interrupts_;
-  std::optional<deploy::SshTransport> transport_;
+  std::optional<remote::SshTransport> transport_;
 };
 
 /// Returns the change that the options describe, for the hosts that `patterns` select. Fails for an unknown

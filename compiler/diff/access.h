@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/diff/plan.h"
+#include "compiler/diff/preview.h"
 
 namespace herdc::diff {
 

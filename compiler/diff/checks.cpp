@@ -262,7 +262,7 @@ void check_external_init_variables(const PlanContext& context, model::Workload w
 }
 
 /// A deployment cannot reach a host that the source does not name, so it removes nothing there.
-void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& steps) {
+void drop_changes_on_deleted_hosts(const PlanContext& context, std::vector<ResourceChange>& resource_changes) {
   const auto &before = context.before.model, &after = context.after.model;
   if (!after.cluster.valid()) return;
   std::set<std::string> known;
@@ -278,16 +278,16 @@ void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& 
   std::set<std::string> names(deleted.begin(), deleted.end());
   // A member of an ensemble must still be removed manually, so its host keeps its place in the plan.
   auto unattended = names;
-  for (auto& step : steps) {
-    if (names.contains(step.host) && !step.manual_steps.empty()) {
-      unattended.erase(step.host);
-      step.description = "`herdc deploy` cannot do this, because the host is no longer declared";
+  for (auto& planned : resource_changes) {
+    if (names.contains(planned.host) && !planned.manual_steps.empty()) {
+      unattended.erase(planned.host);
+      planned.description = "`herdc deploy` cannot do this, because the host is no longer declared";
     }
   }
-  std::erase_if(steps, [&](const Step& step) {
-    return step.kind->represents(schema::BlockType::machines)
-               ? unattended.contains(step.host)
-               : names.contains(step.host) && step.manual_steps.empty();
+  std::erase_if(resource_changes, [&](const ResourceChange& planned) {
+    return planned.kind->represents(schema::BlockType::machines)
+               ? unattended.contains(planned.host)
+               : names.contains(planned.host) && planned.manual_steps.empty();
   });
   context.sink.report(catalog::host_not_retired, after[after.cluster].span, backend::describe_hosts(deleted))
       .with_hint(fmt::format(
@@ -298,11 +298,11 @@ void drop_steps_on_deleted_hosts(const PlanContext& context, std::vector<Step>& 
 
 }  // namespace
 
-ClusterPlan plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
+ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
                          DiagnosticSink& sink, DiagnosticSink& old_sink) {
-  auto steps = compare(before, after);
-  auto moves = extract_moves(before, after, scope, steps, sink);
-  const PlanContext context{{before, after}, steps, sink, old_sink, backend::engines(), scope};
+  auto resource_changes = compare(before, after);
+  auto moves = extract_moves(before, after, scope, resource_changes, sink);
+  const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
   for (const auto service : model::all<ServiceView>(after.model)) {
     if (!scope.includes(service->name)) continue;
     const bool ordinals_changed = check_ordinals(context, service);
@@ -323,8 +323,8 @@ ClusterPlan plan_cluster(const Revision& before, const Revision& after, const ba
   for (const auto& backend : backend::all()) {
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   }
-  drop_steps_on_deleted_hosts(context, steps);
-  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(steps), std::move(moves),
+  drop_changes_on_deleted_hosts(context, resource_changes);
+  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(resource_changes), std::move(moves),
           compare_access(before, after)};
 }
 

@@ -90,12 +90,12 @@ Phrases describe_image(const model::Model& model, model::ImageView image) {
   return phrases;
 }
 
-/// Describes the app, service or image of a step if it is newly declared: "image shop, 2 instances, 64MiB".
-Phrases describe_new_declaration(const Revision& before, const Revision& after, const Step& step) {
-  if ((step.action != Action::add && step.action != Action::run) || step.kind->declared_by.empty()) return {};
-  const auto type = step.kind->declared_by.front();
-  const auto* declaration = topology::find_by_name(after.model, type, step.name);
-  if (declaration == nullptr || topology::find_by_name(before.model, type, step.name) != nullptr) return {};
+/// Describes the app, service or image of a resource change if it is newly declared: "image shop, 2 instances, 64MiB".
+Phrases describe_new_declaration(const Revision& before, const Revision& after, const ResourceChange& planned) {
+  if ((planned.action != Action::add && planned.action != Action::run) || planned.kind->declared_by.empty()) return {};
+  const auto type = planned.kind->declared_by.front();
+  const auto* declaration = topology::find_by_name(after.model, type, planned.name);
+  if (declaration == nullptr || topology::find_by_name(before.model, type, planned.name) != nullptr) return {};
   if (const auto app = model::as<model::AppView>(*declaration)) return describe_app(after.model, app);
   if (const auto service = model::as<model::ServiceView>(*declaration)) {
     return describe_service(after, service);
@@ -170,22 +170,22 @@ class ResourceDiff {
   ResourceDiff(const Explainer& explainer, const Resource* before, const Resource* after)
       : explainer_(explainer), before_(before), after_(after) {
     const auto& resource = after != nullptr ? *after : *before;
-    step_ = {Action::keep, resource.gated, &backend::kind_of(resource), resource.name, resource.host};
+    planned_ = {Action::keep, resource.gated, &backend::kind_of(resource), resource.name, resource.host};
   }
 
-  /// Returns one step, or a removal and an addition if the resource moves.
-  std::vector<Step> steps() {
+  /// Returns one resource change, or a removal and an addition if the resource moves.
+  std::vector<ResourceChange> steps() {
     if (before_ == nullptr || after_ == nullptr) {
-      step_.action = before_ == nullptr ? Action::add : Action::remove;
+      planned_.action = before_ == nullptr ? Action::add : Action::remove;
       const auto& either = after_ != nullptr ? *after_ : *before_;
-      step_.because = explainer_.explain_presence(either, after_ != nullptr);
-      step_.location = explainer_.declaration_location(either, after_ != nullptr);
-      return {std::move(step_)};
+      planned_.because = explainer_.explain_presence(either, after_ != nullptr);
+      planned_.location = explainer_.declaration_location(either, after_ != nullptr);
+      return {std::move(planned_)};
     }
     compare_both();
-    if (moves_.empty()) return {std::move(step_)};
-    step_.changes = std::move(moves_);
-    auto removal = step_, addition = step_;
+    if (moves_.empty()) return {std::move(planned_)};
+    planned_.changes = std::move(moves_);
+    auto removal = planned_, addition = planned_;
     removal.action = Action::remove;
     addition.action = Action::add;
     return {std::move(removal), std::move(addition)};
@@ -194,7 +194,7 @@ class ResourceDiff {
  private:
   void compare_both() {
     if (before_->name != after_->name) {  // the host moved to another group
-      step_.changes.push_back(
+      planned_.changes.push_back(
           {after_->kind, before_->name, after_->name, explainer_.location(*after_), "", {}});
     }
     for (const auto& [old, now] : pair_properties(before_->properties, after_->properties)) {
@@ -214,7 +214,7 @@ class ResourceDiff {
     }
     const auto effect =
         either.effect_of_change != nullptr ? either.effect_of_change(old, now) : either.effect;
-    step_.action = std::min(step_.action, action_of(effect));
+    planned_.action = std::min(planned_.action, action_of(effect));
     auto lines = either.lines != nullptr ? lines_to_show(old, now) : std::vector<ChangedLine>();
     if (!lines.empty() && is_secret_file(either.name, old, now)) lines = {redacted(lines.front())};
     if (either.lines != nullptr) std::tie(old, now) = without_lines(before, after);
@@ -223,18 +223,18 @@ class ResourceDiff {
                   old,
                   now,
                   explainer_.location(before, after, lines),
-                  explainer_.explain(step_, before, after, lines),
+                  explainer_.explain(planned_, before, after, lines),
                   explainer_.format_lines(before, after, lines),
                   either.effect == Effect::refuse};
-    (either.effect == Effect::move ? moves_ : step_.changes).push_back(std::move(change));
+    (either.effect == Effect::move ? moves_ : planned_.changes).push_back(std::move(change));
   }
 
   void leave_behind(const Property& before) {
-    step_.changes.push_back({before.name,
+    planned_.changes.push_back({before.name,
                              "set",
                              std::string(backend::left_behind),
                              explainer_.location(&before, nullptr, {}),
-                             explainer_.explain(step_, &before, nullptr, {}),
+                             explainer_.explain(planned_, &before, nullptr, {}),
                              {},
                              false});
   }
@@ -257,7 +257,7 @@ class ResourceDiff {
   const Explainer& explainer_;
   const Resource* before_;
   const Resource* after_;
-  Step step_;
+  ResourceChange planned_;
   std::vector<Change> moves_;  ///< the changes with `Effect::move`
 };
 
@@ -275,7 +275,7 @@ ResourcePairs pair_up(const backend::State& before, const backend::State& after)
   return pairs;
 }
 
-/// Returns whether only an aspect of a resource is added or removed. The step of that resource shows this.
+/// Returns whether only an aspect of a resource is added or removed. The resource change of that resource shows this.
 bool is_covered_by_parent(const Resource* before, const Resource* after, const ResourcePairs& pairs) {
   const auto& either = before != nullptr ? *before : *after;
   const auto* parent = backend::kind_of(either).part_of;
@@ -292,9 +292,9 @@ bool is_covered_by_parent(const Resource* before, const Resource* after, const R
 class UnattributedChanges {
  public:
   UnattributedChanges(const Revision& before, const Revision& after, const Explainer& explainer,
-                      std::vector<Step>& steps)
+                      std::vector<ResourceChange>& resource_changes)
       : before_(before), after_(after), explainer_(explainer) {
-    for (auto& step : steps) steps_[{step.kind, step.name}].push_back(&step);
+    for (auto& planned : resource_changes) resource_changes_[{planned.kind, planned.name}].push_back(&planned);
     for (const auto* revision : {&after, &before}) {
       for (auto& owners = owners_[revision]; const auto& declaration : revision->model.declarations) {
         if (declaration.in_use) {
@@ -307,26 +307,26 @@ class UnattributedChanges {
   }
 
   void add(const std::string& path) {
-    const auto steps = steps_for(path);
-    const auto has_changes = [](const Step* step) {
-      return step->action != Action::keep || !step->changes.empty();
+    const auto resource_changes = changes_for(path);
+    const auto has_changes = [](const ResourceChange* planned) {
+      return planned->action != Action::keep || !planned->changes.empty();
     };
-    if (steps.empty() || std::any_of(steps.begin(), steps.end(), has_changes) ||
+    if (resource_changes.empty() || std::any_of(resource_changes.begin(), resource_changes.end(), has_changes) ||
         text_in(before_, path) == text_in(after_, path)) {
       return;
     }
     const auto change = change_of(path);
-    for (auto* step : steps) step->changes.push_back(change);
+    for (auto* planned : resource_changes) planned->changes.push_back(change);
   }
 
-  /// Returns a step for a file that belongs to no resource, such as the inventory. Ignores changes to
+  /// Returns a resource change for a file that belongs to no resource, such as the inventory. Ignores changes to
   /// comments and files that only one revision has, because both result from renaming something else.
-  std::optional<Step> step_of_file(const std::string& path) const {
+  std::optional<ResourceChange> change_of_file(const std::string& path) const {
     const auto old = text_in(before_, path), now = text_in(after_, path);
-    if (old.empty() || now.empty() || !steps_for(path).empty() || only_comments_differ(old, now)) {
+    if (old.empty() || now.empty() || !changes_for(path).empty() || only_comments_differ(old, now)) {
       return std::nullopt;
     }
-    return Step{Action::keep, false, &file_kind, path, "", {change_of(path)}};
+    return ResourceChange{Action::keep, false, &file_kind, path, "", {change_of(path)}};
   }
 
  private:
@@ -341,22 +341,22 @@ class UnattributedChanges {
             explainer_.format_lines(&file, &file, lines)};
   }
 
-  /// Returns the steps of the resources that a generated file belongs to.
-  std::vector<Step*> steps_for(const std::string& path) const {
+  /// Returns the resource changes of the resources that a generated file belongs to.
+  std::vector<ResourceChange*> changes_for(const std::string& path) const {
     const auto* owner = owner_of(path);
-    std::vector<Step*> steps;
+    std::vector<ResourceChange*> resource_changes;
     for (const auto* kind : backend::resource_kinds()) {
       if (path == kind->shared_file) {
-        for (const auto& [key, own] : steps_) {
-          if (key.first == kind) steps.insert(steps.end(), own.begin(), own.end());
+        for (const auto& [key, own] : resource_changes_) {
+          if (key.first == kind) resource_changes.insert(resource_changes.end(), own.begin(), own.end());
         }
       } else if (owner != nullptr && std::ranges::count(kind->declared_by, owner->kind) > 0 &&
                  std::ranges::any_of(kind->directories,
                                      [&](auto prefix) { return path.starts_with(prefix); })) {
-        if (const auto found = steps_.find({kind, owner->name}); found != steps_.end()) return found->second;
+        if (const auto found = resource_changes_.find({kind, owner->name}); found != resource_changes_.end()) return found->second;
       }
     }
-    return steps;
+    return resource_changes;
   }
 
   const model::Declaration* owner_of(const std::string& path) const {
@@ -374,20 +374,20 @@ class UnattributedChanges {
   const Revision& before_;
   const Revision& after_;
   const Explainer& explainer_;
-  std::map<std::pair<const backend::ResourceKind*, std::string>, std::vector<Step*>> steps_;
+  std::map<std::pair<const backend::ResourceKind*, std::string>, std::vector<ResourceChange*>> resource_changes_;
   /// The declarations of each revision, keyed as in `Artifact::owner`.
   std::map<const Revision*, std::map<std::string, const model::Declaration*>> owners_;
 };
 
-/// Adds steps for the changed files without a resource, so that a plan with no other actions still names
+/// Adds resource changes for the changed files without a resource, so that a plan with no other actions still names
 /// them.
 void add_files(const UnattributedChanges& unattributed, const std::set<std::string>& changed,
-               std::vector<Step>& steps) {
-  std::vector<Step> files;  // appending now would invalidate the pointers into `steps`
+               std::vector<ResourceChange>& resource_changes) {
+  std::vector<ResourceChange> files;  // appending now would invalidate the pointers into `resource_changes`
   for (const auto& path : changed) {
-    if (auto step = unattributed.step_of_file(path)) files.push_back(std::move(*step));
+    if (auto planned = unattributed.change_of_file(path)) files.push_back(std::move(*planned));
   }
-  steps.insert(steps.end(), files.begin(), files.end());
+  resource_changes.insert(resource_changes.end(), files.begin(), files.end());
 }
 
 /// Returns the machine group of each host, from `first` if it has the host and otherwise from `second`.
@@ -441,44 +441,44 @@ std::string_view to_text(Action action) {
   return "";
 }
 
-std::vector<Step> compare(const Revision& before, const Revision& after) {
+std::vector<ResourceChange> compare(const Revision& before, const Revision& after) {
   const auto changed = changed_files(before.tree, after.tree);
   const auto old = state_of(before, changed), now = state_of(after, changed);
   const Explainer explainer(before, after);
   const auto groups = groups_of_hosts(after, before), old_groups = groups_of_hosts(before, after);
   const backend::Transition transition{before, after};
   const auto notes = address_notes(transition.host_renames, groups);
-  std::vector<Step> steps;
+  std::vector<ResourceChange> resource_changes;
   const auto pairs = pair_up(old, now);
   for (const auto& [key, pair] : pairs) {
     if (is_covered_by_parent(pair.first, pair.second, pairs)) continue;
-    for (auto& step : ResourceDiff(explainer, pair.first, pair.second).steps()) {
-      if (const auto group = groups.find(step.host); group != groups.end()) {
-        step.group = group->second;
-        step.old_group = old_groups.at(step.host);
+    for (auto& planned : ResourceDiff(explainer, pair.first, pair.second).steps()) {
+      if (const auto group = groups.find(planned.host); group != groups.end()) {
+        planned.group = group->second;
+        planned.old_group = old_groups.at(planned.host);
       }
 
-      if (const auto note = notes.find(step.host);
-          step.kind->represents(schema::BlockType::machines) && note != notes.end()) {
-        step.because += (step.because.empty() ? "" : "; ") + note->second;
+      if (const auto note = notes.find(planned.host);
+          planned.kind->represents(schema::BlockType::machines) && note != notes.end()) {
+        planned.because += (planned.because.empty() ? "" : "; ") + note->second;
       }
-      if (step.kind->complete_step != nullptr) step.kind->complete_step(transition, pair.first, step);
-      step.description = join(describe_new_declaration(before, after, step), ", ");
-      steps.push_back(std::move(step));
+      if (planned.kind->complete_change != nullptr) planned.kind->complete_change(transition, pair.first, planned);
+      planned.description = join(describe_new_declaration(before, after, planned), ", ");
+      resource_changes.push_back(std::move(planned));
     }
   }
-  UnattributedChanges unattributed(before, after, explainer, steps);
+  UnattributedChanges unattributed(before, after, explainer, resource_changes);
   for (const auto& path : changed) unattributed.add(path);
-  if (std::all_of(steps.begin(), steps.end(), [](const Step& step) { return step.action == Action::keep; })) {
-    add_files(unattributed, changed, steps);
+  if (std::all_of(resource_changes.begin(), resource_changes.end(), [](const ResourceChange& planned) { return planned.action == Action::keep; })) {
+    add_files(unattributed, changed, resource_changes);
   }
-  std::sort(steps.begin(), steps.end(), [](const Step& a, const Step& b) {
+  std::sort(resource_changes.begin(), resource_changes.end(), [](const ResourceChange& a, const ResourceChange& b) {
     if (a.action != b.action) return a.action < b.action;
     if (a.kind != b.kind) return a.kind->name < b.kind->name;
     if (a.name != b.name) return natural_less(a.name, b.name);
     return natural_less(a.host, b.host);
   });
-  return steps;
+  return resource_changes;
 }
 
 }  // namespace herdc::diff

@@ -116,16 +116,16 @@ struct DeclarationVersion {
 
 }  // namespace
 
-std::vector<Explainer::Reason> Explainer::explain_by_layers(const Step& step, const Location& at) const {
-  if (step.kind == nullptr || step.kind->declared_by.empty() || !at.span.known()) return {};
-  auto type = step.kind->declared_by.front();
-  if (step.kind->represents(schema::BlockType::service)) {
+std::vector<Explainer::Reason> Explainer::explain_by_layers(const ResourceChange& planned, const Location& at) const {
+  if (planned.kind == nullptr || planned.kind->declared_by.empty() || !at.span.known()) return {};
+  auto type = planned.kind->declared_by.front();
+  if (planned.kind->represents(schema::BlockType::service)) {
     for (const auto& [service, block] : after_.model.runners) {
-      if (after_.model[block].name == step.name) type = after_.model[block].kind;
+      if (after_.model[block].name == planned.name) type = after_.model[block].kind;
     }
   }
-  const auto* before = topology::find_by_name(before_.model, type, step.name);
-  const auto* after = topology::find_by_name(after_.model, type, step.name);
+  const auto* before = topology::find_by_name(before_.model, type, planned.name);
+  const auto* after = topology::find_by_name(after_.model, type, planned.name);
   if (before == nullptr || after == nullptr) return {};
   const DeclarationVersion old{before_, *before}, now{after_, *after};
   const auto fields = (&at.revision == &after_ ? now : old).fields_at(at.span);

@@ -218,7 +218,7 @@ std::vector<Span> Explainer::origins_of(const backend::Property* property,
   return spans;
 }
 
-std::string Explainer::explain(const Step& step, const backend::Property* before,
+std::string Explainer::explain(const ResourceChange& planned, const backend::Property* before,
                                const backend::Property* after, const std::vector<ChangedLine>& lines) const {
   if (before != nullptr && after != nullptr && after->name == backend::start_order_property) {
     return explain_start_order(before->value, after->value);
@@ -228,12 +228,12 @@ std::string Explainer::explain(const Step& step, const backend::Property* before
   if (lines.empty() && &at.revision == &after_ && added_.is_new(at.span)) {
     return explain_other_inputs(old, now, at.span);
   }
-  auto found = removals_and_changed_inputs(step.name, old, now);
+  auto found = removals_and_changed_inputs(planned.name, old, now);
   if (found.empty()) {
     if (auto change = explain_by_change_block(old, now); !change.empty()) return change;
   }
-  if (found.empty() && after != nullptr) found = explain_by_host(step.host);
-  if (found.empty()) found = explain_by_layers(step, at);
+  if (found.empty() && after != nullptr) found = explain_by_host(planned.host);
+  if (found.empty()) found = explain_by_layers(planned, at);
   if (found.empty() && after != nullptr) return new_images_.describe_change(text_of(*after, lines, true));
   std::set<std::string> shown;  // locations that are already printed next to the lines
   for (const auto& line : lines | std::views::take(max_traced_lines)) {

@@ -28,7 +28,7 @@ class Explainer {
   /// Returns the location of a resource's declaration or, for a standard library image, that of its user.
   std::string declaration_location(const backend::Resource& resource, bool is_new) const;
   /// Describes the edits that changed the property. Returns "" if only the line at `location` was edited.
-  std::string explain(const Step& step, const backend::Property* before, const backend::Property* after,
+  std::string explain(const ResourceChange& planned, const backend::Property* before, const backend::Property* after,
                       const std::vector<ChangedLine>& lines) const;
   /// Formats `lines` as a diff with section headings and a source location for each line.
   std::vector<std::string> format_lines(const backend::Property* before, const backend::Property* after,
@@ -85,7 +85,7 @@ class Explainer {
   /// "".
   std::string explain_by_remove(std::string_view path, bool is_new) const;
   /// Returns the edits to the whole field that contains `at`, or to the `from` clause that supplies it.
-  std::vector<Reason> explain_by_layers(const Step& step, const Location& at) const;
+  std::vector<Reason> explain_by_layers(const ResourceChange& planned, const Location& at) const;
   Reason describe(const Revision& revision, const Revision::From& from) const;
   Removals removals(const Revision& revision, const Revision& other,
                     const DeclarationsByPath& of_other) const;

@@ -17,42 +17,42 @@ using backend::max_listed_names;
 
 constexpr std::ptrdiff_t max_shown_lines = 8;
 
-std::string values_of(const Step& step) {
-  auto values = step.description + "\n" + step.stops_first + "\n";
-  for (const auto& c : step.changes) {
+std::string values_of(const ResourceChange& planned) {
+  auto values = planned.description + "\n" + planned.stops_first + "\n";
+  for (const auto& c : planned.changes) {
     values += fmt::format("{}\n{}\n{}\n", c.before, c.after, join(c.lines, "\n"));
   }
   return values;
 }
 
-/// Returns a key that is equal for steps with the same changes.
-std::string exact_key(const Step& step) {
-  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind->name);
-  key += step.host.empty() ? values_of(step) : step.name;
-  key += step.because + join(step.manual_steps, "\n");
-  for (const auto& c : step.changes) key += fmt::format("\n{}\n{}\n{}", c.name, c.location, c.because);
+/// Returns a key that is equal for resource changes with the same changes.
+std::string exact_key(const ResourceChange& planned) {
+  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(planned.action), planned.gated, planned.kind->name);
+  key += planned.host.empty() ? values_of(planned) : planned.name;
+  key += planned.because + join(planned.manual_steps, "\n");
+  for (const auto& c : planned.changes) key += fmt::format("\n{}\n{}\n{}", c.name, c.location, c.because);
   return key;
 }
 
-/// Returns a key that is equal for steps with the same cause, regardless of their values.
-std::string cause_key(const Step& step) {
-  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(step.action), step.gated, step.kind->name);
-  key += step.because + join(step.manual_steps, "\n") + step.location;
-  for (const auto& c : step.changes) {
+/// Returns a key that is equal for resource changes with the same cause, regardless of their values.
+std::string cause_key(const ResourceChange& planned) {
+  auto key = fmt::format("{}\n{}\n{}\n", static_cast<int>(planned.action), planned.gated, planned.kind->name);
+  key += planned.because + join(planned.manual_steps, "\n") + planned.location;
+  for (const auto& c : planned.changes) {
     key += fmt::format("\n{}\n{}", c.name, c.because.empty() ? c.location : c.because);
   }
   return key;
 }
 
-/// Returns the group key of each step. Steps are grouped by cause only if there would be too many groups
+/// Returns the group key of each resource change. Resource changes are grouped by cause only if there would be too many groups
 /// otherwise.
-std::vector<std::string> group_keys(const std::vector<Step>& steps) {
+std::vector<std::string> group_keys(const std::vector<ResourceChange>& resource_changes) {
   std::map<std::string, std::set<std::string>> variants;  // exact keys by cause key
-  for (const auto& step : steps) variants[cause_key(step)].insert(exact_key(step));
+  for (const auto& planned : resource_changes) variants[cause_key(planned)].insert(exact_key(planned));
   std::vector<std::string> keys;
-  for (const auto& step : steps) {
-    auto cause = cause_key(step);
-    keys.push_back(variants[cause].size() > max_listed_names ? std::move(cause) : exact_key(step));
+  for (const auto& planned : resource_changes) {
+    auto cause = cause_key(planned);
+    keys.push_back(variants[cause].size() > max_listed_names ? std::move(cause) : exact_key(planned));
   }
   return keys;
 }
@@ -69,17 +69,17 @@ std::string future_passive(Action action) {
   return fmt::format("will be {}", participles[static_cast<std::size_t>(action)]);
 }
 
-/// Returns the machine group of a step. A removal counts towards the host's old group.
-const std::string& group_of(const Step& step, Action action) {
-  return action == Action::remove ? step.old_group : step.group;
+/// Returns the machine group of a resource change. A removal counts towards the host's old group.
+const std::string& group_of(const ResourceChange& planned, Action action) {
+  return action == Action::remove ? planned.old_group : planned.group;
 }
 
 /// Returns the size of a machine group: its old size for a removal, and otherwise its new size.
-std::size_t hosts_in(const std::string& group, Action action, const std::vector<Step>& steps) {
+std::size_t hosts_in(const std::string& group, Action action, const std::vector<ResourceChange>& resource_changes) {
   const auto absent = action == Action::remove ? Action::add : Action::remove;
-  return static_cast<std::size_t>(std::count_if(steps.begin(), steps.end(), [&](const Step& step) {
-    return step.kind->represents(schema::BlockType::machines) && group_of(step, action) == group &&
-           step.action != absent;
+  return static_cast<std::size_t>(std::count_if(resource_changes.begin(), resource_changes.end(), [&](const ResourceChange& planned) {
+    return planned.kind->represents(schema::BlockType::machines) && group_of(planned, action) == group &&
+           planned.action != absent;
   }));
 }
 
@@ -109,14 +109,14 @@ void merge_entry(std::vector<ServiceAction>& entries, const ServiceAction& added
   }
 }
 
-std::vector<ServiceAction> service_actions(const std::vector<Step>& steps) {
+std::vector<ServiceAction> service_actions(const std::vector<ResourceChange>& resource_changes) {
   std::vector<ServiceAction> per_service, joined;
-  for (const auto& step : steps) {
-    if (step.kind->represents(schema::BlockType::service) && step.action != Action::keep) {
+  for (const auto& planned : resource_changes) {
+    if (planned.kind->represents(schema::BlockType::service) && planned.action != Action::keep) {
       merge_entry(per_service,
-                  {group_of(step, step.action), step.action, step.gated, {step.host}, {step.name}},
+                  {group_of(planned, planned.action), planned.action, planned.gated, {planned.host}, {planned.name}},
                   &ServiceAction::hosts,
-                  [&](const ServiceAction& entry) { return entry.names.front() == step.name; });
+                  [&](const ServiceAction& entry) { return entry.names.front() == planned.name; });
     }
   }
   for (const auto& entry : per_service) {
@@ -127,10 +127,10 @@ std::vector<ServiceAction> service_actions(const std::vector<Step>& steps) {
 }
 
 /// Returns sentences such as "db will be replaced on 2 of 3 ops hosts, one at a time".
-std::vector<std::string> service_sentences(const std::vector<Step>& steps) {
+std::vector<std::string> service_sentences(const std::vector<ResourceChange>& resource_changes) {
   std::vector<std::string> sentences;
-  for (const auto& entry : service_actions(steps)) {
-    const auto all = hosts_in(entry.group, entry.action, steps);
+  for (const auto& entry : service_actions(resource_changes)) {
+    const auto all = hosts_in(entry.group, entry.action, resource_changes);
     const bool one_at_a_time = entry.gated && entry.hosts.size() > 1 &&
                                (entry.action == Action::replace || entry.action == Action::restart);
     sentences.push_back(fmt::format("{} {} on {} of {} {} {}{}", backend::abbreviated_list(entry.names),
@@ -151,20 +151,20 @@ std::vector<std::string> move_sentences(const std::vector<Move>& moves) {
   return sentences;
 }
 
-std::size_t count_of(const std::vector<Step>& steps, const backend::ResourceKind* kind, Action action) {
-  return static_cast<std::size_t>(std::count_if(steps.begin(), steps.end(), [&](const Step& step) {
-    return step.kind == kind && step.action == action;
+std::size_t count_of(const std::vector<ResourceChange>& resource_changes, const backend::ResourceKind* kind, Action action) {
+  return static_cast<std::size_t>(std::count_if(resource_changes.begin(), resource_changes.end(), [&](const ResourceChange& planned) {
+    return planned.kind == kind && planned.action == action;
   }));
 }
 
 /// Returns sentences such as "200 agents will be restarted" for everything except services.
-std::vector<std::string> counted_sentences(const std::vector<Step>& steps) {
+std::vector<std::string> counted_sentences(const std::vector<ResourceChange>& resource_changes) {
   std::vector<std::string> sentences;
   for (const auto* kind : backend::resource_kinds()) {
     if (kind->represents(schema::BlockType::service)) continue;
     for (int i = 0; i < static_cast<int>(Action::keep); ++i) {
       const auto action = static_cast<Action>(i);
-      if (const auto count = count_of(steps, kind, action); count > 0) {
+      if (const auto count = count_of(resource_changes, kind, action); count > 0) {
         sentences.push_back(fmt::format("{} {}", count_noun(count, kind->noun), future_passive(action)));
       }
     }
@@ -174,29 +174,29 @@ std::vector<std::string> counted_sentences(const std::vector<Step>& steps) {
 
 /// Counts the unchanged resources, of `all` kinds or only of those that are always counted: "200 agents, 1
 /// app".
-std::string unchanged_counts(const std::vector<Step>& steps, bool all) {
+std::string unchanged_counts(const std::vector<ResourceChange>& resource_changes, bool all) {
   std::vector<std::string> counts;
   for (const auto* kind : backend::resource_kinds()) {
-    const auto count = kind->part_of != nullptr ? 0 : count_of(steps, kind, Action::keep);
+    const auto count = kind->part_of != nullptr ? 0 : count_of(resource_changes, kind, Action::keep);
     if (count > 0 && (all || kind->always_counted)) counts.push_back(count_noun(count, kind->noun));
   }
   return join(counts, ", ");
 }
 
-bool is_file(const Step& step) {
-  return step.kind == &file_kind;
+bool is_file(const ResourceChange& planned) {
+  return planned.kind == &file_kind;
 }
 
 /// Summarizes changes that affect no running resource: "only ansible/inventory.yml and the scripts of service
 /// web change". Returns "" if there are none.
-std::string file_changes_sentence(const std::vector<Step>& steps) {
+std::string file_changes_sentence(const std::vector<ResourceChange>& resource_changes) {
   std::vector<std::string> files, names;
-  for (const auto& step : steps) {
-    if (step.action != Action::keep || step.changes.empty()) continue;
-    if (is_file(step)) {
-      files.push_back(step.name);
+  for (const auto& planned : resource_changes) {
+    if (planned.action != Action::keep || planned.changes.empty()) continue;
+    if (is_file(planned)) {
+      files.push_back(planned.name);
     } else {
-      add_once(names, fmt::format("{} {}", step.kind->name, step.name));
+      add_once(names, fmt::format("{} {}", planned.kind->name, planned.name));
     }
   }
   if (files.empty() && names.empty()) return "";
@@ -222,8 +222,8 @@ std::vector<std::string> differences(const Change& change, const Change& shown) 
   return lines;
 }
 
-bool leaves_something_behind(const Step& step) {
-  return std::any_of(step.changes.begin(), step.changes.end(),
+bool leaves_something_behind(const ResourceChange& planned) {
+  return std::any_of(planned.changes.begin(), planned.changes.end(),
                      [](const Change& change) { return change.after == backend::left_behind; });
 }
 
@@ -248,36 +248,36 @@ std::string format_counts(const HostCounts& counts) {
 
 const backend::ResourceKind file_kind{.name = "file", .plural_name = "files", .noun = "file"};
 
-std::vector<StepGroup> group_steps(const std::vector<Step>& steps) {
-  std::vector<StepGroup> groups;
-  const auto keys = group_keys(steps);
+std::vector<ChangeGroup> group_changes(const std::vector<ResourceChange>& resource_changes) {
+  std::vector<ChangeGroup> groups;
+  const auto keys = group_keys(resource_changes);
   std::map<std::string, std::size_t> positions;
   std::set<std::pair<std::size_t, std::string>> hosts;
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    const auto& step = steps[i];
+  for (std::size_t i = 0; i < resource_changes.size(); ++i) {
+    const auto& planned = resource_changes[i];
     const auto [position, is_new] = positions.emplace(keys[i], groups.size());
-    if (is_new) groups.push_back({&step, {}, {}});
+    if (is_new) groups.push_back({&planned, {}, {}});
     auto& group = groups[position->second];
-    if (values_of(step) != values_of(*group.first)) group.others.push_back(&step);
-    if (group.names.empty() || group.names.back() != step.name) group.names.push_back(step.name);
-    if (!step.host.empty() && hosts.emplace(position->second, step.host).second) {
-      group.hosts.push_back(step.host);
+    if (values_of(planned) != values_of(*group.first)) group.others.push_back(&planned);
+    if (group.names.empty() || group.names.back() != planned.name) group.names.push_back(planned.name);
+    if (!planned.host.empty() && hosts.emplace(position->second, planned.host).second) {
+      group.hosts.push_back(planned.host);
     }
-    if (!step.location.empty()) add_once(group.locations, step.location);
+    if (!planned.location.empty()) add_once(group.locations, planned.location);
   }
   return groups;
 }
 
-std::string action_label(const Step& step) {
-  if (step.action == Action::keep && leaves_something_behind(step)) return "leave behind";
-  if (step.action == Action::keep && !step.changes.empty()) {
-    return is_file(step) ? "keep (file)" : "keep (script)";
+std::string action_label(const ResourceChange& planned) {
+  if (planned.action == Action::keep && leaves_something_behind(planned)) return "leave behind";
+  if (planned.action == Action::keep && !planned.changes.empty()) {
+    return is_file(planned) ? "keep (file)" : "keep (script)";
   }
-  const bool is_gated = step.gated && (step.action == Action::replace || step.action == Action::restart);
-  return fmt::format("{}{}", to_text(step.action), is_gated ? " (gated)" : "");
+  const bool is_gated = planned.gated && (planned.action == Action::replace || planned.action == Action::restart);
+  return fmt::format("{}{}", to_text(planned.action), is_gated ? " (gated)" : "");
 }
 
-std::string format_resources(const StepGroup& group) {
+std::string format_resources(const ChangeGroup& group) {
   const auto& kind = *group.first->kind;
   const auto count = group.names.size();
   const auto names = backend::abbreviated_list(group.names);
@@ -286,13 +286,13 @@ std::string format_resources(const StepGroup& group) {
   return fmt::format("{} {}: {}", count, kind.plural_name, names);
 }
 
-std::string format_locations(const StepGroup& group) {
+std::string format_locations(const ChangeGroup& group) {
   if (group.locations.empty()) return "";
   const bool is_removed = group.first->action == Action::remove;
   return backend::abbreviated_list(group.locations) + std::string(is_removed ? old_revision_suffix : "");
 }
 
-std::string values_note(const StepGroup& group) {
+std::string values_note(const ChangeGroup& group) {
   if (group.others.empty()) return "";
   const bool by_host = group.names.size() == 1;
   return fmt::format("values shown for {}; they differ per {}",
@@ -300,13 +300,13 @@ std::string values_note(const StepGroup& group) {
                      by_host ? "host" : group.first->kind->name);
 }
 
-std::vector<std::string> per_host_differences(const StepGroup& group) {
+std::vector<std::string> per_host_differences(const ChangeGroup& group) {
   std::vector<std::string> lines;
   if (group.names.size() > 1 || group.hosts.size() > max_listed_names) return lines;
-  for (const auto* step : group.others) {
-    for (auto first = group.first->changes.begin(); const auto& change : step->changes) {
+  for (const auto* planned : group.others) {
+    for (auto first = group.first->changes.begin(); const auto& change : planned->changes) {
       for (const auto& text : differences(change, *first++)) {
-        lines.push_back(fmt::format("on {}: {}", step->host, text));
+        lines.push_back(fmt::format("on {}: {}", planned->host, text));
       }
     }
   }
@@ -334,15 +334,15 @@ std::vector<std::string> shown_lines(const Change& change) {
   return lines;
 }
 
-std::vector<std::string> summary(const ClusterPlan& cluster_plan) {
-  const auto& steps = cluster_plan.steps;
+std::vector<std::string> summary(const ClusterPreview& cluster_plan) {
+  const auto& resource_changes = cluster_plan.resource_changes;
   auto sentences = move_sentences(cluster_plan.moves);
-  std::ranges::copy(service_sentences(steps), std::back_inserter(sentences));
-  const auto others = counted_sentences(steps);
+  std::ranges::copy(service_sentences(resource_changes), std::back_inserter(sentences));
+  const auto others = counted_sentences(resource_changes);
   sentences.insert(sentences.end(), others.begin(), others.end());
-  const auto kept = unchanged_counts(steps, sentences.empty());
+  const auto kept = unchanged_counts(resource_changes, sentences.empty());
   if (sentences.empty()) {
-    const auto sentence = file_changes_sentence(steps);
+    const auto sentence = file_changes_sentence(resource_changes);
     if (sentence.empty()) return {"no changes: " + kept};
     sentences.push_back(sentence);
   }
@@ -350,12 +350,12 @@ std::vector<std::string> summary(const ClusterPlan& cluster_plan) {
   return sentences;
 }
 
-std::vector<std::string> counts_by_host(const std::vector<Step>& steps) {
+std::vector<std::string> counts_by_host(const std::vector<ResourceChange>& resource_changes) {
   std::map<std::string, HostCounts, NaturalLess> counts;
-  for (const auto& step : steps) {
-    if (step.host.empty()) continue;
-    const auto noun = step.kind->represents(schema::BlockType::machines) ? host_setup : step.kind->noun;
-    ++counts[step.host][{step.action, noun}];
+  for (const auto& planned : resource_changes) {
+    if (planned.host.empty()) continue;
+    const auto noun = planned.kind->represents(schema::BlockType::machines) ? host_setup : planned.kind->noun;
+    ++counts[planned.host][{planned.action, noun}];
   }
   std::map<HostCounts, std::vector<std::string>> hosts;
   for (const auto& [host, count] : counts) hosts[count].push_back(host);

@@ -158,10 +158,10 @@ class MoveFinder {
   DiagnosticSink& sink_;
 };
 
-/// Returns the app or the job on a scheduler that a step belongs to.
-std::optional<Key> workload_of(const Step& step) {
+/// Returns the app or the job on a scheduler that a resource change belongs to.
+std::optional<Key> workload_of(const ResourceChange& planned) {
   for (const auto kind : {BlockType::app, BlockType::job}) {
-    if (step.kind->represents(kind) && step.host.empty()) return Key{kind, step.name};
+    if (planned.kind->represents(kind) && planned.host.empty()) return Key{kind, planned.name};
   }
   return std::nullopt;
 }
@@ -169,22 +169,22 @@ std::optional<Key> workload_of(const Step& step) {
 }  // namespace
 
 std::vector<Move> extract_moves(const Revision& before, const Revision& after,
-                                const backend::PlanScope& scope, std::vector<Step>& steps,
+                                const backend::PlanScope& scope, std::vector<ResourceChange>& resource_changes,
                                 DiagnosticSink& sink) {
   if (!before.model.cluster.valid() || !after.model.cluster.valid()) return {};
   MoveFinder finder(before, after, scope, sink);
   std::set<Key> moved;
-  for (const auto& step : steps) {
-    if (const auto key = workload_of(step);
-        key && step.action == Action::remove && !moved.contains(*key) &&
+  for (const auto& planned : resource_changes) {
+    if (const auto key = workload_of(planned);
+        key && planned.action == Action::remove && !moved.contains(*key) &&
         topology::find_by_name(after.model, key->first, key->second) != nullptr && finder.add(*key)) {
       moved.insert(*key);
     }
   }
-  std::erase_if(steps, [&](const Step& step) {
-    const auto key = workload_of(step);
+  std::erase_if(resource_changes, [&](const ResourceChange& planned) {
+    const auto key = workload_of(planned);
     return key && moved.contains(*key) &&
-           (step.action == Action::remove || step.action == Action::add || step.action == Action::run);
+           (planned.action == Action::remove || planned.action == Action::add || planned.action == Action::run);
   });
   return std::move(finder.moves);
 }

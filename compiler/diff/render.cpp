@@ -20,21 +20,21 @@ void add_change(const Change& change, std::string& text) {
   for (const auto& line : shown_lines(change)) text += fmt::format("      {}\n", printable(line));
 }
 
-void add_group(const StepGroup& group, std::string& text) {
-  const auto& step = *group.first;
-  if (step.action == Action::keep && step.changes.empty()) return;
+void add_group(const ChangeGroup& group, std::string& text) {
+  const auto& planned = *group.first;
+  if (planned.action == Action::keep && planned.changes.empty()) return;
   const bool has_hosts = !group.hosts.empty();
   const auto locations = format_locations(group);
-  text += fmt::format("{:<16} {}{}{}{}\n", action_label(step), format_resources(group),
+  text += fmt::format("{:<16} {}{}{}{}\n", action_label(planned), format_resources(group),
                       has_hosts ? " on " : "", has_hosts ? backend::describe_hosts(group.hosts) : "",
                       locations.empty() ? "" : fmt::format("  ({})", locations));
-  if (!step.description.empty()) text += fmt::format("    {}\n", single_line(step.description));
-  if (!step.because.empty()) text += fmt::format("    because {}\n", step.because);
-  for (const auto& change : step.changes) add_change(change, text);
-  if (!step.stops_first.empty()) {
-    text += fmt::format("    stops first, because {}\n", printable(step.stops_first));
+  if (!planned.description.empty()) text += fmt::format("    {}\n", single_line(planned.description));
+  if (!planned.because.empty()) text += fmt::format("    because {}\n", planned.because);
+  for (const auto& change : planned.changes) add_change(change, text);
+  if (!planned.stops_first.empty()) {
+    text += fmt::format("    stops first, because {}\n", printable(planned.stops_first));
   }
-  for (const auto& manual_step : step.manual_steps) {
+  for (const auto& manual_step : planned.manual_steps) {
     text += fmt::format("    manual step: {}\n", printable(manual_step));
   }
   if (!group.others.empty()) text += fmt::format("    ({})\n", values_note(group));
@@ -57,17 +57,17 @@ std::string summary_text(const std::vector<std::string>& sentences) {
   return text;
 }
 
-std::string cluster_text(const ClusterPlan& cluster_plan) {
+std::string cluster_text(const ClusterPreview& cluster_plan) {
   std::string text = summary_text(summary(cluster_plan)), details;
   for (const auto& move : cluster_plan.moves) add_move(move, details);
-  for (const auto& group : group_steps(cluster_plan.steps)) add_group(group, details);
+  for (const auto& group : group_changes(cluster_plan.resource_changes)) add_group(group, details);
   if (details.empty()) return text;
   if (!cluster_plan.access.empty()) text += "\n";
   for (const auto& change : cluster_plan.access) {
     text += fmt::format("{}  ({})\n", describe(change), change.location);
   }
   text += "\n" + details + "\n";
-  for (const auto& line : counts_by_host(cluster_plan.steps)) text += line + "\n";
+  for (const auto& line : counts_by_host(cluster_plan.resource_changes)) text += line + "\n";
   return text;
 }
 
@@ -95,21 +95,21 @@ std::string finding_markdown(const Finding& finding) {
   return text + "\n";
 }
 
-void add_row(const StepGroup& group, std::string& text) {
-  const auto& step = *group.first;
-  if (step.action == Action::keep && step.changes.empty()) return;
+void add_row(const ChangeGroup& group, std::string& text) {
+  const auto& planned = *group.first;
+  if (planned.action == Action::keep && planned.changes.empty()) return;
   std::vector<std::string> cells;
   if (!group.locations.empty()) cells.push_back(format_locations(group));
-  if (!step.description.empty()) cells.push_back(code_span(step.description));
-  if (!step.because.empty()) cells.push_back(code_span(step.because));
-  for (const auto& change : step.changes) cells.push_back(change_cell(change));
-  if (!step.stops_first.empty()) cells.push_back("stops first, because " + code_span(step.stops_first));
-  for (const auto& manual_step : step.manual_steps) {
+  if (!planned.description.empty()) cells.push_back(code_span(planned.description));
+  if (!planned.because.empty()) cells.push_back(code_span(planned.because));
+  for (const auto& change : planned.changes) cells.push_back(change_cell(change));
+  if (!planned.stops_first.empty()) cells.push_back("stops first, because " + code_span(planned.stops_first));
+  for (const auto& manual_step : planned.manual_steps) {
     cells.push_back("**manual step**: " + code_span(manual_step));
   }
   if (!group.others.empty()) cells.push_back(values_note(group));
   for (const auto& other : per_host_differences(group)) cells.push_back(code_span(other));
-  text += fmt::format("| **{}** | {} | {} | {} |\n", action_label(step), code_span(format_resources(group)),
+  text += fmt::format("| **{}** | {} | {} | {} |\n", action_label(planned), code_span(format_resources(group)),
                       backend::describe_hosts(group.hosts), join(cells, "<br>"));
 }
 
@@ -120,17 +120,17 @@ void add_row(const Move& move, std::string& text) {
   text += " |\n";
 }
 
-std::string summary_markdown(const ClusterPlan& cluster_plan) {
+std::string summary_markdown(const ClusterPreview& cluster_plan) {
   const auto sentences = summary(cluster_plan);
   if (sentences.size() == 1) return fmt::format("**{}**: {}\n", cluster_plan.cluster, sentences.front());
   return fmt::format("**{}**:\n\n- {}\n", cluster_plan.cluster, join(sentences, "\n- "));
 }
 
-std::string cluster_markdown(const ClusterPlan& cluster_plan) {
+std::string cluster_markdown(const ClusterPreview& cluster_plan) {
   auto text = summary_markdown(cluster_plan);
   std::string rows;
   for (const auto& move : cluster_plan.moves) add_row(move, rows);
-  for (const auto& group : group_steps(cluster_plan.steps)) add_row(group, rows);
+  for (const auto& group : group_changes(cluster_plan.resource_changes)) add_row(group, rows);
   if (rows.empty()) return text;
   if (!cluster_plan.access.empty()) text += "\n";
   for (const auto& change : cluster_plan.access) {
@@ -138,7 +138,7 @@ std::string cluster_markdown(const ClusterPlan& cluster_plan) {
   }
   text += "\n| action | resource | hosts | details |\n|---|---|---|---|\n" + rows;
   text += "\n<details><summary>by host</summary>\n\n";
-  for (const auto& line : counts_by_host(cluster_plan.steps)) text += "- " + line + "\n";
+  for (const auto& line : counts_by_host(cluster_plan.resource_changes)) text += "- " + line + "\n";
   return text + "\n</details>\n";
 }
 
@@ -158,31 +158,31 @@ json::Value change_value(const Change& change) {
   return object;
 }
 
-json::Value step_value(const Step& step) {
+json::Value resource_change_value(const ResourceChange& planned) {
   json::Value::Array changes;
-  for (const auto& change : step.changes) changes.push_back(change_value(change));
-  json::Value::Object object{{"action", std::string(to_text(step.action))},
+  for (const auto& change : planned.changes) changes.push_back(change_value(change));
+  json::Value::Object object{{"action", std::string(to_text(planned.action))},
                              {"changes", std::move(changes)},
-                             {"gated", step.gated},
-                             {"kind", std::string(step.kind->name)},
-                             {"name", step.name}};
-  if (!step.host.empty()) object["host"] = step.host;
-  if (!step.location.empty()) {
+                             {"gated", planned.gated},
+                             {"kind", std::string(planned.kind->name)},
+                             {"name", planned.name}};
+  if (!planned.host.empty()) object["host"] = planned.host;
+  if (!planned.location.empty()) {
     object["location"] =
-        step.location + std::string(step.action == Action::remove ? old_revision_suffix : "");
+        planned.location + std::string(planned.action == Action::remove ? old_revision_suffix : "");
   }
-  if (!step.because.empty()) object["because"] = step.because;
-  if (!step.description.empty()) object["description"] = step.description;
-  if (!step.stops_first.empty()) object["stops_first"] = step.stops_first;
-  if (!step.manual_steps.empty()) object["manual_steps"] = json_strings(step.manual_steps);
+  if (!planned.because.empty()) object["because"] = planned.because;
+  if (!planned.description.empty()) object["description"] = planned.description;
+  if (!planned.stops_first.empty()) object["stops_first"] = planned.stops_first;
+  if (!planned.manual_steps.empty()) object["manual_steps"] = json_strings(planned.manual_steps);
   return object;
 }
 
-json::Value cluster_value(const ClusterPlan& cluster_plan) {
-  json::Value::Array steps;
+json::Value cluster_value(const ClusterPreview& cluster_plan) {
+  json::Value::Array resource_changes;
   for (const auto& move : cluster_plan.moves) {
     for (const auto& name : move.names) {
-      steps.push_back(json::Value::Object{{"action", std::string("move")},
+      resource_changes.push_back(json::Value::Object{{"action", std::string("move")},
                                           {"changes", json::Value::Array{}},
                                           {"gated", false},
                                           {"kind", move.noun},
@@ -193,16 +193,16 @@ json::Value cluster_value(const ClusterPlan& cluster_plan) {
     }
   }
   std::int64_t kept = 0;
-  for (const auto& step : cluster_plan.steps) {
-    if (step.action == Action::keep && step.changes.empty()) {
+  for (const auto& planned : cluster_plan.resource_changes) {
+    if (planned.action == Action::keep && planned.changes.empty()) {
       ++kept;
     } else {
-      steps.push_back(step_value(step));
+      resource_changes.push_back(resource_change_value(planned));
     }
   }
   json::Value::Object object{{"cluster", cluster_plan.cluster},
                              {"keep", kept},
-                             {"steps", std::move(steps)},
+                             {"steps", std::move(resource_changes)},
                              {"summary", join(summary(cluster_plan), "; ")}};
   json::Value::Array access;
   for (const auto& [client, verb, destination, location] : cluster_plan.access) {
@@ -223,10 +223,10 @@ json::Value finding_value(const Finding& finding) {
 
 }  // namespace
 
-std::string text(const Plan& plan) {
+std::string text(const Preview& preview) {
   std::string all;
-  for (const auto& cluster_plan : plan.cluster_plans) {
-    if (plan.cluster_plans.size() > 1) {
+  for (const auto& cluster_plan : preview.clusters) {
+    if (preview.clusters.size() > 1) {
       all += fmt::format("{}cluster {}\n\n", all.empty() ? "" : "\n", cluster_plan.cluster);
     }
     all += cluster_text(cluster_plan);
@@ -234,24 +234,24 @@ std::string text(const Plan& plan) {
   return all;
 }
 
-std::string markdown(const Plan& plan) {
+std::string markdown(const Preview& preview) {
   std::string all;
-  for (const auto& finding : plan.findings) all += finding_markdown(finding);
-  for (const auto& note : plan.notes) all += fmt::format("- note: {}\n", code_span(note));
-  for (const auto& cluster_plan : plan.cluster_plans) {
+  for (const auto& finding : preview.findings) all += finding_markdown(finding);
+  for (const auto& note : preview.notes) all += fmt::format("- note: {}\n", code_span(note));
+  for (const auto& cluster_plan : preview.clusters) {
     all += (all.empty() ? "" : "\n") + cluster_markdown(cluster_plan);
   }
   return all;
 }
 
-std::string json(const Plan& plan) {
+std::string json(const Preview& preview) {
   json::Value::Array clusters, findings;
-  for (const auto& cluster_plan : plan.cluster_plans) clusters.push_back(cluster_value(cluster_plan));
-  for (const auto& finding : plan.findings) findings.push_back(finding_value(finding));
+  for (const auto& cluster_plan : preview.clusters) clusters.push_back(cluster_value(cluster_plan));
+  for (const auto& finding : preview.findings) findings.push_back(finding_value(finding));
   return json::write(json::Value::Object{{"version", 1},
                                          {"clusters", std::move(clusters)},
                                          {"findings", std::move(findings)},
-                                         {"notes", json_strings(plan.notes)}});
+                                         {"notes", json_strings(preview.notes)}});
 }
 
 }  // namespace herdc::diff

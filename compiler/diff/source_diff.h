@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "compiler/diff/plan.h"
+#include "compiler/diff/preview.h"
 #include "compiler/diff/source_outline.h"
 #include "compiler/model/model.h"
 

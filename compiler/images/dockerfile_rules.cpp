@@ -18,7 +18,7 @@ namespace {
 
 using dockerfile::Finding;
 using dockerfile::Instruction;
-using dockerfile::Step;
+using dockerfile::StageInstruction;
 using dockerfile::Word;
 
 const Word* find_flag(const Instruction& instruction, std::string_view prefix) {
@@ -74,7 +74,7 @@ class InstructionChecker {
 
   Span span(dockerfile::Range range) const { return span_in(file_, range); }
 
-  void check_step(const Step& step) {
+  void check_step(const StageInstruction& step) {
     const auto& instruction = *step.instruction;
     const auto& keyword = instruction.keyword;
     if (keyword == "ADD" || keyword == "COPY") check_copy(step);
@@ -91,7 +91,7 @@ class InstructionChecker {
     }
   }
 
-  void check_run(const Step& step) {
+  void check_run(const StageInstruction& step) {
     states_.back().has_run = true;
     const auto* security = find_flag(*step.instruction, "--security=");
     if (security != nullptr && security->text != "--security=sandbox") {
@@ -118,7 +118,7 @@ class InstructionChecker {
     report_step(findings, [&](std::size_t word) { return span(script.words[word].range); }, image_, sink_);
   }
 
-  void check_copy(const Step& step) {
+  void check_copy(const StageInstruction& step) {
     const auto& instruction = *step.instruction;
     if (states_.back().imported == nullptr) states_.back().imported = imported_by(step);
     if (!instruction.sources.empty()) return;
@@ -159,7 +159,7 @@ class InstructionChecker {
   }
 
   /// Returns the first source of COPY or ADD that no stage has built, or null.
-  const Word* imported_by(const Step& step) const {
+  const Word* imported_by(const StageInstruction& step) const {
     if (step.instruction->sources.empty()) return step.operands.empty() ? nullptr : &step.operands.front();
     return step.stages.empty() || states_[step.stages[0]].has_run ? nullptr
                                                                   : states_[step.stages[0]].imported;

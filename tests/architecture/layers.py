@@ -22,16 +22,16 @@ FENCES = {
     "Herd.h": ["compiler/frontend/syntax/antlr/"],
     "nlohmann/": ["compiler/support/base/json.cpp", "compiler/support/base/data_json.cpp",
                   "compiler/tools/lsp/server.cpp"],
-    "nettle/": ["compiler/support/base/hash.cpp", "compiler/deploy/secrets/vault.cpp"],
+    "nettle/": ["compiler/support/base/hash.cpp", "compiler/remote/vault.cpp"],
     "boost/": ["compiler/model/graph/dependency_graph.cpp"],
     "CLI/": ["compiler/cli/command_line.cpp", "compiler/cli/options.cpp", "compiler/cli/option_sets.h"],
     "toml++/": ["compiler/tools/report/selection.cpp", "compiler/static_libraries.cpp"],
     "yaml-cpp/": ["compiler/support/base/data_yaml.cpp", "compiler/formats/artifact/document.cpp",
-                  "compiler/deploy/secrets/vault.cpp"],
+                  "compiler/remote/vault.cpp"],
     "re2/": ["compiler/support/base/regex.cpp"],
     "utf8proc.h": ["compiler/support/base/utf8.cpp"],
     "archive": ["compiler/formats/oci/tar.cpp", "compiler/formats/dockerfile/root_files.cpp",
-                "compiler/deploy/transport/pack.cpp"],
+                "compiler/remote/pack.cpp"],
     "zlib.h": ["compiler/formats/oci/decompress.cpp"],
     "zstd.h": ["compiler/formats/oci/decompress.cpp"],
     "mimalloc": ["compiler/memory.cpp"],
@@ -52,8 +52,8 @@ ENGINE_EXCEPTIONS = {
 SHARED = [
     (re.compile(r'(?<!=)"(\S*/)?git(-lfs)?"'), "platform::GitRepository",
      ["compiler/support/platform/git_process.cpp"]),
-    (re.compile(r'(\{|_back\()\s*"(ssh|scp|sftp|rsync)"|"(exec )?(ssh|scp|sftp|rsync) [-{]'), "deploy::SshTransport",
-     ["compiler/deploy/transport/",
+    (re.compile(r'(\{|_back\()\s*"(ssh|scp|sftp|rsync)"|"(exec )?(ssh|scp|sftp|rsync) [-{]'), "remote::SshTransport",
+     ["compiler/remote/",
       "compiler/checks/", "compiler/frontend/"]),  # these cannot start a program
     (re.compile(r"\b(o?fstream|fopen|O_WRONLY|O_RDWR|O_CREAT|mko?stemp)\b(?!>)"
                 r"|\b(replace_cache_file|make_directories|write_file)\("
@@ -64,7 +64,7 @@ SHARED = [
       # These write to temporary directories, and to herdc's cache and state outside the project.
       "compiler/cli/commands/exec.cpp", "compiler/cli/commands/up.cpp", "compiler/deploy/executor/image_archives.cpp",
       "compiler/deploy/executor/images.", "compiler/deploy/executor/local_history.cpp",
-      "compiler/deploy/transport/ssh.cpp", "compiler/tools/lsp/documents.cpp",
+      "compiler/remote/ssh.cpp", "compiler/tools/lsp/documents.cpp",
       "compiler/tools/pin/pin_packages.cpp", "compiler/tools/pin/registry_logins.cpp",
       "compiler/tools/project/build_cache.cpp"]),
 ]
@@ -142,6 +142,18 @@ def table_problems(root, table):
             yield f"{PAGE}: the layer {layer} is not a folder of compiler/"
         if closure(table, layer, (layer,)) is None:
             yield f"{PAGE}: {layer} includes itself in a cycle"
+
+
+def folder_problems(table):
+    """Checks that the top-level folders are layers too, which `tools` and `deploy` could break with several each."""
+    folders = {}
+    for layer, included in table.items():
+        folder = Path(layer).parts[0]
+        folders.setdefault(folder, set()).update({Path(below).parts[0] for below in included} - {folder})
+    try:
+        graphlib.TopologicalSorter(folders).prepare()
+    except graphlib.CycleError as error:
+        yield f"{PAGE}: these top-level folders include each other: {' -> '.join(reversed(error.args[1]))}"
 
 
 def link_problems(root):
@@ -222,7 +234,7 @@ def problems(root):
     table = documented(root)
     if table is None:
         return [f"{PAGE} has no block that begins with ```layers"]
-    return [*table_problems(root, table), *link_problems(root), *include_problems(root, table),
+    return [*table_problems(root, table), *folder_problems(table), *link_problems(root), *include_problems(root, table),
             *fence_problems(root), *engine_problems(root), *sharing_problems(root)]
 
 
@@ -241,7 +253,7 @@ MISTAKES = [
     (lambda root: append(root / "compiler/cli/remote.cpp", 'auto head = run({"git", "status"});\n'),
      "use platform::GitRepository"),
     (lambda root: append(root / "compiler/cli/commands/import.cpp", 'auto r = run({"ssh", host});\n'),
-     "use deploy::SshTransport"),
+     "use remote::SshTransport"),
     (lambda root: append(root / "compiler/cli/commands/init.cpp", "std::ofstream file(path);\n"),
      "use a platform::Destination"),
     (lambda root: append(root / "compiler/checks/jobs.cpp", 'auto engine = "nomad";\n'), "names the engine nomad"),
@@ -274,6 +286,8 @@ MISTAKES = [
                           "herdc_layer(support/source INCLUDES base model)"),
      "source includes ['model', 'support/base']"),
     (lambda root: replace(root / PAGE, "\nsupport/source: base\n", "\nsupport/source: base cli\n"), "in a cycle"),
+    (lambda root: replace(root / PAGE, "\ntools/lsp: project\n", "\ntools/lsp: project planner\n"),
+     "top-level folders include each other"),
     (lambda root: shutil.copytree(root / "compiler/support/source", root / "compiler/support/extra"),
      "extra is not in the table"),
 ]

@@ -63,7 +63,7 @@ class Sudo(Output):
             self.assertIn("without its answer", self.deploy(code=1).err)
 
 
-class Obstacles(Output):
+class Blockers(Output):
     def setUp(self):
         super().setUp()
         self.source(more=SERVICES)

@@ -28,7 +28,7 @@ files = unpack(sys.stdin.buffer.read())
 state = Path(os.environ["STATE"])
 disk = state / "hosts" / sys.argv[-2]
 
-# See compiler/deploy/transport/scripts/start.sh.
+# See compiler/remote/scripts/start.sh.
 kept = state / f"shared-{sys.argv[-2]}"
 has_shared = "shared.tar.gz" in files
 if has_shared:

@@ -91,7 +91,7 @@ struct Parsed {
     return *text;
   }
 
-  static std::string text_of(std::string path, const std::vector<ast::Step>& steps) {
+  static std::string text_of(std::string path, const std::vector<ast::Selector>& steps) {
     for (const auto& step : steps) {
       const auto* name = std::get_if<ast::Name>(&step.value);
       path += name ? "." + name->text

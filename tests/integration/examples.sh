@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Every example compiles, a second build writes nothing, and the committed generated directories are up to date.
+# Every example compiles, a second build writes nothing, and the committed generated directory is up to date.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -15,7 +15,7 @@ tree() {
     done)
 }
 
-committed=(factual one-machine) # also listed in .gitignore
+committed=factual # also listed in .gitignore
 status=0
 count=0
 for herd in "$root"/examples/*/cluster.herd; do
@@ -28,7 +28,7 @@ for herd in "$root"/examples/*/cluster.herd; do
     status=1
     continue
   fi
-  if [[ " ${committed[*]} " == *" $name "* ]]; then
+  if [[ $name == "$committed" ]]; then
     if ! diff <(tree "$example/generated") <(tree "$WORK/$name/generated"); then
       printf 'examples/%s/generated is out of date; run examples/run.sh %s\n' "$name" "$name"
       status=1

@@ -30,6 +30,7 @@ cp "$root/.pre-commit-hooks.yaml" "$WORK/hooks/"
 git init --quiet "$WORK/hooks" && commit "$WORK/hooks"
 cp -r "$root/examples/one-machine" "$WORK/project"
 cd "$WORK/project"
+docker run --rm --volume "$PWD:/src" herdc herdc build
 git init --quiet && commit .
 pre-commit try-repo --all-files "$WORK/hooks" herdc-fmt-docker
 pre-commit try-repo --all-files "$WORK/hooks" herdc-build-check-docker

@@ -63,7 +63,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   assert_status 2
 }
 
-@test "data that is safe is no obstacle" {
+@test "data that is safe is no blocker" {
   local path
   for path in disk/db var/lib/herd/data/{lb,cache,own} srv/task srv/empty/lost+found; do
     write_file "$HERD_ROOT/$path/file"
@@ -82,7 +82,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   assert_report os ops1 '"summary":"debian","image":"1234","drift":["the RAID array md1 is degraded"]'
 }
 
-@test "each kind of obstacle is reported once" {
+@test "each kind of blocker is reported once" {
   local path expected=''
   for path in srv/{db,bound,device,app} var/lib/herd/data/state var/lib/mesos/volumes/roles/r/v \
     var/lib/docker/volumes/named/_data; do
@@ -117,7 +117,7 @@ run_with_mount() { docker run --detach --name="$1" --mount="type=bind,source=$HE
   refute_called 'kexec *'
 }
 
-@test "whatever cannot be checked is an obstacle" {
+@test "whatever cannot be checked is a blocker" {
   fail_docker 'volume ls *'
   write_file "$WORK/herd/install.sh" 'echo "no disk was changed: $herd_host has no disk" >&2; exit 1'
   rmdir "$HERD_ROOT/var/cache" # a missing system directory does not hide the data

@@ -139,7 +139,7 @@ END
   assert_output 'ssh { port = 2222 }'
 }
 
-check_obstacle() { # ROUTE RULES MESSAGE
+check_blocker() { # ROUTE RULES MESSAGE
   stub ip "if [[ \$2 == route ]]; then echo '$1'; else echo '2: eth1 inet 10.0.0.1/24'; fi"
   stub iptables "printf '%s -j ACCEPT\n' $2"
   prepare
@@ -147,7 +147,7 @@ check_obstacle() { # ROUTE RULES MESSAGE
 }
 
 @test "a peer as the router, or a firewall that admits only the link, stops the script" {
-  each_row check_obstacle <<'END'
+  each_row check_blocker <<'END'
     default via 10.0.0.2  | '-A INPUT'                                | routes through 10.0.0.2
     default via 10.0.0.20 | '-A INPUT -i eth1'                        | ufw allow in on wg-herd
     default via 10.0.0.20 | '-A INPUT -i eth1' '-A INPUT -i wg-herd'  | not encrypted until

@@ -64,7 +64,7 @@ engine_wait() {
 
 engine_previous() {
   if [[ -z $recorded_digest ]]; then
-    set_obstacle 'there is no other version'
+    set_blocker 'there is no other version'
   fi
 }
 

@@ -9,7 +9,7 @@ KEPT=$HERD_ROOT/herd-shared.tar.gz
 start_command() {
   tar -C "$FAKE/sent" -cz "${@:2}" >"$FAKE/input"
   run_bash common/lists 'real env "${@:2}" sh "$1" run.sh <"$FAKE/input"' \
-    "$repository/compiler/deploy/transport/scripts/start.sh" marker=started success=done mode=files \
+    "$repository/compiler/remote/scripts/start.sh" marker=started success=done mode=files \
     "parent=$HERD_ROOT" "digest=$1"
 }
 

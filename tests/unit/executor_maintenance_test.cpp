@@ -99,7 +99,7 @@ TEST_CASE("a reboot names the expected outages, and skips its own machine") {
              ContainsSubstring("herdc runs on it"));
 }
 
-TEST_CASE("a reinstallation needs a host that herdc has installed, and that has no obstacle") {
+TEST_CASE("a reinstallation needs a host that herdc has installed, and that has no blocker") {
   DeployedShop shop;
   CHECK_THAT(shop.refusals({Change::reinstall, {"h2"}}), ContainsSubstring("needs a `mac` and an `os`"));
   for (auto& host : shop.cluster.hosts) host.os = {"system", "new", "boot-system", 8069};
@@ -144,7 +144,7 @@ TEST_CASE("the new container starts first only if no other can take the requests
   };
   Shop three(3), one(1), local(3), stateful(1);
   local.service("web").routes.front().is_local = true;
-  stateful.service("web").overlap_obstacle = "it writes to `/data`";
+  stateful.service("web").overlap_blocker = "it writes to `/data`";
   CHECK_FALSE(surges(three));
   CHECK(surges(one));
   CHECK(surges(local));

@@ -14,10 +14,10 @@ namespace herdc::deploy {
 namespace {
 
 /// Executes a rolling update of `web`, and records each call as "OPERATION@HOST".
-struct FakeRollout : Transport {
+struct FakeRollout : remote::Transport {
   explicit FakeRollout(int host_count) : shop(host_count) { shop.restart_web(); }
 
-  Result<platform::ProgramResult> run(const Deployment::Host& host, const Command& command) override {
+  Result<platform::ProgramResult> run(const Deployment::Host& host, const remote::Command& command) override {
     const std::lock_guard lock(mutex);
     const auto& call = calls.emplace_back(command.words.at(5) + "@" + host.name);
     if (call.starts_with("routes@") && (dead_routes || (proxy_starts && hosts_of("routes") != host.name))) {

@@ -16,7 +16,7 @@ namespace herdc::deploy {
 /// `zk` is an ensemble, the job `migrate` precedes `web`, and `edge` is a proxy on two hosts. `web` leaves
 /// h3. `api` has one container, so it needs a surge container. The app `shop` moves from the scheduler `old`
 /// to `new`.
-class FakeCluster : public Transport {
+class FakeCluster : public remote::Transport {
  public:
   enum class Fault {
     fails,         ///< the operation exits with status 1
@@ -89,7 +89,7 @@ class FakeCluster : public Transport {
     return found;
   }
 
-  Result<platform::ProgramResult> run(const Deployment::Host& target, const Command& command) override {
+  Result<platform::ProgramResult> run(const Deployment::Host& target, const remote::Command& command) override {
     const Call call{target.name,
                     command.words.at(4),
                     command.words.at(5),

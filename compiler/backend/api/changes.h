@@ -16,7 +16,7 @@
 #include "compiler/support/diagnostics/sink.h"
 
 /// The interface between `herdc plan` and the backends. The plan compares the resources of state.h and
-/// produces steps; a backend declares its kinds of resources, adds manual steps and checks the result.
+/// produces resource changes; a backend declares its kinds of resources, adds manual steps and checks the result.
 namespace herdc::backend {
 
 /// One cluster as compiled from the old or the new sources. The model is empty if the cluster is not there.
@@ -58,7 +58,7 @@ inline constexpr std::string_view left_behind = "left behind";
 struct ResourceKind;
 
 /// The planned action for one resource.
-struct Step {
+struct ResourceChange {
   Action action = Action::keep;
   bool gated = false;  ///< see `Resource::gated`
   const ResourceKind* kind = nullptr;
@@ -88,8 +88,8 @@ struct ResourceKind {
   const ResourceKind* part_of = nullptr;
   bool one_per_host = false;    ///< the host alone identifies the resource, whatever its name
   bool always_counted = false;  ///< the summary counts unchanged resources even if others change
-  /// Adds manual steps to `step` and may change its action. `old` is null if the resource is new.
-  void (*complete_step)(const Transition& transition, const Resource* old, Step& step) = nullptr;
+  /// Adds manual steps to `planned` and may change its action. `old` is null if the resource is new.
+  void (*complete_change)(const Transition& transition, const Resource* old, ResourceChange& planned) = nullptr;
 
   bool represents(schema::BlockType type) const {
     return !declared_by.empty() && declared_by.front() == type;
@@ -107,7 +107,7 @@ struct PlanScope {
 
 /// The input and output of a plan check.
 struct PlanContext : Transition {
-  const std::vector<Step>& steps;
+  const std::vector<ResourceChange>& resource_changes;
   DiagnosticSink& sink;      ///< for spans in the new revision
   DiagnosticSink& old_sink;  ///< for spans in the old revision
   const Engines& engines;

@@ -181,7 +181,7 @@ class DeploymentBuilder {
       service.origins.insert(service.origins.end(), {image.span(), model_[*image].span, built.name().span(),
                                                      built.replication().span()});
     }
-    service.overlap_obstacle = topology::overlap_obstacle(model_, view);
+    service.overlap_blocker = topology::overlap_blocker(model_, view);
     if (const auto original = model_.replicas.find(id); original != model_.replicas.end()) {
       service.replica_of = model_[original->second].name;
     }

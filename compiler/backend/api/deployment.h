@@ -106,7 +106,7 @@ struct Deployment {
     std::vector<Span> origins = {};
     bool adopts = false;                ///< it names an unmanaged container that it replaces
     std::int64_t check_seconds = 0;     ///< the sum of the timeouts of its checks
-    std::string overlap_obstacle = {};  ///< see `topology::overlap_obstacle`
+    std::string overlap_blocker = {};  ///< see `topology::overlap_blocker`
     std::string replica_of = {};        ///< the declared service, if this is one of its further replicas
     std::string virtual_address = {};   ///< of a proxy, whose service NAME-address holds it
     Names after = {};                   ///< the services and jobs that start before it

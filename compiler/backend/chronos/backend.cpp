@@ -6,7 +6,7 @@
 #include <set>
 
 #include "compiler/backend/chronos/definition.h"
-#include "compiler/launcher/script.h"
+#include "compiler/runtime/launch_script.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"
@@ -54,15 +54,15 @@ std::vector<DeclId> launch_order(const model::Model& model, std::map<DeclId, Par
 }
 
 /// Returns the row of a Chronos. Marathon chooses its hosts and ports, so the script looks them up there.
-launcher::Row scheduler_row(launcher::Script& script, const model::Model& model, model::AppView app) {
+runtime::Row scheduler_row(runtime::LaunchScript& script, const model::Model& model, model::AppView app) {
   const auto ports = app.ports().in_written_order();
   const auto http = std::ranges::find_if(ports, [](const auto& port) { return port.first == "http"; });
-  launcher::Row row{
+  runtime::Row row{
       fmt::format("{} {} {}", app->name, model::app_id(app), http == ports.end() ? 0 : http - ports.begin()),
       {app->span, app.name().span(), app.group().span(), app.on().span(), app.ports().span(),
        app.provides().span()}};
   auto& origins = row.origins;
-  launcher::add_api_password(script, row, model, model.id_of(*app));
+  runtime::add_api_password(script, row, model, model.id_of(*app));
   if (const auto id = topology::marathon_of(model, topology::marathons_of(model), model.id_of(*app));
       id.valid()) {
     const model::ServiceView marathon(model[id]);
@@ -72,7 +72,7 @@ launcher::Row scheduler_row(launcher::Script& script, const model::Model& model,
     origins.insert(origins.end(), {marathon->span, marathon.on().span(), marathon.provides().span(),
                                    marathon.name().span(), port.span()});
     row.text += " " + marathon->name;
-    launcher::add_api_password(script, row, model, id);
+    runtime::add_api_password(script, row, model, id);
     for (const auto host : model.hosts_of(id)) {
       row.text += fmt::format(" http://{}:{}", model.hosts[host].address, port.value_or(0));
       origins.push_back(model.hosts[host].span);
@@ -85,7 +85,7 @@ launcher::Row scheduler_row(launcher::Script& script, const model::Model& model,
 
 void add_launcher(const backend::Input& input, const std::vector<DeclId>& order, artifact::Tree& tree) {
   const auto& model = input.model;
-  launcher::Script script{.engine = "chronos",
+  runtime::LaunchScript script{.engine = "chronos",
                           .marker = model[model.cluster].name,
                           .scheduler_columns =
                               "ID in Marathon, index of the API port, secret for the API, and the name, "
@@ -100,7 +100,7 @@ void add_launcher(const backend::Input& input, const std::vector<DeclId>& order,
     origins.insert(origins.begin(), {job->span, job.name().span(), job.on().span(), app.name().span()});
     script.workloads.push_back({job->name + " " + app->name + " job", origins});
   }
-  launcher::generate(script, model, input.images.missing_pins, tree);
+  runtime::add_launch_script(script, model, input.images.missing_pins, tree);
 }
 
 /// Appends a property for each scalar. An entry of a list is named by its key if it has one: "env TZ".
@@ -126,9 +126,9 @@ void flatten(const Document& value, const std::string& name, std::vector<backend
   }
 }
 
-void complete_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
-  if (step.action != backend::Action::remove) return;
-  step.manual_steps.emplace_back(
+void complete_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+  if (planned.action != backend::Action::remove) return;
+  planned.manual_steps.emplace_back(
       transition.after.tree.artifacts.contains("chronos/launch.sh")
           ? "`herdc deploy --prune`: otherwise Chronos keeps running the job"
           : "delete the job in Chronos, children first: herdc cannot reach a Chronos that "
@@ -145,7 +145,7 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
      .declared_by = {BlockType::job},
      .directories = {"chronos/"},
      .shared_file = "chronos/launch.sh",
-     .complete_step = &complete_step},
+     .complete_change = &complete_change},
 }};
 
 bool claims(const model::Model& model, const model::Declaration& declaration) {

@@ -146,14 +146,14 @@ backend::Resource job_resource(backend::Resource container, model::JobView job,
   return container;
 }
 
-void complete_job_step(const backend::Transition& transition, backend::Step& step) {
+void complete_job_change(const backend::Transition& transition, backend::ResourceChange& planned) {
   using backend::Action;
-  if (step.action != Action::add && step.action != Action::replace) return;
+  if (planned.action != Action::add && planned.action != Action::replace) return;
   const auto& model = transition.after.model;
-  if (model::runs_once(model, *topology::find_by_name(model, schema::BlockType::service, step.name))) {
-    step.action = Action::run;
-  } else if (step.action == Action::replace) {
-    step.action = Action::update_in_place;
+  if (model::runs_once(model, *topology::find_by_name(model, schema::BlockType::service, planned.name))) {
+    planned.action = Action::run;
+  } else if (planned.action == Action::replace) {
+    planned.action = Action::update_in_place;
   }
 }
 

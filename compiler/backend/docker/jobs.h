@@ -22,7 +22,7 @@ artifact::Lines job_settings(model::JobView job, const image::Contexts& images);
 backend::Resource job_resource(backend::Resource container, model::JobView job,
                                const image::Contexts& images);
 
-/// Changes the action of a step to `run` if the deployment runs its job.
-void complete_job_step(const backend::Transition& transition, backend::Step& step);
+/// Changes the action of a resource change to `run` if the deployment runs its job.
+void complete_job_change(const backend::Transition& transition, backend::ResourceChange& planned);
 
 }  // namespace herdc::docker

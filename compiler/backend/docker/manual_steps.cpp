@@ -16,15 +16,15 @@ namespace herdc::docker {
 namespace {
 
 /// Appends a command to the sequence that changes the members of an ensemble without `herdc deploy`.
-void add_command(const std::string& command, backend::Step& step) {
-  const bool is_first = step.manual_steps.empty();
-  if (is_first) step.manual_steps.emplace_back("none with `herdc deploy --prune`, which runs the following");
-  step.manual_steps.push_back((is_first ? "" : "then ") + command);
+void add_command(const std::string& command, backend::ResourceChange& planned) {
+  const bool is_first = planned.manual_steps.empty();
+  if (is_first) planned.manual_steps.emplace_back("none with `herdc deploy --prune`, which runs the following");
+  planned.manual_steps.push_back((is_first ? "" : "then ") + command);
 }
 
 /// Appends "core/SERVICE`script` on `hosts`" to that sequence.
-void add_script_run(std::string_view script, std::string_view hosts, backend::Step& step) {
-  add_command(fmt::format("core/{}{} on {}", step.name, script, hosts), step);
+void add_script_run(std::string_view script, std::string_view hosts, backend::ResourceChange& planned) {
+  add_command(fmt::format("core/{}{} on {}", planned.name, script, hosts), planned);
 }
 
 bool keeps_quorum_size(const topology::MembershipChange& members) {
@@ -45,15 +45,15 @@ std::string_view rolling_update_note(const topology::MembershipChange& members) 
 /// first, and if the size changes, the kept members are updated before new ones join.
 ///
 /// The list is attached only to the hosts that join or leave. If too few are kept, no order works (HERD7042).
-void add_quorum_resize_steps(const topology::MembershipChange& members, backend::Step& step) {
+void add_quorum_resize_steps(const topology::MembershipChange& members, backend::ResourceChange& planned) {
   const auto& changed = members.removed.empty() ? members.added : members.removed;
   const bool involves_others = members.new_size() + members.removed.size() > changed.size();
-  if (!involves_others || members.loses_quorum() || std::ranges::find(changed, step.host) == changed.end()) {
+  if (!involves_others || members.loses_quorum() || std::ranges::find(changed, planned.host) == changed.end()) {
     return;
   }
   const auto add = [&](std::string_view script, const std::vector<std::string>& hosts,
                        std::string_view note) {
-    if (!hosts.empty()) add_script_run(script, enumerate(hosts) + std::string(note), step);
+    if (!hosts.empty()) add_script_run(script, enumerate(hosts) + std::string(note), planned);
   };
   add(".sh --leave", members.removed, "; if permanently down, --break-lock on another member");
   if (keeps_quorum_size(members)) add(".sh", members.added, "");
@@ -82,25 +82,25 @@ bool gate_connects_to(const model::Model& model, model::ServiceView service, std
 }
 
 /// The new gate cannot reach the running members if it connects to a port that only the new containers have.
-void add_gate_bypass(const backend::Transition& transition, model::ServiceView service, backend::Step& step) {
+void add_gate_bypass(const backend::Transition& transition, model::ServiceView service, backend::ResourceChange& planned) {
   const auto &before = transition.before.model, &after = transition.after.model;
-  if (!step.gated || step.action != backend::Action::replace) return;
-  const auto* old = topology::find_by_name(before, schema::BlockType::service, step.name);
+  if (!planned.gated || planned.action != backend::Action::replace) return;
+  const auto* old = topology::find_by_name(before, schema::BlockType::service, planned.name);
   // No order of deployment can change a fixed port (HERD7043).
-  if (old == nullptr || !topology::changed_fixed_ports(before, after, step.name).empty()) return;
+  if (old == nullptr || !topology::changed_fixed_ports(before, after, planned.name).empty()) return;
   const auto old_ports = declared_port_numbers(model::ServiceView(*old));
   for (const auto port : declared_port_numbers(service)) {
     if (!old_ports.contains(port) && gate_connects_to(after, service, port)) {
-      step.manual_steps.push_back(
+      planned.manual_steps.push_back(
           fmt::format("`herdc deploy --only {} --service-option=--force`: the gate connects to "
                       "port {}, on which a member listens only after it is replaced",
-                      step.name, port));
+                      planned.name, port));
     }
   }
 }
 
 /// Handles a change to a `directory PATH` property, whose value is "OWNER MODE [NOTES]".
-void add_ownership_change(const backend::Change& change, backend::Step& step) {
+void add_ownership_change(const backend::Change& change, backend::ResourceChange& planned) {
   constexpr std::string_view prefix = "directory ";
   if (!change.name.starts_with(prefix) || change.after == backend::left_behind) return;
   const auto before = split(change.before, " "), after = split(change.after, " ");
@@ -110,7 +110,7 @@ void add_ownership_change(const backend::Change& change, backend::Step& step) {
   if (before[0] != after[0]) commands.push_back(fmt::format("chown -R {} {}", after[0], path));
   if (before[1] != after[1]) commands.push_back(fmt::format("chmod {} {}", after[1], path));
   if (!commands.empty()) {
-    step.manual_steps.push_back(
+    planned.manual_steps.push_back(
         join(commands, " && ") +
         " on each host while the service is stopped: the scripts do not change existing directories");
   }
@@ -132,36 +132,36 @@ void drop_implied_changes(std::vector<backend::Change>& changes) {
   }
 }
 
-void complete_service_step(const backend::Transition& transition, const backend::Resource*,
-                           backend::Step& step) {
+void complete_service_change(const backend::Transition& transition, const backend::Resource*,
+                           backend::ResourceChange& planned) {
   const auto &before = transition.before.model, &after = transition.after.model;
-  if (const auto* service = topology::find_by_name(after, schema::BlockType::service, step.name)) {
+  if (const auto* service = topology::find_by_name(after, schema::BlockType::service, planned.name)) {
     const auto ensemble = topology::ensemble_of(after, *service);
     if (ensemble && ensemble->has_gate && !ensemble->quorum_env.empty()) {
-      add_quorum_resize_steps(topology::membership_change(before, after, step.name, transition.host_renames),
-                              step);
+      add_quorum_resize_steps(topology::membership_change(before, after, planned.name, transition.host_renames),
+                              planned);
     }
-    add_gate_bypass(transition, model::ServiceView(*service), step);
-    if (!step.gated && (step.action == backend::Action::replace || step.action == backend::Action::restart)) {
-      step.stops_first = topology::overlap_obstacle(after, model::ServiceView(*service));
+    add_gate_bypass(transition, model::ServiceView(*service), planned);
+    if (!planned.gated && (planned.action == backend::Action::replace || planned.action == backend::Action::restart)) {
+      planned.stops_first = topology::overlap_blocker(after, model::ServiceView(*service));
     }
   }
-  drop_implied_changes(step.changes);
-  for (const auto& change : step.changes) add_ownership_change(change, step);
+  drop_implied_changes(planned.changes);
+  for (const auto& change : planned.changes) add_ownership_change(change, planned);
 }
 
-void complete_host_job_step(const backend::Transition& transition, const backend::Resource*,
-                            backend::Step& step) {
-  drop_implied_changes(step.changes);
-  complete_job_step(transition, step);
+void complete_host_job_change(const backend::Transition& transition, const backend::Resource*,
+                            backend::ResourceChange& planned) {
+  drop_implied_changes(planned.changes);
+  complete_job_change(transition, planned);
 }
 
 /// prepare.sh installs the boot unit of the host's current group but does not know that of its old group.
-void complete_machine_step(const backend::Transition& transition, const backend::Resource*,
-                           backend::Step& step) {
-  for (const auto& change : step.changes) {
+void complete_machine_change(const backend::Transition& transition, const backend::Resource*,
+                           backend::ResourceChange& planned) {
+  for (const auto& change : planned.changes) {
     if (change.after == backend::left_behind && change.name.starts_with(boot_unit_prefix)) {
-      step.manual_steps.push_back(
+      planned.manual_steps.push_back(
           fmt::format("systemctl disable herd-{}-{} on each host: it otherwise runs at every boot",
                       transition.before.tree.name, change.name.substr(boot_unit_prefix.size())));
     }
@@ -169,29 +169,29 @@ void complete_machine_step(const backend::Transition& transition, const backend:
 }
 
 /// Lists the scripts that reconfigure a running ensemble, in the order of docs/how-to/zookeeper.md.
-void complete_membership_step(const backend::Transition& transition, const backend::Resource*,
-                              backend::Step& step) {
+void complete_membership_change(const backend::Transition& transition, const backend::Resource*,
+                              backend::ResourceChange& planned) {
   const auto members =
-      topology::membership_change(transition.before.model, transition.after.model, step.name);
+      topology::membership_change(transition.before.model, transition.after.model, planned.name);
   const auto& [added, removed, kept] = members;
   if (members.loses_state(transition.host_renames)) {  // no order works (HERD7041)
-    step.action = backend::Action::replace;
+    planned.action = backend::Action::replace;
     return;
   }
   if (kept.empty() || (added.empty() && removed.empty())) return;
   const auto kept_hosts = enumerate(kept) + (kept.size() > 1 ? ", one at a time" : "");
   if (!added.empty()) {
-    add_command("machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members", step);
-    add_script_run(".sh", enumerate(added), step);
+    add_command("machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members", planned);
+    add_script_run(".sh", enumerate(added), planned);
   }
-  if (removed.empty()) add_script_run(".sh", kept_hosts, step);  // so that they can resolve the new hosts
-  add_script_run("-members.sh", enumerate(kept, "or"), step);
+  if (removed.empty()) add_script_run(".sh", kept_hosts, planned);  // so that they can resolve the new hosts
+  add_script_run("-members.sh", enumerate(kept, "or"), planned);
   if (removed.empty()) return;
   // On a renamed host, the new member has already replaced the old one.
   auto leaving = removed;
   std::erase_if(leaving, [&](const auto& host) { return transition.host_renames.contains(host); });
-  if (!leaving.empty()) add_script_run(".sh --leave", enumerate(leaving) + ", unless permanently down", step);
-  add_script_run(".sh", kept_hosts, step);
+  if (!leaving.empty()) add_script_run(".sh --leave", enumerate(leaving) + ", unless permanently down", planned);
+  add_script_run(".sh", kept_hosts, planned);
 }
 
 }  // namespace
@@ -205,14 +205,14 @@ const std::array<backend::ResourceKind, 5> resource_kinds = {{
      .summary_rank = 10,
      .declared_by = {schema::BlockType::service},
      .directories = {"core/"},
-     .complete_step = &complete_service_step},
+     .complete_change = &complete_service_change},
     {.name = "job",
      .plural_name = "jobs",
      .noun = "job",
      .summary_rank = 15,
      .declared_by = {schema::BlockType::service},  // see `model::expand_jobs`
      .directories = {"core/"},
-     .complete_step = &complete_host_job_step},
+     .complete_change = &complete_host_job_change},
     {.name = "image",
      .plural_name = "images",
      .noun = "image",
@@ -226,13 +226,13 @@ const std::array<backend::ResourceKind, 5> resource_kinds = {{
      .declared_by = {schema::BlockType::machines, schema::BlockType::slaves},
      .directories = {"machines/", "core/"},
      .one_per_host = true,
-     .complete_step = &complete_machine_step},
+     .complete_change = &complete_machine_change},
     {.name = "members of",
      .plural_name = "members of",
      .noun = "ensemble",
      .summary_rank = 60,
      .part_of = first_resource_kind,
-     .complete_step = &complete_membership_step},
+     .complete_change = &complete_membership_change},
 }};
 
 }  // namespace herdc::docker

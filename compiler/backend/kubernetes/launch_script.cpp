@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/launcher/script.h"
+#include "compiler/runtime/launch_script.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/logins.h"
 
@@ -10,7 +10,7 @@ namespace herdc::kubernetes {
 
 void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& rows, artifact::Tree& tree) {
   const auto& model = input.model;
-  launcher::Script script{.engine = "kubernetes",
+  runtime::LaunchScript script{.engine = "kubernetes",
                           .marker = input.tree,
                           .scheduler_columns = "namespace, context",
                           .workload_columns = "keys of the Secret, @REGISTRY for each login"};
@@ -30,7 +30,7 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
       words += " " + key;
       origins.insert(origins.end(), entry.origins.begin(), entry.origins.end());
       if (entry.secret.file()) {
-        script.secret_files.emplace(entry.secret->name, launcher::Row{*entry.secret.file(), entry.origins});
+        script.secret_files.emplace(entry.secret->name, runtime::Row{*entry.secret.file(), entry.origins});
       }
     }
     for (const auto& [registry, login] : topology::logins_of(model, row.workload)) {
@@ -40,7 +40,7 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
     }
     script.workloads.push_back({words, origins});
   }
-  launcher::generate(script, model, input.images.missing_pins, tree);
+  runtime::add_launch_script(script, model, input.images.missing_pins, tree);
 }
 
 }  // namespace herdc::kubernetes

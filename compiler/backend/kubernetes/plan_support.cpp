@@ -94,21 +94,21 @@ bool is_stateful(const model::Model& model, const std::string& name) {
       model, model::AppView(*topology::find_by_name(model, BlockType::app, name)));
 }
 
-void complete_app_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
+void complete_app_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
   // The first volume, or the removal of the last one, makes launch.sh replace the object.
-  if (step.action != backend::Action::refuse ||
-      (is_stateful(transition.before.model, step.name) && is_stateful(transition.after.model, step.name))) {
+  if (planned.action != backend::Action::refuse ||
+      (is_stateful(transition.before.model, planned.name) && is_stateful(transition.after.model, planned.name))) {
     return;
   }
-  step.action = backend::Action::replace;
-  for (auto& change : step.changes) change.refused = false;
+  planned.action = backend::Action::replace;
+  for (auto& change : planned.changes) change.refused = false;
 }
 
 /// A new definition of a job without a schedule is a new Job, which runs.
-void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
-  const auto* job = topology::find_by_name(transition.after.model, BlockType::job, step.name);
-  const bool is_new = step.action == backend::Action::add || step.action == backend::Action::replace;
-  if (is_new && job != nullptr && !model::JobView(*job).schedule()) step.action = backend::Action::run;
+void complete_job_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+  const auto* job = topology::find_by_name(transition.after.model, BlockType::job, planned.name);
+  const bool is_new = planned.action == backend::Action::add || planned.action == backend::Action::replace;
+  if (is_new && job != nullptr && !model::JobView(*job).schedule()) planned.action = backend::Action::run;
 }
 
 }  // namespace
@@ -121,7 +121,7 @@ const std::array<backend::ResourceKind, 2> resource_kinds = {{
      .declared_by = {BlockType::app},
      .directories = {"kubernetes/"},
      .shared_file = "kubernetes/launch.sh",
-     .complete_step = &complete_app_step},
+     .complete_change = &complete_app_change},
     {.name = "Kubernetes job",
      .plural_name = "Kubernetes jobs",
      .noun = "Kubernetes job",
@@ -129,16 +129,16 @@ const std::array<backend::ResourceKind, 2> resource_kinds = {{
      .declared_by = {BlockType::job},
      .directories = {"kubernetes/"},
      .shared_file = "kubernetes/launch.sh",
-     .complete_step = &complete_job_step},
+     .complete_change = &complete_job_change},
 }};
 
 void check_claim_changes(const backend::PlanContext& context) {
-  for (const auto& step : context.steps) {
-    if (step.kind != resource_kinds.data() || step.action != backend::Action::refuse ||
-        !context.scope.includes(step.name)) {
+  for (const auto& planned : context.resource_changes) {
+    if (planned.kind != resource_kinds.data() || planned.action != backend::Action::refuse ||
+        !context.scope.includes(planned.name)) {
       continue;
     }
-    const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, step.name));
+    const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, planned.name));
     context.sink.report(catalog::claim_template_changed, app.mounts().span(), app->path)
         .with_hint(
             fmt::format("revert the change, or resize the claims and run `kubectl delete statefulset {} "

@@ -26,7 +26,7 @@ bool are_agents_valid(const model::Model& model) {
 struct BuiltApp {
   const model::Declaration& app;
   artifact::Artifact file;
-  launcher::Row launch;
+  runtime::Row launch;
   std::vector<ServicePortClaim> claims;
   std::vector<VolumeClaim> volumes;
 };
@@ -77,11 +77,11 @@ class AppEmitter {
   /// App names are unique, and launch.sh has another extension, so the paths cannot collide.
   static std::string path_of(const model::Declaration& app) { return "marathon/" + app.name + ".json"; }
 
-  launcher::Row launch_of(model::DeclId id, DiagnosticSink& sink) const {
+  runtime::Row launch_of(model::DeclId id, DiagnosticSink& sink) const {
     const model::AppView app(model_[id]);
     const auto marathon = topology::marathon_of(model_, marathons_, id);
     check_dependencies(model_, marathons_, id, sink);
-    launcher::Row launch{
+    runtime::Row launch{
         app->name + " " + (marathon.valid() ? model_[marathon].name : external_marathon) + " app",
         {app->span, app.group().span(), app.on().span()}};
     if (marathon.valid()) {
@@ -103,7 +103,7 @@ class AppEmitter {
   artifact::Tree& tree_;
   DiagnosticSink& sink_;
   CrossAppCheck cross_check_;
-  std::vector<launcher::Row> rows_;
+  std::vector<runtime::Row> rows_;
   mutable std::atomic<std::size_t> json_size_ = 0;  ///< bytes of the app definitions generated so far
 };
 

@@ -17,13 +17,13 @@ model::PortView http_port(model::ServiceView service) {
 }
 
 /// Returns the row of a Marathon service: its name, the secret for its API and the URLs of that API.
-launcher::Row scheduler_row(launcher::Script& script, const model::Model& model, DeclId id,
+runtime::Row scheduler_row(runtime::LaunchScript& script, const model::Model& model, DeclId id,
                             DiagnosticSink& sink) {
   const model::ServiceView service(model[id]);
-  launcher::Row marathon{service->name,
+  runtime::Row marathon{service->name,
                          {service->span, service.ports().span(), service.on().span(), service.name().span(),
                           service.provides().span()}};
-  launcher::add_api_password(script, marathon, model, id);
+  runtime::add_api_password(script, marathon, model, id);
   const auto port = http_port(service);
   const auto number = port.host_port() ? port.host_port() : port.listen();
   if (!number) {
@@ -56,10 +56,10 @@ void check_dependencies(const model::Model& model, const std::vector<DeclId>& al
   }
 }
 
-void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, artifact::Tree& tree,
+void add_launcher(const backend::Input& input, std::vector<runtime::Row> apps, artifact::Tree& tree,
                   DiagnosticSink& sink) {
   const auto& model = input.model;
-  launcher::Script script{.engine = "marathon",
+  runtime::LaunchScript script{.engine = "marathon",
                           .marker = model[model.cluster].name,
                           .scheduler_columns = "secret for the API, URLs",
                           .workloads = std::move(apps)};
@@ -69,7 +69,7 @@ void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, 
   if (script.schedulers.empty()) {
     script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});
   }
-  launcher::generate(script, model, input.images.missing_pins, tree);
+  runtime::add_launch_script(script, model, input.images.missing_pins, tree);
 }
 
 }  // namespace herdc::marathon

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "compiler/backend/api/backend.h"
-#include "compiler/launcher/script.h"
+#include "compiler/runtime/launch_script.h"
 #include "compiler/support/diagnostics/sink.h"
 
 namespace herdc::marathon {
@@ -13,7 +13,7 @@ inline constexpr const char* external_marathon = "marathon";
 
 /// Generates marathon/launch.sh for `apps`, which are in launch order. Reports a Marathon service whose API
 /// the script cannot reach.
-void add_launcher(const backend::Input& input, std::vector<launcher::Row> apps, artifact::Tree& tree,
+void add_launcher(const backend::Input& input, std::vector<runtime::Row> apps, artifact::Tree& tree,
                   DiagnosticSink& sink);
 
 /// Reports dependencies of `app` that run on another Marathon.

@@ -191,12 +191,12 @@ void add_port_references(const AppBuilder& builder, const std::vector<Property>&
   properties.insert(properties.end(), routes.begin(), routes.end());
 }
 
-bool is_app_step(const backend::Step& step, backend::Action action) {
-  return step.kind == resource_kinds.data() && step.action == action;
+bool is_app_change(const backend::ResourceChange& planned, backend::Action action) {
+  return planned.kind == resource_kinds.data() && planned.action == action;
 }
 
-model::AppView find_app(const backend::Revision& revision, const backend::Step& step) {
-  return model::AppView(*topology::find_by_name(revision.model, schema::BlockType::app, step.name));
+model::AppView find_app(const backend::Revision& revision, const backend::ResourceChange& planned) {
+  return model::AppView(*topology::find_by_name(revision.model, schema::BlockType::app, planned.name));
 }
 
 }  // namespace
@@ -213,21 +213,21 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
 }};
 
 void check_persistent_volumes(const backend::PlanContext& context) {
-  for (const auto& step : context.steps) {
-    if (is_app_step(step, backend::Action::refuse) && context.scope.includes(step.name)) {
+  for (const auto& planned : context.resource_changes) {
+    if (is_app_change(planned, backend::Action::refuse) && context.scope.includes(planned.name)) {
       std::vector<std::string> names;
-      for (const auto& change : step.changes) {
+      for (const auto& change : planned.changes) {
         if (change.refused) names.push_back(change.name);
       }
       context.sink
-          .report(catalog::reserved_resource_changed, find_app(context.after, step)->span, step.name,
+          .report(catalog::reserved_resource_changed, find_app(context.after, planned)->span, planned.name,
                   enumerate(names))
           .with_hint(
               "revert the change, or declare a second app, move the data to it, and then remove this one");
-    } else if (is_app_step(step, backend::Action::remove)) {
-      const auto app = find_app(context.before, step);
+    } else if (is_app_change(planned, backend::Action::remove)) {
+      const auto app = find_app(context.before, planned);
       if (topology::has_persistent_volume(context.before.model, app)) {
-        context.old_sink.report(catalog::app_data_lost, app->span, step.name)
+        context.old_sink.report(catalog::app_data_lost, app->span, planned.name)
             .with_label("in the old revision")
             .with_hint(
                 "an app with another name or group starts with an empty volume; move the data before you "
@@ -239,10 +239,10 @@ void check_persistent_volumes(const backend::PlanContext& context) {
 
 void check_port_indexes(const backend::PlanContext& context) {
   std::set<std::pair<Span, bool>> reported;  // once for all apps of a component
-  for (const auto& step : context.steps) {
-    if (!is_app_step(step, backend::Action::replace)) continue;
-    const auto app = find_app(context.after, step);
-    for (const auto& change : step.changes) {
+  for (const auto& planned : context.resource_changes) {
+    if (!is_app_change(planned, backend::Action::replace)) continue;
+    const auto app = find_app(context.after, planned);
+    for (const auto& change : planned.changes) {
       const bool is_variable = change.name.starts_with("$PORT");
       const bool is_default_check = change.name == "health.port" && !app.health().port();
       // If the old port is gone, the change is presumably intended.

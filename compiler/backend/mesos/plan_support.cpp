@@ -86,17 +86,17 @@ bool is_renamed_agent(const backend::Transition& transition, const std::string& 
 
 /// provision.sh never stops an agent on a host that left the pool, or one that runs under another service
 /// name.
-void complete_agent_step(const backend::Transition& transition, const backend::Resource* old,
-                         backend::Step& step) {
-  if (old == nullptr || is_renamed_agent(transition, step.host)) return;
+void complete_agent_change(const backend::Transition& transition, const backend::Resource* old,
+                         backend::ResourceChange& planned) {
+  if (old == nullptr || is_renamed_agent(transition, planned.host)) return;
   const auto program = std::ranges::find(old->properties, "program", &Property::name);
   if (program == old->properties.end()) return;
-  if (step.action == backend::Action::remove) {
-    step.manual_steps.push_back(
+  if (planned.action == backend::Action::remove) {
+    planned.manual_steps.push_back(
         fmt::format("systemctl disable --now {} on each host after draining it: no script stops an agent",
                     program->value));
-  } else if (std::ranges::count(step.changes, "program", &backend::Change::name) > 0) {
-    step.manual_steps.push_back(
+  } else if (std::ranges::count(planned.changes, "program", &backend::Change::name) > 0) {
+    planned.manual_steps.push_back(
         fmt::format("systemctl disable --now {0} on each host before the deployment, which skips the agent "
                     "while {0} runs",
                     program->value));
@@ -114,7 +114,7 @@ const std::array<backend::ResourceKind, 1> resource_kinds = {{
      .directories = {"slaves/"},
      .one_per_host = true,
      .always_counted = true,
-     .complete_step = &complete_agent_step},
+     .complete_change = &complete_agent_change},
 }};
 
 void state(const backend::Input& input, const backend::TreeDiff& compared, backend::State& state) {

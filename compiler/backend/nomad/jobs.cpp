@@ -86,14 +86,14 @@ void flatten(const Document& value, const std::string& path, bool is_app, std::v
 }
 
 /// A run-once job runs again if a field of `definition_digest` in runtime/batch.sh changes.
-void complete_job_step(const backend::Transition& transition, const backend::Resource*, backend::Step& step) {
-  if (step.action != backend::Action::update_in_place) return;
+void complete_job_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+  if (planned.action != backend::Action::update_in_place) return;
   static const Regex defining(
       R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
-  const model::JobView job(*topology::find_by_name(transition.after.model, BlockType::job, step.name));
+  const model::JobView job(*topology::find_by_name(transition.after.model, BlockType::job, planned.name));
   if (!job.schedule() &&
-      std::ranges::any_of(step.changes, [](const auto& change) { return defining.matches(change.name); })) {
-    step.action = backend::Action::run;
+      std::ranges::any_of(planned.changes, [](const auto& change) { return defining.matches(change.name); })) {
+    planned.action = backend::Action::run;
   }
 }
 
@@ -118,7 +118,7 @@ backend::ResourceKind job_kind() {
           .declared_by = {BlockType::job},
           .directories = {"nomad/"},
           .shared_file = "nomad/launch.sh",
-          .complete_step = &complete_job_step};
+          .complete_change = &complete_job_change};
 }
 
 void emit_jobs(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "compiler/launcher/script.h"
+#include "compiler/runtime/launch_script.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
@@ -23,7 +23,7 @@ class LaunchScript {
              artifact::Tree& tree) && {
     for (const auto id : schedulers) add_scheduler(id);
     for (const auto id : order) add_workload(id);
-    launcher::generate(script_, model_, input_.images.missing_pins, tree);
+    runtime::add_launch_script(script_, model_, input_.images.missing_pins, tree);
   }
 
  private:
@@ -31,7 +31,7 @@ class LaunchScript {
   const std::string& use(model::SecretView secret, std::vector<Span> origins) {
     origins.insert(origins.end(), {secret->span, secret.file().span()});
     if (secret.file()) {
-      script_.secret_files.emplace(secret->name, launcher::Row{*secret.file(), std::move(origins)});
+      script_.secret_files.emplace(secret->name, runtime::Row{*secret.file(), std::move(origins)});
     }
     return secret->name;
   }
@@ -91,7 +91,7 @@ class LaunchScript {
   const backend::Input& input_;
   const model::Model& model_;
   DiagnosticSink& sink_;
-  launcher::Script script_{
+  runtime::LaunchScript script_{
       .engine = "nomad",
       .marker = input_.tree,
       .scheduler_columns = "the secrets with the CA, the certificate and the token, addresses",

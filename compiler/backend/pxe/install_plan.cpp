@@ -23,23 +23,23 @@ std::vector<Role> served_roles(const model::Model& model) {
 }
 
 /// Adds the manual steps of a replacement. A lower generation changes nothing on the machine.
-void complete_installation(const backend::Transition&, const backend::Resource*, backend::Step& step) {
-  if (step.action != Action::replace) return;
-  const auto generation = std::ranges::find(step.changes, generation_property, &backend::Change::name);
+void complete_installation(const backend::Transition&, const backend::Resource*, backend::ResourceChange& planned) {
+  if (planned.action != Action::replace) return;
+  const auto generation = std::ranges::find(planned.changes, generation_property, &backend::Change::name);
   const bool is_raised =
-      generation != step.changes.end() && std::stoll(generation->after) > std::stoll(generation->before);
-  const bool is_other_machine = std::ranges::count(step.changes, "mac", &backend::Change::name) > 0;
+      generation != planned.changes.end() && std::stoll(generation->after) > std::stoll(generation->before);
+  const bool is_other_machine = std::ranges::count(planned.changes, "mac", &backend::Change::name) > 0;
   if (!is_raised && !is_other_machine) {
-    if (std::ranges::count(step.changes, "os", &backend::Change::name) > 0) {
-      step.manual_steps = {
+    if (std::ranges::count(planned.changes, "os", &backend::Change::name) > 0) {
+      planned.manual_steps = {
           "run `herdc reinstall NAME`, which keeps the data disks; a deployment leaves the operating system "
           "as it is"};
     } else {
-      step.action = Action::keep;
+      planned.action = Action::keep;
     }
     return;
   }
-  step.manual_steps = {is_other_machine
+  planned.manual_steps = {is_other_machine
                            ? "boot the new machine from the network; if it has the old system disk, set that "
                              "disk's `overwrite_serial` first"
                            : "boot the machine from the network, which ERASES its operating system",
@@ -162,7 +162,7 @@ const std::array<backend::ResourceKind, 1> installation_kinds = {{{.name = "inst
                                                                    .plural_name = "installations",
                                                                    .noun = "installation",
                                                                    .one_per_host = true,
-                                                                   .complete_step = &complete_installation}}};
+                                                                   .complete_change = &complete_installation}}};
 
 void installation_state(const backend::Input& input, const backend::TreeDiff&, backend::State& state) {
   for (const auto& role : served_roles(input.model)) {

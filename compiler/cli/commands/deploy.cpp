@@ -177,7 +177,7 @@ class DeployCommand {
   /// Reads the secrets from their `sources`, and identifies the hosts.
   bool reach_hosts(const std::map<std::string, deploy::Deployment::Secret>& sources) {
     if (std::ranges::count(options_.remote.vault_password_files, "prompt") > 0) remote_.output.flush();
-    auto secrets = deploy::resolve_secrets(sources, checkout_.settings().secrets, environment_);
+    auto secrets = remote::resolve_secrets(sources, checkout_.settings().secrets, environment_);
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
     if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
@@ -199,19 +199,19 @@ class DeployCommand {
     if (options_.dry_run) {
       for (const auto& [name, source] : missing) {
         remote_.emit(Event::output("would generate " + source.generated_file));
-        secrets_[name] = deploy::random_secret();
+        secrets_[name] = remote::random_secret();
       }
       return true;
     }
 
     const auto& settings = checkout_.settings().secrets;
     for (const auto& [name, source] : missing) {
-      if (!deploy::lacks_generated_value(source, settings, environment_)) continue;  // two share the file
+      if (!remote::lacks_generated_value(source, settings, environment_)) continue;  // two share the file
       if (!check(deploy::generate_secret(source, settings, environment_))) return false;
       remote_.emit(Event::finding(fmt::format(
           "note: generated {}; git ignores it, so keep a copy on another machine", source.generated_file)));
     }
-    auto values = deploy::resolve_secrets(missing, settings, environment_);
+    auto values = remote::resolve_secrets(missing, settings, environment_);
     if (!values) return fail(values.failure().message);
     secrets_.merge(*values);
     return checkout_.compile() && checkout_.find_outdated_images();  // a build context may have the new files
@@ -289,7 +289,7 @@ class DeployCommand {
   deploy::Checkout checkout_;
   RegistryLogins logins_;
   deploy::ImageBuilds builds_;
-  deploy::Secrets secrets_;
+  remote::Secrets secrets_;
   deploy::Identities identities_;
   std::optional<deploy::Maintenance> reinstallation_;
 };

@@ -118,8 +118,8 @@ int run_init(const Options& options, Environment& environment) {
   std::map<std::string, std::string> files{
       {default_entry, starter_source(options, *hosts)},
       {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id(starter_lock()))},
-      {std::string(password_file), deploy::random_secret() + "\n"},
-      {std::string(backup_key_file), deploy::random_secret() + "\n"},
+      {std::string(password_file), remote::random_secret() + "\n"},
+      {std::string(backup_key_file), remote::random_secret() + "\n"},
       {"secrets/.gitignore", ignore_everything_else}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
   if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment);

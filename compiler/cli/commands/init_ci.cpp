@@ -6,7 +6,7 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
-#include "compiler/deploy/transport/ssh_export.h"
+#include "compiler/remote/ssh_export.h"
 #include "compiler/formats/artifact/shell_words.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
@@ -104,12 +104,12 @@ class CiSetup {
     return platform::read_file(key_file_ + ".pub");
   }
 
-  deploy::SshExport export_ssh() const {
+  remote::SshExport export_ssh() const {
     std::vector<topology::SshTarget> targets;
     for (const auto& host : cluster_.hosts) {
       if (!host.ssh.is_local) targets.push_back(host.ssh);
     }
-    return deploy::export_ssh_settings(targets, {options_.remote.ssh_options});
+    return remote::export_ssh_settings(targets, {options_.remote.ssh_options});
   }
 
   /// Returns a path relative to the project. Both systems read their files at the top of the repository.

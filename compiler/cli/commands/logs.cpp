@@ -18,7 +18,7 @@ namespace {
 /// A command that prints logs.
 struct LogSource {
   std::string host;
-  deploy::Command command;
+  remote::Command command;
   std::string replica = {};  ///< its name, unless it is the first
   bool is_launcher = false;
 
@@ -102,7 +102,7 @@ class LogFinder {
         if (replica.name != name_ && replica.replica_of != name_) break;
         auto command =
             deploy::logs_command(remote_.scope().cluster, model_, replica.name, host, log_options());
-        if (options_.logs.previous > 0) command.user = deploy::Command::User::root;
+        if (options_.logs.previous > 0) command.user = remote::Command::User::root;
         sources.push_back({host, command, replica.name == name_ ? "" : replica.name});
       }
     }
@@ -112,7 +112,7 @@ class LogFinder {
   /// A launcher on a host is the deployed one. Only one on this machine needs the generated files.
   Result<LogSource> of_launcher(const topology::Launcher& launcher, const std::string& name) const {
     const auto directory = launcher.is_local ? "" : deploy::deployed_tree(remote_.scope().cluster);
-    deploy::Command command{deploy::concat({{fmt::format("{}{}/launch.sh", directory, launcher.engine)},
+    remote::Command command{deploy::concat({{fmt::format("{}{}/launch.sh", directory, launcher.engine)},
                                             launcher.arguments,
                                             {"--logs", name},
                                             log_options()})};
@@ -126,7 +126,7 @@ class LogFinder {
     if (full->sink.has_errors()) return Failure{"the project has errors; see `herdc check`"};
     command.files =
         deploy::launcher_files((*select_cluster(full->compilation, options_))->tree, launcher.engine);
-    command.user = deploy::Command::User::any;
+    command.user = remote::Command::User::any;
     return LogSource{.host = launcher.hosts.front(), .command = command, .is_launcher = true};
   }
 

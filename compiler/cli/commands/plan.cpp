@@ -83,16 +83,16 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
   }
 }
 
-bool changes_something(const std::vector<diff::ClusterPlan>& cluster_plans) {
-  return std::any_of(cluster_plans.begin(), cluster_plans.end(), [](const diff::ClusterPlan& chapter) {
+bool changes_something(const std::vector<diff::ClusterPreview>& clusters) {
+  return std::any_of(clusters.begin(), clusters.end(), [](const diff::ClusterPreview& chapter) {
     return !chapter.moves.empty() ||
-           std::any_of(chapter.steps.begin(), chapter.steps.end(), [](const diff::Step& step) {
-             return step.action != diff::Action::keep || !step.changes.empty();
+           std::any_of(chapter.resource_changes.begin(), chapter.resource_changes.end(), [](const diff::ResourceChange& planned) {
+             return planned.action != diff::Action::keep || !planned.changes.empty();
            });
   });
 }
 
-std::string show(const diff::Plan& plan, const std::string& format) {
+std::string show(const diff::Preview& plan, const std::string& format) {
   if (format == "json") return diff::json(plan);
   return format == "markdown" ? diff::markdown(plan) : diff::text(plan);
 }
@@ -181,14 +181,14 @@ int run_plan(const Options& options, Environment& environment) {
   auto accounted = options.changeable_volumes;
   accounted.insert(accounted.end(), options.moved_volumes.begin(), options.moved_volumes.end());
   accounted.insert(accounted.end(), options.restored_volumes.begin(), options.restored_volumes.end());
-  const auto cluster_plans = compare(before, now, accounted);
-  environment.out << show({cluster_plans, notes, all_findings(*before.run, *now.run)}, options.format);
+  const auto clusters = compare(before, now, accounted);
+  environment.out << show({clusters, notes, all_findings(*before.run, *now.run)}, options.format);
   for (const auto* run : {now.run.get(), before.run.get()}) show_plan_diagnostics(*run, options, environment);
   const int code = exit_code_of(*now.run);
   for (auto* side : {&before, &now}) {
     environment.retained.push_back(std::make_shared<Traced>(std::move(*side)));
   }
-  return code == exit_success && options.exit_code && changes_something(cluster_plans) ? exit_findings : code;
+  return code == exit_success && options.exit_code && changes_something(clusters) ? exit_findings : code;
 }
 
 }  // namespace herdc::cli

@@ -62,13 +62,13 @@ Status write_files(const artifact::Tree& files, const fs::path& directory) try {
 
 /// Decrypts the secrets for which HERD_SECRETS has no local value into `directory`, which is private.
 Status write_vault_secrets(std::map<std::string, backend::Deployment::Secret> sources,
-                           const fs::path& directory, const deploy::SecretSettings& settings,
+                           const fs::path& directory, const remote::SecretSettings& settings,
                            const Environment& environment) {
   const fs::path overrides = environment.variable("HERD_SECRETS").value_or("");
   std::erase_if(sources,
                 [&](const auto& entry) { return !overrides.empty() && fs::exists(overrides / entry.first); });
   const platform::InterruptCounter interrupts;  // so that a prompt restores the terminal
-  const auto secrets = deploy::resolve_secrets(sources, settings, environment);
+  const auto secrets = remote::resolve_secrets(sources, settings, environment);
   if (!secrets) return secrets.failure();
   fs::create_directory(directory / "secrets", directory);
   for (const auto& [name, value] : *secrets) {

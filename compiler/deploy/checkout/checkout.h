@@ -17,7 +17,7 @@ class Checkout {
   struct Settings {
     tools::CompileSettings compile;
     pin::Settings pins;
-    SecretSettings secrets;
+    remote::SecretSettings secrets;
     tools::ReadSettings images;
     std::string output_directory;  ///< the parent of the generated directories
     bool is_dry_run = false;       ///< herd.lock changes only in memory, and no file is written

@@ -31,11 +31,11 @@ Names scheduler_secrets(const Deployment& cluster) {
 
 }  // namespace
 
-SecretSources take_missing_secrets(SecretSources& sources, const SecretSettings& settings,
+SecretSources take_missing_secrets(SecretSources& sources, const remote::SecretSettings& settings,
                                    const platform::Environment& environment) {
   SecretSources missing;
   for (const auto& [name, source] : sources) {
-    if (lacks_generated_value(source, settings, environment)) missing[name] = source;
+    if (remote::lacks_generated_value(source, settings, environment)) missing[name] = source;
   }
   std::erase_if(sources, [&](const auto& entry) { return missing.contains(entry.first); });
   return missing;
@@ -73,7 +73,7 @@ Status require_new_secrets(const SecretSources& missing, const Hosts& hosts) {
   return success();
 }
 
-Status generate_secret(const Deployment::Secret& source, const SecretSettings& settings,
+Status generate_secret(const Deployment::Secret& source, const remote::SecretSettings& settings,
                        platform::Environment& environment) {
   const auto& root = settings.directory;
   const auto& path = source.generated_file;
@@ -91,7 +91,7 @@ Status generate_secret(const Deployment::Secret& source, const SecretSettings& s
     return Failure{
         fmt::format("cannot generate {}, because git would not ignore it; add it to {}", path, ignore_file)};
   }
-  return platform::create_file({root, path}, random_secret() + "\n", 0600);
+  return platform::create_file({root, path}, remote::random_secret() + "\n", 0600);
 }
 
 }  // namespace herdc::deploy

@@ -10,7 +10,7 @@ namespace herdc::deploy {
 using SecretSources = std::map<std::string, Deployment::Secret>;
 
 /// Removes the secrets that have neither a file nor a variable from `sources`, and returns them.
-SecretSources take_missing_secrets(SecretSources& sources, const SecretSettings& settings,
+SecretSources take_missing_secrets(SecretSources& sources, const remote::SecretSettings& settings,
                                    const platform::Environment& environment);
 
 /// Returns the failure for `missing` secrets that are not generated because of `reason`.
@@ -21,7 +21,7 @@ Status require_new_secrets(const SecretSources& missing, const Hosts& hosts);
 
 /// Writes a random value to the file of a secret, which only its owner can read. Makes git ignore its
 /// directory if that is new. Fails if git would not ignore the file.
-Status generate_secret(const Deployment::Secret& source, const SecretSettings& settings,
+Status generate_secret(const Deployment::Secret& source, const remote::SecretSettings& settings,
                        platform::Environment& environment);
 
 }  // namespace herdc::deploy

@@ -111,12 +111,12 @@ Words job_options(const HostClient::JobRun& run) {
   return concat({word_if(run.is_dry_run, "--dry-run"), {"--"}, run.arguments});
 }
 
-File entry_file(const HistoryEntry& entry) {
+remote::File entry_file(const HistoryEntry& entry) {
   return {json::write_line(to_json(entry))};
 }
 
-File one_per_line(const Names& names) {
-  File file;
+remote::File one_per_line(const Names& names) {
+  remote::File file;
   for (const auto& name : names) file.bytes += name + "\n";
   return file;
 }
@@ -184,13 +184,13 @@ std::chrono::seconds HostClient::time_limit(Duration duration) const {
   HERDC_UNREACHABLE("each duration has a time limit");
 }
 
-Command HostClient::limited(Duration duration, Command command) const {
+remote::Command HostClient::limited(Duration duration, remote::Command command) const {
   command.limits.time = time_limit(duration);
   command.tolerated_interrupts = tolerated_interrupts_;
   return command;
 }
 
-Result<platform::ProgramResult> HostClient::send(Command command, const LogHandler& on_log,
+Result<platform::ProgramResult> HostClient::send(remote::Command command, const LogHandler& on_log,
                                                  bool is_local) const {
   std::string output, log;
   if (on_log) {
@@ -206,18 +206,18 @@ Result<platform::ProgramResult> HostClient::send(Command command, const LogHandl
   return result;
 }
 
-ReportAnswer HostClient::call(Duration duration, Command command) const {
+ReportAnswer HostClient::call(Duration duration, remote::Command command) const {
   return parse_answer(send(limited(duration, std::move(command)), on_wait_));
 }
 
-TextAnswer HostClient::read(Command command, Duration duration) const {
+TextAnswer HostClient::read(remote::Command command, Duration duration) const {
   auto result = hosts_.run(name(), limited(duration, std::move(command)));
   if (!result) return {{.log = result.failure().message}};
   if (result->exit_code != 0) return {{result->exit_code, result->errors}};
   return {Answer::success(), std::move(result->output)};
 }
 
-ReportAnswer HostClient::in_release(const std::string& operation, const Words& arguments, Files files) const {
+ReportAnswer HostClient::in_release(const std::string& operation, const Words& arguments, remote::Files files) const {
   return call(Duration::change, {concat({{operation, hosts_.release(name())}, arguments}), std::move(files)});
 }
 
@@ -245,7 +245,7 @@ Answer HostClient::renew_lock() const {
 }
 
 Answer HostClient::unlock(const Records& records) const {
-  Files files;
+  remote::Files files;
   if (!records.record.empty()) files["record"] = {records.record};
   if (!records.builds.empty()) files["builds"] = {records.builds};
   if (records.entry) {
@@ -311,7 +311,7 @@ ReportAnswer HostClient::run_probe(const Words& entries) const {
 
 ReportAnswer HostClient::probe(ProbeMode mode, const std::optional<Locking>& locking) const {
   const auto& scope = hosts_.scope;
-  auto files = mode == ProbeMode::plan ? hosts_.secret_files(host_secrets(scope, host_)) : Files{};
+  auto files = mode == ProbeMode::plan ? hosts_.secret_files(host_secrets(scope, host_)) : remote::Files{};
   if (!hosts_.is_machine(name())) {
     for (const auto& launcher : scope.cluster.launchers) {
       if (scope.host_of(launcher) == name()) {
@@ -440,7 +440,7 @@ Answer HostClient::save_image(const std::string& id, std::ostream& base64) const
       base64 << line << '\n';
     }
   };
-  const Command command{.words = {"save_image", id}, .on_line = on_line, .limits = limits_for_images};
+  const remote::Command command{.words = {"save_image", id}, .on_line = on_line, .limits = limits_for_images};
   const auto result = hosts_.run(name(), limited(Duration::change, command));
   return result ? Answer{result->exit_code, log} : Answer{.log = result.failure().message};
 }
@@ -459,11 +459,11 @@ Words HostClient::update_options(const Service& service) const {
                  word_if(service.is_ensemble, "--require-peers")});
 }
 
-Files HostClient::secrets_for(const Script& script) const {
-  return script.is_deployed ? Files{} : hosts_.secret_files(script.service.secrets);
+remote::Files HostClient::secrets_for(const Script& script) const {
+  return script.is_deployed ? remote::Files{} : hosts_.secret_files(script.service.secrets);
 }
 
-ServiceAnswer HostClient::run_script(const Script& script, const Words& options, Files secrets) const {
+ServiceAnswer HostClient::run_script(const Script& script, const Words& options, remote::Files secrets) const {
   const auto operation = script.is_deployed ? "run_deployed" : "run";
   const auto target = script.is_deployed ? script.service.name : script_path(script.service);
   return service_answer(in_release(operation, concat({{target}, options}), std::move(secrets)));
@@ -601,7 +601,7 @@ Answer HostClient::exclude(const Service& proxy, const Names& drained) const {
 
 // --- Launchers and jobs ---
 
-ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& arguments, Files secrets,
+ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& arguments, remote::Files secrets,
                                        const LogHandler& on_log) const {
   auto command = limited(Duration::job, {.words = {}, .files = std::move(secrets)});
   if (launcher.is_local) {
@@ -701,13 +701,13 @@ Answer HostClient::confirm_boot(System system) const {
               {{"rebooted", hosts_.lock_owner, system == System::reinstalled ? "--reinstalled" : ""}});
 }
 
-Files HostClient::installer_files() const {
+remote::Files HostClient::installer_files() const {
   const auto& cluster = hosts_.scope.cluster;
   Names stateless;
   for (const auto& service : cluster.services) {
     if (!service.keeps_data && !service.is_replicated) stateless.insert(service.name);
   }
-  Files files = {{"stateless", one_per_line(stateless)},
+  remote::Files files = {{"stateless", one_per_line(stateless)},
                  {"task-paths", one_per_line(host_.is_agent ? cluster.task_paths : Names{})},
                  {"kept-files", one_per_line(cluster.secret_paths)}};
   for (auto& [path, file] :

@@ -277,31 +277,31 @@ class HostClient {
     transfer,  ///< of a volume, which may have any size
   };
   std::chrono::seconds time_limit(Duration duration) const;
-  Command limited(Duration duration, Command command) const;
+  remote::Command limited(Duration duration, remote::Command command) const;
 
   /// Runs a command on the host, or else on this machine. Passes its log to `on_log` too, if that is set.
-  Result<platform::ProgramResult> send(Command command, const LogHandler& on_log,
+  Result<platform::ProgramResult> send(remote::Command command, const LogHandler& on_log,
                                        bool is_local = false) const;
   /// Runs an operation that prints a report.
-  ReportAnswer call(Duration duration, Command command) const;
+  ReportAnswer call(Duration duration, remote::Command command) const;
   /// Runs an operation that prints a file.
-  TextAnswer read(Command command, Duration duration = Duration::query) const;
+  TextAnswer read(remote::Command command, Duration duration = Duration::query) const;
   /// Runs an operation whose first argument is the release.
-  ReportAnswer in_release(const std::string& operation, const Words& arguments, Files files = {}) const;
+  ReportAnswer in_release(const std::string& operation, const Words& arguments, remote::Files files = {}) const;
   /// Runs `probe` without the lock and without secrets.
   ReportAnswer run_probe(const Words& entries) const;
   Words probe_entries(ProbeMode mode) const;
   Words status_entries(const Names& services) const;
   Words update_options(const Service& service) const;
-  ServiceAnswer run_script(const Script& script, const Words& options, Files secrets = {}) const;
-  Files secrets_for(const Script& script) const;
+  ServiceAnswer run_script(const Script& script, const Words& options, remote::Files secrets = {}) const;
+  remote::Files secrets_for(const Script& script) const;
   /// Runs a launcher on this machine, or else in the release on its host. The latter requires the lock.
-  ReportAnswer call_launcher(const Launcher& launcher, const Words& arguments, Files secrets,
+  ReportAnswer call_launcher(const Launcher& launcher, const Words& arguments, remote::Files secrets,
                              const LogHandler& on_log) const;
   ReportAnswer change_workloads(const Launcher& launcher, const Words& options,
                                 const LogHandler& on_log) const;
   Answer run_sent_launcher(const Launcher& launcher, const Words& arguments) const;
-  Files installer_files() const;
+  remote::Files installer_files() const;
 
   const Hosts& hosts_;
   const Deployment::Host& host_;

@@ -13,9 +13,9 @@ namespace herdc::deploy {
 namespace {
 
 /// Returns the host script and the modules that it imports, below tree/.
-Files host_script_files(const artifact::Tree& tree) {
+remote::Files host_script_files(const artifact::Tree& tree) {
   static const auto modules = runtime::paths_for(backend::host_script_module);
-  Files files;
+  remote::Files files;
   for (const auto& [path, file] : tree.artifacts) {
     if (path == backend::host_script || modules.contains(path)) {
       files["tree/" + path] = {file.bytes, file.executable};
@@ -41,13 +41,13 @@ Words concat(std::initializer_list<Words> lists) {
   return all;
 }
 
-Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
-             Secrets secrets)
+Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, remote::Transport& transport,
+             remote::Secrets secrets)
     : scope(scope),
       settings(settings),
       lock_owner(describe_owner()),
       tree_(tree),
-      host_script_(std::make_shared<SharedFiles>(host_script_files(tree))),
+      host_script_(std::make_shared<remote::SharedFiles>(host_script_files(tree))),
       transport_(transport),
       secrets_(std::move(secrets)),
       token_(platform::random_hex(32)) {
@@ -79,7 +79,7 @@ Names Hosts::machines() const {
   return names;
 }
 
-Result<platform::ProgramResult> Hosts::run(const std::string& host, Command command) const {
+Result<platform::ProgramResult> Hosts::run(const std::string& host, remote::Command command) const {
   const auto script = std::string("tree/") + backend::host_script;
   command.words = concat({{script, scope.cluster.name, scope.cluster.identity, host, token_}, command.words});
   command.shared = host_script_;
@@ -93,8 +93,8 @@ std::string Hosts::stream_command(const std::string& host, const Words& operatio
   return transport_.shell_command(hosts_.at(host), concat({call, operation}));
 }
 
-Result<platform::ProgramResult> Hosts::run_locally(const std::string& host, Command command) const {
-  command.user = Command::User::any;
+Result<platform::ProgramResult> Hosts::run_locally(const std::string& host, remote::Command command) const {
+  command.user = remote::Command::User::any;
   return transport_.run(hosts_.at(host), command);
 }
 
@@ -117,28 +117,28 @@ std::string Hosts::release(const std::string& host) const {
   return sha256(checksums(release_paths(scope.cluster, hosts_.at(host), tree_))).substr(0, 16);
 }
 
-Files Hosts::release_files(const std::string& host) const {
+remote::Files Hosts::release_files(const std::string& host) const {
   const auto paths = release_paths(scope.cluster, hosts_.at(host), tree_);
   auto files = generated(paths, "tree/");
   files["tree/SHA256SUMS"] = {checksums(paths)};
   return files;
 }
 
-Files Hosts::generated(const Names& paths, const std::string& prefix) const {
-  Files files;
+remote::Files Hosts::generated(const Names& paths, const std::string& prefix) const {
+  remote::Files files;
   for (const auto& path : paths) {
     files[prefix + path] = {tree_.artifacts.at(path).bytes, tree_.artifacts.at(path).executable};
   }
   return files;
 }
 
-Files Hosts::secret_files(const Names& names) const {
-  Files files = {{"secrets/.keep", {}}};  // the directory tells the scripts that this is a deployment
+remote::Files Hosts::secret_files(const Names& names) const {
+  remote::Files files = {{"secrets/.keep", {}}};  // the directory tells the scripts that this is a deployment
   for (const auto& name : names) files["secrets/" + name] = {secrets_.at(name)};
   return files;
 }
 
-Files Hosts::local_files(const Deployment::Launcher& launcher) const {
+remote::Files Hosts::local_files(const Deployment::Launcher& launcher) const {
   return launcher_files(tree_, launcher.engine);
 }
 
@@ -240,8 +240,8 @@ std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope) {
   return sources;
 }
 
-Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
-  Files files;
+remote::Files launcher_files(const artifact::Tree& tree, std::string_view engine) {
+  remote::Files files;
   for (const auto& [path, file] : tree.artifacts) {
     if (path.starts_with(std::string(engine) + "/")) files[path] = {file.bytes, file.executable};
   }

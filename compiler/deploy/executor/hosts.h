@@ -2,8 +2,8 @@
 
 #include "compiler/deploy/executor/events.h"
 #include "compiler/deploy/planner/planner.h"
-#include "compiler/deploy/secrets/secrets.h"
-#include "compiler/deploy/transport/transport.h"
+#include "compiler/remote/secrets.h"
+#include "compiler/remote/transport.h"
 
 namespace herdc::deploy {
 
@@ -27,8 +27,8 @@ struct Settings {
 /// operations. Several threads may use it at once.
 class Hosts {
  public:
-  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, Transport& transport,
-        Secrets secrets = {});
+  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, remote::Transport& transport,
+        remote::Secrets secrets = {});
 
   /// Continues the deployment of `other`, under its lock, for another scope of the same cluster.
   Hosts(const Hosts& other, const Scope& scope);
@@ -52,9 +52,9 @@ class Hosts {
   }
 
   /// Runs the host script. The words of `command` are an operation and its arguments.
-  Result<platform::ProgramResult> run(const std::string& host, Command command) const;
+  Result<platform::ProgramResult> run(const std::string& host, remote::Command command) const;
   /// Runs a script on this machine, for a launcher that needs no host.
-  Result<platform::ProgramResult> run_locally(const std::string& host, Command command) const;
+  Result<platform::ProgramResult> run_locally(const std::string& host, remote::Command command) const;
 
   /// Returns a Bash command that connects its standard streams to the Docker engine of a host.
   std::string engine_tunnel(const std::string& host) const {
@@ -70,15 +70,15 @@ class Hosts {
   /// Returns the name of a host's release.
   std::string release(const std::string& host) const;
   /// Returns that release, below `tree/`.
-  Files release_files(const std::string& host) const;
+  remote::Files release_files(const std::string& host) const;
   /// Returns generated files, with `prefix` before their paths.
-  Files generated(const Names& paths, const std::string& prefix = "") const;
+  remote::Files generated(const Names& paths, const std::string& prefix = "") const;
   /// Returns the values of secrets, below `secrets/`.
-  Files secret_files(const Names& names) const;
+  remote::Files secret_files(const Names& names) const;
   /// Returns the SHA256SUMS of generated files.
   std::string checksums(const Names& paths) const;
   /// Returns the files of a launcher that runs on this machine.
-  Files local_files(const Deployment::Launcher& launcher) const;
+  remote::Files local_files(const Deployment::Launcher& launcher) const;
   /// Replaces each line of a secret that is long enough not to occur by chance, as runtime/common/capture.sh
   /// does on a host.
   std::string redact(std::string text) const;
@@ -98,9 +98,9 @@ class Hosts {
 
  private:
   const artifact::Tree& tree_;
-  const std::shared_ptr<const SharedFiles> host_script_;
-  Transport& transport_;
-  const Secrets secrets_;
+  const std::shared_ptr<const remote::SharedFiles> host_script_;
+  remote::Transport& transport_;
+  const remote::Secrets secrets_;
   const std::string token_;  ///< random; identifies this run as the holder of the locks
   std::map<std::string, Deployment::Host> hosts_;
   std::map<std::string, std::string> digests_;  ///< of the generated files, by path
@@ -116,6 +116,6 @@ Names host_secrets(const Scope& scope, const Deployment::Host& host);
 std::map<std::string, Deployment::Secret> needed_secrets(const Scope& scope);
 
 /// Returns the files of a launcher that runs on this machine.
-Files launcher_files(const artifact::Tree& tree, std::string_view engine);
+remote::Files launcher_files(const artifact::Tree& tree, std::string_view engine);
 
 }  // namespace herdc::deploy

@@ -50,7 +50,7 @@ Status write_build_directory(const artifact::Tree& tree, const std::string& dire
 /// Writes the passwords to `in_memory` and a program to `copy`, and returns the variables that refer to them.
 Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& build,
                                       const std::string& in_memory, const std::string& copy) {
-  Files files;
+  remote::Files files;
   for (const auto& [name, value] : build.passwords) files[join_path(in_memory, name)] = {value};
   Words variables = {"HERD_CALLER=herdc", "HERD_SECRETS=" + in_memory};
   if (!build.host.empty()) {
@@ -157,7 +157,7 @@ class ImageSender {
 
 }  // namespace
 
-Status write_file(const std::string& path, const File& file) {
+Status write_file(const std::string& path, const remote::File& file) {
   fs::create_directories(parent_path(path));
   auto written = platform::replace_cache_file(path, file.bytes);
   if (written) fs::permissions(path, fs::perms(file.is_executable ? 0755 : 0644));

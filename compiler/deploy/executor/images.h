@@ -7,7 +7,7 @@
 namespace herdc::deploy {
 
 /// Writes a file on this machine, and creates its directory.
-Status write_file(const std::string& path, const File& file);
+Status write_file(const std::string& path, const remote::File& file);
 
 /// One run of images/build.sh, which builds for the architecture of its Docker engine.
 struct ImageBuild {
@@ -15,7 +15,7 @@ struct ImageBuild {
   /// runs in a private copy of that, so nothing else in it is executed or enters an image.
   std::string directory;
   Words options;
-  Secrets passwords;  ///< of the registries
+  remote::Secrets passwords;  ///< of the registries
   std::string host;   ///< the host whose engine is used; empty for the local engine
   /// The recorded images that the new ones are built on. Those that the engine lacks are loaded into it.
   std::vector<Deployment::Image> parents;

@@ -2,7 +2,7 @@
 
 #include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/executor/image_archives.h"
-#include "compiler/deploy/executor/journal.h"
+#include "compiler/deploy/executor/host_history.h"
 
 namespace herdc::deploy {
 

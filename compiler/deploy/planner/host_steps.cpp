@@ -296,9 +296,9 @@ void choose_surges(Draft& draft) {
                             : peers.contains(step.host) && peers.size() <= service.batch_size;
     });
     if (!is_needed) continue;
-    update->surges = service.overlap_obstacle.empty();
+    update->surges = service.overlap_blocker.empty();
     step.details.push_back(update->surges ? "the new container starts first"
-                                          : "it stops first, because " + service.overlap_obstacle);
+                                          : "it stops first, because " + service.overlap_blocker);
   }
 }
 

@@ -280,7 +280,7 @@ class MaintenancePlanner {
 
   // --- Reinstalling ---
 
-  /// Returns whether to reinstall a host. Adds a refusal for each obstacle, unless --outdated skips it.
+  /// Returns whether to reinstall a host. Adds a refusal for each blocker, unless --outdated skips it.
   bool check_reinstallation(const Host& host) {
     const auto* installed = draft_.find<OsReport>(host.name);
     if (change_.skips_current && (!host.os || installed == nullptr)) return false;
@@ -292,36 +292,36 @@ class MaintenancePlanner {
       }
       return false;
     }
-    Report::Strings obstacles;
+    Report::Strings blockers;
     if (!host.os) {
-      obstacles = {"it needs a `mac` and an `os`, and the cluster a `pxe` block"};
+      blockers = {"it needs a `mac` and an `os`, and the cluster a `pxe` block"};
     } else if (installed == nullptr) {
-      obstacles = {"herdc did not install it; see \"Replace or reinstall a machine\" in the documentation"};
+      blockers = {"herdc did not install it; see \"Replace or reinstall a machine\" in the documentation"};
     } else if (runs_herdc(host)) {
-      obstacles = {"herdc runs on it; run the command on another machine"};
+      blockers = {"herdc runs on it; run the command on another machine"};
     } else {
-      obstacles = installed->notes;
+      blockers = installed->notes;
     }
     if (cluster_.encryption.has_value() != (draft_.find<TunnelReport>(host.name) != nullptr)) {
-      obstacles.emplace_back("`encryption` has changed; run `herdc deploy` first");
+      blockers.emplace_back("`encryption` has changed; run `herdc deploy` first");
     }
     for (const auto& name : {host.group, host.os ? host.os->publisher : ""}) {
-      if (cluster_.unpinned.contains(name)) obstacles.push_back(name + " lacks a pin; run `herdc lock`");
+      if (cluster_.unpinned.contains(name)) blockers.push_back(name + " lacks a pin; run `herdc lock`");
     }
     for (const auto& service : cluster_.services) {
       if (service.runs_on(host.name) && cluster_.unpinned.contains(service.name)) {
-        obstacles.push_back(service.name + " lacks a pin; run `herdc lock`");
+        blockers.push_back(service.name + " lacks a pin; run `herdc lock`");
       }
     }
-    for (const auto& obstacle : obstacles) {
-      plan_.refusals.push_back(fmt::format("cannot reinstall {}: {}", host.name, obstacle));
+    for (const auto& blocker : blockers) {
+      plan_.refusals.push_back(fmt::format("cannot reinstall {}: {}", host.name, blocker));
     }
-    return obstacles.empty();
+    return blockers.empty();
   }
 
   void plan_reinstallation(const Host& host) {
     if (!check_reinstallation(host)) return;
-    HERDC_ASSERT(host.os.has_value(), "a host without an operating system has an obstacle");
+    HERDC_ASSERT(host.os.has_value(), "a host without an operating system has a blocker");
     const auto& os = *host.os;
     const bool was_drained = drained_.contains(host.name);
     add_stage({{.work = FetchOs{&os}, .host = host.name, .action = "download", .is_implied = true}});

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "compiler/diff/plan.h"
+#include "compiler/diff/preview.h"
 #include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/hash.h"

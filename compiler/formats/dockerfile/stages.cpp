@@ -150,7 +150,7 @@ class StageResolver {
 
   void add_step(const Instruction& instruction) {
     auto& variables = scopes_.back().variables;
-    Step step{&instruction, written_operands(instruction), {}};
+    StageInstruction step{&instruction, written_operands(instruction), {}};
     for (auto& operand : step.operands) {
       if (auto text = expand(operand.text, lookup_in(variables), instruction.escape, Unset::kept)) {
         operand.text = std::move(*text);

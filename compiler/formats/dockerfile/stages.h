@@ -10,7 +10,7 @@
 /// The stages of a Dockerfile, with variables expanded and references to other stages resolved.
 namespace herdc::dockerfile {
 
-struct Step {
+struct StageInstruction {
   const Instruction* instruction;  ///< Points into the `File`. For ONBUILD, this is the trigger.
   /// The sources of COPY and ADD other than here-documents, the context paths that RUN mounts, or the
   /// argument of WORKDIR or USER. Variables are expanded; one that the file does not declare remains as
@@ -24,7 +24,7 @@ struct BuildStage {
   std::string name;                   ///< In lowercase; empty if the stage has no name.
   std::optional<std::size_t> parent;  ///< The stage that FROM names, if any.
   bool starts_empty = false;          ///< True if the stage or its first ancestor is `FROM scratch`.
-  std::vector<Step> steps;
+  std::vector<StageInstruction> steps;
 };
 
 struct Build {

@@ -384,7 +384,7 @@ EvalResult library_member(Evaluator& ev, const Module& library, const std::strin
   return evaluate_symbol(ev, entry->second, name.text, {&library}, name.span, frame);
 }
 
-const ast::Name* step_name(const ast::Step& step) {
+const ast::Name* step_name(const ast::Selector& step) {
   return std::get_if<ast::Name>(&step.value);
 }
 
@@ -483,14 +483,14 @@ EvalResult value_attribute(Evaluator& ev, const Value& value, const std::string&
   return std::nullopt;
 }
 
-EvalResult apply_step(Evaluator& ev, const Value& value, const ast::Step& step, const Frame& frame) {
+EvalResult apply_step(Evaluator& ev, const Value& value, const ast::Selector& step, const Frame& frame) {
   if (const auto* name = step_name(step)) return value_attribute(ev, value, name->text, name->span, frame);
   const auto key = evaluate(ev, *std::get<ast::Box<ast::Expr>>(step.value), frame);
   return key ? subscript(ev, value, *key, step.span, frame) : std::nullopt;
 }
 
 /// Applies the step that follows a map field, as in `x.env["A"]` or `x.ports.client`.
-EvalResult apply_entry_step(Evaluator& ev, DeclId id, const schema::Field& field, const ast::Step& step,
+EvalResult apply_entry_step(Evaluator& ev, DeclId id, const schema::Field& field, const ast::Selector& step,
                             const Frame& frame) {
   if (const auto* name = step_name(step)) return instance_entry(ev, id, field, name->text, name->span, frame);
   const auto key = evaluate(ev, *std::get<ast::Box<ast::Expr>>(step.value), frame);

@@ -87,7 +87,7 @@ class TargetFinder {
   }
 
  private:
-  bool follow(const ast::Step& step, Target& target) {
+  bool follow(const ast::Selector& step, Target& target) {
     const auto& at = *target.block_decl;
     if (const auto* name = std::get_if<ast::Name>(&step.value)) {
       const auto* entry = owned_of(at, name->text);
@@ -261,7 +261,7 @@ class CycleFinder {
   }
 
  private:
-  struct Step {
+  struct Visit {
     const BlockDecl* component;
     std::vector<BlockDecl*> uses;  ///< the component and its nested blocks, where they have a `from`
     std::size_t next = 0;
@@ -269,7 +269,7 @@ class CycleFinder {
 
   void enter(BlockDecl& component) {
     if (done_.contains(&component)) return;
-    Step step{&component, {}};
+    Visit step{&component, {}};
     std::vector<BlockDecl*> open{&component};
     while (!open.empty()) {
       auto* at = open.back();
@@ -282,14 +282,14 @@ class CycleFinder {
   }
 
   bool is_open(const BlockDecl& component) const {
-    return std::any_of(path_.begin(), path_.end(), [&](const Step& s) { return s.component == &component; });
+    return std::any_of(path_.begin(), path_.end(), [&](const Visit& s) { return s.component == &component; });
   }
 
   /// Reports the cycle and removes this edge, so that checking can continue.
   void report_error(BlockDecl& use) {
     auto& diagnostic = sink_.report(catalog::component_cycle, use.from->span, use.component->name.text);
     auto step =
-        std::find_if(path_.begin(), path_.end(), [&](const Step& s) { return s.component == use.component; });
+        std::find_if(path_.begin(), path_.end(), [&](const Visit& s) { return s.component == use.component; });
     for (; step + 1 != path_.end(); ++step) {
       const auto& from = *step->uses[step->next - 1];
       diagnostic.with_note(from.from->span, fmt::format("`{}` uses `{}` here", step->component->name.text,
@@ -301,7 +301,7 @@ class CycleFinder {
   }
 
   DiagnosticSink& sink_;
-  std::vector<Step> path_;
+  std::vector<Visit> path_;
   std::set<const BlockDecl*> done_;
 };
 

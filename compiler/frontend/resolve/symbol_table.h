@@ -33,12 +33,12 @@ using Names = std::map<std::string, NameEntry, std::less<>>;
 
 /// The target of a `change` or `remove`: a path to a declaration, or a field of the enclosing block.
 struct Target {
-  struct Step {
+  struct Segment {
     std::string name;
     Span span, declared;
     const ast::Expr* key = nullptr;  ///< selects an element of a collection
   };
-  std::vector<Step> path;
+  std::vector<Segment> path;
   const BlockDecl* block_decl = nullptr;  ///< null if the target is a field or was not found
   std::string field;                      ///< `remove env.X` in a change
   std::string entry;                      ///< "" for the whole field

@@ -155,14 +155,14 @@ struct Negate {
 };
 
 /// `.name` or `[index]`
-struct Step {
+struct Selector {
   Span span;
   std::variant<Name, Box<Expr>> value;
 };
 /// `ops.hosts`, `web["shop"].port`: a primary and at least one step.
 struct Access {
   Box<Expr> object;
-  std::vector<Step> steps;
+  std::vector<Selector> steps;
 };
 
 struct Expr {
@@ -191,7 +191,7 @@ struct ForClause {
 struct Path {
   Span span;
   Name first;
-  std::vector<Step> steps;
+  std::vector<Selector> steps;
 };
 
 /// A type annotation: `list(string)`, `bytes`, `std.x.y`, `"tcp" | "udp"`.

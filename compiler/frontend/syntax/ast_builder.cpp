@@ -85,7 +85,7 @@ ast::Chain build_chain(const Node& node, BuildContext& context) {
   return chain;
 }
 
-ast::Step build_step(const Node& node, BuildContext& context) {
+ast::Selector build_step(const Node& node, BuildContext& context) {
   if (node.children.empty()) return {context.span(node), context.name(node.begin + 1)};
   return {context.span(node), build_boxed(node.children.front(), context)};
 }

@@ -120,7 +120,7 @@ class Dumper {
     line("{} {}", what, path.first.text);
     inside([&] { steps(path.steps); });
   }
-  void steps(const std::vector<Step>& steps) {
+  void steps(const std::vector<Selector>& steps) {
     for (const auto& step : steps) {
       if (const auto* name = std::get_if<Name>(&step.value)) {
         line(".{}", name->text);

@@ -298,7 +298,7 @@ class MatrixBuilder {
   /// During an update, a second container of the service may get the requests, on ports that the host
   /// chooses.
   void add_surge_ports(ServiceView service, PortView routed, Span span) {
-    if (is_private(routed) || !overlap_obstacle(model_, service).empty()) return;
+    if (is_private(routed) || !overlap_blocker(model_, service).empty()) return;
     Socket socket{.protocol = "tcp", .first = first_surge_port};
     for (const auto id : service.on()) socket.addresses.insert(model_.hosts[*id].address);
     const auto name = fmt::format("{}.surge:{}-{}", service->name, socket.first, socket.last);

@@ -7,7 +7,7 @@
 
 namespace herdc::topology {
 
-std::string overlap_obstacle(const model::Model& model, model::ServiceView service) {
+std::string overlap_blocker(const model::Model& model, model::ServiceView service) {
   using enum model::Replication::Mode;
   if (service.network() == "host") return "it uses the network of its host";
   if (service.rolling_update() || ensemble_of(model, service)) {

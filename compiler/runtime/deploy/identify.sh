@@ -50,7 +50,7 @@ take_over() {
   take_over_host "$@"
 }
 
-# print_record SERVICE...: prints the deployment record, which may be that of the rival.
+# print_record SERVICE...: prints the deployment record, which may be that of the conflicting owner.
 print_record() {
   allow_take_over
   admit "$@"

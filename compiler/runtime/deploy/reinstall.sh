@@ -2,12 +2,12 @@
 # Reinstalling the operating system.
 #
 # The running system starts the installer with kexec, and puts everything that it needs into its initramfs. The
-# installer then uses no network. pxe/install/install.sh describes those files. Besides the files that obstacles.sh
+# installer then uses no network. pxe/install/install.sh describes those files. Besides the files that reinstall_blockers.sh
 # names, the caller sends the list `kept-files`.
 import common/capture common/messages common/paths common/report common/this_host docker/client
-import deploy/obstacles deploy/reboot deploy/session host/inventory host/volume_files
+import deploy/reboot deploy/reinstall_blockers deploy/session host/inventory host/volume_files
 
-# Reports the image of a host that herdc has installed, and the obstacles that have been found.
+# Reports the image of a host that herdc has installed, and the blockers that have been found.
 report_os() {
   local name id
   local -a degraded
@@ -16,7 +16,7 @@ report_os() {
   report_string summary "$name"
   report_string image "$id"
   report_list drift "${degraded[@]}"
-  report_list notes "${obstacles[@]}"
+  report_list notes "${reinstall_blockers[@]}"
   print_report os "$host"
 }
 
@@ -28,7 +28,7 @@ print_degraded_arrays() {
 
 # Reports why this host cannot be reinstalled.
 check_reinstall() {
-  find_obstacles
+  find_reinstall_blockers
   report_os
 }
 
@@ -66,8 +66,8 @@ download_os() {
 # --- Starting the installer ---
 
 reinstall_host() {
-  find_obstacles
-  ((${#obstacles[@]} == 0)) || die "$failed" "${obstacles[0]}"
+  find_reinstall_blockers
+  ((${#reinstall_blockers[@]} == 0)) || die "$failed" "${reinstall_blockers[0]}"
 
   trap unload_installer EXIT # otherwise the next reboot would start it
   capture as_log load_installer || die "$failed" "cannot load the installer; nothing was erased"

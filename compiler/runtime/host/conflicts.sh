@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # Deciding whether this deployment may use this host. Several deployments can share a host, but neither a name nor a
-# service. A deployment that stands in the way is called a rival.
+# service.
 import common/lists common/paths common/project common/this_host
 import docker/client docker/containers host/inventory host/records
 
 # The results of find_conflict.
 conflict=''           # why this deployment may not use the host; empty if it may
 claimable=''          # `yes` if herdc should suggest --take-over, as after a rename; it permits nothing
-declare -gA rivals=() # the reason for the conflict with each rival
+declare -gA conflicting_owners=() # the reason for the conflict with each conflicting owner
 unrecorded=()         # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what herdc has deployed without a record
 
 # Tests whether the history names this deployment, this host and this identity.
@@ -16,23 +16,23 @@ is_recorded_owner() { present_owner "$deployment" && [[ $REPLY == "$deployment $
 # find_conflict SERVICE...: sets the variables above, for a deployment that wants to run the services here.
 find_conflict() {
   local directory
-  conflict='' claimable='' rivals=() unrecorded=()
+  conflict='' claimable='' conflicting_owners=() unrecorded=()
   for directory in "$owners"/*; do
     compare_owner "${directory##*/}" "$@"
   done
-  if [[ -z ${rivals[$deployment]-} ]]; then
+  if [[ -z ${conflicting_owners[$deployment]-} ]]; then
     compare_unrecorded "$@"
   fi
-  ((${#rivals[@]} > 0)) || return 0
+  ((${#conflicting_owners[@]} > 0)) || return 0
 
-  join_with '; ' "${rivals[@]}"
+  join_with '; ' "${conflicting_owners[@]}"
   conflict=$REPLY
   if ! can_take_over; then
     claimable=''
   fi
 }
 
-# compare_owner OTHER SERVICE...: makes the deployment OTHER a rival if it has claimed one of the services, or has this
+# compare_owner OTHER SERVICE...: makes the deployment OTHER a conflicting owner if it has claimed one of the services, or has this
 # deployment's name but another identity.
 compare_owner() {
   local other=$1 name other_host other_identity subject=''
@@ -49,9 +49,9 @@ compare_owner() {
   fi
 
   if [[ -n $subject ]]; then
-    rivals[$other]="$subject belongs to $(describe_identity "$other_identity")"
+    conflicting_owners[$other]="$subject belongs to $(describe_identity "$other_identity")"
     if [[ $other_host != "$host" ]]; then
-      rivals[$other]+=", where the host is named $other_host, not $host"
+      conflicting_owners[$other]+=", where the host is named $other_host, not $host"
     fi
     if is_same_project "$other_identity"; then
       claimable=yes
@@ -70,10 +70,10 @@ is_same_project() {
     [[ $other == "${identity%:*}:" ]]      # it had no project ID yet
 }
 
-# compare_unrecorded SERVICE...: adds the rivals that have no record. Their environment is unknown, so everything of the
+# compare_unrecorded SERVICE...: adds the conflicting owners that have no record. Their environment is unknown, so everything of the
 # same cluster conflicts with a first deployment.
 compare_unrecorded() {
-  local -A services_of=() is_rival=()
+  local -A services_of=() is_conflicting=()
   local row other name
   find_unrecorded
   for row in "${unrecorded[@]}"; do
@@ -82,15 +82,15 @@ compare_unrecorded() {
       services_of[$other]+=" $name"
     fi
     if [[ $other == "$deployment" || $other == "$cluster" ]] && ! is_recorded_owner; then
-      is_rival[$other]=yes
+      is_conflicting[$other]=yes
     elif [[ -n $name ]] && is_listed "$name" "${@/#agent:*/agent:}"; then
-      is_rival[$other]=yes
+      is_conflicting[$other]=yes
     fi
   done
 
-  for other in "${!is_rival[@]}"; do
-    rivals[$other]="cluster $other was deployed to this host without an ownership record"
-    rivals[$other]+=" (services:${services_of[$other]:- none})"
+  for other in "${!is_conflicting[@]}"; do
+    conflicting_owners[$other]="cluster $other was deployed to this host without an ownership record"
+    conflicting_owners[$other]+=" (services:${services_of[$other]:- none})"
     claimable=yes
   done
 }
@@ -147,10 +147,10 @@ find_unrecorded_containers() {
 # A take-over renames one deployment. It does not merge two that both have services on this host.
 can_take_over() {
   local -a own_claims=("$owners/$deployment"/services/*)
-  ((${#rivals[@]} <= 1)) || return 1
-  if [[ -n ${rivals[$deployment]-} ]]; then
+  ((${#conflicting_owners[@]} <= 1)) || return 1
+  if [[ -n ${conflicting_owners[$deployment]-} ]]; then
     return 0
   fi
-  # The records of a rival with another name replace this deployment's, which may still guard an old copy of a volume.
+  # The records of a conflicting owner with another name replace this deployment's, which may still guard an old copy of a volume.
   [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"
 }

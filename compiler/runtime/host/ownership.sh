@@ -45,16 +45,16 @@ read_own_history() {
 lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
 
 # Timers and the boot unit run the previous owner's release until a deployment replaces it. If this script is in such a
-# release, this function makes it act for the rival that has taken over. Otherwise it fails.
+# release, this function makes it act for the conflicting owner that has taken over. Otherwise it fails.
 follow_successor() {
-  local rival
+  local other_owner
   local -a lines
-  for rival in "${!rivals[@]}"; do
-    [[ $generated_directory/.. -ef $state_root/releases/$rival ]] || continue
-    has_history "$rival" || continue
-    mapfile -t lines <"$owners/$rival/history"
+  for other_owner in "${!conflicting_owners[@]}"; do
+    [[ $generated_directory/.. -ef $state_root/releases/$other_owner ]] || continue
+    has_history "$other_owner" || continue
+    mapfile -t lines <"$owners/$other_owner/history"
     if is_listed "$deployment $host $identity" "${lines[@]}"; then
-      set_project "$rival" "$identity"
+      set_project "$other_owner" "$identity"
       successor=${lines[-1]}
       assign_owners # find_conflict has listed the containers for the previous name
       return 0

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Taking over a rival's services; see conflicts.sh. No container is touched. The new owner's line of the history is
+# Taking over a conflicting owner's services; see conflicts.sh. No container is touched. The new owner's line of the history is
 # written last, so an interrupted take-over can be repeated.
 import common/files common/messages common/paths common/project common/this_host
 import docker/client host/conflicts host/records
@@ -10,17 +10,17 @@ readonly cannot_merge='a take-over cannot merge deployments, so remove the servi
 # is_lock_active FILE: tests whether a deployment holds this lock and has used it recently.
 is_lock_active() { [[ -s $1 && -z $(find "$1" -mmin "+$lock_minutes") ]]; }
 
-# take_over_host SERVICE...: makes this deployment the owner of everything that its rival has on this host.
+# take_over_host SERVICE...: makes this deployment the owner of everything that its conflicting owner has on this host.
 take_over_host() (
-  local rival lock_file old_name
+  local other_owner lock_file old_name
   lock_records
   find_conflict "$@"
   [[ -n $conflict ]] || exit 0
   can_take_over || die "$could_not_run" "$conflict; $cannot_merge"
-  for rival in "${!rivals[@]}"; do
-    lock_file=$run_root/$rival.deployment
-    if [[ $rival != "$deployment" ]] && is_lock_active "$lock_file"; then
-      die "$could_not_run" "a deployment of $rival is in progress; if it has ended, delete $lock_file"
+  for other_owner in "${!conflicting_owners[@]}"; do
+    lock_file=$run_root/$other_owner.deployment
+    if [[ $other_owner != "$deployment" ]] && is_lock_active "$lock_file"; then
+      die "$could_not_run" "a deployment of $other_owner is in progress; if it has ended, delete $lock_file"
     fi
   done
 
@@ -47,33 +47,33 @@ append_owner() {
   write_record "$deployment/history" "${lines[@]}" "$deployment $host $identity"
 }
 
-# Gives the records of the rival, if there is one, the name of this deployment.
+# Gives the records of the conflicting owner, if there is one, the name of this deployment.
 move_records() {
-  local rival
-  for rival in "${!rivals[@]}"; do
-    record_unrecorded "$rival"
-    if [[ $rival != "$deployment" ]]; then
+  local other_owner
+  for other_owner in "${!conflicting_owners[@]}"; do
+    record_unrecorded "$other_owner"
+    if [[ $other_owner != "$deployment" ]]; then
       rm -rf -- "${owners:?}/$deployment" # it has no services
-      mv -T -- "$owners/$rival" "$owners/$deployment"
+      mv -T -- "$owners/$other_owner" "$owners/$deployment"
     fi
   done
 }
 
-# record_unrecorded RIVAL: writes the records that a rival lacks.
+# record_unrecorded OTHER_OWNER: writes the records that a conflicting owner lacks.
 record_unrecorded() {
-  local rival=$1 row other name id container_name
+  local other_owner=$1 row other name id container_name
   ((${#unrecorded[@]} > 0)) || return 0
   if has_docker_client; then
     require_docker # otherwise the containers would be left out
   fi
   for row in "${unrecorded[@]}"; do
     read -r other name id container_name <<<"$row"
-    if [[ $other == "$rival" && -n $name ]]; then
-      record_service "$rival" "$name" "$id" "$container_name"
+    if [[ $other == "$other_owner" && -n $name ]]; then
+      record_service "$other_owner" "$name" "$id" "$container_name"
     fi
   done
-  if ! has_history "$rival"; then
-    write_record "$rival/history" "$rival $host $rival::unknown"
+  if ! has_history "$other_owner"; then
+    write_record "$other_owner/history" "$other_owner $host $other_owner::unknown"
   fi
 }
 

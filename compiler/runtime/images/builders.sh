@@ -5,7 +5,7 @@ import common/messages docker/client images/catalog images/options
 declare -gA builder_of=()       # by the name of each image that must be built
 declare -gA builder_versions=() # the results of builder_version
 buildkit_support=''             # `present` or `absent`, once has_buildkit has run
-builder_obstacles=()            # why the builders that were checked cannot build the selected image
+builder_blockers=()            # why the builders that were checked cannot build the selected image
 
 # is_older VERSION MINIMUM
 is_older() { ! printf '%s\n' "$2" "$1" | sort --check=quiet --version-sort; }
@@ -38,36 +38,36 @@ builder_version() {
 
 # Records the first builder that can build the selected image. Fails, and logs why, if none can.
 choose_builder() {
-  local builder earlier obstacle
-  builder_obstacles=()
+  local builder earlier blocker
+  builder_blockers=()
   for builder in "${allowed_builders[@]}"; do
-    earlier=${#builder_obstacles[@]}
+    earlier=${#builder_blockers[@]}
     case $builder in
       docker) check_docker_builder ;;
       buildah) check_buildah ;;
     esac
-    ((${#builder_obstacles[@]} == earlier)) || continue
+    ((${#builder_blockers[@]} == earlier)) || continue
 
     builder_of[$selected_name]=$builder
     if ((earlier > 0)); then
-      log "using $builder: ${builder_obstacles[0]}"
+      log "using $builder: ${builder_blockers[0]}"
     fi
     return 0
   done
 
   log_error "no installed builder can build image $selected_name:"
-  for obstacle in "${builder_obstacles[@]}"; do
-    print_line "  | $obstacle" >&2
+  for blocker in "${builder_blockers[@]}"; do
+    print_line "  | $blocker" >&2
   done
   return 1
 }
 
-# The next three functions add to `builder_obstacles`.
+# The next three functions add to `builder_blockers`.
 
 check_docker_builder() {
   ((${#features[@]} > 0)) || return 0
   if ! has_buildkit; then
-    builder_obstacles+=("${features[0]} requires BuildKit, but the docker-buildx plugin is not installed")
+    builder_blockers+=("${features[0]} requires BuildKit, but the docker-buildx plugin is not installed")
   fi
   builder_version docker
   check_features docker "$REPLY"
@@ -75,12 +75,12 @@ check_docker_builder() {
 
 check_buildah() {
   if ! builder_version buildah; then
-    builder_obstacles+=('buildah is not installed')
+    builder_blockers+=('buildah is not installed')
     return 0
   fi
   check_features buildah "$REPLY"
   if [[ ${BUILDAH_ISOLATION-} == chroot ]] && is_hermetic; then
-    builder_obstacles+=('a hermetic build needs a network namespace, which BUILDAH_ISOLATION=chroot does not create')
+    builder_blockers+=('a hermetic build needs a network namespace, which BUILDAH_ISOLATION=chroot does not create')
   fi
 }
 
@@ -95,9 +95,9 @@ check_features() {
     esac
 
     if [[ $minimum == none ]]; then
-      builder_obstacles+=("$feature is not supported by $builder")
+      builder_blockers+=("$feature is not supported by $builder")
     elif is_older "$version" "$minimum"; then
-      builder_obstacles+=("$feature requires $builder $minimum or later, but $version is installed")
+      builder_blockers+=("$feature requires $builder $minimum or later, but $version is installed")
     fi
   done
 }

@@ -107,7 +107,7 @@ command_rollback() {
     find_health
   fi
   prepare_rollback
-  [[ -z $obstacle ]] || abort "$could_not_run" "cannot roll back $id: $obstacle"
+  [[ -z $blocker ]] || abort "$could_not_run" "cannot roll back $id: $blocker"
 
   set_method 'roll back'
   guard_data

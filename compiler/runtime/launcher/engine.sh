@@ -22,7 +22,7 @@
 #   engine_list         Prints NAME KIND for each app and job whose marker is `cluster`, in the order of removal.
 #   engine_has_data     Succeeds if removal would delete persistent volumes.
 #   engine_remove       Removes the app or job with its launch record, and waits.
-#   engine_previous     Prepares the last other configuration that was healthy, or sets `obstacle`.
+#   engine_previous     Prepares the last other configuration that was healthy, or sets `blocker`.
 #   engine_restore      Submits it, and waits.
 #
 # engine_run, engine_logs, engine_exec COMMAND..., engine_drain and engine_undrain implement the options of these names.

@@ -35,9 +35,9 @@ explain_status() {
   set_summary "$summary, $unused stopped with data"
 }
 
-# Prepares the previous version, or sets `obstacle`.
+# Prepares the previous version, or sets `blocker`.
 prepare_rollback() {
-  set_obstacle ''
+  set_blocker ''
   set_declared '' "$declared_count" # the source of the previous version is unknown
   : >"$work/changes"
   choose_count
@@ -66,7 +66,7 @@ give_up() {
     restore_count # with fewer instances than volumes, the scheduler could choose a new, empty one
   fi
   prepare_rollback
-  [[ -z $obstacle ]] || abort "$code" "$id is not rolled back: $obstacle"
+  [[ -z $blocker ]] || abort "$code" "$id is not rolled back: $blocker"
 
   set_method 'roll back'
   set_health ''

@@ -25,7 +25,7 @@ method=''   # keep, add, update in place, replace, restart, run, roll back or re
 count=''    # the number of instances to submit
 drift=''    # explains why that is not the declared count
 record=''   # the new launch record, as JSON
-obstacle='' # why there is no rollback
+blocker='' # why there is no rollback
 
 # The health.
 health=''
@@ -69,7 +69,7 @@ forget_drift() { drift=''; }
 remember_count() { count_before=$live_count; }
 restore_count() { live_count=$count_before; }
 set_method() { method=$1; }
-set_obstacle() { obstacle=$1; }
+set_blocker() { blocker=$1; }
 set_health() { health=$1; }
 set_failures() { failures=$1; }
 set_causes() { causes=$1; }

@@ -89,7 +89,7 @@ test_service() {
   remove_surge
   decide
   require_safe_start
-  if find_test_obstacle; then
+  if find_test_blocker; then
     report_list notes "$service was not tested before its start, because $REPLY"
   else
     require_free_ports
@@ -104,7 +104,7 @@ test_service() {
 
 # Returns in REPLY why the service gets no test, which must change only data that can be discarded.
 # Fails if there is no reason.
-find_test_obstacle() {
+find_test_blocker() {
   local storage
   if [[ -n ${options[skip_test]} ]]; then
     REPLY='of --skip-test'

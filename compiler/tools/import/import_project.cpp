@@ -115,10 +115,10 @@ class ProjectImporter {
       return Failure{"`ssh` was not found; install it with `apt-get install openssh-client`"};
     }
     const platform::InterruptCounter interrupts;
-    deploy::SshTransport transport(request_.ssh);
+    remote::SshTransport transport(request_.ssh);
     // The script calls sudo itself, and only if the user has no access to Docker.
-    const deploy::Command census{.words = {"sh", "-c", std::string(census_script())},
-                                 .user = deploy::Command::User::any,
+    const remote::Command census{.words = {"sh", "-c", std::string(census_script())},
+                                 .user = remote::Command::User::any,
                                  // `docker diff` may list many files, and takes a while.
                                  .limits = {.time = std::chrono::minutes(15), .output_bytes = 64u << 20}};
     std::map<std::string, std::string> outputs;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "compiler/deploy/transport/ssh.h"
+#include "compiler/remote/ssh.h"
 #include "compiler/pipeline/compile.h"
 #include "compiler/support/platform/environment.h"
 #include "compiler/tools/import/draft.h"
@@ -16,7 +16,7 @@ struct Request {
   std::vector<std::string> variables = {};  ///< those of an inventory that become columns
   bool converts_routes = false;             ///< whether a proxy replaces Traefik
   Limits limits = {};
-  deploy::SshSettings ssh = {};
+  remote::SshSettings ssh = {};
 };
 
 struct Outcome {

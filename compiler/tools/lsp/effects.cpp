@@ -11,26 +11,26 @@
 namespace herdc::lsp {
 namespace {
 
-using Steps = std::vector<const diff::Step*>;
+using ResourceChanges = std::vector<const diff::ResourceChange*>;
 
-/// The steps and the diagnostics of a comparison.
-struct Plan {
-  std::vector<diff::ClusterPlan> clusters;
+/// The resource changes and the diagnostics of a comparison.
+struct Comparison {
+  std::vector<diff::ClusterPreview> clusters;
   std::vector<diagnostics::Diagnostic> findings;      ///< about the new sources
   std::vector<diagnostics::Diagnostic> old_findings;  ///< about the old ones
 
-  Plan(const tools::Traced& before, const tools::Traced& after) {
+  Comparison(const tools::Traced& before, const tools::Traced& after) {
     const auto old_mark = before.run->sink.mark(), mark = after.run->sink.mark();
     clusters = tools::compare(before, after, {});
     findings = after.run->sink.take_since(mark);
     old_findings = before.run->sink.take_since(old_mark);
   }
 
-  Steps steps() const {
-    Steps result;
+  ResourceChanges steps() const {
+    ResourceChanges result;
     for (const auto& cluster : clusters) {
-      for (const auto& step : cluster.steps) {
-        if (step.action != diff::Action::keep) result.push_back(&step);
+      for (const auto& planned : cluster.resource_changes) {
+        if (planned.action != diff::Action::keep) result.push_back(&planned);
       }
     }
     return result;
@@ -45,9 +45,9 @@ std::string_view verb_of(diff::Action action) {
 }
 
 /// Formats "replaces 3 containers, reloads 1 proxy", the most disruptive action first.
-std::string summarize(const Steps& steps) {
+std::string summarize(const ResourceChanges& resource_changes) {
   std::map<std::tuple<diff::Action, int, std::string_view>, std::size_t> counts;
-  for (const auto* step : steps) ++counts[{step->action, step->kind->summary_rank, step->kind->noun}];
+  for (const auto* planned : resource_changes) ++counts[{planned->action, planned->kind->summary_rank, planned->kind->noun}];
   std::vector<std::string> parts;
   for (const auto& [key, count] : counts) {
     const auto& [action, rank, noun] = key;
@@ -84,18 +84,18 @@ bool mentions(std::string_view text, const SourceMap& sources, Span item) {
   return false;
 }
 
-/// Returns the causes of a step as one string.
-std::string causes_of(const diff::Step& step) {
-  auto text = step.because.empty() ? step.location : step.because;
-  for (const auto& change : step.changes) text += fmt::format(" {} {}", change.location, change.because);
+/// Returns the causes of a resource change as one string.
+std::string causes_of(const diff::ResourceChange& planned) {
+  auto text = planned.because.empty() ? planned.location : planned.because;
+  for (const auto& change : planned.changes) text += fmt::format(" {} {}", change.location, change.because);
   return text;
 }
 
-/// Returns the top-level declaration that a step concerns, or else the cluster.
-Span declaration_of(const diff::Step& step, const model::Model& model) {
+/// Returns the top-level declaration that a resource change concerns, or else the cluster.
+Span declaration_of(const diff::ResourceChange& planned, const model::Model& model) {
   for (const auto& declaration : model.declarations) {
-    if (declaration.name == step.name && !declaration.library &&
-        std::ranges::count(step.kind->declared_by, declaration.kind) > 0) {
+    if (declaration.name == planned.name && !declaration.library &&
+        std::ranges::count(planned.kind->declared_by, declaration.kind) > 0) {
       const auto* outermost = &declaration;
       while (outermost->owner.valid() && model[outermost->owner].kind != schema::BlockType::cluster) {
         outermost = &model[outermost->owner];
@@ -142,11 +142,11 @@ std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after
   std::ranges::copy_if(items, std::back_inserter(changed),
                        [&](Span item) { return !old_items.contains(now.sources.text(item)); });
 
-  const Plan plan(before, after);
-  std::map<Span, Steps> effects;
-  for (const auto* step : plan.steps()) {
-    const auto causes = causes_of(*step);
-    const auto declared = declaration_of(*step, now.lowered.project_model());
+  const Comparison plan(before, after);
+  std::map<Span, ResourceChanges> effects;
+  for (const auto* planned : plan.steps()) {
+    const auto causes = causes_of(*planned);
+    const auto declared = declaration_of(*planned, now.lowered.project_model());
     std::vector<Span> targets;
     std::ranges::copy_if(changed, std::back_inserter(targets),
                          [&](Span item) { return mentions(causes, now.sources, item); });
@@ -154,13 +154,13 @@ std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after
       std::ranges::copy_if(items, std::back_inserter(targets),
                            [&](Span item) { return is_inside(declared, item); });
     }
-    for (const auto item : targets) effects[item].push_back(step);
+    for (const auto item : targets) effects[item].push_back(planned);
   }
   std::vector<Lens> result;
   const auto add = [&](Span item, std::string title) {
     result.push_back({location_of(now.sources, {item.file, item.begin, item.begin}), std::move(title)});
   };
-  for (const auto& [item, steps] : effects) add(item, summarize(steps));
+  for (const auto& [item, resource_changes] : effects) add(item, summarize(resource_changes));
   for (const auto item : changed) {
     if (!effects.contains(item)) {
       add(item, effects.empty() ? "changes nothing on the hosts" : "changed; `herdc plan` shows the effects");
@@ -195,7 +195,7 @@ std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& anal
 }
 
 std::string summarize_plan(const tools::Traced& before, const tools::Traced& after) {
-  const Plan plan(before, after);
+  const Comparison plan(before, after);
   auto text = summarize(plan.steps());
   for (const auto* findings : {&plan.findings, &plan.old_findings}) {
     for (const auto& finding : *findings) {

@@ -102,7 +102,7 @@ Description describe_expression(const Index& index, const Site& site, Span point
   }
   if (const auto* access = std::get_if<ast::Access>(&site.expr->node)) {
     steps = std::ranges::count_if(access->steps,
-                                  [&](const ast::Step& step) { return step.span.begin < point.begin; });
+                                  [&](const ast::Selector& step) { return step.span.begin < point.begin; });
     result.span = steps == 0 ? access->object->span : cover(site.expr->span, access->steps[steps - 1].span);
   }
   result.values = format_samples(index, index.values(site, steps));

@@ -40,7 +40,7 @@ std::vector<std::string> RegistryLogins::skopeo_options(std::string_view referen
   auto& [registry, login] = *found;
   if (login.options) return *login.options;
   login.options.emplace();
-  const auto secrets = deploy::resolve_secrets({{login.secret, login.source}}, settings_, environment_);
+  const auto secrets = remote::resolve_secrets({{login.secret, login.source}}, settings_, environment_);
   Status status = secrets ? success() : secrets.failure();
   if (status) {
     using Object = json::Value::Object;  // Source: containers-auth.json(5).
@@ -78,7 +78,7 @@ std::map<std::string, backend::Deployment::Secret> RegistryLogins::password_sour
   return sources;
 }
 
-Status RegistryLogins::verify(const deploy::Secrets& secrets) {
+Status RegistryLogins::verify(const remote::Secrets& secrets) {
   for (const auto& [registry, login] : logins_) {
     if (!secrets.contains(login.secret)) continue;
     const auto result = platform::run(

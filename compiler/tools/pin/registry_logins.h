@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "compiler/deploy/secrets/secrets.h"
+#include "compiler/remote/secrets.h"
 #include "compiler/support/platform/subprocess.h"
 #include "compiler/tools/pin/settings.h"
 
@@ -12,7 +12,7 @@ namespace herdc::pin {
 /// only when it is needed, and is never an argument of a program.
 class RegistryLogins {
  public:
-  RegistryLogins(deploy::SecretSettings settings, Environment& environment)
+  RegistryLogins(remote::SecretSettings settings, Environment& environment)
       : settings_(std::move(settings)), environment_(environment) {}
 
   /// Adds the logins of a cluster. The first one for a registry counts.
@@ -32,7 +32,7 @@ class RegistryLogins {
 
   /// Logs in to each registry with `secrets`. Fails if one rejects the credentials, and prints a warning if
   /// one cannot be asked, because only the hosts may be able to reach it.
-  Status verify(const deploy::Secrets& secrets);
+  Status verify(const remote::Secrets& secrets);
 
  private:
   struct Login {
@@ -42,7 +42,7 @@ class RegistryLogins {
   };
   std::string auth_file(const std::string& registry);
 
-  const deploy::SecretSettings settings_;
+  const remote::SecretSettings settings_;
   Environment& environment_;
   std::map<std::string, Login> logins_;  ///< by registry
   std::optional<platform::TemporaryDirectory> directory_;

@@ -75,14 +75,14 @@ class Comparison {
         old_names_(names_of(before.run->compilation.program)),
         names_(names_of(after.run->compilation.program)) {}
 
-  std::vector<diff::ClusterPlan> cluster_plans() {
+  std::vector<diff::ClusterPreview> clusters() {
     Clusters clusters;
     for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
-    std::vector<diff::ClusterPlan> cluster_plans;
-    for (const auto& [name, pair] : clusters) cluster_plans.push_back(plan_cluster(pair.first, pair.second));
+    std::vector<diff::ClusterPreview> clusters;
+    for (const auto& [name, pair] : clusters) clusters.push_back(plan_cluster(pair.first, pair.second));
     check_successors(clusters);
-    return cluster_plans;
+    return clusters;
   }
 
  private:
@@ -102,7 +102,7 @@ class Comparison {
     return side;
   }
 
-  diff::ClusterPlan plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
+  diff::ClusterPreview plan_cluster(const pipeline::Cluster* before, const pipeline::Cluster* after) {
     const auto old = side(before, before_, old_names_), now = side(after, after_, names_);
     if (old.tree.name != now.tree.name) diff::check_successor(old, now, after_.run->sink);
     return diff::plan_cluster(old, now, scope_, after_.run->sink, before_.run->sink);
@@ -261,9 +261,9 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
   return success();
 }
 
-std::vector<diff::ClusterPlan> compare(const Traced& before, const Traced& after,
+std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
                                        const std::vector<std::string>& changeable_volumes) {
-  return Comparison(before, after, changeable_volumes).cluster_plans();
+  return Comparison(before, after, changeable_volumes).clusters();
 }
 
 }  // namespace herdc::tools

@@ -176,13 +176,13 @@ engine_compare() {
 engine_previous() {
   local changed_secret=$secret
   if [[ $kind != app ]]; then
-    set_obstacle 'it is a job'
+    set_blocker 'it is a job'
     return 0
   fi
   query revisions '.[:-1] | map(select(was_healthy))[-1] | values
     | (.data // .).spec.template | del(.["$patch"], .metadata.labels["pod-template-hash"])' >"$work/template"
   if [[ ! -s $work/template ]]; then
-    set_obstacle 'no other revision is marked as healthy'
+    set_blocker 'no other revision is marked as healthy'
     return 0
   fi
 

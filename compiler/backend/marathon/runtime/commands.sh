@@ -181,12 +181,12 @@ engine_previous() {
   load record --arg live "$fingerprint" 'previous($live) | {digest}'
   previous=$(query_names record --arg live "$fingerprint" 'previous($live).version // ""')
   if [[ -z $previous ]]; then
-    set_obstacle 'no other version is recorded as healthy'
+    set_blocker 'no other version is recorded as healthy'
     return 0
   fi
   fetch desired "/v2/apps$id/versions/$previous" '.id | type == "string"'
   if [[ $status == 404 ]]; then
-    set_obstacle "Marathon no longer has version $previous"
+    set_blocker "Marathon no longer has version $previous"
     return 0
   fi
 

@@ -93,13 +93,13 @@ engine_previous() {
   edit desired '.Versions | (.[0] | configuration) as $now
     | {Job: map(select((.Stable or .Type == "batch") and (.Stop | not) and configuration != $now))[0]}'
   if ! holds desired '.Job != null'; then
-    set_obstacle 'Nomad has no other version that was healthy'
+    set_blocker 'Nomad has no other version that was healthy'
     return 0
   fi
   fetch variable "/v1/var/nomad/jobs/$job"
   if ! holds desired --slurpfile variable "$work/variable" \
     '.Job.Meta["org.herdc.secrets"] | . == null or IN($variable[0].Items // {} | keys[] | split("/")[0])'; then
-    set_obstacle 'the secrets of the previous version are no longer stored'
+    set_blocker 'the secrets of the previous version are no longer stored'
     return 0
   fi
 

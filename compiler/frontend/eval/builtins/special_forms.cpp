@@ -14,7 +14,7 @@
 namespace herdc::sema {
 namespace {
 
-std::optional<std::string> subscript_key(Evaluator& ev, const ast::Step& step, const Frame& frame) {
+std::optional<std::string> subscript_key(Evaluator& ev, const ast::Selector& step, const Frame& frame) {
   const auto* expr = std::get_if<ast::Box<ast::Expr>>(&step.value);
   if (expr == nullptr) {
     ev.report(frame, catalog::wrong_argument, step.span, "exists", "an element of a collection", "a name")
@@ -25,7 +25,7 @@ std::optional<std::string> subscript_key(Evaluator& ev, const ast::Step& step, c
   return key ? element_key(ev, *key, step.span, frame) : std::nullopt;
 }
 
-void report_not_owned(Evaluator& ev, const Instance& owner, const ast::Step& step, const Frame& frame) {
+void report_not_owned(Evaluator& ev, const Instance& owner, const ast::Selector& step, const Frame& frame) {
   const auto* name = std::get_if<ast::Name>(&step.value);
   if (name != nullptr && schema::find_field(owner.kind(), name->text)) {
     ev.report(frame, catalog::wrong_argument, name->span, "exists", "the name of a declaration", "a field");
@@ -39,7 +39,7 @@ void report_not_owned(Evaluator& ev, const Instance& owner, const ast::Step& ste
 
 /// Returns whether the declaration exists that `steps` select in `member`, as in `stack.left` or
 /// `web["shop"]`.
-std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const ast::Step> steps, Span span,
+std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const ast::Selector> steps, Span span,
                                   const Frame& frame) {
   if (!evaluate_header(ev, member, steps.empty() ? span : steps.front().span) || member.broken) {
     return std::nullopt;
@@ -102,7 +102,7 @@ EvalResult evaluate_exists(Evaluator& ev, const ast::Expr& expr, const Frame& fr
   auto* member = ev.instances().visible_member(name->name, frame);
   if (member == nullptr && access != nullptr) return std::nullopt;  // reported by name resolution
   if (member == nullptr) return Value{true, expr.span};             // a let or a param
-  const auto steps = access != nullptr ? std::span(access->steps) : std::span<const ast::Step>();
+  const auto steps = access != nullptr ? std::span(access->steps) : std::span<const ast::Selector>();
   const auto exists = member_exists(ev, *member, steps, expr.span, frame);
   return exists ? EvalResult(Value{*exists, expr.span}) : std::nullopt;
 }

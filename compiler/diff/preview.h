@@ -1,0 +1,110 @@
+#pragma once
+
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "compiler/model/model.h"
+#include "compiler/pipeline/registry.h"
+#include "compiler/support/source/provenance.h"
+
+/// `herdc plan`: compares the resources that two revisions of a cluster would deploy, and explains each
+/// difference by the source lines that cause it.
+namespace herdc::diff {
+
+using backend::Action;
+using backend::Change;
+using backend::ResourceChange;
+
+/// Returns the name of an action, which is the same as in the `--dry-run` output of the generated scripts.
+std::string_view to_text(Action action);
+
+/// The suffix of a location that refers to the old sources.
+inline constexpr std::string_view old_revision_suffix = " in old revision";
+
+/// A compiled cluster, with the facts about its sources that are needed to explain changes.
+struct Revision : backend::Revision {
+  const ProvenanceGraph& origins;
+  /// The named items that are not declarations of the model: "heap" for a `let`, "environment production".
+  const std::map<std::string, Span>& names;
+  std::vector<Span> removals = {};                    ///< the target of each `remove`
+  std::span<const model::RemovedField> removed = {};  ///< of all clusters in the project
+  std::map<std::string, Span> uses = {};              ///< each `use`, keyed by the project path it imports
+
+  /// A `change` block.
+  struct Layer {
+    Span head;  ///< `change web["shop"]`
+    Span body;
+  };
+  std::vector<Layer> changes = {};
+
+  /// A `NAME from COMPONENT` clause of a declaration or a component.
+  struct From {
+    Span name, component;
+  };
+  std::map<Span, From> froms = {};  ///< keyed by the name of the declaration or the body of the component
+};
+
+/// Returns a resource change for each resource of either revision, sorted by action (most disruptive first), kind, name
+/// and host.
+std::vector<ResourceChange> compare(const Revision& before, const Revision& after);
+
+/// Warns if the new cluster `added` uses a host of the cluster `removed`, which usually indicates a rename.
+void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink);
+
+/// Apps or jobs that move between the same schedulers in the same way.
+struct Move {
+  std::string noun;                         ///< "app" or "job"
+  std::vector<std::string> from, to;        ///< the names of the schedulers
+  std::vector<std::string> stages = {};     ///< in the order in which a deployment runs them: "start on k8s"
+  std::vector<std::string> names = {};      ///< of the apps or jobs
+  std::vector<std::string> locations = {};  ///< of their `on` fields
+};
+
+/// A difference in the ports that a service or a job can connect to.
+struct AccessChange {
+  std::string client;
+  std::string verb;         ///< "gains", "loses", or "keeps" if it had access to all ports
+  std::string destination;  ///< "db:5432"
+  std::string location;     ///< of the reference
+};
+
+/// The resource changes for one cluster.
+struct ClusterPreview {
+  std::string cluster;
+  std::vector<ResourceChange> resource_changes;
+  std::vector<Move> moves = {};
+  std::vector<AccessChange> access = {};
+};
+
+/// Compares two revisions, and runs the general plan checks and those of the backends. This is all that
+/// `herdc plan` can know, and the first part of what `herdc deploy` verifies.
+///
+/// Diagnostics go to `sink`, or to `old_sink` if their span is in the old sources.
+ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
+                         DiagnosticSink& sink, DiagnosticSink& old_sink);
+
+/// A diagnostic of `plan_cluster`, formatted for the output.
+struct Finding {
+  std::string code, severity;  ///< "HERD7031", "error"
+  std::string place, message;
+  std::vector<std::string> help;
+};
+
+/// The complete result of `herdc plan`.
+struct Preview {
+  std::vector<ClusterPreview> clusters;
+  std::vector<std::string> notes;  ///< anything unexpected about which revisions were compared
+  std::vector<Finding> findings;
+};
+
+/// Renders the resource changes for a terminal. Notes and findings are omitted, because the caller prints them.
+std::string text(const Preview& preview);
+/// Renders the plan as Markdown for a pull request.
+std::string markdown(const Preview& preview);
+/// Renders the plan as JSON. Unchanged resources are only counted.
+std::string json(const Preview& preview);
+
+}  // namespace herdc::diff

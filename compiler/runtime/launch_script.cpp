@@ -1,0 +1,150 @@
+#include "compiler/runtime/launch_script.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <set>
+
+#include "compiler/formats/artifact/shell_words.h"
+#include "compiler/model/schedulers.h"
+#include "compiler/model/secret_strings.h"
+#include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/marathons.h"
+#include "compiler/runtime/runtime.h"
+
+namespace herdc::runtime {
+namespace {
+
+using artifact::posix_word;
+
+void add_table(artifact::Lines& lines, const std::string& comment, const std::string& name,
+               const std::vector<Row>& rows) {
+  lines.add("").add("# " + comment).add(name + "=(");
+  for (const auto& row : rows) lines.add("  " + posix_word(row.text), row.origins);
+  lines.add(")");
+}
+
+using Rows = std::map<std::string, Row>;
+
+void add_map(artifact::Lines& lines, const std::string& comment, const std::string& name, const Rows& rows) {
+  lines.add("").add("# " + comment).add("declare -A " + name + "=(");
+  for (const auto& [key, row] : rows) {
+    lines.add(fmt::format("  [{}]={}", posix_word(key), posix_word(row.text)), row.origins);
+  }
+  lines.add(")");
+}
+
+void add_name_origins(const model::Declaration& workload, Row& row) {
+  const auto app = model::as<model::AppView>(workload);
+  const auto job = model::as<model::JobView>(workload);
+  row.origins.insert(row.origins.end(), {workload.span, app.name().span(), app.group().span(),
+                                         app.on().span(), job.name().span(), job.on().span()});
+}
+
+Rows dependencies_of(const model::Model& model, std::string_view engine) {
+  const auto is_launched = [&](const model::Declaration& one) {
+    return (one.kind == schema::BlockType::app || one.kind == schema::BlockType::job) &&
+           model::runs_on(model, one, engine);
+  };
+  std::map<std::string, std::set<std::string>> names;
+  Rows rows;
+  for (const auto& edge : model.edges) {
+    const auto &from = model[edge.from], &to = model[edge.to];
+    if (edge.kind != model::EdgeKind::starts || !is_launched(from) || !is_launched(to)) continue;
+    names[from.name].insert(to.name);
+    auto& row = rows[from.name];
+    row.origins.push_back(edge.span);
+    add_name_origins(from, row);
+    add_name_origins(to, row);
+  }
+  for (auto& [name, row] : rows) row.text = fmt::format("{}", fmt::join(names[name], " "));
+  return rows;
+}
+
+/// Returns the default of --wait, in seconds, for each app whose health check has a long start period.
+/// The script's own default allows five minutes for pulling the image, and five for starting.
+Rows default_waits_of(const model::Model& model, std::string_view engine) {
+  constexpr std::int64_t five_minutes = 300;
+  Rows rows;
+  for (const auto app : model::all_on<model::AppView>(model, engine)) {
+    std::int64_t seconds = 0;
+    Row row;
+    for (const auto check : topology::health_checks_of(app)) {
+      seconds = std::max(seconds, check.start_period()->milliseconds / 1000);
+      row.origins.push_back(check.start_period().span());
+    }
+    if (seconds <= five_minutes) continue;
+    row.text = std::to_string(five_minutes + seconds);
+    add_name_origins(app, row);
+    rows.emplace(app->name, std::move(row));
+  }
+  return rows;
+}
+
+void add_tables(artifact::Lines& lines, const LaunchScript& script, const model::Model& model) {
+  add_table(lines, fmt::format("Schedulers: name, {}.", script.scheduler_columns), "schedulers",
+            script.schedulers);
+  add_table(lines,
+            fmt::format("Apps and jobs in launch order: name, scheduler, kind{}{}.",
+                        script.workload_columns.empty() ? "" : ", ", script.workload_columns),
+            "workloads", script.workloads);
+  add_map(lines, "The apps and jobs that each one depends on.", "dependencies",
+          dependencies_of(model, script.engine));
+  add_map(lines, "The default of --wait, for the apps that need longer to start.", "default_waits",
+          default_waits_of(model, script.engine));
+  Rows templates, files = script.secret_files;
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
+    for (const auto id : model::of_kind_on(model, kind, script.engine)) {
+      for (const auto value : model::possible_templates(model[id])) {
+        if (!model::is_template(value)) continue;
+        templates.emplace(model::assembled_name(*value.as_string()), Row{*value.as_string(), {value.span()}});
+        for (const auto secret : model::secrets_in(model, value)) {
+          if (secret.file()) {
+            files.emplace(secret->name, Row{*secret.file(), {value.span(), secret.file().span()}});
+          }
+        }
+      }
+    }
+  }
+  add_map(lines, "The paths of the secrets that are not read from $HERD_SECRETS.", "secret_files", files);
+  add_map(lines, "The strings that contain secrets.", "secret_templates", templates);
+}
+
+}  // namespace
+
+void add_api_password(LaunchScript& script, Row& row, const model::Model& model, model::DeclId scheduler) {
+  std::vector<Span> origins;
+  const auto secret = topology::api_password(model, scheduler, origins);
+  row.text += " " + (secret ? secret->name : "-");
+  row.origins.insert(row.origins.end(), origins.begin(), origins.end());
+  if (secret && secret.file()) script.secret_files.emplace(secret->name, Row{*secret.file(), origins});
+}
+
+void add_launch_script(const LaunchScript& script, const model::Model& model, const image::MissingPins& pins,
+              artifact::Tree& tree) {
+  const auto& cluster = model[model.cluster];
+  auto lines = script_head(
+      fmt::format("Launches the apps and jobs of cluster {} in this directory.", cluster.name),
+      {cluster.span});
+  const auto module = script.engine + "/launch";
+  add_import(lines, module);
+  lines.add("");
+  lines.add("cluster=" + posix_word(script.marker)).add("deployment_name=" + posix_word(tree.name));
+  lines.add(
+      "identity=" + posix_word(fmt::format("{}/{}/{}", cluster.name, model.environment, model.project_id)) +
+      " # cluster, environment and project");
+  add_tables(lines, script, model);
+  if (!script.logins.empty()) lines.append(login_table(model, script.logins));
+  std::vector<image::Blocked> blocked;
+  for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
+    for (const auto id : model::of_kind_on(model, kind, script.engine)) {
+      if (pins.contains(id)) blocked.push_back({model[id].name, pins.at(id), model[id].span});
+    }
+  }
+  image::add_missing_pins(lines, blocked);
+  lines.add("").add("launch_main \"$@\"");
+  tree.add(std::move(lines).finish(script.engine + "/launch.sh", "cluster " + cluster.name, true));
+  add_module(tree, module, cluster);
+}
+
+}  // namespace herdc::runtime
