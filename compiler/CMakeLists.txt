@@ -64,7 +64,7 @@ herdc_embed(herdc_model official_images ${CMAKE_SOURCE_DIR}/stdlib ${CMAKE_SOURC
 file(GLOB pages CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/diagnostics/HERD*.md)
 herdc_embed(herdc_tools diagnostic_pages ${CMAKE_SOURCE_DIR}/docs/diagnostics ${pages})
 file(GLOB_RECURSE runtime_files CONFIGURE_DEPENDS runtime/*)
-list(FILTER runtime_files EXCLUDE REGEX "\\.(cpp|h)$")
+list(FILTER runtime_files EXCLUDE REGEX "\\.(cpp|h|md|shellcheckrc)$")
 herdc_embed(herdc_runtime runtime_files ${CMAKE_CURRENT_SOURCE_DIR}/runtime ${runtime_files})
 file(GLOB backend_runtime_files CONFIGURE_DEPENDS backend/*/runtime/*)
 herdc_embed(herdc_runtime backend_runtime_files ${CMAKE_CURRENT_SOURCE_DIR}/backend ${backend_runtime_files})

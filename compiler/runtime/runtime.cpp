@@ -17,7 +17,7 @@ namespace {
 
 using Files = std::map<std::string, std::string_view, std::less<>>;
 
-/// Returns the contents of all files, by their paths below runtime/ in the generated directory.
+/// Returns the contents of all files, by their paths, such as "docker/flags.tsv".
 const Files& all_files() {
   static const auto files = [] {
     Files result;
@@ -53,10 +53,10 @@ std::map<std::string, std::set<std::string>> read_imports() {
   return imports;
 }
 
-/// Returns the folder of `module` and those that it needs. "" stands for the top folder.
+/// Returns the folder of `module` and those that it needs.
 std::set<std::string> folders_for(std::string_view module) {
   static const auto imports = read_imports();
-  std::set<std::string> folders = {""};
+  std::set<std::string> folders;
   std::vector pending = {folder_of(module)};
   while (!pending.empty()) {
     const auto folder = pending.back();
@@ -67,7 +67,31 @@ std::set<std::string> folders_for(std::string_view module) {
   return folders;
 }
 
-constexpr std::string_view generated_prefix = "runtime/";
+constexpr const char* entry_point = "runtime/import.sh";
+
+std::string linked_path(const std::string& folder) {
+  return fmt::format("runtime/{}.sh", folder);
+}
+
+/// Returns all files of `folder` as one script, which passes each to `add_runtime_file` of import.sh.
+std::string link_folder(const std::string& folder) {
+  static constexpr std::string_view delimiter = "END_OF_RUNTIME_FILE";
+  auto script = fmt::format(
+      "# shellcheck shell=bash\n"
+      "{}\n"
+      "#\n"
+      "# The folder `{}` of herdc's runtime, which import.sh loads. The line number in an error counts from\n"
+      "# the start of its module.\n",
+      image::banner, folder);
+  for (const auto& [path, text] : all_files()) {
+    if (folder_of(path) != folder) continue;
+    HERDC_ASSERT(text.ends_with('\n') && text.find(delimiter) == std::string_view::npos,
+                 path + " must fit into a here-document");
+    script += fmt::format("\n# {:=<118}\n", fmt::format("==== {} ", path));
+    script += fmt::format("add_runtime_file {0} <<'{1}'\n{2}{1}\n", path, delimiter, text);
+  }
+  return script;
+}
 
 }  // namespace
 
@@ -78,21 +102,21 @@ std::string_view file(std::string_view path) {
 }
 
 std::set<std::string> paths_for(std::string_view module) {
-  const auto folders = folders_for(module);
-  std::set<std::string> paths;
-  for (const auto& [path, text] : all_files()) {
-    if (folders.contains(folder_of(path))) paths.insert(fmt::format("{}{}", generated_prefix, path));
-  }
+  std::set<std::string> paths = {entry_point};
+  for (const auto& folder : folders_for(module)) paths.insert(linked_path(folder));
   return paths;
 }
 
 void add_module(artifact::Tree& tree, std::string_view module, const model::Declaration& cluster) {
-  for (const auto& path : paths_for(module)) {
-    if (tree.artifacts.contains(path)) continue;
-    const auto text = file(std::string_view(path).substr(generated_prefix.size()));
+  const auto add = [&](const std::string& path, std::string_view text) {
     artifact::Lines lines(cluster.span);
     lines.add(text.substr(0, text.size() - 1));  // `add` appends the final newline
-    tree.add(std::move(lines).finish(path, "cluster " + cluster.name, text.starts_with("#!")));
+    tree.add(std::move(lines).finish(path, "cluster " + cluster.name, false));
+  };
+  if (!tree.artifacts.contains(entry_point)) add(entry_point, file("import.sh"));
+  for (const auto& folder : folders_for(module)) {
+    const auto path = linked_path(folder);
+    if (!tree.artifacts.contains(path)) add(path, link_folder(folder));
   }
 }
 

@@ -17,11 +17,11 @@ namespace herdc::runtime {
 /// Returns the contents of a file of the runtime, such as "docker/flags.tsv". The file must exist.
 std::string_view file(std::string_view path);
 
-/// Returns the files that a script needs in order to import `module`, such as "service/main". These are the
-/// whole folders of that module and of all that it imports. The paths start with "runtime/".
+/// Returns the files that a script needs in order to import `module`, such as "service/main". These are
+/// runtime/import.sh, and runtime/FOLDER.sh for the folders of that module and of all that it imports.
 std::set<std::string> paths_for(std::string_view module);
 
-/// Adds the files of `paths_for` to `tree`, unchanged, unless it already has them.
+/// Adds the files of `paths_for` to `tree`, unless it already has them. Each folder is linked into one file.
 void add_module(artifact::Tree& tree, std::string_view module, const model::Declaration& cluster);
 
 /// Adds the lines that import `module` to a script, which is `depth` directories below the generated one.

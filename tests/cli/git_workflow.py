@@ -370,7 +370,7 @@ class LineEndings(Repository):
                 collapsed.setdefault(re.sub(r".*/examples/[^/]*/", "", path), set()).add(text)
             elif not mark.endswith(": set") and path.endswith(".sh") and "/images/" not in path:
                 self.assertNotIn("\ndie() {", text, f"{path} has runtime code")
-        self.assertIn("runtime/service/main.sh", collapsed)
+        self.assertIn("runtime/service.sh", collapsed)
         self.assertEqual([path for path, versions in collapsed.items() if len(versions) > 1], [])
 
     def test_an_incomplete_copy_is_refused(self):

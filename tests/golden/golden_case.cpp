@@ -172,25 +172,20 @@ class Golden {
     }
   }
 
-  /// Requires each file of the runtime to equal its source, and lists only their folders in `embedded_`.
-  void compare_runtime(const artifact::Tree& tree) {
+  /// Lists only the folders of the runtime in `embedded_`. tests/cli/linked_runtime.py checks their contents.
+  void list_runtime(const artifact::Tree& tree) {
     std::set<std::string> folders;
     for (const auto& [path, artifact] : tree.artifacts) {
       if (!path.starts_with(runtime_prefix)) continue;
-      const auto parts = split(path, "/");
-      auto source = fmt::format("{}/compiler/{}", repository_, path);
-      if (parts.size() > 2) folders.insert(parts[1]);
-      if (!fs::exists(source)) {
-        source = fmt::format("{}/compiler/backend/{}/runtime/{}", repository_, parts[1], parts.back());
-      }
-      if (read_file(source) != artifact.bytes) stop(fmt::format("{} differs from {}", path, source));
+      const auto folder = fs::path(path).stem().string();
+      if (folder != "import") folders.insert(folder);
     }
     if (!folders.empty()) embedded_ += fmt::format("{}/runtime: {}\n", tree.name, fmt::join(folders, " "));
   }
 
   /// Removes the compared files from `expected`.
   void compare_tree(const artifact::Tree& tree, Files& expected) {
-    compare_runtime(tree);
+    list_runtime(tree);
     for (const auto& [path, artifact] : tree.artifacts) {
       if (path.starts_with(runtime_prefix)) continue;
       const auto below = tree.name + "/" + path;

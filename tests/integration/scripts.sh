@@ -18,19 +18,14 @@ mapfile -t scripts < <(
 )
 ((${#scripts[@]})) || fail "no generated script was found"
 status=0
-modules=() others=()
 for script in "${scripts[@]}"; do
   bash -n "$script" || status=1
-  if [[ ${script#"$WORK"} == */runtime/* ]]; then
-    modules+=("$script")
-  else
-    others+=("$script")
-  fi
 done
 # Ignore this repository's shellcheck configuration, because users do not have it. SC2016 warns about `$` in single
 # quotes, which is always intended in generated data.
-shellcheck --norc --exclude=SC2016 "${others[@]}" || status=1
-shellcheck "${modules[@]}" || status=1 # runtime/ has its own .shellcheckrc
+shellcheck --norc --exclude=SC2016 "${scripts[@]}" || status=1
+# The linked runtime has its modules in here-documents, which shellcheck skips.
+shellcheck compiler/runtime/*/*.sh compiler/backend/*/runtime/*.sh || status=1
 for script in stdlib/*/*.pl; do
   perl -c "$script" 2>/dev/null || { perl -c "$script" || status=1; }
 done

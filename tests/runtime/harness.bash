@@ -9,6 +9,7 @@ world=$BATS_FILE_TMPDIR/world
 export HERD_ROOT=$world/root GENERATED=$world/generated FAKE=$world/fake
 export REAL_PATH=${REAL_PATH:-$PATH}
 stub_programs=$BATS_RUN_TMPDIR/bin
+linked_runtime=$BATS_RUN_TMPDIR/runtime
 
 setup() { new_host; }
 
@@ -19,10 +20,11 @@ new_host() {
   unset HERD_HOST HERD_SECRETS HERD_OWNERS SCRIPT_PID
   if [[ ! -d $stub_programs ]]; then
     create_stub_programs
+    link_runtime
   fi
   rm -rf "$world"
   mkdir -p "$HERD_ROOT"/{etc,proc} "$GENERATED/core" "$FAKE/bin"
-  ln -s "$repository/compiler/runtime" "$GENERATED/runtime"
+  ln -s "$linked_runtime" "$GENERATED/runtime"
 
   echo 'set_project shop shop::ID' >"$GENERATED/project.conf"
   echo 'hosts_of ops ops1 ops2 ops3 at 10.0.0.1 10.0.0.2 10.0.0.3' >"$GENERATED/hosts.conf"
@@ -31,6 +33,16 @@ new_host() {
   : >"$FAKE/stubs"
   : >"$FAKE/calls"
   : >"$FAKE/docker.state"
+}
+
+# Writes a file for each folder, as herdc does. These files read the sources instead of containing them.
+link_runtime() {
+  local sources=$repository/compiler/runtime
+  mkdir -p "$linked_runtime"
+  cp "$sources/import.sh" "$linked_runtime/"
+  find "$sources" -mindepth 2 -type f -printf '%P\n' |
+    FROM=${sources@Q} TO=$linked_runtime \
+      awk -F / '{ print "add_runtime_file", $0, "<" ENVIRON["FROM"] "/" $0 >(ENVIRON["TO"] "/" $1 ".sh") }'
 }
 
 # The stubs are functions, which `exec` and `xargs` cannot run. These programs keep those from finding the real ones.

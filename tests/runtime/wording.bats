@@ -65,7 +65,7 @@ END
   local changes=$'labels.org.herdc.cluster: a -> b\nMeta[org.herdc.cluster]: a -> b\nlabels.tier: a -> b\n'
   changes+='deployment/web spec.template.metadata.annotations.herdc/secrets: a -> b'
   assert_equal "$(jq -Rsr --arg drift '' --arg notes '' --arg method replace --arg health '' \
-    --from-file "$GENERATED/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')" \
+    --from-file "$repository/compiler/runtime/launcher/describe.jq" <<<"$changes" | jq -r '.changes | join(", ")')" \
     'cluster: a -> b, cluster: a -> b, labels.tier: a -> b, deployment/web secrets: a -> b'
 }
 

@@ -234,7 +234,7 @@ TEST_CASE("the output has service scripts, group scripts, the runtime and setup 
                                           "images/build.d/app.conf", "images/build.sh", "images/gc.sh",
                                           "machines/cows/herd-farm-cows.service", "machines/cows/prepare.sh",
                                           "machines/deploy.sh", "project.conf"});
-  CHECK(tree.artifacts.contains("runtime/service/main.sh"));
+  CHECK(tree.artifacts.contains("runtime/service.sh"));
   CHECK(tree.artifacts.at("core/cows-up.d/db.conf").bytes.find("services+=('db cow1 cow2')\n") !=
         std::string::npos);
   CHECK(tree.artifacts.at("hosts.conf").bytes.find("hosts_of cows cow2 at 10.0.0.2\n") != std::string::npos);

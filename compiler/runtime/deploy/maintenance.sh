@@ -66,7 +66,7 @@ write_excluded_hosts() {
 print_drainable_servers() {
   local proxy=$1
   locate_proxy_config "$proxy"
-  awk -v proxy="$proxy" -f "$generated_directory/runtime/deploy/drainable_servers.awk" "$REPLY"
+  awk -v proxy="$proxy" "${runtime_files['deploy/drainable_servers.awk']}" "$REPLY"
 }
 
 # --- The virtual IP address ---

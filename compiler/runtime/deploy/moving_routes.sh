@@ -33,7 +33,7 @@ report_route_table() {
   mapfile -t table < <(sed -n 's/^# route //p' "${config%.cfg}.map")
   mapfile -t held < <(print_held_routes "$proxy")
   if [[ -f $next_config ]]; then
-    mapfile -t changed < <(awk -f "$generated_directory/runtime/deploy/changed_backends.awk" "$config" "$next_config")
+    mapfile -t changed < <(awk "${runtime_files['deploy/changed_backends.awk']}" "$config" "$next_config")
   fi
   report_list routes "${table[@]}"
   report_list changes "${changed[@]}"

@@ -32,7 +32,7 @@ check_servers() {
   locate_proxy_config "$proxy"
   config=$REPLY
   [[ -s $config ]] || return 0
-  interval=$(awk -f "$generated_directory/runtime/deploy/check_interval.awk" "$config")
+  interval=$(awk "${runtime_files['deploy/check_interval.awk']}" "$config")
   if wait_until "$((interval < max_recheck_seconds ? interval + 1 : max_recheck_seconds))" \
     has_no_down_server "$proxy" "$config"; then
     return 0
@@ -47,7 +47,7 @@ check_servers() {
 has_no_down_server() {
   local proxy=$1 config=$2
   down_servers=$(haproxy_command "$proxy" 'show stat -1 4 -1' "$statistics_line" |
-    awk -f "$generated_directory/runtime/deploy/down_servers.awk" "$config" - | sort |
+    awk "${runtime_files['deploy/down_servers.awk']}" "$config" - | sort |
     head -n "$max_reported_servers") || true
   [[ -z $down_servers ]]
 }

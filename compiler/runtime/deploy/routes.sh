@@ -46,7 +46,7 @@ is_route_moving() {
   IFS=/ read -r proxy backend _ <<<"$1"
   locate_proxy_config "$proxy"
   [[ -f $next_map && -f ${REPLY%.cfg}.map ]] || return 1
-  awk -v backend="$backend" -f "$generated_directory/runtime/deploy/moving_backend.awk" "${REPLY%.cfg}.map" "$next_map"
+  awk -v backend="$backend" "${runtime_files['deploy/moving_backend.awk']}" "${REPLY%.cfg}.map" "$next_map"
 }
 
 # is_sticky_server SERVER: tests whether its backend uses a cookie to keep each client on one server.

@@ -86,7 +86,7 @@ receive_volume() {
 # copy_files DIRECTORY [OPTION...]
 copy_files() {
   run_receiver "$@" --info=progress2,stats1 --no-human-readable |
-    perl "$generated_directory/runtime/deploy/transfer_progress.pl" >&2
+    perl -e "${runtime_files['deploy/transfer_progress.pl']}" >&2
 }
 
 # compare_files DIRECTORY: rsync lists the differences, but exits with status 0.
@@ -105,8 +105,8 @@ compare_files() {
 # --checksum needs unlimited time, because the sender is silent while it reads.
 run_receiver() {
   # shellcheck disable=SC2261 # descriptor 4 is that of the reports, whose own number is then closed
-  unshare --mount --net --pid --ipc --fork --kill-child bash "$generated_directory/runtime/deploy/transfer_jail.sh" \
-    "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
+  unshare --mount --net --pid --ipc --fork --kill-child bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" \
+    deploy/transfer_jail.sh "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
     --modify-window=-1 --compress --compress-level=1 --exclude='/.herd-volume*' --exclude=/lost+found \
     "${@:2}" 3<&0 4>&"$report_fd" </dev/null 9>&- {report_fd}>&-
 }

@@ -92,7 +92,7 @@ inspect_containers() {
   done
   ((${#missing[@]} > 0)) || return 0
 
-  template=$(<"$generated_directory/runtime/docker/container.template")
+  template=${runtime_files['docker/container.template']}
   details=$(docker container inspect --format "$template" "${missing[@]}") || status=$?
   read_container_details <<<"$details"
   return "$status"

@@ -12,7 +12,7 @@ copy_with_exec_check() {
     return 1
   fi
   body=$(docker container inspect "$template" |
-    jq --compact-output --argjson command "$command" --from-file "$generated_directory/runtime/docker/exec_check.jq") ||
+    jq --compact-output --argjson command "$command" "${runtime_files['docker/exec_check.jq']}") ||
     return
 
   response=$(docker system dial-stdio < <(send_engine_request "/containers/create?name=$name" "$body")) || true

@@ -12,7 +12,7 @@ read_flag_table() {
     if [[ $kind == update || $kind == raise ]]; then
       updatable_flags+=("$name")
     fi
-  done <"$generated_directory/runtime/docker/flags.tsv"
+  done <<<"${runtime_files['docker/flags.tsv']}"
 }
 read_flag_table
 

@@ -15,7 +15,7 @@ declare -gA image_details=()
 # inspect_images NAME...: adds images to the tables with one call. Fails, and adds none, if one is missing.
 inspect_images() {
   local template details field value id='' status=0
-  template=$(<"$generated_directory/runtime/docker/image.template")
+  template=${runtime_files['docker/image.template']}
   details=$(timeout 60 docker image inspect --format "$template" "$@" 2>/dev/null </dev/null) || status=$?
   if ((status == 124)); then
     die_without_docker

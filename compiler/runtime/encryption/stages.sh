@@ -4,7 +4,7 @@
 import common/files common/paths encryption/connections encryption/files encryption/rules host/firewall host/ownership
 
 readonly tunnel_program=$tunnel_directory/tunnel
-readonly tunnel_source=$generated_directory/runtime/encryption/tunnel.sh
+readonly tunnel_source=${runtime_files['encryption/tunnel.sh']}
 readonly tunnel_unit=herd-wireguard.service
 readonly early_firewall_unit=herd-firewall.service
 
@@ -16,7 +16,7 @@ is_tunnel_current() {
   encryption_rules_name
   has_contents "$firewall_directory/$REPLY.rules" "$(print_encryption_rules)" || return 1
   tunnel_file routes
-  has_contents "$REPLY" "$(print_tunnel_routes)" && has_contents "$tunnel_program" "$(<"$tunnel_source")" || return 1
+  has_contents "$REPLY" "$(print_tunnel_routes)" && has_contents "$tunnel_program" "$tunnel_source" || return 1
   firewall_is_active && { ((EUID != 0)) || bash "$tunnel_program" check; }
 }
 
@@ -28,7 +28,7 @@ apply_tunnel() {
   with_network_lock replace_rules "$REPLY" "$rules" || return
   tunnel_file routes
   write_durably "$REPLY" 0644 "$(print_tunnel_routes)" || return
-  write_durably "$tunnel_program" 0755 "$(<"$tunnel_source")" && start_tunnel
+  write_durably "$tunnel_program" 0755 "$tunnel_source" && start_tunnel
 }
 
 # The unit must own wireguard-go, which would otherwise end with the SSH session.
@@ -72,5 +72,6 @@ remove_tunnel() {
     done
     systemctl daemon-reload || return
   fi
-  bash "$tunnel_source" remove && rm -f -- "$tunnel_directory/$first_name.stage" && rm -rf -- "$tunnel_directory"
+  bash --norc -c "$tunnel_source" encryption/tunnel.sh remove || return
+  rm -f -- "$tunnel_directory/$first_name.stage" && rm -rf -- "$tunnel_directory"
 }

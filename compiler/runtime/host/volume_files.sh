@@ -8,7 +8,7 @@ has_entry() { [[ -L $1 || -e $1 ]]; }
 
 # read_volume_file VOLUME PATH PATTERN: prints the lines of a file that match PATTERN. Fails unless it is a small,
 # regular file, and the relative PATH has no link.
-read_volume_file() { perl "$generated_directory/runtime/host/read_volume_file.pl" "$1" "$2" | accept_lines "$3"; }
+read_volume_file() { perl -e "${runtime_files['host/read_volume_file.pl']}" -- "$1" "$2" | accept_lines "$3"; }
 
 # write_volume_file VOLUME NAME TEXT: replaces an entry of the volume's own directory with a file that has TEXT and a
 # newline. Neither an exclusive creation nor a rename follows a link. Fails if the entry is a directory.

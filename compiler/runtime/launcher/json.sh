@@ -11,7 +11,7 @@ definitions='' # the jq functions of all queries
 read_filter() {
   REPLY=$1
   if [[ $1 =~ ^[a-z_]+/[a-z_]+[.]jq$ ]]; then
-    IFS= read -r -d '' REPLY <"$generated_directory/runtime/$1" || [[ -n $REPLY ]] # `read` fails at the end of the file
+    REPLY=${runtime_files[$1]}$'\n'
   fi
 }
 

@@ -53,10 +53,10 @@ provide_jq() {
 
 # read_daemon_settings JSON: fills `daemon_settings`. Fails unless JSON is one object.
 read_daemon_settings() {
-  local text=$1 program=$generated_directory/runtime/prepare/read_settings.jq members name value
+  local text=$1 program=${runtime_files['prepare/read_settings.jq']} members name value
   daemon_settings=()
   [[ $text != '{}' ]] || return 0
-  members=$(jq --slurp --raw-output --from-file "$program" <<<"$text" 2>/dev/null) || return 1
+  members=$(jq --slurp --raw-output "$program" <<<"$text" 2>/dev/null) || return 1
   while read -r name value; do
     [[ -n $value ]] || continue
     daemon_settings[$name]=$value
@@ -100,11 +100,11 @@ is_in_swarm() {
 
 # add_missing_settings JSON
 add_missing_settings() {
-  local text=$1 program=$generated_directory/runtime/prepare/add_settings.jq names desired=''
+  local text=$1 program=${runtime_files['prepare/add_settings.jq']} names desired=''
   join_with ' and ' "${missing_settings[@]}"
   names=$REPLY
   # Only a dry run gets here without jq.
-  if has_jq && ! desired=$(jq --from-file "$program" --args "${missing_settings[@]}" <<<"$text" 2>/dev/null); then
+  if has_jq && ! desired=$(jq "$program" --args "${missing_settings[@]}" <<<"$text" 2>/dev/null); then
     manual_step "add $names to $daemon_file; this version of jq would round the large numbers in it"
     return 0
   fi

@@ -101,7 +101,7 @@ require_no_changed_files() {
     return 0
   fi
   changed=$({ print_mount_points "$id" | sed 's/^/M /' && container_lines 600 '[ACD] /.*' diff "$id"; } |
-    awk -f "$generated_directory/runtime/service/changed_files.awk" | sort) ||
+    awk "${runtime_files['service/changed_files.awk']}" | sort) ||
     die "$could_not_run" "cannot list the changed files of container $name"
   [[ -z $changed ]] ||
     die "$could_not_run" "container $name has changed files outside its mounts:" \

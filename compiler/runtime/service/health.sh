@@ -39,8 +39,8 @@ check_health() {
     if ((attempt > 1)); then
       sleep 1
     fi
-    if check_output=$(timeout "${timeout}e-3" bash "$generated_directory/runtime/service/send_request.sh" \
-      "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
+    if check_output=$(timeout "${timeout}e-3" bash --norc -c "${runtime_files['service/send_request.sh']}" \
+      service/send_request.sh "$protocol" "$ip" "$port" "$name" "$path" 2>&1); then
       health=healthy
       return 0
     fi

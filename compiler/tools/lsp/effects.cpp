@@ -26,7 +26,7 @@ struct Comparison {
     old_findings = before.run->sink.take_since(old_mark);
   }
 
-  ResourceChanges steps() const {
+  ResourceChanges resource_changes() const {
     ResourceChanges result;
     for (const auto& cluster : clusters) {
       for (const auto& planned : cluster.resource_changes) {
@@ -144,7 +144,7 @@ std::vector<Lens> lenses(const tools::Traced& before, const tools::Traced& after
 
   const Comparison plan(before, after);
   std::map<Span, ResourceChanges> effects;
-  for (const auto* planned : plan.steps()) {
+  for (const auto* planned : plan.resource_changes()) {
     const auto causes = causes_of(*planned);
     const auto declared = declaration_of(*planned, now.lowered.project_model());
     std::vector<Span> targets;
@@ -196,7 +196,7 @@ std::vector<Lens> lenses_since_commit(Workspace& workspace, const Analysis& anal
 
 std::string summarize_plan(const tools::Traced& before, const tools::Traced& after) {
   const Comparison plan(before, after);
-  auto text = summarize(plan.steps());
+  auto text = summarize(plan.resource_changes());
   for (const auto* findings : {&plan.findings, &plan.old_findings}) {
     for (const auto& finding : *findings) {
       text += fmt::format("{}{} ({})", text.empty() ? "" : "; ", finding.message, code_text(finding.code));

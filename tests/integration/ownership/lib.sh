@@ -30,7 +30,7 @@ compile() {
   cp -r /tmp/project/generated/*/ "$sent/tree"
   mapfile -t owner < <(jq --raw-output '.name, .identity' "$sent/tree/ansible/cluster.json")
   printf '%s\n' keep service hunt 'hunter2' >"$sent/secrets/password"
-  (cd "$sent/tree" && sha256sum core/*.sh ./*.conf runtime/*/* >SHA256SUMS)
+  (cd "$sent/tree" && sha256sum core/*.sh ./*.conf runtime/* >SHA256SUMS)
   release=$(sha256sum <"$sent/tree/SHA256SUMS" | cut -c -16)
   mapfile -t scripts < <(grep -l '^definition()' "$sent"/tree/core/*.sh)
   "$docker" tag tiny "$(script_image "${scripts[@]}" | sort -u)"

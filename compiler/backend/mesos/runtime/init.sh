@@ -110,7 +110,7 @@ disable_upstart_service() {
 install_drop_in() {
   local count=${#changes[@]}
   [[ $init == systemd && $program == mesos-agent ]] || return 0
-  put_file /etc/herd/prepare-mesos-agent "$(<"$generated_directory/runtime/mesos/prepare-mesos-agent")"
+  put_file /etc/herd/prepare-mesos-agent "${runtime_files['mesos/prepare-mesos-agent']}"
   put_file /etc/systemd/system/mesos-agent.service.d/herd.conf \
     "$(printf '%s\n' '[Unit]' After=docker.service '' '[Service]' 'ExecStartPre=/bin/sh /etc/herd/prepare-mesos-agent')"
   ((${#changes[@]} > count)) || return 0

@@ -48,7 +48,7 @@ report_main() {
 print_metrics() {
   local scratch=$1 status=0 marker=$run_root/$deployment.test-alert
   run_probe "$scratch" >"$scratch/reports" || status=$?
-  awk -v status="$status" -f "$generated_directory/runtime/prometheus/metrics.awk" "$scratch/reports"
+  awk -v status="$status" "${runtime_files['prometheus/metrics.awk']}" "$scratch/reports"
   echo "herd_report_time_seconds $EPOCHSECONDS"
   if [[ -s $marker ]]; then # see deploy/alerts.sh
     echo "herd_test{request=\"$(<"$marker")\"} 1"
