@@ -8,7 +8,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(HERDC_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(HERDC_FUZZ "Build the libFuzzer targets; requires Clang and HERDC_SANITIZE" OFF)
-option(HERDC_UNITY "Compile each folder as one translation unit" ON)
+option(HERDC_UNITY "Compile each library as one translation unit" ON)
 string(COMPARE EQUAL "${CMAKE_BUILD_TYPE} ${CMAKE_SYSTEM_NAME}" "Release Linux" is_release)
 option(HERDC_STATIC "Also link a static herdc and pack it as a tarball; requires Debian's static libraries"
        ${is_release})

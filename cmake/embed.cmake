@@ -7,6 +7,7 @@
 set(HERDC_EMBED_SCRIPT ${CMAKE_CURRENT_LIST_DIR}/embed_files.cmake)
 
 function(herdc_embed target name base)
+  get_target_property(target ${target} NAME) # resolves the alias of a layer
   list(SORT ARGN)
   set(directory ${CMAKE_BINARY_DIR}/embedded)
   set(source ${directory}/${name}.cpp)

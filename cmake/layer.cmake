@@ -1,5 +1,5 @@
-# A layer is one folder of compiler/: a static library that may include the layers named after INCLUDES
-# (see docs/architecture.md). A library named after FENCE is visible to this folder only.
+# A layer is one folder of compiler/, which may include the layers named after INCLUDES (see docs/architecture.md).
+# Neighbouring layers are compiled into one static library.
 add_library(herdc_options INTERFACE)
 target_compile_options(herdc_options INTERFACE -Wall -Wextra -Wpedantic -Werror)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
@@ -43,42 +43,62 @@ function(herdc_sources target)
     target_sources(${target} PRIVATE ${ARGN})
     return()
   endif()
-  set(includes "")
+  get_target_property(includes ${target} HERDC_UNITY_TEXT)
+  if(NOT includes)
+    set(unit ${CMAKE_BINARY_DIR}/unity/${target}.cpp)
+    file(GENERATE OUTPUT ${unit} CONTENT "$<TARGET_PROPERTY:${target},HERDC_UNITY_TEXT>")
+    target_sources(${target} PRIVATE ${unit})
+    target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
+  endif()
   foreach(source IN LISTS ARGN)
     cmake_path(ABSOLUTE_PATH source)
     cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
-    string(APPEND includes "#include \"${source}\"\n")
+    set_property(TARGET ${target} APPEND_STRING PROPERTY HERDC_UNITY_TEXT "#include \"${source}\"\n")
   endforeach()
-  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/unity/${target}.cpp CONTENT "${includes}" @ONLY)
-  target_sources(${target} PRIVATE ${CMAKE_BINARY_DIR}/unity/${target}.cpp)
-  target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
 endfunction()
 
 # Precompiles the standard library and fmt, which every layer includes. Project headers are left out, so that editing
 # one rebuilds only its users.
 function(herdc_precompile target)
-  if(target STREQUAL herdc_base)
+  if(target STREQUAL herdc_support)
     target_precompile_headers(${target} PRIVATE <algorithm> <cstdint> <functional> <map> <memory> <optional> <set>
                               <span>
                               <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h>)
   else()
-    target_precompile_headers(${target} REUSE_FROM herdc_base)
+    target_precompile_headers(${target} REUSE_FROM herdc_support)
   endif()
 endfunction()
 
+# herdc_library(NAME): adds the static library herdc_NAME, to which the following layers belong.
+#
+# Each translation unit spends about five seconds on the same headers and templates, so a library should have several
+# thousand lines. Beyond 15,000, it takes too much memory, and an edit too much time.
+function(herdc_library name)
+  add_library(herdc_${name} STATIC)
+  target_include_directories(herdc_${name} PUBLIC ${CMAKE_SOURCE_DIR})
+  target_link_libraries(herdc_${name} PUBLIC fmt::fmt PRIVATE herdc_options)
+  herdc_precompile(herdc_${name})
+  set(current_library herdc_${name} PARENT_SCOPE)
+endfunction()
+
 # herdc_layer(PATH [FOLDERS SUBFOLDER…] [INCLUDES LAYER…] [FENCE LIBRARY…]): the layer is named after the last part of
-# PATH.
+# PATH, and herdc_LAYER becomes a name of the current library. FENCE lists the third-party libraries that it wraps.
 function(herdc_layer path)
   cmake_parse_arguments(LAYER "" "" "FOLDERS;INCLUDES;FENCE" ${ARGN})
   cmake_path(GET path FILENAME name)
   list(TRANSFORM LAYER_FOLDERS REPLACE ".+" "${path}/\\0/*.cpp")
   file(GLOB sources CONFIGURE_DEPENDS ${path}/*.cpp ${LAYER_FOLDERS})
-  add_library(herdc_${name} STATIC)
-  herdc_sources(herdc_${name} ${sources})
-  target_include_directories(herdc_${name} PUBLIC ${CMAKE_SOURCE_DIR})
-  list(TRANSFORM LAYER_INCLUDES PREPEND herdc_)
-  target_link_libraries(herdc_${name} PUBLIC ${LAYER_INCLUDES} fmt::fmt PRIVATE herdc_options ${LAYER_FENCE})
-  herdc_precompile(herdc_${name})
+  herdc_sources(${current_library} ${sources})
+  if(NOT current_library STREQUAL "herdc_${name}")
+    add_library(herdc_${name} ALIAS ${current_library})
+  endif()
+  target_link_libraries(${current_library} PRIVATE ${LAYER_FENCE})
+  foreach(included IN LISTS LAYER_INCLUDES)
+    get_target_property(library herdc_${included} NAME) # fails unless that layer comes first, so there is no cycle
+    if(NOT library STREQUAL current_library)
+      target_link_libraries(${current_library} PUBLIC ${library})
+    endif()
+  endforeach()
 endfunction()
 
 # Adds one Catch2 executable per layer, so that an edit rebuilds only the affected tests.

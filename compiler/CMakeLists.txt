@@ -1,15 +1,21 @@
 # Each layer may include those named here and nothing else; docs/architecture.md holds the same table and
 # tests/architecture/layers.py compares both with the sources.
+
+herdc_library(support)
 herdc_layer(support/base FENCE ${NETTLE} ${RE2} ${UTF8PROC} nlohmann_json::nlohmann_json yaml-cpp)
 herdc_layer(support/source INCLUDES base)
 herdc_layer(support/diagnostics INCLUDES source)
 herdc_layer(support/platform INCLUDES base)
 
+herdc_library(formats)
 herdc_layer(formats/dockerfile INCLUDES base FENCE libarchive)
 herdc_layer(formats/oci INCLUDES dockerfile FENCE libarchive)
 herdc_layer(formats/artifact INCLUDES source FENCE yaml-cpp)
 
+herdc_library(schema) # generate_views needs it before the model is compiled
 herdc_layer(model/schema INCLUDES diagnostics)
+
+herdc_library(model)
 herdc_layer(model INCLUDES schema dockerfile)
 herdc_generate_views(herdc_model)
 herdc_layer(model/validation INCLUDES model)
@@ -17,39 +23,49 @@ herdc_layer(model/topology FOLDERS engines INCLUDES model)
 herdc_layer(model/graph INCLUDES model FENCE Boost::headers)
 herdc_layer(model/lock INCLUDES model oci)
 
+herdc_library(syntax)
 herdc_layer(frontend/syntax FOLDERS recovery INCLUDES diagnostics)
 add_subdirectory(frontend/syntax/antlr)
 target_link_libraries(herdc_syntax PRIVATE herdc_antlr)
 herdc_layer(frontend/format INCLUDES syntax)
 herdc_layer(frontend/load INCLUDES syntax validation)
 herdc_layer(frontend/resolve INCLUDES load)
+
+herdc_library(eval)
 herdc_layer(frontend/eval FOLDERS builtins INCLUDES resolve lock artifact)
 herdc_layer(frontend/lower INCLUDES eval)
 
+herdc_library(checks)
 herdc_layer(checks FOLDERS products INCLUDES topology validation)
-
 herdc_layer(images INCLUDES graph topology artifact)
 herdc_layer(runtime INCLUDES images)
 herdc_layer(backend/api INCLUDES images checks)
-add_subdirectory(backend)
-herdc_layer(output INCLUDES artifact diagnostics platform)
 
+add_subdirectory(backend)
+
+herdc_library(pipeline)
+herdc_layer(output INCLUDES artifact diagnostics platform)
 herdc_layer(pipeline INCLUDES lower checks backend)
 herdc_layer(diff INCLUDES pipeline)
 herdc_layer(remote INCLUDES api platform FENCE ${NETTLE} yaml-cpp libarchive)
 
+herdc_library(tools)
 herdc_layer(tools/diagram INCLUDES topology)
 herdc_layer(tools/local INCLUDES backend)
 herdc_layer(tools FOLDERS audit blame fix report testing INCLUDES pipeline output FENCE tomlplusplus::tomlplusplus)
 herdc_layer(tools/project INCLUDES tools diff format)
 herdc_layer(tools/pin INCLUDES project remote)
+
+herdc_library(import)
 herdc_layer(tools/import INCLUDES pin)
 herdc_layer(tools/lsp INCLUDES project FENCE nlohmann_json::nlohmann_json)
 
+herdc_library(deploy)
 herdc_layer(deploy/planner INCLUDES diff)
 herdc_layer(deploy/executor FOLDERS display rollout INCLUDES planner remote)
 herdc_layer(deploy/checkout INCLUDES executor pin)
 
+herdc_library(cli)
 herdc_layer(cli FOLDERS commands INCLUDES lsp diagram import checkout local FENCE CLI11::CLI11)
 
 target_compile_definitions(herdc_pipeline PRIVATE HERDC_VERSION="${PROJECT_VERSION}")

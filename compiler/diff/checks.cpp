@@ -262,7 +262,8 @@ void check_external_init_variables(const PlanContext& context, model::Workload w
 }
 
 /// A deployment cannot reach a host that the source does not name, so it removes nothing there.
-void drop_changes_on_deleted_hosts(const PlanContext& context, std::vector<ResourceChange>& resource_changes) {
+void drop_changes_on_deleted_hosts(const PlanContext& context,
+                                   std::vector<ResourceChange>& resource_changes) {
   const auto &before = context.before.model, &after = context.after.model;
   if (!after.cluster.valid()) return;
   std::set<std::string> known;
@@ -299,7 +300,7 @@ void drop_changes_on_deleted_hosts(const PlanContext& context, std::vector<Resou
 }  // namespace
 
 ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
-                         DiagnosticSink& sink, DiagnosticSink& old_sink) {
+                            DiagnosticSink& sink, DiagnosticSink& old_sink) {
   auto resource_changes = compare(before, after);
   auto moves = extract_moves(before, after, scope, resource_changes, sink);
   const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
@@ -324,8 +325,8 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   }
   drop_changes_on_deleted_hosts(context, resource_changes);
-  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(resource_changes), std::move(moves),
-          compare_access(before, after)};
+  return {(after.model.cluster.valid() ? after : before).tree.name, std::move(resource_changes),
+          std::move(moves), compare_access(before, after)};
 }
 
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {

@@ -90,12 +90,16 @@ Phrases describe_image(const model::Model& model, model::ImageView image) {
   return phrases;
 }
 
-/// Describes the app, service or image of a resource change if it is newly declared: "image shop, 2 instances, 64MiB".
-Phrases describe_new_declaration(const Revision& before, const Revision& after, const ResourceChange& planned) {
-  if ((planned.action != Action::add && planned.action != Action::run) || planned.kind->declared_by.empty()) return {};
+/// Describes the app, service or image of a resource change if it is newly declared: "image shop, 2
+/// instances, 64MiB".
+Phrases describe_new_declaration(const Revision& before, const Revision& after,
+                                 const ResourceChange& planned) {
+  if ((planned.action != Action::add && planned.action != Action::run) || planned.kind->declared_by.empty())
+    return {};
   const auto type = planned.kind->declared_by.front();
   const auto* declaration = topology::find_by_name(after.model, type, planned.name);
-  if (declaration == nullptr || topology::find_by_name(before.model, type, planned.name) != nullptr) return {};
+  if (declaration == nullptr || topology::find_by_name(before.model, type, planned.name) != nullptr)
+    return {};
   if (const auto app = model::as<model::AppView>(*declaration)) return describe_app(after.model, app);
   if (const auto service = model::as<model::ServiceView>(*declaration)) {
     return describe_service(after, service);
@@ -231,12 +235,12 @@ class ResourceDiff {
 
   void leave_behind(const Property& before) {
     planned_.changes.push_back({before.name,
-                             "set",
-                             std::string(backend::left_behind),
-                             explainer_.location(&before, nullptr, {}),
-                             explainer_.explain(planned_, &before, nullptr, {}),
-                             {},
-                             false});
+                                "set",
+                                std::string(backend::left_behind),
+                                explainer_.location(&before, nullptr, {}),
+                                explainer_.explain(planned_, &before, nullptr, {}),
+                                {},
+                                false});
   }
 
   /// Describes two multi-line values that differ although no line does. Both results are empty for a
@@ -275,7 +279,8 @@ ResourcePairs pair_up(const backend::State& before, const backend::State& after)
   return pairs;
 }
 
-/// Returns whether only an aspect of a resource is added or removed. The resource change of that resource shows this.
+/// Returns whether only an aspect of a resource is added or removed. The resource change of that resource
+/// shows this.
 bool is_covered_by_parent(const Resource* before, const Resource* after, const ResourcePairs& pairs) {
   const auto& either = before != nullptr ? *before : *after;
   const auto* parent = backend::kind_of(either).part_of;
@@ -294,7 +299,8 @@ class UnattributedChanges {
   UnattributedChanges(const Revision& before, const Revision& after, const Explainer& explainer,
                       std::vector<ResourceChange>& resource_changes)
       : before_(before), after_(after), explainer_(explainer) {
-    for (auto& planned : resource_changes) resource_changes_[{planned.kind, planned.name}].push_back(&planned);
+    for (auto& planned : resource_changes)
+      resource_changes_[{planned.kind, planned.name}].push_back(&planned);
     for (const auto* revision : {&after, &before}) {
       for (auto& owners = owners_[revision]; const auto& declaration : revision->model.declarations) {
         if (declaration.in_use) {
@@ -311,7 +317,8 @@ class UnattributedChanges {
     const auto has_changes = [](const ResourceChange* planned) {
       return planned->action != Action::keep || !planned->changes.empty();
     };
-    if (resource_changes.empty() || std::any_of(resource_changes.begin(), resource_changes.end(), has_changes) ||
+    if (resource_changes.empty() ||
+        std::any_of(resource_changes.begin(), resource_changes.end(), has_changes) ||
         text_in(before_, path) == text_in(after_, path)) {
       return;
     }
@@ -319,8 +326,8 @@ class UnattributedChanges {
     for (auto* planned : resource_changes) planned->changes.push_back(change);
   }
 
-  /// Returns a resource change for a file that belongs to no resource, such as the inventory. Ignores changes to
-  /// comments and files that only one revision has, because both result from renaming something else.
+  /// Returns a resource change for a file that belongs to no resource, such as the inventory. Ignores changes
+  /// to comments and files that only one revision has, because both result from renaming something else.
   std::optional<ResourceChange> change_of_file(const std::string& path) const {
     const auto old = text_in(before_, path), now = text_in(after_, path);
     if (old.empty() || now.empty() || !changes_for(path).empty() || only_comments_differ(old, now)) {
@@ -353,7 +360,8 @@ class UnattributedChanges {
       } else if (owner != nullptr && std::ranges::count(kind->declared_by, owner->kind) > 0 &&
                  std::ranges::any_of(kind->directories,
                                      [&](auto prefix) { return path.starts_with(prefix); })) {
-        if (const auto found = resource_changes_.find({kind, owner->name}); found != resource_changes_.end()) return found->second;
+        if (const auto found = resource_changes_.find({kind, owner->name}); found != resource_changes_.end())
+          return found->second;
       }
     }
     return resource_changes;
@@ -374,13 +382,14 @@ class UnattributedChanges {
   const Revision& before_;
   const Revision& after_;
   const Explainer& explainer_;
-  std::map<std::pair<const backend::ResourceKind*, std::string>, std::vector<ResourceChange*>> resource_changes_;
+  std::map<std::pair<const backend::ResourceKind*, std::string>, std::vector<ResourceChange*>>
+      resource_changes_;
   /// The declarations of each revision, keyed as in `Artifact::owner`.
   std::map<const Revision*, std::map<std::string, const model::Declaration*>> owners_;
 };
 
-/// Adds resource changes for the changed files without a resource, so that a plan with no other actions still names
-/// them.
+/// Adds resource changes for the changed files without a resource, so that a plan with no other actions still
+/// names them.
 void add_files(const UnattributedChanges& unattributed, const std::set<std::string>& changed,
                std::vector<ResourceChange>& resource_changes) {
   std::vector<ResourceChange> files;  // appending now would invalidate the pointers into `resource_changes`
@@ -462,22 +471,25 @@ std::vector<ResourceChange> compare(const Revision& before, const Revision& afte
           planned.kind->represents(schema::BlockType::machines) && note != notes.end()) {
         planned.because += (planned.because.empty() ? "" : "; ") + note->second;
       }
-      if (planned.kind->complete_change != nullptr) planned.kind->complete_change(transition, pair.first, planned);
+      if (planned.kind->complete_change != nullptr)
+        planned.kind->complete_change(transition, pair.first, planned);
       planned.description = join(describe_new_declaration(before, after, planned), ", ");
       resource_changes.push_back(std::move(planned));
     }
   }
   UnattributedChanges unattributed(before, after, explainer, resource_changes);
   for (const auto& path : changed) unattributed.add(path);
-  if (std::all_of(resource_changes.begin(), resource_changes.end(), [](const ResourceChange& planned) { return planned.action == Action::keep; })) {
+  if (std::all_of(resource_changes.begin(), resource_changes.end(),
+                  [](const ResourceChange& planned) { return planned.action == Action::keep; })) {
     add_files(unattributed, changed, resource_changes);
   }
-  std::sort(resource_changes.begin(), resource_changes.end(), [](const ResourceChange& a, const ResourceChange& b) {
-    if (a.action != b.action) return a.action < b.action;
-    if (a.kind != b.kind) return a.kind->name < b.kind->name;
-    if (a.name != b.name) return natural_less(a.name, b.name);
-    return natural_less(a.host, b.host);
-  });
+  std::sort(resource_changes.begin(), resource_changes.end(),
+            [](const ResourceChange& a, const ResourceChange& b) {
+              if (a.action != b.action) return a.action < b.action;
+              if (a.kind != b.kind) return a.kind->name < b.kind->name;
+              if (a.name != b.name) return natural_less(a.name, b.name);
+              return natural_less(a.host, b.host);
+            });
   return resource_changes;
 }
 

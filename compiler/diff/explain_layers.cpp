@@ -116,7 +116,8 @@ struct DeclarationVersion {
 
 }  // namespace
 
-std::vector<Explainer::Reason> Explainer::explain_by_layers(const ResourceChange& planned, const Location& at) const {
+std::vector<Explainer::Reason> Explainer::explain_by_layers(const ResourceChange& planned,
+                                                            const Location& at) const {
   if (planned.kind == nullptr || planned.kind->declared_by.empty() || !at.span.known()) return {};
   auto type = planned.kind->declared_by.front();
   if (planned.kind->represents(schema::BlockType::service)) {

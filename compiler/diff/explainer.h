@@ -28,8 +28,8 @@ class Explainer {
   /// Returns the location of a resource's declaration or, for a standard library image, that of its user.
   std::string declaration_location(const backend::Resource& resource, bool is_new) const;
   /// Describes the edits that changed the property. Returns "" if only the line at `location` was edited.
-  std::string explain(const ResourceChange& planned, const backend::Property* before, const backend::Property* after,
-                      const std::vector<ChangedLine>& lines) const;
+  std::string explain(const ResourceChange& planned, const backend::Property* before,
+                      const backend::Property* after, const std::vector<ChangedLine>& lines) const;
   /// Formats `lines` as a diff with section headings and a source location for each line.
   std::vector<std::string> format_lines(const backend::Property* before, const backend::Property* after,
                                         const std::vector<ChangedLine>& lines) const;

@@ -44,8 +44,8 @@ std::string cause_key(const ResourceChange& planned) {
   return key;
 }
 
-/// Returns the group key of each resource change. Resource changes are grouped by cause only if there would be too many groups
-/// otherwise.
+/// Returns the group key of each resource change. Resource changes are grouped by cause only if there would
+/// be too many groups otherwise.
 std::vector<std::string> group_keys(const std::vector<ResourceChange>& resource_changes) {
   std::map<std::string, std::set<std::string>> variants;  // exact keys by cause key
   for (const auto& planned : resource_changes) variants[cause_key(planned)].insert(exact_key(planned));
@@ -75,12 +75,14 @@ const std::string& group_of(const ResourceChange& planned, Action action) {
 }
 
 /// Returns the size of a machine group: its old size for a removal, and otherwise its new size.
-std::size_t hosts_in(const std::string& group, Action action, const std::vector<ResourceChange>& resource_changes) {
+std::size_t hosts_in(const std::string& group, Action action,
+                     const std::vector<ResourceChange>& resource_changes) {
   const auto absent = action == Action::remove ? Action::add : Action::remove;
-  return static_cast<std::size_t>(std::count_if(resource_changes.begin(), resource_changes.end(), [&](const ResourceChange& planned) {
-    return planned.kind->represents(schema::BlockType::machines) && group_of(planned, action) == group &&
-           planned.action != absent;
-  }));
+  return static_cast<std::size_t>(
+      std::count_if(resource_changes.begin(), resource_changes.end(), [&](const ResourceChange& planned) {
+        return planned.kind->represents(schema::BlockType::machines) && group_of(planned, action) == group &&
+               planned.action != absent;
+      }));
 }
 
 /// Services that have the same action on the same hosts of one machine group.
@@ -113,10 +115,11 @@ std::vector<ServiceAction> service_actions(const std::vector<ResourceChange>& re
   std::vector<ServiceAction> per_service, joined;
   for (const auto& planned : resource_changes) {
     if (planned.kind->represents(schema::BlockType::service) && planned.action != Action::keep) {
-      merge_entry(per_service,
-                  {group_of(planned, planned.action), planned.action, planned.gated, {planned.host}, {planned.name}},
-                  &ServiceAction::hosts,
-                  [&](const ServiceAction& entry) { return entry.names.front() == planned.name; });
+      merge_entry(
+          per_service,
+          {group_of(planned, planned.action), planned.action, planned.gated, {planned.host}, {planned.name}},
+          &ServiceAction::hosts,
+          [&](const ServiceAction& entry) { return entry.names.front() == planned.name; });
     }
   }
   for (const auto& entry : per_service) {
@@ -151,10 +154,11 @@ std::vector<std::string> move_sentences(const std::vector<Move>& moves) {
   return sentences;
 }
 
-std::size_t count_of(const std::vector<ResourceChange>& resource_changes, const backend::ResourceKind* kind, Action action) {
-  return static_cast<std::size_t>(std::count_if(resource_changes.begin(), resource_changes.end(), [&](const ResourceChange& planned) {
-    return planned.kind == kind && planned.action == action;
-  }));
+std::size_t count_of(const std::vector<ResourceChange>& resource_changes, const backend::ResourceKind* kind,
+                     Action action) {
+  return static_cast<std::size_t>(std::count_if(
+      resource_changes.begin(), resource_changes.end(),
+      [&](const ResourceChange& planned) { return planned.kind == kind && planned.action == action; }));
 }
 
 /// Returns sentences such as "200 agents will be restarted" for everything except services.
@@ -273,7 +277,8 @@ std::string action_label(const ResourceChange& planned) {
   if (planned.action == Action::keep && !planned.changes.empty()) {
     return is_file(planned) ? "keep (file)" : "keep (script)";
   }
-  const bool is_gated = planned.gated && (planned.action == Action::replace || planned.action == Action::restart);
+  const bool is_gated =
+      planned.gated && (planned.action == Action::replace || planned.action == Action::restart);
   return fmt::format("{}{}", to_text(planned.action), is_gated ? " (gated)" : "");
 }
 

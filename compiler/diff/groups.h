@@ -10,8 +10,8 @@ namespace herdc::diff {
 /// The kind of the resource changes that represent a generated file which belongs to no resource.
 extern const backend::ResourceKind file_kind;
 
-/// Resource changes that are shown as one entry: a service on several hosts, several apps with the same changes, or many
-/// resources that one source line changes.
+/// Resource changes that are shown as one entry: a service on several hosts, several apps with the same
+/// changes, or many resources that one source line changes.
 struct ChangeGroup {
   const ResourceChange* first;
   std::vector<std::string> names;  ///< a single name, unless the resources have no host
@@ -21,7 +21,8 @@ struct ChangeGroup {
   std::vector<const ResourceChange*> others = {};
 };
 
-/// Groups the resource changes in the order of their first occurrence. The result points into `resource_changes`.
+/// Groups the resource changes in the order of their first occurrence. The result points into
+/// `resource_changes`.
 std::vector<ChangeGroup> group_changes(const std::vector<ResourceChange>& resource_changes);
 
 /// Returns the action as shown in the first column, such as "replace (gated)".

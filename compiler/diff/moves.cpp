@@ -169,8 +169,8 @@ std::optional<Key> workload_of(const ResourceChange& planned) {
 }  // namespace
 
 std::vector<Move> extract_moves(const Revision& before, const Revision& after,
-                                const backend::PlanScope& scope, std::vector<ResourceChange>& resource_changes,
-                                DiagnosticSink& sink) {
+                                const backend::PlanScope& scope,
+                                std::vector<ResourceChange>& resource_changes, DiagnosticSink& sink) {
   if (!before.model.cluster.valid() || !after.model.cluster.valid()) return {};
   MoveFinder finder(before, after, scope, sink);
   std::set<Key> moved;
@@ -184,7 +184,8 @@ std::vector<Move> extract_moves(const Revision& before, const Revision& after,
   std::erase_if(resource_changes, [&](const ResourceChange& planned) {
     const auto key = workload_of(planned);
     return key && moved.contains(*key) &&
-           (planned.action == Action::remove || planned.action == Action::add || planned.action == Action::run);
+           (planned.action == Action::remove || planned.action == Action::add ||
+            planned.action == Action::run);
   });
   return std::move(finder.moves);
 }

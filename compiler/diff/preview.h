@@ -47,8 +47,8 @@ struct Revision : backend::Revision {
   std::map<Span, From> froms = {};  ///< keyed by the name of the declaration or the body of the component
 };
 
-/// Returns a resource change for each resource of either revision, sorted by action (most disruptive first), kind, name
-/// and host.
+/// Returns a resource change for each resource of either revision, sorted by action (most disruptive first),
+/// kind, name and host.
 std::vector<ResourceChange> compare(const Revision& before, const Revision& after);
 
 /// Warns if the new cluster `added` uses a host of the cluster `removed`, which usually indicates a rename.
@@ -84,7 +84,7 @@ struct ClusterPreview {
 ///
 /// Diagnostics go to `sink`, or to `old_sink` if their span is in the old sources.
 ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
-                         DiagnosticSink& sink, DiagnosticSink& old_sink);
+                            DiagnosticSink& sink, DiagnosticSink& old_sink);
 
 /// A diagnostic of `plan_cluster`, formatted for the output.
 struct Finding {
@@ -100,7 +100,8 @@ struct Preview {
   std::vector<Finding> findings;
 };
 
-/// Renders the resource changes for a terminal. Notes and findings are omitted, because the caller prints them.
+/// Renders the resource changes for a terminal. Notes and findings are omitted, because the caller prints
+/// them.
 std::string text(const Preview& preview);
 /// Renders the plan as Markdown for a pull request.
 std::string markdown(const Preview& preview);

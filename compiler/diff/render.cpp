@@ -109,8 +109,9 @@ void add_row(const ChangeGroup& group, std::string& text) {
   }
   if (!group.others.empty()) cells.push_back(values_note(group));
   for (const auto& other : per_host_differences(group)) cells.push_back(code_span(other));
-  text += fmt::format("| **{}** | {} | {} | {} |\n", action_label(planned), code_span(format_resources(group)),
-                      backend::describe_hosts(group.hosts), join(cells, "<br>"));
+  text +=
+      fmt::format("| **{}** | {} | {} | {} |\n", action_label(planned), code_span(format_resources(group)),
+                  backend::describe_hosts(group.hosts), join(cells, "<br>"));
 }
 
 void add_row(const Move& move, std::string& text) {
@@ -183,13 +184,13 @@ json::Value cluster_value(const ClusterPreview& cluster_plan) {
   for (const auto& move : cluster_plan.moves) {
     for (const auto& name : move.names) {
       resource_changes.push_back(json::Value::Object{{"action", std::string("move")},
-                                          {"changes", json::Value::Array{}},
-                                          {"gated", false},
-                                          {"kind", move.noun},
-                                          {"name", name},
-                                          {"from", json_strings(move.from)},
-                                          {"to", json_strings(move.to)},
-                                          {"stages", json_strings(move.stages)}});
+                                                     {"changes", json::Value::Array{}},
+                                                     {"gated", false},
+                                                     {"kind", move.noun},
+                                                     {"name", name},
+                                                     {"from", json_strings(move.from)},
+                                                     {"to", json_strings(move.to)},
+                                                     {"stages", json_strings(move.stages)}});
     }
   }
   std::int64_t kept = 0;

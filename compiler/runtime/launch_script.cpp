@@ -121,11 +121,11 @@ void add_api_password(LaunchScript& script, Row& row, const model::Model& model,
 }
 
 void add_launch_script(const LaunchScript& script, const model::Model& model, const image::MissingPins& pins,
-              artifact::Tree& tree) {
+                       artifact::Tree& tree) {
   const auto& cluster = model[model.cluster];
-  auto lines = script_head(
-      fmt::format("Launches the apps and jobs of cluster {} in this directory.", cluster.name),
-      {cluster.span});
+  auto lines =
+      script_head(fmt::format("Launches the apps and jobs of cluster {} in this directory.", cluster.name),
+                  {cluster.span});
   const auto module = script.engine + "/launch";
   add_import(lines, module);
   lines.add("");

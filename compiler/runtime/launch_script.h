@@ -39,6 +39,6 @@ void add_api_password(LaunchScript& script, Row& row, const model::Model& model,
 /// Adds ENGINE/launch.sh to `tree`, with the module ENGINE/launch that it imports. The script skips the apps
 /// and jobs in `pins`.
 void add_launch_script(const LaunchScript& script, const model::Model& model, const image::MissingPins& pins,
-              artifact::Tree& tree);
+                       artifact::Tree& tree);
 
 }  // namespace herdc::runtime

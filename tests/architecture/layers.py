@@ -110,8 +110,7 @@ def built(root):
         taken = rest[rest.index("INCLUDES") + 1:] if "INCLUDES" in rest else []
         table[name] = set(taken[:taken.index("FENCE")] if "FENCE" in taken else taken)
     text = (root / "compiler/backend/CMakeLists.txt").read_text(encoding="utf-8")
-    linked = re.search(r"target_link_libraries\(herdc_backend_\$\{name\} PUBLIC ([a-z_ ]+) PRIVATE", text)
-    table["backend"] = {word.removeprefix("herdc_") for word in linked.group(1).split()}
+    table["backend"] = set(re.search(r"herdc_layer\(\$\{name\} INCLUDES ([a-z ]+)\)", text).group(1).split())
     return by_folder(table)
 
 
@@ -164,11 +163,9 @@ def link_problems(root):
         text = re.sub(r"#.*", "", path.read_text(encoding="utf-8"))
         if re.search(r"LINK_INTERFACE_MULTIPLICITY|LINK_GROUP|--start-group", text):
             yield f"{path.relative_to(root)}: libraries are linked repeatedly, which hides a cycle"
-        backends = re.findall(r"^herdc_backend\((\w+)\)", text, re.MULTILINE)
         for call in re.findall(r"target_link_libraries\(([^)]*)\)", text):
-            for expanded in {call.replace("${name}", name) for name in backends} or {call}:
-                target, *libraries = expanded.split()
-                links.setdefault(target, set()).update(word for word in libraries if word.startswith("herdc_"))
+            target, *libraries = call.split()
+            links.setdefault(target, set()).update(word for word in libraries if word.startswith("herdc_"))
     try:
         graphlib.TopologicalSorter(links).prepare()
     except graphlib.CycleError as error:
@@ -271,7 +268,7 @@ MISTAKES = [
     (lambda root: append(root / "compiler/backend/api/engine.cpp", '#include "compiler/backend/nomad/backend.h"\n'),
      "backend/api may not include"),
     (lambda root: append(root / "compiler/backend/CMakeLists.txt",
-                         "target_link_libraries(herdc_backend_haproxy PRIVATE herdc_pipeline)\n"),
+                         "target_link_libraries(herdc_host_backends PRIVATE herdc_pipeline)\n"),
      "link each other in a cycle"),
     (lambda root: append(root / "compiler/CMakeLists.txt",
                          "set_target_properties(herdc_api PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)\n"),

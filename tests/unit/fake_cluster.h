@@ -89,7 +89,8 @@ class FakeCluster : public remote::Transport {
     return found;
   }
 
-  Result<platform::ProgramResult> run(const Deployment::Host& target, const remote::Command& command) override {
+  Result<platform::ProgramResult> run(const Deployment::Host& target,
+                                      const remote::Command& command) override {
     const Call call{target.name,
                     command.words.at(4),
                     command.words.at(5),

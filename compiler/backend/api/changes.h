@@ -16,7 +16,8 @@
 #include "compiler/support/diagnostics/sink.h"
 
 /// The interface between `herdc plan` and the backends. The plan compares the resources of state.h and
-/// produces resource changes; a backend declares its kinds of resources, adds manual steps and checks the result.
+/// produces resource changes; a backend declares its kinds of resources, adds manual steps and checks the
+/// result.
 namespace herdc::backend {
 
 /// One cluster as compiled from the old or the new sources. The model is empty if the cluster is not there.
@@ -89,7 +90,8 @@ struct ResourceKind {
   bool one_per_host = false;    ///< the host alone identifies the resource, whatever its name
   bool always_counted = false;  ///< the summary counts unchanged resources even if others change
   /// Adds manual steps to `planned` and may change its action. `old` is null if the resource is new.
-  void (*complete_change)(const Transition& transition, const Resource* old, ResourceChange& planned) = nullptr;
+  void (*complete_change)(const Transition& transition, const Resource* old,
+                          ResourceChange& planned) = nullptr;
 
   bool represents(schema::BlockType type) const {
     return !declared_by.empty() && declared_by.front() == type;

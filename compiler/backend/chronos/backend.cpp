@@ -6,13 +6,13 @@
 #include <set>
 
 #include "compiler/backend/chronos/definition.h"
-#include "compiler/runtime/launch_script.h"
 #include "compiler/model/apps.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/environment.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/views.h"
+#include "compiler/runtime/launch_script.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 
@@ -86,10 +86,10 @@ runtime::Row scheduler_row(runtime::LaunchScript& script, const model::Model& mo
 void add_launcher(const backend::Input& input, const std::vector<DeclId>& order, artifact::Tree& tree) {
   const auto& model = input.model;
   runtime::LaunchScript script{.engine = "chronos",
-                          .marker = model[model.cluster].name,
-                          .scheduler_columns =
-                              "ID in Marathon, index of the API port, secret for the API, and the name, "
-                              "secret and URLs of Marathon"};
+                               .marker = model[model.cluster].name,
+                               .scheduler_columns =
+                                   "ID in Marathon, index of the API port, secret for the API, and the name, "
+                                   "secret and URLs of Marathon"};
   for (const auto app : model::all<model::AppView>(model)) {
     if (is_chronos(*app)) script.schedulers.push_back(scheduler_row(script, model, app));
   }
@@ -126,7 +126,8 @@ void flatten(const Document& value, const std::string& name, std::vector<backend
   }
 }
 
-void complete_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+void complete_change(const backend::Transition& transition, const backend::Resource*,
+                     backend::ResourceChange& planned) {
   if (planned.action != backend::Action::remove) return;
   planned.manual_steps.emplace_back(
       transition.after.tree.artifacts.contains("chronos/launch.sh")

@@ -18,7 +18,8 @@ namespace {
 /// Appends a command to the sequence that changes the members of an ensemble without `herdc deploy`.
 void add_command(const std::string& command, backend::ResourceChange& planned) {
   const bool is_first = planned.manual_steps.empty();
-  if (is_first) planned.manual_steps.emplace_back("none with `herdc deploy --prune`, which runs the following");
+  if (is_first)
+    planned.manual_steps.emplace_back("none with `herdc deploy --prune`, which runs the following");
   planned.manual_steps.push_back((is_first ? "" : "then ") + command);
 }
 
@@ -48,7 +49,8 @@ std::string_view rolling_update_note(const topology::MembershipChange& members) 
 void add_quorum_resize_steps(const topology::MembershipChange& members, backend::ResourceChange& planned) {
   const auto& changed = members.removed.empty() ? members.added : members.removed;
   const bool involves_others = members.new_size() + members.removed.size() > changed.size();
-  if (!involves_others || members.loses_quorum() || std::ranges::find(changed, planned.host) == changed.end()) {
+  if (!involves_others || members.loses_quorum() ||
+      std::ranges::find(changed, planned.host) == changed.end()) {
     return;
   }
   const auto add = [&](std::string_view script, const std::vector<std::string>& hosts,
@@ -82,7 +84,8 @@ bool gate_connects_to(const model::Model& model, model::ServiceView service, std
 }
 
 /// The new gate cannot reach the running members if it connects to a port that only the new containers have.
-void add_gate_bypass(const backend::Transition& transition, model::ServiceView service, backend::ResourceChange& planned) {
+void add_gate_bypass(const backend::Transition& transition, model::ServiceView service,
+                     backend::ResourceChange& planned) {
   const auto &before = transition.before.model, &after = transition.after.model;
   if (!planned.gated || planned.action != backend::Action::replace) return;
   const auto* old = topology::find_by_name(before, schema::BlockType::service, planned.name);
@@ -133,16 +136,17 @@ void drop_implied_changes(std::vector<backend::Change>& changes) {
 }
 
 void complete_service_change(const backend::Transition& transition, const backend::Resource*,
-                           backend::ResourceChange& planned) {
+                             backend::ResourceChange& planned) {
   const auto &before = transition.before.model, &after = transition.after.model;
   if (const auto* service = topology::find_by_name(after, schema::BlockType::service, planned.name)) {
     const auto ensemble = topology::ensemble_of(after, *service);
     if (ensemble && ensemble->has_gate && !ensemble->quorum_env.empty()) {
-      add_quorum_resize_steps(topology::membership_change(before, after, planned.name, transition.host_renames),
-                              planned);
+      add_quorum_resize_steps(
+          topology::membership_change(before, after, planned.name, transition.host_renames), planned);
     }
     add_gate_bypass(transition, model::ServiceView(*service), planned);
-    if (!planned.gated && (planned.action == backend::Action::replace || planned.action == backend::Action::restart)) {
+    if (!planned.gated &&
+        (planned.action == backend::Action::replace || planned.action == backend::Action::restart)) {
       planned.stops_first = topology::overlap_blocker(after, model::ServiceView(*service));
     }
   }
@@ -151,14 +155,14 @@ void complete_service_change(const backend::Transition& transition, const backen
 }
 
 void complete_host_job_change(const backend::Transition& transition, const backend::Resource*,
-                            backend::ResourceChange& planned) {
+                              backend::ResourceChange& planned) {
   drop_implied_changes(planned.changes);
   complete_job_change(transition, planned);
 }
 
 /// prepare.sh installs the boot unit of the host's current group but does not know that of its old group.
 void complete_machine_change(const backend::Transition& transition, const backend::Resource*,
-                           backend::ResourceChange& planned) {
+                             backend::ResourceChange& planned) {
   for (const auto& change : planned.changes) {
     if (change.after == backend::left_behind && change.name.starts_with(boot_unit_prefix)) {
       planned.manual_steps.push_back(
@@ -170,7 +174,7 @@ void complete_machine_change(const backend::Transition& transition, const backen
 
 /// Lists the scripts that reconfigure a running ensemble, in the order of docs/how-to/zookeeper.md.
 void complete_membership_change(const backend::Transition& transition, const backend::Resource*,
-                              backend::ResourceChange& planned) {
+                                backend::ResourceChange& planned) {
   const auto members =
       topology::membership_change(transition.before.model, transition.after.model, planned.name);
   const auto& [added, removed, kept] = members;
@@ -181,7 +185,8 @@ void complete_membership_change(const backend::Transition& transition, const bac
   if (kept.empty() || (added.empty() && removed.empty())) return;
   const auto kept_hosts = enumerate(kept) + (kept.size() > 1 ? ", one at a time" : "");
   if (!added.empty()) {
-    add_command("machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members", planned);
+    add_command("machines/GROUP/prepare.sh on all hosts, whose firewalls must admit the new members",
+                planned);
     add_script_run(".sh", enumerate(added), planned);
   }
   if (removed.empty()) add_script_run(".sh", kept_hosts, planned);  // so that they can resolve the new hosts
@@ -190,7 +195,8 @@ void complete_membership_change(const backend::Transition& transition, const bac
   // On a renamed host, the new member has already replaced the old one.
   auto leaving = removed;
   std::erase_if(leaving, [&](const auto& host) { return transition.host_renames.contains(host); });
-  if (!leaving.empty()) add_script_run(".sh --leave", enumerate(leaving) + ", unless permanently down", planned);
+  if (!leaving.empty())
+    add_script_run(".sh --leave", enumerate(leaving) + ", unless permanently down", planned);
   add_script_run(".sh", kept_hosts, planned);
 }
 

@@ -2,18 +2,18 @@
 
 #include <fmt/format.h>
 
-#include "compiler/runtime/launch_script.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/logins.h"
+#include "compiler/runtime/launch_script.h"
 
 namespace herdc::kubernetes {
 
 void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& rows, artifact::Tree& tree) {
   const auto& model = input.model;
   runtime::LaunchScript script{.engine = "kubernetes",
-                          .marker = input.tree,
-                          .scheduler_columns = "namespace, context",
-                          .workload_columns = "keys of the Secret, @REGISTRY for each login"};
+                               .marker = input.tree,
+                               .scheduler_columns = "namespace, context",
+                               .workload_columns = "keys of the Secret, @REGISTRY for each login"};
   for (const auto target : model::all<model::KubernetesView>(model)) {
     script.schedulers.push_back(
         {fmt::format("{} {} {}", target->name, *target.namespace_(), *target.context()),

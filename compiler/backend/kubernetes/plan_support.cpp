@@ -94,10 +94,11 @@ bool is_stateful(const model::Model& model, const std::string& name) {
       model, model::AppView(*topology::find_by_name(model, BlockType::app, name)));
 }
 
-void complete_app_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+void complete_app_change(const backend::Transition& transition, const backend::Resource*,
+                         backend::ResourceChange& planned) {
   // The first volume, or the removal of the last one, makes launch.sh replace the object.
-  if (planned.action != backend::Action::refuse ||
-      (is_stateful(transition.before.model, planned.name) && is_stateful(transition.after.model, planned.name))) {
+  if (planned.action != backend::Action::refuse || (is_stateful(transition.before.model, planned.name) &&
+                                                    is_stateful(transition.after.model, planned.name))) {
     return;
   }
   planned.action = backend::Action::replace;
@@ -105,7 +106,8 @@ void complete_app_change(const backend::Transition& transition, const backend::R
 }
 
 /// A new definition of a job without a schedule is a new Job, which runs.
-void complete_job_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+void complete_job_change(const backend::Transition& transition, const backend::Resource*,
+                         backend::ResourceChange& planned) {
   const auto* job = topology::find_by_name(transition.after.model, BlockType::job, planned.name);
   const bool is_new = planned.action == backend::Action::add || planned.action == backend::Action::replace;
   if (is_new && job != nullptr && !model::JobView(*job).schedule()) planned.action = backend::Action::run;

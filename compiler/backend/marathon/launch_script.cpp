@@ -18,11 +18,11 @@ model::PortView http_port(model::ServiceView service) {
 
 /// Returns the row of a Marathon service: its name, the secret for its API and the URLs of that API.
 runtime::Row scheduler_row(runtime::LaunchScript& script, const model::Model& model, DeclId id,
-                            DiagnosticSink& sink) {
+                           DiagnosticSink& sink) {
   const model::ServiceView service(model[id]);
   runtime::Row marathon{service->name,
-                         {service->span, service.ports().span(), service.on().span(), service.name().span(),
-                          service.provides().span()}};
+                        {service->span, service.ports().span(), service.on().span(), service.name().span(),
+                         service.provides().span()}};
   runtime::add_api_password(script, marathon, model, id);
   const auto port = http_port(service);
   const auto number = port.host_port() ? port.host_port() : port.listen();
@@ -60,9 +60,9 @@ void add_launcher(const backend::Input& input, std::vector<runtime::Row> apps, a
                   DiagnosticSink& sink) {
   const auto& model = input.model;
   runtime::LaunchScript script{.engine = "marathon",
-                          .marker = model[model.cluster].name,
-                          .scheduler_columns = "secret for the API, URLs",
-                          .workloads = std::move(apps)};
+                               .marker = model[model.cluster].name,
+                               .scheduler_columns = "secret for the API, URLs",
+                               .workloads = std::move(apps)};
   for (const auto id : topology::marathons_of(model)) {
     script.schedulers.push_back(scheduler_row(script, model, id, sink));
   }

@@ -87,7 +87,7 @@ bool is_renamed_agent(const backend::Transition& transition, const std::string& 
 /// provision.sh never stops an agent on a host that left the pool, or one that runs under another service
 /// name.
 void complete_agent_change(const backend::Transition& transition, const backend::Resource* old,
-                         backend::ResourceChange& planned) {
+                           backend::ResourceChange& planned) {
   if (old == nullptr || is_renamed_agent(transition, planned.host)) return;
   const auto program = std::ranges::find(old->properties, "program", &Property::name);
   if (program == old->properties.end()) return;

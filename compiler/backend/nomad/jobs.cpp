@@ -86,13 +86,15 @@ void flatten(const Document& value, const std::string& path, bool is_app, std::v
 }
 
 /// A run-once job runs again if a field of `definition_digest` in runtime/batch.sh changes.
-void complete_job_change(const backend::Transition& transition, const backend::Resource*, backend::ResourceChange& planned) {
+void complete_job_change(const backend::Transition& transition, const backend::Resource*,
+                         backend::ResourceChange& planned) {
   if (planned.action != backend::Action::update_in_place) return;
   static const Regex defining(
       R"((Env|Templates|User|Config\.(image|entrypoint|args|work_dir|mount))(\..*)?)");
   const model::JobView job(*topology::find_by_name(transition.after.model, BlockType::job, planned.name));
-  if (!job.schedule() &&
-      std::ranges::any_of(planned.changes, [](const auto& change) { return defining.matches(change.name); })) {
+  if (!job.schedule() && std::ranges::any_of(planned.changes, [](const auto& change) {
+        return defining.matches(change.name);
+      })) {
     planned.action = backend::Action::run;
   }
 }

@@ -23,7 +23,8 @@ std::vector<Role> served_roles(const model::Model& model) {
 }
 
 /// Adds the manual steps of a replacement. A lower generation changes nothing on the machine.
-void complete_installation(const backend::Transition&, const backend::Resource*, backend::ResourceChange& planned) {
+void complete_installation(const backend::Transition&, const backend::Resource*,
+                           backend::ResourceChange& planned) {
   if (planned.action != Action::replace) return;
   const auto generation = std::ranges::find(planned.changes, generation_property, &backend::Change::name);
   const bool is_raised =
@@ -39,11 +40,11 @@ void complete_installation(const backend::Transition&, const backend::Resource*,
     }
     return;
   }
-  planned.manual_steps = {is_other_machine
-                           ? "boot the new machine from the network; if it has the old system disk, set that "
-                             "disk's `overwrite_serial` first"
-                           : "boot the machine from the network, which ERASES its operating system",
-                       "after the installation, run `herdc deploy --accept-new-host NAME`"};
+  planned.manual_steps = {
+      is_other_machine ? "boot the new machine from the network; if it has the old system disk, set that "
+                         "disk's `overwrite_serial` first"
+                       : "boot the machine from the network, which ERASES its operating system",
+      "after the installation, run `herdc deploy --accept-new-host NAME`"};
 }
 
 /// A host of the old revision, found by the MAC address of a new one or else by its name.
@@ -158,11 +159,12 @@ void check_role(const backend::PlanContext& context, const FormerHosts& former, 
 
 }  // namespace
 
-const std::array<backend::ResourceKind, 1> installation_kinds = {{{.name = "installation",
-                                                                   .plural_name = "installations",
-                                                                   .noun = "installation",
-                                                                   .one_per_host = true,
-                                                                   .complete_change = &complete_installation}}};
+const std::array<backend::ResourceKind, 1> installation_kinds = {
+    {{.name = "installation",
+      .plural_name = "installations",
+      .noun = "installation",
+      .one_per_host = true,
+      .complete_change = &complete_installation}}};
 
 void installation_state(const backend::Input& input, const backend::TreeDiff&, backend::State& state) {
   for (const auto& role : served_roles(input.model)) {

@@ -6,8 +6,8 @@
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
-#include "compiler/remote/ssh_export.h"
 #include "compiler/formats/artifact/shell_words.h"
+#include "compiler/remote/ssh_export.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"

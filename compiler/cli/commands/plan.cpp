@@ -86,9 +86,10 @@ void note_ignored(const Project& project, const Project& baseline, const Compile
 bool changes_something(const std::vector<diff::ClusterPreview>& clusters) {
   return std::any_of(clusters.begin(), clusters.end(), [](const diff::ClusterPreview& chapter) {
     return !chapter.moves.empty() ||
-           std::any_of(chapter.resource_changes.begin(), chapter.resource_changes.end(), [](const diff::ResourceChange& planned) {
-             return planned.action != diff::Action::keep || !planned.changes.empty();
-           });
+           std::any_of(chapter.resource_changes.begin(), chapter.resource_changes.end(),
+                       [](const diff::ResourceChange& planned) {
+                         return planned.action != diff::Action::keep || !planned.changes.empty();
+                       });
   });
 }
 

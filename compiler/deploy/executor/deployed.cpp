@@ -17,7 +17,7 @@ Words deployed_script(const Deployment& cluster, const std::string& service, con
 }
 
 remote::Command logs_command(const Deployment& cluster, const model::Model& model, const std::string& service,
-                     const std::string& host, const Words& options) {
+                             const std::string& host, const Words& options) {
   // The host script needs root, which a member of the group `docker` need not be.
   const std::string program(runtime::file("deploy/show_logs.sh"));
   const auto owner = fmt::format("{} {} {}", cluster.name, to_lower(host), backend::identity_of(model));

@@ -15,6 +15,6 @@ Words deployed_script(const Deployment& cluster, const std::string& service, con
 /// Returns the call of deploy/show_logs.sh, which describes `options`, the output and the exit statuses. The
 /// command runs as a user who may call Docker.
 remote::Command logs_command(const Deployment& cluster, const model::Model& model, const std::string& service,
-                     const std::string& host, const Words& options);
+                             const std::string& host, const Words& options);
 
 }  // namespace herdc::deploy

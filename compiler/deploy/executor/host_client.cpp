@@ -217,7 +217,8 @@ TextAnswer HostClient::read(remote::Command command, Duration duration) const {
   return {Answer::success(), std::move(result->output)};
 }
 
-ReportAnswer HostClient::in_release(const std::string& operation, const Words& arguments, remote::Files files) const {
+ReportAnswer HostClient::in_release(const std::string& operation, const Words& arguments,
+                                    remote::Files files) const {
   return call(Duration::change, {concat({{operation, hosts_.release(name())}, arguments}), std::move(files)});
 }
 
@@ -463,7 +464,8 @@ remote::Files HostClient::secrets_for(const Script& script) const {
   return script.is_deployed ? remote::Files{} : hosts_.secret_files(script.service.secrets);
 }
 
-ServiceAnswer HostClient::run_script(const Script& script, const Words& options, remote::Files secrets) const {
+ServiceAnswer HostClient::run_script(const Script& script, const Words& options,
+                                     remote::Files secrets) const {
   const auto operation = script.is_deployed ? "run_deployed" : "run";
   const auto target = script.is_deployed ? script.service.name : script_path(script.service);
   return service_answer(in_release(operation, concat({{target}, options}), std::move(secrets)));
@@ -601,8 +603,8 @@ Answer HostClient::exclude(const Service& proxy, const Names& drained) const {
 
 // --- Launchers and jobs ---
 
-ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& arguments, remote::Files secrets,
-                                       const LogHandler& on_log) const {
+ReportAnswer HostClient::call_launcher(const Launcher& launcher, const Words& arguments,
+                                       remote::Files secrets, const LogHandler& on_log) const {
   auto command = limited(Duration::job, {.words = {}, .files = std::move(secrets)});
   if (launcher.is_local) {
     command.words = hosts_.launch_command(launcher, concat({{"--json"}, arguments}));
@@ -708,8 +710,8 @@ remote::Files HostClient::installer_files() const {
     if (!service.keeps_data && !service.is_replicated) stateless.insert(service.name);
   }
   remote::Files files = {{"stateless", one_per_line(stateless)},
-                 {"task-paths", one_per_line(host_.is_agent ? cluster.task_paths : Names{})},
-                 {"kept-files", one_per_line(cluster.secret_paths)}};
+                         {"task-paths", one_per_line(host_.is_agent ? cluster.task_paths : Names{})},
+                         {"kept-files", one_per_line(cluster.secret_paths)}};
   for (auto& [path, file] :
        hosts_.generated({topology::install_script, topology::install_settings(host_.group)})) {
     files["herd" + path.substr(path.rfind('/'))] = std::move(file);

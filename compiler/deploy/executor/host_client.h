@@ -287,7 +287,8 @@ class HostClient {
   /// Runs an operation that prints a file.
   TextAnswer read(remote::Command command, Duration duration = Duration::query) const;
   /// Runs an operation whose first argument is the release.
-  ReportAnswer in_release(const std::string& operation, const Words& arguments, remote::Files files = {}) const;
+  ReportAnswer in_release(const std::string& operation, const Words& arguments,
+                          remote::Files files = {}) const;
   /// Runs `probe` without the lock and without secrets.
   ReportAnswer run_probe(const Words& entries) const;
   Words probe_entries(ProbeMode mode) const;

@@ -41,8 +41,8 @@ Words concat(std::initializer_list<Words> lists) {
   return all;
 }
 
-Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, remote::Transport& transport,
-             remote::Secrets secrets)
+Hosts::Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings,
+             remote::Transport& transport, remote::Secrets secrets)
     : scope(scope),
       settings(settings),
       lock_owner(describe_owner()),

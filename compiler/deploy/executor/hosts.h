@@ -27,8 +27,8 @@ struct Settings {
 /// operations. Several threads may use it at once.
 class Hosts {
  public:
-  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings, remote::Transport& transport,
-        remote::Secrets secrets = {});
+  Hosts(const Scope& scope, const artifact::Tree& tree, const Settings& settings,
+        remote::Transport& transport, remote::Secrets secrets = {});
 
   /// Continues the deployment of `other`, under its lock, for another scope of the same cluster.
   Hosts(const Hosts& other, const Scope& scope);

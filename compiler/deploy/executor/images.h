@@ -16,7 +16,7 @@ struct ImageBuild {
   std::string directory;
   Words options;
   remote::Secrets passwords;  ///< of the registries
-  std::string host;   ///< the host whose engine is used; empty for the local engine
+  std::string host;           ///< the host whose engine is used; empty for the local engine
   /// The recorded images that the new ones are built on. Those that the engine lacks are loaded into it.
   std::vector<Deployment::Image> parents;
   ImageSuppliers suppliers;

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "compiler/deploy/executor/host_history.h"
 #include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/executor/image_archives.h"
-#include "compiler/deploy/executor/host_history.h"
 
 namespace herdc::deploy {
 

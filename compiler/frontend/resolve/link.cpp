@@ -288,8 +288,8 @@ class CycleFinder {
   /// Reports the cycle and removes this edge, so that checking can continue.
   void report_error(BlockDecl& use) {
     auto& diagnostic = sink_.report(catalog::component_cycle, use.from->span, use.component->name.text);
-    auto step =
-        std::find_if(path_.begin(), path_.end(), [&](const Visit& s) { return s.component == use.component; });
+    auto step = std::find_if(path_.begin(), path_.end(),
+                             [&](const Visit& s) { return s.component == use.component; });
     for (; step + 1 != path_.end(); ++step) {
       const auto& from = *step->uses[step->next - 1];
       diagnostic.with_note(from.from->span, fmt::format("`{}` uses `{}` here", step->component->name.text,

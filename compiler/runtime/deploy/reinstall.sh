@@ -2,8 +2,8 @@
 # Reinstalling the operating system.
 #
 # The running system starts the installer with kexec, and puts everything that it needs into its initramfs. The
-# installer then uses no network. pxe/install/install.sh describes those files. Besides the files that reinstall_blockers.sh
-# names, the caller sends the list `kept-files`.
+# installer then uses no network. pxe/install/install.sh describes those files. Besides the files that
+# reinstall_blockers.sh names, the caller sends the list `kept-files`.
 import common/capture common/messages common/paths common/report common/this_host docker/client
 import deploy/reboot deploy/reinstall_blockers deploy/session host/inventory host/volume_files
 

@@ -19,7 +19,7 @@ declare -gra system_paths=(
   "$system_root"/var/{log,log/journal,lib/docker,lib/docker/containers}
 )
 
-reinstall_blockers=()                    # the result of find_reinstall_blockers
+reinstall_blockers=()           # the result of find_reinstall_blockers
 declare -gA is_examined_path=() # so that each path is reported once
 
 # Sets `reinstall_blockers`, and reads the inventory. Does nothing on a host that herdc has not installed.
@@ -163,7 +163,9 @@ examine_disks() {
   while read -r device; do
     while read -r path; do
       if [[ $path == /* ]] && ! is_listed "$path" "${system_mounts[@]}" "$system_root/boot/efi"; then
-        reinstall_blockers+=("$device would be erased, but is mounted at $path; copy its data elsewhere, and unmount it")
+        reinstall_blockers+=(
+          "$device would be erased, but is mounted at $path; copy its data elsewhere, and unmount it"
+        )
       fi
     done < <(lsblk --noheadings --list --output MOUNTPOINT -- "$device")
   done < <(sed -n 's/^create //p' <<<"$decision")

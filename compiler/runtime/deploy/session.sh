@@ -13,7 +13,7 @@ readonly work=${HERD_WORK:-${generated_directory%/*}}
 
 token=''          # identifies the caller's run
 taking_over=''    # `yes` if the caller may take the host over
-present_name=''   # the name under which the host knows this deployment; that of its conflicting owner before a take-over
+present_name=''   # the name under which the host knows this deployment; that of the other owner before a take-over
 drained_marker='' # the file that exists while the host is drained
 
 # begin_session DEPLOYMENT IDENTITY HOST TOKEN: sets the variables above, and the environment of the scripts that run.
@@ -48,15 +48,15 @@ admit() {
   [[ -n $conflict ]] || return 0
   can_take_over || refuse "$conflict; $cannot_merge"
   [[ -n $taking_over ]] || refuse "$conflict"
-  if ((${#conflicting_owners[@]} > 0)); then
-    present_name=${!conflicting_owners[*]} # there is only one
+  if ((${#other_owners[@]} > 0)); then
+    present_name=${!other_owners[*]} # there is only one
   fi
 }
 
 # refuse REASON: reports that the host belongs to another deployment, and exits.
 refuse() {
   report_string error "$1"
-  report_list changes "${conflicting_owners[@]}"
+  report_list changes "${other_owners[@]}"
   if [[ -n $claimable ]]; then
     report_flag claimable
   fi

@@ -105,8 +105,9 @@ compare_files() {
 # --checksum needs unlimited time, because the sender is silent while it reads.
 run_receiver() {
   # shellcheck disable=SC2261 # descriptor 4 is that of the reports, whose own number is then closed
-  unshare --mount --net --pid --ipc --fork --kill-child bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" \
-    deploy/transfer_jail.sh "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
+  unshare --mount --net --pid --ipc --fork --kill-child \
+    bash --norc -c "${runtime_files['deploy/transfer_jail.sh']}" deploy/transfer_jail.sh \
+    "$1" --archive --hard-links --acls --xattrs --sparse --numeric-ids --delete --no-inc-recursive \
     --modify-window=-1 --compress --compress-level=1 --exclude='/.herd-volume*' --exclude=/lost+found \
     "${@:2}" 3<&0 4>&"$report_fd" </dev/null 9>&- {report_fd}>&-
 }

@@ -5,10 +5,10 @@ import common/lists common/paths common/project common/this_host
 import docker/client docker/containers host/inventory host/records
 
 # The results of find_conflict.
-conflict=''           # why this deployment may not use the host; empty if it may
-claimable=''          # `yes` if herdc should suggest --take-over, as after a rename; it permits nothing
-declare -gA conflicting_owners=() # the reason for the conflict with each conflicting owner
-unrecorded=()         # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what herdc has deployed without a record
+conflict=''                 # why this deployment may not use the host; empty if it may
+claimable=''                # `yes` if herdc should suggest --take-over, as after a rename; it permits nothing
+declare -gA other_owners=() # the reason for the conflict with each of them
+unrecorded=()               # "DEPLOYMENT [SERVICE [CONTAINER_ID CONTAINER]]" for what was deployed without a record
 
 # Tests whether the history names this deployment, this host and this identity.
 is_recorded_owner() { present_owner "$deployment" && [[ $REPLY == "$deployment $host $identity" ]]; }
@@ -16,24 +16,24 @@ is_recorded_owner() { present_owner "$deployment" && [[ $REPLY == "$deployment $
 # find_conflict SERVICE...: sets the variables above, for a deployment that wants to run the services here.
 find_conflict() {
   local directory
-  conflict='' claimable='' conflicting_owners=() unrecorded=()
+  conflict='' claimable='' other_owners=() unrecorded=()
   for directory in "$owners"/*; do
     compare_owner "${directory##*/}" "$@"
   done
-  if [[ -z ${conflicting_owners[$deployment]-} ]]; then
+  if [[ -z ${other_owners[$deployment]-} ]]; then
     compare_unrecorded "$@"
   fi
-  ((${#conflicting_owners[@]} > 0)) || return 0
+  ((${#other_owners[@]} > 0)) || return 0
 
-  join_with '; ' "${conflicting_owners[@]}"
+  join_with '; ' "${other_owners[@]}"
   conflict=$REPLY
   if ! can_take_over; then
     claimable=''
   fi
 }
 
-# compare_owner OTHER SERVICE...: makes the deployment OTHER a conflicting owner if it has claimed one of the services, or has this
-# deployment's name but another identity.
+# compare_owner OTHER SERVICE...: makes the deployment OTHER a conflicting owner if it has claimed one of the services,
+# or has this deployment's name but another identity.
 compare_owner() {
   local other=$1 name other_host other_identity subject=''
   present_owner "$other" || return 0
@@ -49,9 +49,9 @@ compare_owner() {
   fi
 
   if [[ -n $subject ]]; then
-    conflicting_owners[$other]="$subject belongs to $(describe_identity "$other_identity")"
+    other_owners[$other]="$subject belongs to $(describe_identity "$other_identity")"
     if [[ $other_host != "$host" ]]; then
-      conflicting_owners[$other]+=", where the host is named $other_host, not $host"
+      other_owners[$other]+=", where the host is named $other_host, not $host"
     fi
     if is_same_project "$other_identity"; then
       claimable=yes
@@ -70,8 +70,8 @@ is_same_project() {
     [[ $other == "${identity%:*}:" ]]      # it had no project ID yet
 }
 
-# compare_unrecorded SERVICE...: adds the conflicting owners that have no record. Their environment is unknown, so everything of the
-# same cluster conflicts with a first deployment.
+# compare_unrecorded SERVICE...: adds the conflicting owners that have no record. Their environment is unknown, so
+# everything of the same cluster conflicts with a first deployment.
 compare_unrecorded() {
   local -A services_of=() is_conflicting=()
   local row other name
@@ -89,8 +89,8 @@ compare_unrecorded() {
   done
 
   for other in "${!is_conflicting[@]}"; do
-    conflicting_owners[$other]="cluster $other was deployed to this host without an ownership record"
-    conflicting_owners[$other]+=" (services:${services_of[$other]:- none})"
+    other_owners[$other]="cluster $other was deployed to this host without an ownership record"
+    other_owners[$other]+=" (services:${services_of[$other]:- none})"
     claimable=yes
   done
 }
@@ -147,10 +147,11 @@ find_unrecorded_containers() {
 # A take-over renames one deployment. It does not merge two that both have services on this host.
 can_take_over() {
   local -a own_claims=("$owners/$deployment"/services/*)
-  ((${#conflicting_owners[@]} <= 1)) || return 1
-  if [[ -n ${conflicting_owners[$deployment]-} ]]; then
+  ((${#other_owners[@]} <= 1)) || return 1
+  if [[ -n ${other_owners[$deployment]-} ]]; then
     return 0
   fi
-  # The records of a conflicting owner with another name replace this deployment's, which may still guard an old copy of a volume.
+  # The records of a conflicting owner with another name replace this deployment's, which may still guard an old copy of
+  # a volume.
   [[ ! -e ${own_claims[0]} ]] && ! grep -qs . "$owners/$deployment/states"
 }

@@ -49,7 +49,7 @@ lock_file_of() { REPLY=$run_root/$first_name-$1.lock; }
 follow_successor() {
   local other_owner
   local -a lines
-  for other_owner in "${!conflicting_owners[@]}"; do
+  for other_owner in "${!other_owners[@]}"; do
     [[ $generated_directory/.. -ef $state_root/releases/$other_owner ]] || continue
     has_history "$other_owner" || continue
     mapfile -t lines <"$owners/$other_owner/history"

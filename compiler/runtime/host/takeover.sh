@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Taking over a conflicting owner's services; see conflicts.sh. No container is touched. The new owner's line of the history is
-# written last, so an interrupted take-over can be repeated.
+# Taking over a conflicting owner's services; see conflicts.sh. No container is touched. The new owner's line of the
+# history is written last, so an interrupted take-over can be repeated.
 import common/files common/messages common/paths common/project common/this_host
 import docker/client host/conflicts host/records
 
@@ -17,7 +17,7 @@ take_over_host() (
   find_conflict "$@"
   [[ -n $conflict ]] || exit 0
   can_take_over || die "$could_not_run" "$conflict; $cannot_merge"
-  for other_owner in "${!conflicting_owners[@]}"; do
+  for other_owner in "${!other_owners[@]}"; do
     lock_file=$run_root/$other_owner.deployment
     if [[ $other_owner != "$deployment" ]] && is_lock_active "$lock_file"; then
       die "$could_not_run" "a deployment of $other_owner is in progress; if it has ended, delete $lock_file"
@@ -50,7 +50,7 @@ append_owner() {
 # Gives the records of the conflicting owner, if there is one, the name of this deployment.
 move_records() {
   local other_owner
-  for other_owner in "${!conflicting_owners[@]}"; do
+  for other_owner in "${!other_owners[@]}"; do
     record_unrecorded "$other_owner"
     if [[ $other_owner != "$deployment" ]]; then
       rm -rf -- "${owners:?}/$deployment" # it has no services

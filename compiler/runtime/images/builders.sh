@@ -5,7 +5,7 @@ import common/messages docker/client images/catalog images/options
 declare -gA builder_of=()       # by the name of each image that must be built
 declare -gA builder_versions=() # the results of builder_version
 buildkit_support=''             # `present` or `absent`, once has_buildkit has run
-builder_blockers=()            # why the builders that were checked cannot build the selected image
+builder_blockers=()             # why the builders that were checked cannot build the selected image
 
 # is_older VERSION MINIMUM
 is_older() { ! printf '%s\n' "$2" "$1" | sort --check=quiet --version-sort; }

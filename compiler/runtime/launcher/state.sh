@@ -21,10 +21,10 @@ declared_count=''
 digest='' # of the other fields
 
 # The decision. Its reasons are the lines of $work/changes.
-method=''   # keep, add, update in place, replace, restart, run, roll back or remove
-count=''    # the number of instances to submit
-drift=''    # explains why that is not the declared count
-record=''   # the new launch record, as JSON
+method=''  # keep, add, update in place, replace, restart, run, roll back or remove
+count=''   # the number of instances to submit
+drift=''   # explains why that is not the declared count
+record=''  # the new launch record, as JSON
 blocker='' # why there is no rollback
 
 # The health.

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "compiler/remote/ssh.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/remote/ssh.h"
 #include "compiler/support/platform/environment.h"
 #include "compiler/tools/import/draft.h"
 

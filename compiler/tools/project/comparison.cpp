@@ -262,7 +262,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 }
 
 std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
-                                       const std::vector<std::string>& changeable_volumes) {
+                                          const std::vector<std::string>& changeable_volumes) {
   return Comparison(before, after, changeable_volumes).clusters();
 }
 

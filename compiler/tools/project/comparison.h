@@ -25,9 +25,9 @@ Traced compile_baseline(const Project& baseline, const std::string& from, const 
 /// because it describes what is deployed.
 Status hash_contexts(const Project& project, CompiledProject& run, bool is_baseline);
 
-/// Returns the resource changes for each cluster of two compilations without errors, and reports the diagnostics of the
-/// plan to their sinks. See `PlanScope` for `changeable_volumes`.
+/// Returns the resource changes for each cluster of two compilations without errors, and reports the
+/// diagnostics of the plan to their sinks. See `PlanScope` for `changeable_volumes`.
 std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
-                                       const std::vector<std::string>& changeable_volumes);
+                                          const std::vector<std::string>& changeable_volumes);
 
 }  // namespace herdc::tools

@@ -39,8 +39,8 @@ void report_not_owned(Evaluator& ev, const Instance& owner, const ast::Selector&
 
 /// Returns whether the declaration exists that `steps` select in `member`, as in `stack.left` or
 /// `web["shop"]`.
-std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const ast::Selector> steps, Span span,
-                                  const Frame& frame) {
+std::optional<bool> member_exists(Evaluator& ev, Member& member, std::span<const ast::Selector> steps,
+                                  Span span, const Frame& frame) {
   if (!evaluate_header(ev, member, steps.empty() ? span : steps.front().span) || member.broken) {
     return std::nullopt;
   }
