@@ -131,6 +131,8 @@ nav:
   - Diagnostics: diagnostics/README.md
   - Concepts:
       - concepts/overview.md
+      - concepts/comparison.md
+      - reference/glossary.md
       - concepts/dockerfile-only.md
       - concepts/images.md
       - concepts/networking.md

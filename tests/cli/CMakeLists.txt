@@ -11,7 +11,7 @@ function(herdc_cli_tests set)
 endfunction()
 
 # These run without root, and use only the package set `test` of tests/packages.sh.
-herdc_cli_tests(default commands every_command init)
+herdc_cli_tests(default commands every_command init linked_runtime)
 # The promises of SECURITY.md.
 herdc_cli_tests(default hostile_host import_hostile package_review sessions untrusted_repository)
 

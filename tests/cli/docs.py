@@ -150,7 +150,7 @@ class Pages(Case):
         self.assertEqual(missing, [])
 
     def test_links_and_anchors_exist(self):
-        for page in [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *DOCS.rglob("*.md")]:
+        for page in [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "compiler/README.md", *DOCS.rglob("*.md")]:
             prose = re.sub(r"`[^`\n]*`", "", ITEM.sub("", page.read_text()))
             for path, anchor in re.findall(r"\]\(([\w./-]*)(?:#([\w-]+))?\)", prose):
                 target = page.parent / path if path else page

@@ -45,7 +45,13 @@ for herd in "$root"/examples/*/cluster.herd; do
     diff <(echo "$before") <(echo "$after") || true
     status=1
   fi
+  "$root/examples/show.sh" "${HERDC%/*}" "$WORK/$name" >"$WORK/$name.shown"
+  grep -q '^Source: ' "$WORK/$name.shown" || fail "$name: examples/show.sh shows no source"
+  (($(wc -l <"$WORK/$name.shown") <= 68)) || fail "$name: examples/run.sh would end with more than 70 lines"
   count=$((count + 1))
+done
+for text in 'service zookeeper {' 'FROM ' '--memory=2g' 'zk://ops100' '"instances": 2' 'elected_time' 'Three images'; do
+  grep -qF -- "$text" "$WORK/factual.shown" || fail "examples/show.sh does not show $text"
 done
 ((count)) || fail "no example was found"
 printf '%d examples\n' "$count"
