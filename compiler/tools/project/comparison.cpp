@@ -75,14 +75,14 @@ class Comparison {
         old_names_(names_of(before.run->compilation.program)),
         names_(names_of(after.run->compilation.program)) {}
 
-  std::vector<diff::ClusterPreview> clusters() {
+  std::vector<diff::ClusterPreview> preview_clusters() {
     Clusters clusters;
     for (const auto& cluster : before_.run->compilation.clusters) clusters[name_of(cluster)].first = &cluster;
     for (const auto& cluster : after_.run->compilation.clusters) clusters[name_of(cluster)].second = &cluster;
-    std::vector<diff::ClusterPreview> clusters;
-    for (const auto& [name, pair] : clusters) clusters.push_back(plan_cluster(pair.first, pair.second));
+    std::vector<diff::ClusterPreview> previews;
+    for (const auto& [name, pair] : clusters) previews.push_back(plan_cluster(pair.first, pair.second));
     check_successors(clusters);
-    return clusters;
+    return previews;
   }
 
  private:
@@ -263,7 +263,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 
 std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
                                           const std::vector<std::string>& changeable_volumes) {
-  return Comparison(before, after, changeable_volumes).clusters();
+  return Comparison(before, after, changeable_volumes).preview_clusters();
 }
 
 }  // namespace herdc::tools
