@@ -100,13 +100,3 @@ function(herdc_layer path)
     endif()
   endforeach()
 endfunction()
-
-# Adds one Catch2 executable per layer, so that an edit rebuilds only the affected tests.
-function(herdc_unit_test name)
-  cmake_parse_arguments(UNIT "" "" "SOURCES;LINK" ${ARGN})
-  add_executable(unit_${name})
-  herdc_sources(unit_${name} ${UNIT_SOURCES})
-  target_link_libraries(unit_${name} PRIVATE ${UNIT_LINK} catch_main herdc_options)
-  herdc_test(unit/${name} COMMAND unit_${name})
-  set_tests_properties(unit/${name} PROPERTIES WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-endfunction()

@@ -12,19 +12,26 @@ target_include_directories(catch_main PRIVATE ${CMAKE_SOURCE_DIR})
 # Optimizing Catch2's macros takes far longer than running the unit tests. The code under test keeps its flags.
 target_compile_options(catch_main PUBLIC -O0)
 
-foreach(layer base diagnostics syntax format schema dockerfile oci model validation lower checks graph diagram artifact
-              images pipeline docker mesos marathon haproxy diff executor checkout output tools lsp cli)
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${layer}_*test.cpp)
-  if(sources)
-    set(library herdc_${layer})
-    if(layer MATCHES "^(docker|mesos|marathon|haproxy)$")
-      set(library herdc_backend)
-    elseif(layer STREQUAL checks) # compiles whole clusters
-      set(library herdc_pipeline)
-    endif()
-    herdc_unit_test(${layer} SOURCES ${sources} LINK ${library} Threads::Threads)
-  endif()
-endforeach()
+# herdc_unit_tests(PROGRAM LIBRARY LAYER…): adds the test unit/LAYER, which runs unit/LAYER_*test.cpp, for each layer.
+# They share one program, because Catch2 and the headers take longer to compile than most of the tests.
+function(herdc_unit_tests program library)
+  add_executable(${program})
+  target_link_libraries(${program} PRIVATE ${library} Threads::Threads catch_main herdc_options)
+  foreach(layer IN LISTS ARGN)
+    file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${layer}_*test.cpp)
+    herdc_sources(${program} ${sources})
+    list(TRANSFORM sources REPLACE ".*/(.*)\\.cpp" "[#\\1]" OUTPUT_VARIABLE tags)
+    list(JOIN tags "," any_tag)
+    herdc_test(unit/${layer} COMMAND ${program} --filenames-as-tags "${any_tag}")
+    set_tests_properties(unit/${layer} PROPERTIES WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
+                                                  FAIL_REGULAR_EXPRESSION "No test cases matched")
+  endforeach()
+endfunction()
+
+herdc_unit_tests(unit_frontend herdc_pipeline
+                 base diagnostics syntax format schema dockerfile oci model validation lower graph)
+herdc_unit_tests(unit_backend herdc_pipeline checks artifact images pipeline docker mesos marathon haproxy diff)
+herdc_unit_tests(unit_commands herdc_cli output diagram tools lsp executor checkout cli)
 
 foreach(topic support output blame integration golden diagnostics language cli lsp architecture light scenarios fuzz
               harness runner runtime style)

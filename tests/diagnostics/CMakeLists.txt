@@ -1,6 +1,8 @@
 # Annotated inputs: one ctest each. `HERDC_UPDATE=1 ctest -L diagnostics` rewrites the annotations.
 function(herdc_case_runner name)
-  add_executable(${name} ${name}.cpp ${ARGN})
+  add_executable(${name})
+  herdc_sources(${name} ${name}.cpp ${ARGN})
+  herdc_precompile(${name})
   target_link_libraries(${name} PRIVATE herdc_testing herdc_options)
 endfunction()
 
