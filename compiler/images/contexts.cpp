@@ -7,6 +7,7 @@
 
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/images/build_inputs.h"
+#include "compiler/images/layout.h"
 #include "compiler/images/packages.h"
 #include "compiler/images/recipe.h"
 #include "compiler/images/steps.h"
@@ -67,6 +68,7 @@ class ContextBuilder {
       }
       if (!use.base.valid()) continue;
       result_.references[use.base] = use.pinned_reference();
+      tagged_bases_[use.base] = dockerfile_reference({use.name.repository, use.name.tag, use.digest});
       const auto architecture = topology::platform_architecture(use.platform);
       if (use.is_needed && std::ranges::count(architectures_.of(use.base), architecture) > 0) {
         result_.host_bases[use.base].insert(architecture);
@@ -76,6 +78,7 @@ class ContextBuilder {
       if (missing.contains(use.base)) {
         result_.references[use.base] = unpinned_reference(use.name.text());
         result_.host_bases.erase(use.base);
+        tagged_bases_.erase(use.base);
       }
     }
     for (const auto& package : third_party_packages(model_)) {
@@ -137,15 +140,25 @@ class ContextBuilder {
 
   static std::string owner_of(const Declaration& image) { return "image " + image.path; }
 
+  /// Returns the reference by which a Dockerfile names the image or base `id`, or null if it has none.
+  const std::string* reference_in_dockerfile(DeclId id) const {
+    const auto& references = tagged_bases_.contains(id) ? tagged_bases_ : result_.references;
+    const auto found = references.find(id);
+    return found == references.end() ? nullptr : &found->second;
+  }
+
   std::vector<Artifact> generated_context(DeclId id, const Context& context, DiagnosticSink& sink) {
     const auto& image = model_[id];
-    const auto from = result_.references.find(*model::ImageView(image).base());
-    if (from == result_.references.end()) return {};  // The error in the parent has been reported.
-    const auto recipe = image::recipe(model_, id, from->second, context.architectures.front(), sink);
+    const auto* from = reference_in_dockerfile(*model::ImageView(image).base());
+    if (from == nullptr) return {};  // The error in the parent has been reported.
+    const auto recipe = image::recipe(model_, id, *from, context.architectures.front(), sink);
     artifact::Lines lines(image.span);
     lines.add(banner);
-    for (const auto& instruction : recipe.instructions) {
-      lines.add(std::string(instruction.keyword) + " " + instruction.rest, instruction.origins);
+    std::string_view previous = "FROM";
+    for (const auto& [keyword, arguments, origins] : recipe.instructions) {
+      if (keyword != previous || keyword == "RUN") lines.add("", origins);
+      lines.add(wrap_instruction(keyword, arguments), origins);
+      previous = keyword;
     }
     std::vector<Artifact> files = {lines.finish(std::string(default_dockerfile), owner_of(image), false)};
     for (const auto& file : recipe.files) {
@@ -158,10 +171,9 @@ class ContextBuilder {
   std::vector<Artifact> user_context(const Declaration& image, const Context& context, DiagnosticSink& sink) {
     const auto dockerfile = model::ImageView(image).dockerfile();
     const auto resolve = [&](const dockerfile::Reference& reference, Span span) {
-      const auto declared =
-          result_.references.find(model::declared_image(model_, model_.id_of(image), reference.text));
-      return declared != result_.references.end() ? declared->second
-                                                  : pin_reference(model_, reference.text, span, sink);
+      const auto* declared =
+          reference_in_dockerfile(model::declared_image(model_, model_.id_of(image), reference.text));
+      return declared != nullptr ? *declared : pin_reference(model_, reference.text, span, sink);
     };
     DockerfileContext surroundings{image.span, {}, context.options, resolve};
     if (context.source != nullptr) {
@@ -225,6 +237,7 @@ class ContextBuilder {
   const topology::Architectures architectures_;
   DiagnosticSink& sink_;
   std::map<DeclId, std::vector<DeclId>> parents_;
+  std::map<DeclId, std::string> tagged_bases_;  ///< The references of the pinned bases, with their tags.
   Contexts result_;
 };
 

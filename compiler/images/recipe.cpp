@@ -33,13 +33,18 @@ constexpr std::string_view fixed_date = "SOURCE_DATE_EPOCH=315619200";
 /// be in the same RUN, or the layer would keep them. The key of ssl-cert stays if the configuration of an
 /// installed program refers to it, because that program would not start.
 constexpr std::string_view apt_clean_up =
-    "rm -rf /var/lib/apt/lists/* /var/log/apt/* /var/log/alternatives.log /var/log/dpkg.log"
-    " /var/log/fontconfig.log /var/cache/apt/*.bin /var/cache/apt/archives/*.deb /var/cache/debconf/*-old"
-    " /var/cache/fontconfig/* /var/cache/ldconfig/aux-cache"
-    " /etc/bind/rndc.key /etc/ssh/ssh_host_* /var/lib/dbus/machine-id"
-    " && truncate --no-create --size 0 /etc/machine-id"
-    " && { grep -rqs snakeoil /etc || find /etc -lname '*snakeoil.key' | grep -q ."
-    " || find /etc -name 'ssl-cert-snakeoil.*' -delete -o -lname 'ssl-cert-snakeoil.*' -delete; }";
+    "    && rm -rf /var/lib/apt/lists/*\n"
+    "        /var/log/apt/* /var/log/alternatives.log /var/log/dpkg.log /var/log/fontconfig.log\n"
+    "        /var/cache/apt/*.bin /var/cache/apt/archives/*.deb /var/cache/debconf/*-old\n"
+    "        /var/cache/fontconfig/* /var/cache/ldconfig/aux-cache\n"
+    "        /etc/bind/rndc.key /etc/ssh/ssh_host_* /var/lib/dbus/machine-id\n"
+    "    && truncate --no-create --size 0 /etc/machine-id\n"
+    "    && { grep -rqs snakeoil /etc || find /etc -lname '*snakeoil.key' | grep -q .\n"
+    "        || find /etc -name 'ssl-cert-snakeoil.*' -delete -o -lname 'ssl-cert-snakeoil.*' -delete; }";
+
+/// The directory of a context that holds the files of the standard library. The generated `.gitattributes`
+/// collapses it in reviews, so it must never hold a file of the project.
+constexpr std::string_view library_directory = "std";
 
 /// Returns the `user` of `image` or of its nearest ancestor that sets one.
 model::Typed<std::string> inherited_user(const model::Model& model, ImageView image) {
@@ -159,9 +164,9 @@ class RecipeBuilder {
   }
 
   void add_apt(Strings packages) {
-    auto text = fmt::format("apt-get update && {}", apt_install);
-    for (const auto package : packages) text += ' ' + artifact::posix_word(*package);
-    add("RUN", fmt::format("{} && {}", text, apt_clean_up), {packages.span()});
+    auto text = fmt::format("apt-get update\n    && {}\n", apt_install);
+    for (const auto package : packages) text += fmt::format("        {}\n", artifact::posix_word(*package));
+    add("RUN", text.append(apt_clean_up), {packages.span()});
   }
 
   void add_package(model::AptPackageView source) {
@@ -173,10 +178,14 @@ class RecipeBuilder {
           {source.span()});
     }
     add("RUN",
-        fmt::format("apt-get update && {0} ca-certificates curl"
-                    " && curl --fail --silent --show-error --location --output /tmp/package.deb {1}"
-                    " && echo '{2}  /tmp/package.deb' | sha256sum --check"
-                    " && {0} /tmp/package.deb && rm /tmp/package.deb && {3}",
+        fmt::format("apt-get update\n"
+                    "    && {0} ca-certificates curl\n"
+                    "    && curl --fail --silent --show-error --location --output /tmp/package.deb\n"
+                    "        {1}\n"
+                    "    && echo '{2}  /tmp/package.deb'\n"
+                    "        | sha256sum --check\n"
+                    "    && {0} /tmp/package.deb\n"
+                    "    && rm /tmp/package.deb\n{3}",
                     apt_install, artifact::posix_word(pin->url),
                     pin->digest.substr(pin->digest.find(':') + 1), apt_clean_up),
         {source.span()});
@@ -198,7 +207,7 @@ class RecipeBuilder {
     const bool single = copy->files.size() == 1 && model_.files[copy->files[0]].path == copy->path;
     if (mode && !single) sink_.report(catalog::mode_of_directory, mode.span(), copy->path);
     report_secret_files(model_, copy, image_, sink_);
-    const auto name = context_name(std::string(dockerfile::base_name(copy->path)), number);
+    const auto name = context_name(copy->path, number);
     std::map<std::string, std::string> evidence;
     for (const auto id : copy->files) {
       const auto& file = model_.files[id];
@@ -211,15 +220,19 @@ class RecipeBuilder {
       report_root(root, copy.span(), image_->span, sink_);
     }
     const auto target = word(*step.to(), "the path", step.to().span());
-    add("COPY", exec_form({single ? name : name + "/", target}), {copy.span(), step.to().span()});
+    const auto source = single ? name : name + "/";
+    const bool is_plain = target == *step.to();
+    add("COPY", is_plain ? source + " " + target : exec_form({source, target}),
+        {copy.span(), step.to().span()});
   }
 
-  /// Returns the path in the context for a copied file or directory, which is its own name unless that is
-  /// taken.
-  std::string context_name(const std::string& name, std::size_t number) {
-    const bool taken = name == "Dockerfile" || name == ".dockerignore" || name == "Dockerfile.dockerignore" ||
-                       !taken_.insert(name).second;
-    return taken ? fmt::format("step-{}/{}", number, name) : name;
+  /// Returns the path in the context for the file or directory `path`, which step `number` copies. It keeps
+  /// its name, and moves to a directory of the step if that name is taken, ignoring case.
+  std::string context_name(std::string_view path, std::size_t number) {
+    const auto directory = path.starts_with(standard_prefix) ? fmt::format("{}/", library_directory) : "";
+    const std::string name(dockerfile::base_name(path));
+    const bool is_free = taken_.insert(to_lower(directory + name)).second;
+    return is_free ? directory + name : fmt::format("{}step-{}/{}", directory, number, name);
   }
 
   const model::Model& model_;
@@ -227,7 +240,8 @@ class RecipeBuilder {
   const std::string architecture_;
   DiagnosticSink& sink_;
   Recipe recipe_;
-  std::set<std::string> taken_;
+  std::set<std::string> taken_ = {"dockerfile", ".dockerignore", "dockerfile.dockerignore",
+                                  std::string(library_directory)};
   dockerfile::Stage steps_;
 };
 

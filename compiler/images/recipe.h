@@ -9,7 +9,7 @@
 
 namespace herdc::image {
 
-/// An instruction of a generated Dockerfile. `rest` holds its arguments, already quoted.
+/// An instruction of a generated Dockerfile. `rest` holds its arguments; see `wrap_instruction`.
 struct Instruction {
   std::string_view keyword;
   std::string rest;

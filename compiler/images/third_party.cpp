@@ -6,6 +6,7 @@
 #include <array>
 #include <set>
 
+#include "compiler/images/layout.h"
 #include "compiler/images/missing_pins.h"
 #include "compiler/images/user_dockerfile.h"
 #include "compiler/images/users.h"
@@ -294,7 +295,8 @@ std::string pin_reference(const Model& model, const std::string& text, Span span
     return text;
   }
   const auto digest = digest_for(model, *name);
-  return digest.empty() ? unpinned_reference(name->text()) : name->repository + "@" + digest;
+  return digest.empty() ? unpinned_reference(name->text())
+                        : dockerfile_reference({name->repository, name->tag, digest});
 }
 
 }  // namespace herdc::image

@@ -205,7 +205,7 @@ service parts {
     def test_a_file_of_the_standard_library(self):
         self.cluster(more="service first { image = std.ruby.image, on = ops, memory = 64MiB, cpus = 0.1 }\n")
         self.assert_code(self.herdc("build"), 0)
-        row, *_ = self.blamed("images/ruby/start.sh:3")["from"]
+        row, *_ = self.blamed("images/ruby/std/start.sh:3")["from"]
         self.assertEqual((row["file"], row["what"]), ("std:ruby/start.sh", "standard library file"))
 
     def test_what_a_file_is_written_for(self):

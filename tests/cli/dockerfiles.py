@@ -11,7 +11,8 @@ from herdc import BASES, Case, main
 
 ROOT_FILES = ["./bin/sh", "./etc/passwd", "./srv/notes"]
 RELEASE_FILES = ["bin/app", "lib/app.jar", "etc/app.conf", "manifest.json"]
-DEBIAN = "docker.io/library/debian@" + BASES["docker.io/library/debian:bookworm-20260824-slim"]
+DIGEST = BASES["docker.io/library/debian:bookworm-20260824-slim"]
+DEBIAN = f"docker.io/debian:bookworm-20260824-slim@{DIGEST}"
 
 
 def tar(names, compression=""):
@@ -122,9 +123,8 @@ class Dockerfiles(Case):
                             fields='build_args { BUILDKIT_SYNTAX = "docker/dockerfile:1" }')
 
     def test_copy_has_expanded_references(self):
-        self.write("herd.lock",
-                   json.dumps(
-                       {"bases": BASES, "verdicts": {DEBIAN: {"linux/arm64": {"verdict": "unknown"}}}, "version": 1}))
+        verdicts = {f"docker.io/library/debian@{DIGEST}": {"linux/arm64": {"verdict": "unknown"}}}
+        self.write("herd.lock", json.dumps({"bases": BASES, "verdicts": verdicts, "version": 1}))
         lines = self.generated('ARG BASE=alpine\nFROM "${BASE}" AS on-arm64\nFROM on-$TARGETARCH\n'
                                'RUN --mount="from=${BASE},target=/x" cat << EOF\nFROM $BASE\nEOF\n',
                                'build_args { BASE = "debian" }, platform = "linux/arm64"')

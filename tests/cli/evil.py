@@ -208,9 +208,9 @@ class Evil(Case):
                 self.assert_runs(name, text)
 
     def assert_runs(self, name, command):
-        lines = (self.directory / "generated/demo/images/x7/Dockerfile").read_text().split("\n")
+        lines = (self.directory / "generated/demo/images/x7/Dockerfile").read_text().replace("\\\n", "").split("\n")
         self.assertEqual(len([line for line in lines if line]), 4, f"{name}: {lines}")
-        run = lines[3].removeprefix("RUN ")
+        run = lines[-2].removeprefix("RUN ")
         self.assertEqual(json.loads(run)[2] if run.startswith("[") else run, command, name)
 
     def own(self, name, instruction, text, action, code, files=()):
@@ -223,7 +223,7 @@ class Evil(Case):
                             + allow + b"\n}\n")
         if action == "same":
             emitted = (self.directory / "generated/demo/images/img/Dockerfile").read_bytes().split(b"\n", 2)
-            self.assertTrue(emitted[1].startswith(b"FROM docker.io/library/debian@sha256:"))
+            self.assertTrue(emitted[1].startswith(b"FROM docker.io/debian:"))
             self.assertEqual(emitted[2].rstrip(b"\n"), content.split(b"\n", 1)[1].rstrip(b"\n"), name)
 
     def archive(self, name, how, text, action, code):

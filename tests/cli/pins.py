@@ -87,7 +87,7 @@ class Dockerfiles(Pins):
         self.assertEqual(self.locked()["bases"], digests)
         self.assert_builds()
         for name, digest in digests.items():
-            self.assertIn(f"{name.rpartition(':')[0]}@{digest}", self.generated("images/web/Dockerfile"))
+            self.assertIn(f"{name.replace('library/', '')}@{digest}", self.generated("images/web/Dockerfile"))
         self.assertEqual((self.directory / "web/Dockerfile").read_text(), text)
 
     def test_an_untagged_reference_is_pinned_with_a_warning(self):

@@ -52,6 +52,9 @@ printf 'FROM scratch\nCOPY root /\n' >"$WORK/base/Dockerfile"
 expect 0 docker build --tag "$registry/library/tiny:1" "$WORK/base"
 expect 0 docker push "$registry/library/tiny:1"
 
+log "wrapped instructions keep their meaning with each builder"
+"$here/wrapped_image.py" "$WORK/wrapped"
+
 cat >cluster.herd <<HERD
 cluster demo { domain = "test.example.com", registry = "$registry" }
 machines core { hosts = "box7", address = "10.77.0.\\(host.number)" }

@@ -56,7 +56,7 @@ log "herdc build uses the pinned digest, without network access"
 ASAN_OPTIONS=detect_leaks=0 strace -f -qq -e trace=socket,connect -o calls "$HERDC" build cluster.herd >out 2>&1 ||
   fail "$(cat out)"
 [[ ! -s calls ]] || fail "herdc build used the network: $(head -n 3 calls)"
-grep -qx "FROM docker.io/library/tiny@$digest" generated/lock/images/small/Dockerfile ||
+grep -qx "FROM docker.io/tiny:1.0@$digest" generated/lock/images/small/Dockerfile ||
   fail "no pinned FROM: $(cat generated/lock/images/small/Dockerfile)"
 cp -p herd.lock first.lock
 

@@ -327,7 +327,7 @@ TEST_CASE("a declared name in FROM and COPY --from becomes its pinned reference"
   const auto file =
       own.build("FROM debian AS a\nRUN true\n\nFROM a\nCOPY --from=debian /x /y\r\nCOPY --from=a /x /y\n");
   CHECK(own.codes().empty());
-  const auto pinned = "docker.io/library/debian@sha256:" + std::string(64, 'a');
+  const auto pinned = "docker.io/debian:12@sha256:" + std::string(64, 'a');
   CHECK(file.bytes == std::string(image::banner) + "\nFROM " + pinned +
                           " AS a\nRUN true\n\nFROM a\nCOPY --from=" + pinned +
                           " /x /y\nCOPY --from=a /x /y\n");
@@ -401,7 +401,7 @@ TEST_CASE("unusual but valid lines are accepted") {
 TEST_CASE("a name is replaced at its real position when its flag spans lines") {
   Own own;
   const auto file = own.build("FROM scratch\nCOPY --fr\\\n#debian\nom=debian /a /b\n");
-  CHECK(file.bytes.find("#debian\nom=docker.io/library/debian@sha256:") != std::string::npos);
+  CHECK(file.bytes.find("#debian\nom=docker.io/debian:12@sha256:") != std::string::npos);
 }
 
 TEST_CASE("Dockerfiles that the Dockerfile-only rule accepts") {

@@ -1,3 +1,4 @@
+#include "compiler/images/layout.h"
 #include "compiler/images/quoting.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/farm.h"
@@ -16,7 +17,7 @@ std::string dockerfile(Farm& farm, DeclId image) {
   return file == nullptr ? "" : file->bytes.substr(image::banner.size() + 1);
 }
 
-const std::string from_debian = "FROM docker.io/library/debian@sha256:" + std::string(64, 'a') + "\n";
+const std::string from_debian = "FROM docker.io/debian:12@sha256:" + std::string(64, 'a') + "\n\n";
 
 struct Copying : Farm {
   Value file(const std::string& path, const std::string& bytes, bool executable = false) {
@@ -47,22 +48,35 @@ TEST_CASE("every field of an image has its instruction") {
                          {field::image::entrypoint, texts({"/usr/local/bin/app"})},
                          {field::image::command, texts({"-v", "\"x\""})}});
   auto text = dockerfile(farm, app);
-  const auto clean_up = text.find(" && rm -rf /var/lib/apt/lists/*");  // integration/rebuild tests its effect
-  text.erase(clean_up, text.find('\n', clean_up) - clean_up);
-  CHECK(text == from_debian +
-                    "ARG SOURCE_DATE_EPOCH=315619200\n"
-                    "RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install "
-                    "--yes --no-install-recommends ruby git\n"
-                    "COPY [\"app.sh\", \"/usr/local/bin/app\"]\n"
-                    "RUN useradd app\n"
-                    "USER 5:6\n"
-                    "ENV A=\"b \\$c\"\n"
-                    "LABEL x.y=\"it's\"\n"
-                    "WORKDIR \"/a b\"\n"
-                    "HEALTHCHECK --interval=10s --timeout=5s --start-period=30s "
-                    "--retries=3 CMD [\"/check\", \"a\\nb\"]\n"
-                    "ENTRYPOINT [\"/usr/local/bin/app\"]\n"
-                    "CMD [\"-v\", \"\\\"x\\\"\"]\n");
+  const auto clean_up = text.find("\n        /var/log/apt/*");  // integration/rebuild tests its effect
+  text.replace(clean_up, text.find("\n\n", clean_up) - clean_up, "\n        ...");
+  CHECK(text == from_debian + R"(ARG SOURCE_DATE_EPOCH=315619200
+
+RUN apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+        ruby \
+        git \
+    && rm -rf /var/lib/apt/lists/* \
+        ...
+
+COPY app.sh /usr/local/bin/app
+
+RUN useradd app
+
+USER 5:6
+
+ENV A="b \$c"
+
+LABEL x.y="it's"
+
+WORKDIR "/a b"
+
+HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 CMD ["/check", "a\nb"]
+
+ENTRYPOINT ["/usr/local/bin/app"]
+
+CMD ["-v", "\"x\""]
+)");
   CHECK(farm.codes().empty());
   const auto contexts = farm.images();
   CHECK(Farm::file(contexts, app, "app.sh")->executable);
@@ -77,7 +91,7 @@ TEST_CASE("steps run as root even if the image sets a user") {
                            {field::image::steps, list({step({{field::step::run, text("true")}})})}});
   const auto reference = farm.images().references.at(below);
   CHECK(dockerfile(farm, above) ==
-        "FROM " + reference + "\nUSER 0:0\nARG SOURCE_DATE_EPOCH=315619200\nRUN true\nUSER 7:7\n");
+        "FROM " + reference + "\n\nUSER 0:0\n\nARG SOURCE_DATE_EPOCH=315619200\n\nRUN true\n\nUSER 7:7\n");
 }
 
 TEST_CASE("files with the same name get separate paths in the context") {
@@ -94,8 +108,7 @@ TEST_CASE("files with the same name get separate paths in the context") {
                      copy(Copying::files("d/conf", {one, two}), "/etc/app"),
                      copy(farm.file("z/Dockerfile", "3\n"), "/r3")})}});
   CHECK(dockerfile(farm, app) ==
-        from_debian + "COPY [\"run\", \"/r1\"]\nCOPY [\"step-2/run\", \"/r2\"]\n" +
-            "COPY [\"conf/\", \"/etc/app\"]\nCOPY [\"step-4/Dockerfile\", \"/r3\"]\n");
+        from_debian + "COPY run /r1\nCOPY step-2/run /r2\nCOPY conf/ /etc/app\nCOPY step-4/Dockerfile /r3\n");
   const auto contexts = farm.images();
   CHECK(Farm::file(contexts, app, "conf/sub/b")->executable);
   CHECK(Farm::file(contexts, app, "step-2/run")->bytes == "2\n");
@@ -111,6 +124,24 @@ TEST_CASE("a command reaches the shell byte for byte") {
   CHECK(run_form("[ -e /x ]").starts_with("[\"/bin/sh\""));
   CHECK(run_form("--mount=x").starts_with("[\"/bin/sh\""));
   CHECK(run_form(" x").starts_with("[\"/bin/sh\""));
+}
+
+TEST_CASE("long instructions are wrapped") {
+  using image::wrap_instruction;
+  const std::string w(70, 'w');
+  CHECK(wrap_instruction("RUN", "a && b") == "RUN a && b");
+  CHECK(wrap_instruction("RUN", "a && " + w + " " + w) == "RUN a \\\n    && " + w + " \\\n        " + w);
+  CHECK(wrap_instruction("HEALTHCHECK", w + " CMD " + w) == "HEALTHCHECK " + w + " \\\n    CMD " + w);
+  CHECK(wrap_instruction("FROM", w + w) == "FROM " + w + w);
+  CHECK(wrap_instruction("FROM", std::string(118, 'w')) == "FROM \\\n  " + std::string(118, 'w'));
+}
+
+TEST_CASE("wrapping adds no spaces to a string, and starts no comment") {
+  using image::wrap_instruction;
+  const std::string w(70, 'w');
+  CHECK(wrap_instruction("ENV", "A=\"" + w + "  " + w + "\"") == "ENV A=\"" + w + "  \\\n" + w + "\"");
+  CHECK(wrap_instruction("RUN", "a=${b#" + w + " " + w + "}") == "RUN a=${b#" + w + " \\\n" + w + "}");
+  CHECK(wrap_instruction("RUN", w + " a #" + w) == "RUN " + w + " \\\n        a #" + w);
 }
 
 TEST_CASE("an image's tag depends only on its content") {

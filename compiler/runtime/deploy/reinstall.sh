@@ -35,7 +35,7 @@ check_reinstall() {
 # --- Downloading the image ---
 
 # read_os SERVICE: prints the checksums of the image that a service on this boot server has published. Its link
-# `current` names a directory next to it; see stdlib/host/image/herd-image.sh.
+# `current` names a directory next to it; see stdlib/host/image/std/herd-image.sh.
 read_os() {
   local storage=$state_root/data/$1 directory
   { directory=$(readlink -- "$storage/current") &&

@@ -112,7 +112,7 @@ build_with_buildah() {
 # buildah_archive ARG...: archives need no credentials, but buildah fails if $DOCKER_CONFIG has no config.json.
 buildah_archive() { env -u DOCKER_CONFIG buildah "$@"; }
 
-# check_host_image ENGINE_ID: exits unless the image can be installed on hosts. See stdlib/host/image/herd-image.sh.
+# check_host_image ENGINE_ID: exits unless the image can be installed on hosts. See stdlib/host/image/std/herd-image.sh.
 check_host_image() {
   local engine_id=$1 problems problem status=0
   problems=$(

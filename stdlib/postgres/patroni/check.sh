@@ -1,5 +1,5 @@
 #!/bin/bash
-# Checks of outcomes of a member, with the output and the statuses of image/check.sh.
+# Checks of outcomes of a member, with the output and the statuses of image/std/check.sh.
 #
 #   patroni-check drift        `postgres-check drift`, and etcd has the configuration of the source
 #   patroni-check replication  On the primary: a failover is possible, and loses nothing if `synchronous` is set

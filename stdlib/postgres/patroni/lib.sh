@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2154 # variables are shared with image/lib.sh, and with the scripts that source this file
+# shellcheck disable=SC2034,SC2154 # variables are shared with image/std/lib.sh and the scripts that source this file
 # Functions of the programs of a Patroni member. postgres.herd writes the file `member`.
-# shellcheck source=/dev/null # image/lib.sh
+# shellcheck source=/dev/null # image/std/lib.sh
 source /usr/local/lib/postgres/lib.sh
 readonly member=/etc/patroni-member.json config=$PATRONICTL_CONFIG_FILE own_api=127.0.0.1:8008
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Entry point of a member of a Patroni cluster. It has the variables of image/start.sh, and:
+# Entry point of a member of a Patroni cluster. It has the variables of image/std/start.sh, and:
 #
 #   CA_KEY_FILE        Private key of the certificate authority of the members and of etcd
 #   CERTIFICATE_NAMES  Host names and addresses of this member, separated by spaces

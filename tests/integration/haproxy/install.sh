@@ -4,6 +4,6 @@
 #   install.sh GENERATED-DIRECTORY
 set -euo pipefail
 
-image=$1/images/haproxy
+image=$1/images/haproxy/std
 for script in "$image"/*.sh; do install -m 0755 "$script" "/usr/local/bin/haproxy-$(basename "$script" .sh)"; done
 for program in "$image"/*.{jq,awk}; do install -m 0644 "$program" "/usr/local/lib/haproxy-${program##*/}"; done

@@ -16,8 +16,7 @@ from proxy_backends import Server
 
 def install_image(context):
     """Executes the COPY instructions of the image's Dockerfile."""
-    for source, target in re.findall(r'^COPY .*?"?([\w.-]+)"?,? "?(/usr/[\w/.-]+)',
-                                     (context / "Dockerfile").read_text(), re.M):
+    for source, target in re.findall(r"^COPY (\S+) (\S+)$", (context / "Dockerfile").read_text(), re.M):
         shutil.copy(context / source, target)
         Path(target).chmod(0o755)
 
