@@ -91,6 +91,7 @@ herdc_cli_tests(
   reads
   reference
   replication
+  reviewable
   run_command
   safe_fixes
   secrets

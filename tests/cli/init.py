@@ -8,6 +8,7 @@ import subprocess
 
 import yaml
 from herdc import Case, main
+from reviewable import failed_hooks
 
 # Output of iproute2 6.1.
 ROUTE = "192.0.2.1 via 10.0.2.2 dev eth0 src 10.0.2.15 uid 0 \\\\    cache"
@@ -139,6 +140,7 @@ class Init(Case):
         self.assertNotIn("secrets.", json.dumps({**workflow, "jobs": workflow["jobs"]["plan"]}))
         self.assertIn("HERD_SECRET_DB_PASSWORD", workflow["jobs"]["deploy"]["steps"][-1]["env"])
         files = [path for path in project.rglob("*") if path.is_file()]
+        self.assertEqual([(path, hook) for path in files for hook in failed_hooks(path)], [])
         self.assertFalse([path for path in files if b"PRIVATE KEY" in path.read_bytes()])
 
     def test_ci_keeps_an_existing_pipeline_and_existing_signers(self):

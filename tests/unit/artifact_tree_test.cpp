@@ -6,7 +6,7 @@ namespace {
 
 TEST_CASE("valid output paths") {
   for (const auto* path : {"a", "a/b", "core/web.sh", "a.b_c+d-e", ".hidden", "images/x/.dockerignore",
-                           "console", "com10", "etc/mesos-slave/?no-strict", "a/.gitkeep", "..a", "a..b"}) {
+                           "console", "com10", "a@b", "a/.gitkeep", "..a", "a..b"}) {
     CAPTURE(path);
     CHECK(validate_path(path).empty());
   }
@@ -14,13 +14,13 @@ TEST_CASE("valid output paths") {
 }
 
 TEST_CASE("invalid output paths") {
-  for (const std::string path : {"",           "/",     "/a",     "a/",          "a//b",
-                                 ".",          "..",    "a/..",   "a/../b",      "./a",
-                                 "a b",        "a\nb",  "é",      "a\\b",        "a:b",
-                                 "-a",         "a/-rf", ".git",   ".GIT/config", "a/.gitmodules",
-                                 "git~1/x/..", "con",   "CON",    "con.txt",     "a/aux",
-                                 "nul.sh",     "com1",  "LPT9.x", "a.",          "a/b./c",
-                                 "*",          "?",     "a/?/b",  "a?b",         "~",
+  for (const std::string path : {"",           "/",     "/a",      "a/",          "a//b",
+                                 ".",          "..",    "a/..",    "a/../b",      "./a",
+                                 "a b",        "a\nb",  "é",       "a\\b",        "a:b",
+                                 "-a",         "a/-rf", ".git",    ".GIT/config", "a/.gitmodules",
+                                 "git~1/x/..", "con",   "CON",     "con.txt",     "a/aux",
+                                 "nul.sh",     "com1",  "LPT9.x",  "a.",          "a/b./c",
+                                 "*",          "?",     "a/?no-b", "a?b",         "~",
                                  "$HOME",      "a\x1b"}) {
     CAPTURE(path);
     CHECK_FALSE(validate_path(path).empty());
@@ -34,6 +34,7 @@ TEST_CASE("invalid output paths") {
 TEST_CASE("colliding paths") {
   CHECK(collisions({"a", "b/a", "b/c"}).empty());
   CHECK(collisions({"core/Web.sh", "core/web.sh"}).size() == 1);
+  CHECK(collisions({"A/b", "a/c", "a/d"}).size() == 1);
   CHECK(collisions({"a", "a/b"}).size() == 1);
   CHECK(collisions({"a", "A/b"}).size() == 1);
   CHECK(collisions({"a", "a/b/c"}).size() == 1);

@@ -25,6 +25,8 @@ class PoolEmitter {
   void run() {
     add_setting("etc/mesos/", agents_.masters);
     for (auto setting : agents_.settings) {
+      // A boolean flag has no contents, and a name that is invalid on Windows. provision.sh creates its file.
+      if (setting.file.starts_with('?')) continue;
       setting.origins.push_back(agents_.layout_span);
       add_setting("etc/" + agents_.program + "/", setting);
     }
@@ -39,7 +41,7 @@ class PoolEmitter {
 
   void add_setting(const std::string& subdirectory, const FlagFile& setting) {
     artifact::Lines lines(agents_.span);
-    lines.add(setting.text, setting.origins);
+    if (!setting.text.empty()) lines.add(setting.text, setting.origins);
     put(directory_ + subdirectory + setting.file, lines, false);
   }
 

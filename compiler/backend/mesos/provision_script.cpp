@@ -33,7 +33,9 @@ void add_masters(artifact::Lines& lines, const AgentPool& agents) {
 }
 
 void add_flags(artifact::Lines& lines, const AgentPool& agents) {
-  lines.add("").add("# Flag files next to this script that apply to all hosts of the pool.").add("flags=(");
+  lines.add("").add(
+      "# The flags of all hosts of the pool. `?NAME` is a boolean; the others have a file in etc/.");
+  lines.add("flags=(");
   for (const auto& setting : agents.settings) lines.add("  " + literal(setting.file), setting.origins);
   lines.add(")");
   lines.add("").add("# Flags that can be changed only after the agent has been drained.");

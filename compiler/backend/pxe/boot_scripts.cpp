@@ -57,13 +57,14 @@ Lines host_script(const model::Model& model, const Role& role, model::HostId id)
 
 void emit_boot_scripts(const model::Model& model, model::PxeView pxe, const std::string& owner,
                        artifact::Tree& tree) {
-  tree.add(entry_script(pxe).finish("pxe/boot.ipxe", owner, false));
+  // The scripts are executable because commit hooks take `#!ipxe` for a shebang.
+  tree.add(entry_script(pxe).finish("pxe/boot.ipxe", owner, true));
   for (const auto& role : roles(model)) {
     for (const auto id : role.hosts) {
       const auto path = fmt::format("pxe/mac/{}.ipxe", boot_interface(model.hosts[id].mac));
       const Span existence[] = {mac_span(model[role.group], id), model.hosts[id].span, role.os};
       tree.add(std::move(Lines(pxe->span).append(host_script(model, role, id), existence))
-                   .finish(path, owner, false));
+                   .finish(path, owner, true));
     }
   }
 }

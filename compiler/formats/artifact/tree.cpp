@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "compiler/support/base/git_names.h"
 #include "compiler/support/base/text.h"
@@ -16,7 +17,7 @@ constexpr std::size_t max_component = 255;
 constexpr std::size_t max_path = 1024;
 
 bool is_path_character(char c) {
-  return is_letter(c) || is_digit(c) || c == '.' || c == '_' || c == '+' || c == '-';
+  return is_letter(c) || is_digit(c) || c == '.' || c == '_' || c == '+' || c == '-' || c == '@';
 }
 
 bool is_device_name(std::string_view component) {
@@ -36,10 +37,7 @@ std::string validate_component(std::string_view component) {
   if (component.size() > max_component) {
     return fmt::format("a component is longer than {} bytes", max_component);
   }
-  // mesos-init-wrapper marks a flag without a value by a leading `?`, as in the file `?no-strict`.
-  const auto name = component.substr(component.starts_with('?') ? 1 : 0);
-  if (name.empty() ||
-      !std::all_of(name.begin(), name.end(), [](char c) { return is_path_character(c) || c == '@'; })) {
+  if (!std::ranges::all_of(component, is_path_character)) {
     return fmt::format("`{}` contains characters other than letters, digits and `. _ + - @`", component);
   }
   if (component.front() == '-') return fmt::format("`{}` starts with a dash", component);
@@ -47,6 +45,23 @@ std::string validate_component(std::string_view component) {
   if (is_git_metadata(component)) return fmt::format("`{}` is reserved by Git", component);
   if (is_device_name(component)) return fmt::format("`{}` is a device name on Windows", component);
   return "";
+}
+
+/// Adds a message for each directory of `paths` that differs from an earlier one only in case.
+void add_directory_collisions(const std::vector<std::string_view>& paths,
+                              std::vector<std::string>& problems) {
+  std::unordered_set<std::string_view> seen;
+  std::unordered_map<std::string, std::string_view> by_lower_case;
+  for (const auto path : paths) {
+    for (auto slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/', slash + 1)) {
+      const auto directory = path.substr(0, slash);
+      if (!seen.insert(directory).second) continue;
+      const auto [known, is_new] = by_lower_case.emplace(to_lower(directory), directory);
+      if (!is_new) {
+        problems.push_back(fmt::format("`{}` and `{}` differ only in case", known->second, directory));
+      }
+    }
+  }
 }
 
 std::string format_origins(std::span<const Span> origins, const SourceMap& sources) {
@@ -90,6 +105,7 @@ std::vector<std::string> collisions(const std::vector<std::string_view>& paths) 
     const auto [known, is_new] = by_lower_case.emplace(to_lower(path), path);
     if (!is_new) problems.push_back(fmt::format("`{}` and `{}` differ only in case", known->second, path));
   }
+  if (problems.empty()) add_directory_collisions(paths, problems);
   std::string_view checked_parent;  // The last directory without a collision. Adjacent paths often share it.
   for (const auto path : paths) {
     const auto parent = path.substr(0, path.rfind('/') + 1);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "compiler/formats/artifact/tree.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/git_names.h"
@@ -99,7 +100,9 @@ Block& Draft::add(Name kind, std::string_view wanted) {
   const auto suffix = is_variable ? "hosts" : kind.text();
   if (base.empty() || !is_lower(base.front())) base = base.empty() ? suffix : suffix + separator + base;
   const auto is_usable = [&](const std::string& name) {
-    return name.size() > 1 && Name::parse(name) && !sema::is_root(name) && find(name) == nullptr;
+    const bool is_file_name = artifact::validate_path(name).empty();
+    return is_file_name && name.size() > 1 && Name::parse(name) && !sema::is_root(name) &&
+           find(name) == nullptr;
   };
   // A suffix helps only against a block of another kind.
   const bool is_repeated = find(base) != nullptr && find(base)->kind == kind;

@@ -125,7 +125,8 @@ Status write_new_files(const std::map<std::string, std::string>& files, const st
   for (const auto& [path, contents] : files) {
     const platform::Destination file{root, path};
     const bool is_secret = path.starts_with(secrets + "/") && base_name(path) != ".gitignore";
-    if (auto made = platform::create_file(file, contents, is_secret ? 0600 : 0644); !made) return made;
+    const unsigned public_mode = contents.starts_with("#!") ? 0755 : 0644;
+    if (auto made = platform::create_file(file, contents, is_secret ? 0600 : public_mode); !made) return made;
     environment.out << fmt::format("wrote {}\n", printable(file.display_path()));
   }
   return success();

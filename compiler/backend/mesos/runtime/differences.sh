@@ -32,6 +32,10 @@ one_line() {
 read_desired() {
   local name i
   for name in ${flags[@]+"${flags[@]}"}; do
+    if [[ $name == '?'* ]]; then # a boolean flag has a file only on the host
+      desired[$name]=''
+      continue
+    fi
     [[ -f $tree/etc/$program/$name ]] ||
       abort "$could_not_run" "$tree/etc/$program/$name is missing: the generated directory is incomplete"
     desired[$name]=$(one_line "$tree/etc/$program/$name")
