@@ -38,6 +38,7 @@ nav:
   - Tutorials:
       - tutorial/first-service.md
       - tutorial/cluster.md
+      - tutorial/end-of-pets.md
   - How-to guides:
       - Set up:
           - how-to/install.md
