@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=1024
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.prod.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
+    registry.prod.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
   )
   host_names=(
     ops100:10.0.0.100

@@ -46,7 +46,7 @@ definition() {
     --health-start-period=120s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/marathon,target=/etc/hosts'
-    registry.east.example.com:5000/marathon:34ffd3c4e1eb3cdaaa6edf7336651e82
+    registry.east.example.com:5000/marathon:b304e0c47044caf6c724bb3f829e1f02
   )
   health_command='["CMD", "/bin/bash", "/usr/local/bin/marathon-health"]'
   host_names=(
@@ -72,7 +72,7 @@ ready_port=8080
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.east.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
+gate_image=registry.east.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   'east-ops1:2181,east-ops2:2181,east-ops3:2181'

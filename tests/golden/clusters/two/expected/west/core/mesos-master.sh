@@ -42,7 +42,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/mesos-master,target=/etc/hosts'
-    registry.west.example.com:5000/mesos:7eba1c0798ed70e9e25a2793ac33451a
+    registry.west.example.com:5000/mesos:e7fc7e1a032c39e74cfe786c9ae48fcf
   )
   host_names=(
     west-ops1:10.2.0.1
@@ -67,7 +67,7 @@ ready_port=5050
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
+gate_image=registry.west.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

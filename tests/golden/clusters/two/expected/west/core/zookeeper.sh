@@ -36,7 +36,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.west.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
+    registry.west.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
   )
   host_names=(
     west-ops1:10.2.0.1
@@ -61,7 +61,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.west.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
+gate_image=registry.west.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

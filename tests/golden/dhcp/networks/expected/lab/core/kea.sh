@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    registry.example.com:5000/kea:dafc79a348a58b27331dc25aa0c26ba8
+    registry.example.com:5000/kea:058eddc642d94512ac2a582f75833e9e
   )
   host_network_ports=(
     67/udp

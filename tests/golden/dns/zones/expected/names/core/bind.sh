@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bind,target=/etc/hosts'
-    names/bind:a388462e98f8db784e8494d3728e0839
+    names/bind:c979b23e96030549408abffddd64f72c
   )
   host_network_ports=(
     53/tcp

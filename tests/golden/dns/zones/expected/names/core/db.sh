@@ -30,7 +30,7 @@ definition() {
     --publish="$address":15432:5432/tcp
     --publish="$address":8125:8125/udp
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/db,target=/etc/hosts'
-    names/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    names/debian:5741f724b719241be40a063292395e85
   )
   host_names=(
     db:10.53.1.1

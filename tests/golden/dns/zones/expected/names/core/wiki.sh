@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":8080:8080/tcp
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/wiki,target=/etc/hosts'
-    names/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    names/debian:5741f724b719241be40a063292395e85
   )
   host_names=(
     gate1:10.54.0.1

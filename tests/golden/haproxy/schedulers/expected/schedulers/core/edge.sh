@@ -31,7 +31,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.org/haproxy:7c5d2eb8eb7a6234f3aba134c0ea351d
+    registry.example.org/haproxy:9c11cac6e54e4509d7d44c4aa252c451
   )
   host_names=(
     ops1:10.0.0.1

@@ -32,7 +32,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/names,target=/etc/hosts'
-    registry.example.org/bind:1b56496b22fc111852816bf097066ecd
+    registry.example.org/bind:92cc6d8ad7c260c84eedc5c8d8945f96
   )
   host_network_ports=(
     53/tcp

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":80:80/tcp
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/web,target=/etc/hosts'
-    registry.example.com:5000/site:15c61e2699f69c667698fcdf3f584e0c
+    registry.example.com:5000/site:33aed591e6fcec4bc7b7ae793b935cad
   )
   host_names=(
     ops1:10.0.0.1

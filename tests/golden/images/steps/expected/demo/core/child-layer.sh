@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/child-layer,target=/etc/hosts'
-    registry.example.com:5000/child:a38954cdfd2aa329408e01aa873c0a66
+    registry.example.com:5000/child:810759bacdcb4d896b701783ea333b64
     --other
   )
   host_names=(

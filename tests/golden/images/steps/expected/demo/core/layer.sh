@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/layer,target=/etc/hosts'
-    registry.example.com:5000/layered-app:da67495917d3adfd98e44d54e859e2a0
+    registry.example.com:5000/layered-app:020bc8118f18551168eeaa1d9b5d891c
   )
   host_names=(
     ops1:10.0.0.1

@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/srv/books-data,target=/data'
     --label=contact='books <books@example.com>'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/books-store,target=/etc/hosts'
-    registry.example.com:5000/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    registry.example.com:5000/debian:5741f724b719241be40a063292395e85
     serve
   )
   host_names=(

@@ -39,7 +39,7 @@ definition() {
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --label=racks=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.example.com:5000/zookeeper:af7cb356a7a488a0cecc4f1d6688d8b6
+    registry.example.com:5000/zookeeper:5ba7e381e49d78c81da615ee0893a17f
   )
   host_names=(
     stage-zk1:10.1.0.11

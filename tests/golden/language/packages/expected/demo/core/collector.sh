@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --publish="$address":9100:9100/tcp
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/collector,target=/etc/hosts'
-    registry.example.com:5000/metrics-image:96701f54706cc20205d552a4b0a4b587
+    registry.example.com:5000/metrics-image:06da65c55526844838b275d6ba81e0ab
     collect
     --every
     30s

@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/other,target=/etc/hosts'
-    registry.example.com:5000/own:3983f890e93c6351cb19bd778427a0e2
+    registry.example.com:5000/own:7dfdc1c839e93c3231a0364eef95f610
   )
   host_names=(
     ops1:10.0.0.1

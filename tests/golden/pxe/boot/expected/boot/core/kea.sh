@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    boot/kea:520eae85c64b313854204cc24a6ef231
+    boot/kea:3722046ce7d621a5c5564da43a4604a8
   )
   host_network_ports=(
     67/udp

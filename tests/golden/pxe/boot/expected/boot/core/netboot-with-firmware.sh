@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    boot/with-firmware:29a5f772cca3726cc58cb08350bb6fc7
+    boot/with-firmware:89de6f49cfc7614f9a357e2bffb8622d
     serve
   )
 }

@@ -33,7 +33,7 @@ definition() {
     --env=HOST_NAME="$env_HOST_NAME"
     --env=HTTP_PORT=8069
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/boot,target=/etc/hosts'
-    rack/tftp:23c3737606d718b38d8c0e772d51a9ea
+    rack/tftp:63945963543e9de2d62a629922309640
   )
   host_network_ports=(
     8069/tcp

@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    rack/kea:59e3c6cbb0cd153915272c4425c2b0f2
+    rack/kea:18bdb7f8262011455434c16871508cb4
   )
   host_network_ports=(
     67/udp

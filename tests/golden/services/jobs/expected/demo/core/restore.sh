@@ -28,7 +28,7 @@ definition() {
     --log-opt=max-file=3
     --add-host=ops1:10.0.0.1
     --mount='type=bind,source=/srv/backups,target=/backups,readonly'
-    demo/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    demo/debian:5741f724b719241be40a063292395e85
     cat
     /backups/latest
   )

@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/web,target=/etc/hosts'
-    demo/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    demo/debian:5741f724b719241be40a063292395e85
     sleep
     infinity
   )

@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --env=A=c
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/watcher,target=/etc/hosts'
-    demo/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    demo/debian:5741f724b719241be40a063292395e85
   )
   host_names=(
     ops1:10.0.0.1

@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/secrets/bills,target=/run/secrets,readonly'
     --env=PG_PASSWORD_FILE=/run/secrets/bills-password
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/bills,target=/etc/hosts'
-    registry.example.com:5000/postgres:c154899b26ef20c3d49abe38ddf3da5d
+    registry.example.com:5000/postgres:936e3199f1f878acf17c14bf178ddce4
   )
   host_names=(
     ops1:10.0.0.1

@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/disk/registry,target=/data'
     --env=GOMAXPROCS=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/registry,target=/etc/hosts'
-    ops1:5000/registry:2dda30213fe77531105443552481ec76
+    ops1:5000/registry:55767d06df8b9f0301fbf0230c89ed90
   )
   host_names=(
     ops1:10.0.0.1

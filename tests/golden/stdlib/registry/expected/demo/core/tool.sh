@@ -27,7 +27,7 @@ definition() {
     --log-opt=max-file=3
     --env=IMAGES=ops1:5000
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/tool,target=/etc/hosts'
-    ops1:5000/debian:157f6292d3c07b1c63265e2e1d1e5c63
+    ops1:5000/debian:5741f724b719241be40a063292395e85
     sleep
     infinity
   )

@@ -24,7 +24,7 @@ master_endpoints=(
   127.0.1.3:15050
 )
 
-# Flag files next to this script that apply to all hosts of the pool.
+# The flags of all hosts of the pool. `?NAME` is a boolean; the others have a file in etc/.
 flags=(
   work_dir
   containerizers

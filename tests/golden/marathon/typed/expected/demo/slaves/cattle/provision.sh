@@ -20,7 +20,7 @@ master_endpoints=(
   10.0.0.1:5050
 )
 
-# Flag files next to this script that apply to all hosts of the pool.
+# The flags of all hosts of the pool. `?NAME` is a boolean; the others have a file in etc/.
 flags=(
   docker_config
   work_dir

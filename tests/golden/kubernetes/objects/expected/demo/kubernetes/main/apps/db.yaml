@@ -108,7 +108,7 @@ spec:
               value: "5432"
             - name: PORTS
               value: "5432"
-          image: registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
+          image: registry.example.com/exporter:9607bee67f714f641bc244fbf0f503c7
           lifecycle:
             preStop:
               sleep:

@@ -262,7 +262,7 @@ spec:
               name: herdc-secrets
               readOnly: true
               subPath: license
-        - image: registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
+        - image: registry.example.com/exporter:9607bee67f714f641bc244fbf0f503c7
           name: exporter
           resources:
             limits:

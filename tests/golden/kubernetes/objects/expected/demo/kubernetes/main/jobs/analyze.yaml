@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/managed-by: herdc
     app.kubernetes.io/name: analyze
     app.kubernetes.io/part-of: demo
-  name: analyze-043e0d19
+  name: analyze-ca0273f6
   namespace: shop
 spec:
   backoffLimit: 0
@@ -25,7 +25,7 @@ spec:
         - args:
             - psql
             - "--command=ANALYZE"
-          image: registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
+          image: registry.example.com/exporter:9607bee67f714f641bc244fbf0f503c7
           name: analyze
           resources:
             limits:

@@ -22,7 +22,7 @@ metadata:
     app.kubernetes.io/managed-by: herdc
     app.kubernetes.io/name: migrate
     app.kubernetes.io/part-of: demo
-  name: migrate-d8eb8c30
+  name: migrate-79af02dd
   namespace: shop
 spec:
   backoffLimit: 0
@@ -45,7 +45,7 @@ spec:
                 secretKeyRef:
                   key: db-password.env
                   name: migrate
-          image: registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
+          image: registry.example.com/exporter:9607bee67f714f641bc244fbf0f503c7
           name: migrate
           resources:
             limits:

@@ -35,7 +35,7 @@ spec:
           containers:
             - command:
                 - report
-              image: registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
+              image: registry.example.com/exporter:9607bee67f714f641bc244fbf0f503c7
               name: report
               resources:
                 limits:

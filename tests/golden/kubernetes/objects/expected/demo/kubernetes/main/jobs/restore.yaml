@@ -32,7 +32,7 @@ spec:
         spec:
           automountServiceAccountToken: false
           containers:
-            - image: registry.example.com/exporter:02e365eddd68602fef9b747b87ffeed0
+            - image: registry.example.com/exporter:9607bee67f714f641bc244fbf0f503c7
               name: restore
               resources:
                 limits:
