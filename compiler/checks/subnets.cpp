@@ -209,7 +209,6 @@ class NetworkValidator {
     sink_.report(catalog::dns_startup_cycle, span, dns->path, reason)
         .with_note(dns->span, "these servers answer for the cluster's domain")
         .with_hint(hint);
-    invalid_.insert(model_.id_of(*dns));
   }
 
   /// The servers must be able to start, and to receive a fix for a wrong zone, while no name resolves.

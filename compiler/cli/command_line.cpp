@@ -31,6 +31,18 @@ const Command* find_command(const std::string& name) {
   return found == commands.end() ? nullptr : &*found;
 }
 
+/// Suggests a command for `word`, which may be misspelled or the name that other tools use.
+std::string suggest_command(const std::string& word) {
+  constexpr std::pair<std::string_view, std::string_view> synonyms[] = {
+      {"apply", "deploy"},   {"compile", "build"},    {"diff", "plan"},    {"format", "fmt"},
+      {"generate", "build"}, {"lint", "check"},       {"preview", "plan"}, {"ps", "status"},
+      {"validate", "check"}, {"version", "--version"}};
+  for (const auto& [synonym, command] : synonyms) {
+    if (word == synonym) return fmt::format("did you mean `{}`?", command);
+  }
+  return did_you_mean(word, command_names()).text;
+}
+
 std::vector<std::string> option_names(const CLI::App& app) {
   std::vector<std::string> names;
   for (const auto* option : app.get_options()) {
@@ -45,7 +57,7 @@ std::vector<std::string> option_names(const CLI::App& app) {
 std::string suggestion(const CLI::App& app, const CLI::App* chosen, const std::vector<std::string>& words) {
   if (chosen == nullptr) {
     for (const auto& word : words) {
-      if (!word.starts_with('-')) return did_you_mean(word, command_names()).text;
+      if (!word.starts_with('-')) return suggest_command(word);
     }
     return words.empty() ? "" : did_you_mean(words.front(), option_names(app)).text;
   }
@@ -136,6 +148,11 @@ std::vector<CommandUsage> usage() {
 }
 
 int run(const std::vector<std::string>& words, Environment& environment) {
+  if (!words.empty() && words.front() == "help") {
+    std::vector<std::string> request{"--help"};
+    if (words.size() > 1 && !words[1].starts_with('-')) request.insert(request.begin(), words[1]);
+    return run(request, environment);
+  }
   Options options;
   options.line = words;
   CLI::App app(

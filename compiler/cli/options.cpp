@@ -112,6 +112,7 @@ void add_compile_options(CLI::App& app, Options& options, bool several) {
   });
   add_build_config(app, options);
   app.add_flag("--timings", options.timings, "Print the duration of each phase");
+  app.add_flag("-v,--verbose", options.verbose, "Print the number of suppressed warnings");
   add_today(app, options);
   app.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
   add_color(app, options);

@@ -48,7 +48,6 @@ struct RemoteOptions {
   std::string signing_key;
   std::size_t parallel = 32;
   std::optional<int> wait, timeout;  ///< in seconds
-  bool verbose = false;
   bool yes = false;
   bool prune = false;
   bool break_lock = false;
@@ -105,6 +104,7 @@ struct Options {
   Limits limits;              ///< --max
   Color color = Color::automatic;
   bool quiet = false;
+  bool verbose = false;
   bool locked = false;
   bool timings = false;
   std::string format = "text";         ///< the valid values depend on the command

@@ -9,6 +9,7 @@
 #include "compiler/model/jobs.h"
 #include "compiler/output/paths.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/repository.h"
 
@@ -128,8 +129,8 @@ int exit_code_of(const CompiledProject& run) {
 }
 
 int show_diagnostics(const CompiledProject& run, const Options& options, Environment& environment) {
-  const auto list = run.sink.sorted();
-  const auto suppressed = list.empty() && options.quiet ? 0 : run.sink.suppressed_count();
+  const auto list = pipeline::present(run.sink, run.compilation);
+  const auto suppressed = options.verbose ? run.sink.suppressed_count() : 0;
   environment.err << diagnostics::render_text(list, run.compilation.sources,
                                               text_style(options, environment, run.root), suppressed);
   return exit_code_of(run);

@@ -28,7 +28,7 @@ deploy::Renderer::Style output_style(const Options& options, const Environment& 
   const bool is_terminal =
       !is_json && platform::output_is_terminal() && environment.variable("TERM") != "dumb";
   return {.is_json = is_json,
-          .is_verbose = options.remote.verbose,
+          .is_verbose = options.verbose,
           .has_color = use_color(options, environment) && (is_terminal || options.color == Color::always),
           .is_live = is_terminal};
 }

@@ -147,7 +147,7 @@ void add_change(CLI::App& app, Options& options) {
                  "Time limit for an instance to become healthy [default: 120 for services, 600 for apps]")
       ->check(CLI::Range(1, 86400).description(""))
       ->type_name("SECONDS");
-  app.add_flag("-v,--verbose", remote.verbose, "Show the logs of the builds and the scripts");
+  app.add_flag("-v,--verbose", options.verbose, "Show the logs of the builds and the scripts");
   add_format(app, options, "Output format; json prints one event per line");
   add_script_options(app, remote);
 }

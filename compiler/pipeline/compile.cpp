@@ -67,17 +67,24 @@ void with_instance_notes(const model::Model& model, DiagnosticSink& sink, const 
   model::name_instances(model, mark, sink);
 }
 
+/// Removes the findings of the opt-in rules that are not selected.
+void drop_unselected(const std::set<int>& selected, DiagnosticSink& sink) {
+  for (auto& found : sink.take_since(0)) {
+    if (!is_optional(found.code) || selected.contains(found.code.number)) sink.add(std::move(found));
+  }
+}
+
 /// Validates the model and, if it is valid, runs the rules.
-void check(model::Model& model, const Inputs& inputs, DiagnosticSink& sink) {
+void check(model::Model& model, DiagnosticSink& sink) {
   model::index_kinds(model);
   with_instance_notes(model, sink, [&] {
     for (const auto id : checks::validate(model, sink)) model.declarations[id].valid = false;
   });
   model::expand_batch_sizes(model);
-  if (sink.has_errors()) return;
+  if (sink.has_blocking_errors()) return;
   with_instance_notes(model, sink, [&] {
-    topology::run_rules(checks::rules(), model, inputs.selected, sink);
-    for (const auto& target : backend::all()) topology::run_rules(target.rules, model, inputs.selected, sink);
+    topology::run_rules(checks::rules(), model, sink);
+    for (const auto& target : backend::all()) topology::run_rules(target.rules, model, sink);
   });
   // Never emit a model that has a gap for which no error was reported.
   if (const auto span = sink.unexplained()) {
@@ -96,10 +103,10 @@ bool build_graph(Cluster& cluster, const Inputs& inputs, DiagnosticSink& sink) {
   return sink.errors() == errors_before;
 }
 
-/// Generates the files of `cluster`. After an error, only runs the checks of the generators.
+/// Generates the files of `cluster`. After a blocking error, only runs the checks of the generators.
 void emit(Cluster& cluster, const SourceMap& sources, const Inputs& inputs, DiagnosticSink& sink) {
   const auto& model = cluster.model;
-  if (sink.has_errors()) {
+  if (sink.has_blocking_errors()) {
     return with_instance_notes(model, sink, [&] {
       image::check(model, sources, sink);
       backend::check(model, sink);
@@ -110,7 +117,7 @@ void emit(Cluster& cluster, const SourceMap& sources, const Inputs& inputs, Diag
   with_instance_notes(model, sink, [&] {
     images = image::build_contexts(model, cluster.graph, cluster.third_party, sources, sink, limit);
   });
-  if (!sink.has_errors()) images.lineage = image::trace_lineage(model, cluster.third_party, sink);
+  if (!sink.has_blocking_errors()) images.lineage = image::trace_lineage(model, cluster.third_party, sink);
   with_instance_notes(model, sink, [&] {
     if (images.size <= limit) {
       cluster.tree = backend::emit(
@@ -189,8 +196,8 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     model::mount_sockets_read_only(cluster.model);
     cluster.model.node_ports =
         backend::assign_node_ports(cluster.model, lowered.tree, c.lowered.lock.node_ports, sink);
-    check(cluster.model, inputs, sink);
-    if (!sink.has_errors()) model::expand_replicas(cluster.model);
+    check(cluster.model, sink);
+    if (!sink.has_blocking_errors()) model::expand_replicas(cluster.model);
     ended("check");
 
     const bool acyclic = build_graph(cluster, inputs, sink);
@@ -211,6 +218,7 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     ended("emit");
   }
 
+  drop_unselected(inputs.selected, sink);
   // These reports need the diagnostics of all clusters.
   report_unknown_codes(c.sources, sink);
   if (last > Phase::graph && !sink.has_errors()) {

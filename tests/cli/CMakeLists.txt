@@ -63,6 +63,7 @@ herdc_cli_tests(
   many_apps
   marathon_apps
   networking
+  noise
   nomad_clients
   nomad_jobs
   official_images

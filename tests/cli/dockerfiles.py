@@ -70,7 +70,7 @@ class Dockerfiles(Case):
             self.assert_reports("", f"FROM debian\n{lines}\n", files)
 
     def test_style_is_a_warning(self):
-        self.assert_reports("warning 6031, warning 6042, warning 6041, warning 6052",
+        self.assert_reports("warning 6031, warning 6042, warning 6052",
                             "FROM debian\nWORKDIR app\nRUN sudo apt-get install make\nENV SECRET_KEY_BASE=dummy\n")
 
     def test_downloads_are_found_through_variables_and_here_documents(self):

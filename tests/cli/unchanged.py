@@ -131,12 +131,13 @@ class Unchanged(Case):
         self.assertIn("warning[", first.err)
         self.assertEqual(self.build().err, first.err)
 
-    def test_what_is_allowed_is_counted_without_compiling(self):
+    def test_suppressions_are_counted_on_request(self):
         allowed = '  allow HERD4110 because "a try" until "2030-01-01"\n  network = "host"\n  env {'
         self.write("cluster.herd", CLUSTER.replace("  env {", allowed))
-        self.assertEqual(self.compiled().err, "1 warning suppressed\n")
+        self.assertEqual(self.compiled().err, "")
         self.recognised()
-        self.assertEqual(self.build().err, "1 warning suppressed\n")
+        for _ in range(2):
+            self.assertEqual(self.build("--verbose").err, "1 warning suppressed\n")
         self.assertIn("[HERD", self.build("--today", "2031-01-01").err)
 
     def test_timings_are_of_all_phases(self):

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "compiler/pipeline/compile.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/diagnostics/render_text.h"
 #include "tests/diagnostics/annotate.h"
@@ -71,7 +72,7 @@ int check(const std::string& repository, const std::string& path) {
                           choices_of(texts[std::string(entry)])};
   if (const auto code = code_of(the_case)) inputs.selected = {code->number};
   const auto compilation = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
-  const auto list = sink.sorted();
+  const auto list = pipeline::present(sink, compilation);
   const auto now = annotated(texts, std::string(entry), list, compilation.sources);
 
   std::string difference;

@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "compiler/pipeline/compile.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/render_text.h"
@@ -71,7 +72,7 @@ int check(const std::string& repository, const std::string& path) {
   DiagnosticSink sink;
   const auto compilation = pipeline::compile({project, pipeline::standard_library(), std::string(entry)},
                                              pipeline::Phase::artifacts, sink);
-  const auto list = sink.sorted();
+  const auto list = pipeline::present(sink, compilation);
   std::string now;
   for (const auto& d : list) now += diagnostics::render_text(d, compilation.sources, {});
   if (update_wanted()) {

@@ -22,10 +22,8 @@ std::vector<topology::Rule> every_rule() {
 
 /// Runs `rules`, including the optional ones, on every cluster and renders their findings.
 std::string findings_of(const std::vector<topology::Rule>& rules, const Compilation& compilation) {
-  std::set<int> selected;
-  for (const auto& code : diagnostics::all_codes()) selected.insert(code.number);
   DiagnosticSink sink;
-  for (const auto& cluster : compilation.clusters) topology::run_rules(rules, cluster.model, selected, sink);
+  for (const auto& cluster : compilation.clusters) topology::run_rules(rules, cluster.model, sink);
   return diagnostics::render_text(sink.sorted(), compilation.sources, {});
 }
 

@@ -97,9 +97,9 @@ TEST_CASE("suppressions are counted and can expire") {
                      "base debian { repository = \"docker.io/library/debian\", tag = \"12\" }\n"
                      "service web { image = debian, on = ops, memory = 64MiB, cpus = 0.1, network "
                      "= \"host\"\n allow HERD4110 because \"why\" until \"2027-01-01\" }\n");
-  CHECK(tool.run({"check"}) == exit_success);
+  CHECK(tool.run({"check", "--verbose"}) == exit_success);
   CHECK(tool.err.str() == "1 warning suppressed\n");
-  CHECK(tool.run({"check", "--quiet"}) == exit_success);
+  CHECK(tool.run({"check"}) == exit_success);
   CHECK(tool.err.str().empty());
   CHECK(tool.run({"check", "--today=2027-01-01"}) == exit_success);
   CHECK(tool.run({"check", "--today=2027-01-02"}) == exit_findings);

@@ -140,7 +140,7 @@ void add_extra_records(model::DnsView block, Zone& zone, DiagnosticSink& sink) {
 
 void check_record_targets(model::DnsView block, const Zone& zone, DiagnosticSink& sink) {
   // A raw line or a rejected record may define the name.
-  if (!block.bind().zone().empty() || sink.has_errors()) return;
+  if (!block.bind().zone().empty() || sink.has_blocking_errors()) return;
   for (const auto& [label, entry] : block.record()) {
     if (entry.cname()) check_target(entry.cname(), false, zone, sink);
     for (const auto mx : entry.mx()) check_target(mx.target(), true, zone, sink);

@@ -329,7 +329,10 @@ class PortClaims {
       for (const auto host : service.on()) {
         const auto taken = model::taken_port(model_, service, *port.raw(), *host);
         // Report a conflict once, not on every host.
-        if (!taken || taken->last < taken->number || !add(*host, {&*service, *taken, port.span()})) break;
+        if (!taken || taken->last < taken->number ||
+            !add(*host, {&*service, *taken, port.span(), std::string(name)})) {
+          break;
+        }
       }
     }
   }
@@ -339,6 +342,7 @@ class PortClaims {
     const model::Declaration* service;
     model::TakenPort port;
     Span span;
+    std::string port_name;
 
     /// Returns whether the port is set in the service's file, and not by a component in another file.
     bool is_local() const { return span.file == service->span.file; }
@@ -348,6 +352,28 @@ class PortClaims {
 
   std::string title(const Claim& claim) const {
     return fmt::format("{} `{}`", is_proxy(claim) ? "proxy" : "service", claim.service->name);
+  }
+
+  /// Returns whether `proxy` is the claim of a proxy that could reach the port of `claim` if it were private.
+  bool can_be_behind(const Claim& claim, const Claim& proxy) const {
+    if (is_proxy(claim) || !is_proxy(proxy) || model::ServiceView(*claim.service).network() != "bridge") {
+      return false;
+    }
+    const auto hosts = model_.hosts_of(model_.id_of(*claim.service));
+    return std::ranges::all_of(model_.hosts_of(model_.id_of(*proxy.service)),
+                               [&](model::HostId host) { return std::ranges::count(hosts, host) > 0; });
+  }
+
+  std::string hint(const Claim& here, const Claim& there) const {
+    const auto& service = is_proxy(here) ? there : here;
+    if (can_be_behind(service, is_proxy(here) ? here : there)) {
+      return fmt::format(
+          "if clients reach `{}` through the proxy, set `publish = false` in its port `{}`; otherwise give "
+          "it a different `host_port`",
+          service.service->path, service.port_name);
+    }
+    return is_proxy(here) ? "give one of them a different `port` (`tls.port` for HTTPS)"
+                          : "give one of them a different `host_port`";
   }
 
   /// Records `claim`. Returns false after reporting a conflict.
@@ -380,8 +406,7 @@ class PortClaims {
                     model_.hosts[host].name)
             .with_label("published by " + title(here))
             .with_note(at_services ? there.service->span : there.span, "also published by " + title(there))
-            .with_hint(is_proxy(here) ? "give one of them a different `port` (`tls.port` for HTTPS)"
-                                      : "give one of them a different `host_port`");
+            .with_hint(hint(here, there));
     if (here.service->span == there.service->span && !is_proxy(here) && port.protocol == "tcp") {
       diagnostic.with_hint(fmt::format("if one of them is a UDP port, write `\"{}/udp\"`", port.number));
     }

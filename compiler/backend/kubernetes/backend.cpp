@@ -186,7 +186,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     tree.add(std::move(manifest.file));
   }
   for (const auto target : targets) add_directory_files(model, target, tree);
-  if (!sink.has_errors()) add_launcher(input, rows, tree);
+  if (!sink.has_blocking_errors()) add_launcher(input, rows, tree);
 }
 
 }  // namespace herdc::kubernetes

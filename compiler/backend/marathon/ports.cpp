@@ -154,8 +154,10 @@ void check_mixed_ports(const AppBuilder& builder) {
   const auto& ports = builder.ports;
   const auto is_fixed = [](const Port& port) { return fixed_number(port).has_value(); };
   const auto fixed = std::find_if(ports.begin(), ports.end(), is_fixed);
+  // If the fixed port is itself the error, the other ports need no change.
+  if (fixed == ports.end() || builder.sink().find(catalog::ignores_assigned_port.code, fixed->span)) return;
   for (const auto& port : ports) {
-    if (fixed != ports.end() && !is_fixed(port)) {
+    if (!is_fixed(port)) {
       report_host_port(
           builder, port,
           fmt::format(

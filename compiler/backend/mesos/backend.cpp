@@ -116,7 +116,7 @@ void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sin
     PoolEmitter(build_pool(input.model, id, sink), input.model[id].path, input.sources, tree).run();
     runtime::add_module(tree, "mesos/provision", input.model[input.model.cluster]);
   }
-  if (sink.has_errors()) return;
+  if (sink.has_blocking_errors()) return;
   for (const auto id : model::of_kind_on(input.model, schema::BlockType::slaves, "marathon")) {
     check_installation(input.model, id, sink);
   }

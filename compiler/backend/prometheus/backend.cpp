@@ -67,7 +67,7 @@ class Emitter {
   void replace(const model::Declaration& service, std::string_view file, const Document& document) {
     if (const auto found = tree_.artifacts.find(path_of(service, file)); found != tree_.artifacts.end()) {
       add(document, found->first, found->second.owner);
-    } else if (!tree_.is_too_large() && !sink_.has_errors()) {
+    } else if (!tree_.is_too_large() && !sink_.has_blocking_errors()) {
       sink_
           .report(catalog::invalid_alerts, cluster_.alerts().span(),
                   fmt::format("the `config` of `{}` lacks {}", service.name, file))

@@ -33,7 +33,7 @@ void check(const model::Model& model, const backend::Engines&, DiagnosticSink& s
 void emit(const backend::Input& input, artifact::Tree& tree, DiagnosticSink& sink) {
   const auto pxe = topology::server_block<model::PxeView>(input.model);
   check(input.model, input.engines, sink);
-  if (!pxe || sink.has_errors()) return;
+  if (!pxe || sink.has_blocking_errors()) return;
   const auto owner = "service " + pxe->name;  // `herdc deploy` delivers the files that a service owns.
   emit_installations(input.model, owner, tree);
   emit_boot_scripts(input.model, pxe, owner, tree);

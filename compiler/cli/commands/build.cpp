@@ -123,7 +123,7 @@ void update_cache(const CompiledProject& run, tools::TreeOutcomes outcomes,
   if (!run.sink.sorted().empty() || !(run.compilation.lock == run.compilation.lowered.lock)) return;
   std::vector<tools::CachedBuild::Tree> trees;
   for (auto& [tree, outcome] : outcomes) trees.push_back({tree, std::move(outcome.fingerprint)});
-  tools::cache_build(files, std::move(trees), run.sink.suppressed_count(), options.line, environment);
+  tools::cache_build(files, std::move(trees), options.line, environment);
 }
 
 int write(const Project& project, CompiledProject& run, const std::string& directory,
@@ -206,9 +206,8 @@ int run_build(const Options& options, Environment& environment) {
   if (!project) return exit_fatal;
   if (!options.layers.empty()) return print_layers(*project, options, environment);
   const auto directory = output_directory(*project, options);
-  if (!options.print && !options.timings && !options.compare) {
+  if (!options.print && !options.timings && !options.verbose && !options.compare) {
     if (const auto last = tools::find_cached_build(*project->files, directory, options.line, environment)) {
-      if (!options.quiet) environment.err << diagnostics::render_summary({}, last->suppressed);
       for (const auto& tree : last->trees) {
         show_up_to_date(fmt::format("{}/{}", directory, tree.name), tree.files.paths.size(), options,
                         environment);

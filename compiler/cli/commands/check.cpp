@@ -82,8 +82,7 @@ class Check {
   }
 
   void print_summary() {
-    const bool silent = reported_.empty() && options_.quiet;
-    environment_.err << diagnostics::render_summary(reported_, silent ? 0 : results_.suppressed);
+    environment_.err << diagnostics::render_summary(reported_, options_.verbose ? results_.suppressed : 0);
     if (promoted_ > 0) {
       environment_.err << fmt::format("{} treated as {} (--error-on)\n", count_noun(promoted_, "warning"),
                                       promoted_ == 1 ? "an error" : "errors");

@@ -8,6 +8,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/diff/groups.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/memory_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
@@ -100,14 +101,14 @@ std::string show(const diff::Preview& plan, const std::string& format) {
 
 /// Returns the diagnostics of the comparison, which have the highest codes, without those of the compilation.
 std::vector<diagnostics::Diagnostic> plan_diagnostics(const CompiledProject& run) {
-  auto list = run.sink.sorted();
+  auto list = pipeline::present(run.sink, run.compilation);
   std::erase_if(list,
                 [](const auto& found) { return found.code.number < catalog::member_id_changed.code.number; });
   return list;
 }
 
 std::vector<diagnostics::Diagnostic> errors_of(const CompiledProject& run) {
-  auto list = run.sink.sorted();
+  auto list = pipeline::present(run.sink, run.compilation);
   std::erase_if(list, [](const auto& found) { return !is_error(found.code.severity); });
   return list;
 }

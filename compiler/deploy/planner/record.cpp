@@ -8,6 +8,7 @@
 #include "compiler/diff/preview.h"
 #include "compiler/formats/dockerfile/git_ignore.h"
 #include "compiler/model/views.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/hex.h"
 #include "compiler/support/base/json.h"
@@ -96,9 +97,9 @@ Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
   }
 }
 
-void add_findings(const DiagnosticSink& sink, const SourceMap& sources, const Target& target,
+void add_findings(const DiagnosticSink& sink, const pipeline::Compilation& compilation, const Target& target,
                   std::vector<Finding>& findings) {
-  for (auto& found : sink.sorted()) {
+  for (auto& found : pipeline::present(sink, compilation)) {
     // The planner hands a port over, or refuses the deployment.
     if (found.code.number == catalog::port_still_in_use.code.number) continue;
     const auto code = code_text(found.code);
@@ -108,7 +109,8 @@ void add_findings(const DiagnosticSink& sink, const SourceMap& sources, const Ta
     if (!is_about_data && is_error(found.code.severity)) {
       found.with_hint(fmt::format("to deploy anyway, pass `--skip-check {}`", code));
     }
-    Finding finding{diagnostics::render_text(found, sources, target.style), is_error(found.code.severity)};
+    Finding finding{diagnostics::render_text(found, compilation.sources, target.style),
+                    is_error(found.code.severity)};
     if (std::ranges::count(findings, finding) == 0) findings.push_back(std::move(finding));
   }
 }
@@ -138,8 +140,8 @@ Status check_version(const Record::Version& version, const Target& target, const
   DiagnosticSink sink, old_sink;
   diff::plan_cluster(revision(*cluster, old->sources), revision(target.cluster, target.compilation.sources),
                      {includes, changeable_volumes}, sink, old_sink);
-  add_findings(sink, target.compilation.sources, target, findings);
-  add_findings(old_sink, old->sources, target, findings);
+  add_findings(sink, target.compilation, target, findings);
+  add_findings(old_sink, *old, target, findings);
   return success();
 }
 

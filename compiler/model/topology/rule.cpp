@@ -18,8 +18,7 @@ bool is_superseded(const Rule& rule, const diagnostics::Diagnostic& finding, Dia
 
 }  // namespace
 
-void run_rules(std::span<const Rule> rules, const model::Model& model, const std::set<int>& selected,
-               DiagnosticSink& sink) {
+void run_rules(std::span<const Rule> rules, const model::Model& model, DiagnosticSink& sink) {
   struct Entry {
     const Rule* rule;
     const diagnostics::Diagnostic* finding;
@@ -31,9 +30,7 @@ void run_rules(std::span<const Rule> rules, const model::Model& model, const std
   std::vector<Entry> entries;
   for (std::size_t i = 0; i < rules.size(); ++i) {
     for (auto& finding : sinks[i].take_since(0)) {
-      if (!diagnostics::is_optional(finding.code) || selected.contains(finding.code.number)) {
-        entries.push_back({&rules[i], &sink.add(std::move(finding))});
-      }
+      entries.push_back({&rules[i], &sink.add(std::move(finding))});
     }
   }
   // Decide while all findings are still in the sink, which knows the suppressed and the ignored ones.

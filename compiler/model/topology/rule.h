@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <span>
 #include <string_view>
 
@@ -24,9 +23,6 @@ struct Rule {
 };
 
 /// Runs `rules` on `model` and adds their findings to `sink`. The result does not depend on their order.
-///
-/// Findings with an optional code (`diagnostics::is_optional`) are added only if `selected` has its number.
-void run_rules(std::span<const Rule> rules, const model::Model& model, const std::set<int>& selected,
-               DiagnosticSink& sink);
+void run_rules(std::span<const Rule> rules, const model::Model& model, DiagnosticSink& sink);
 
 }  // namespace herdc::topology

@@ -22,9 +22,9 @@ struct Code {
   std::string_view name;  ///< the catalog's identifier, such as "unknown_field"
 };
 
-/// Returns true for opt-in rules (HERD4180 to HERD4199), which run only when selected.
+/// Returns true for opt-in rules (HERD4180 to HERD4199, and HERD6041), which are reported only when selected.
 constexpr bool is_optional(const Code& code) {
-  return code.number >= 4180 && code.number < 4200;
+  return (code.number >= 4180 && code.number < 4200) || code.number == 6041;
 }
 
 template <class... Args>

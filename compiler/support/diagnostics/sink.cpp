@@ -175,6 +175,13 @@ bool DiagnosticSink::has_syntax_error_in(Span place) const {
   });
 }
 
+bool DiagnosticSink::has_blocking_errors() const {
+  return std::any_of(list_.begin(), list_.end(), [&](const Diagnostic& d) {
+    return is_error(d.code.severity) && d.code.number != catalog::missing_pin.code.number &&
+           d.code.number != catalog::dns_startup_cycle.code.number && !is_suppressed(d);
+  });
+}
+
 std::size_t DiagnosticSink::errors() const {
   return static_cast<std::size_t>(std::count_if(list_.begin(), list_.end(), [&](const Diagnostic& d) {
     return is_error(d.code.severity) && !is_suppressed(d);

@@ -105,14 +105,17 @@ class DiagnosticSink {
   void hide(std::set<int> numbers) { hidden_ = std::move(numbers); }
 
   bool has_errors() const { return errors() > 0; }
+  /// Returns whether an error may have left the model incomplete or inconsistent, so that later checks and
+  /// generators cannot rely on it. A missing pin and a DNS startup cycle only prevent writing the output.
+  bool has_blocking_errors() const;
   /// Returns the number of errors that are not suppressed.
   std::size_t errors() const;
   /// Records that the construct at `place` was skipped because of an error that should have been reported.
   void mark_skipped(Span place) {
     if (!left_out_) left_out_ = place;
   }
-  /// Returns the first skipped construct if no error was reported, which indicates a compiler bug.
-  std::optional<Span> unexplained() const { return has_errors() ? std::nullopt : left_out_; }
+  /// Returns the first skipped construct if no error explains it, which indicates a compiler bug.
+  std::optional<Span> unexplained() const { return has_blocking_errors() ? std::nullopt : left_out_; }
   void allow(Suppression suppression) { suppressions_.push_back(std::move(suppression)); }
   /// Sets the date (YYYY-MM-DD) against which suppressions expire. Without a date, none expires.
   void set_today(std::string today) { today_ = std::move(today); }

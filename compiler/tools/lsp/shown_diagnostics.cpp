@@ -10,9 +10,10 @@ namespace herdc::lsp {
 namespace {
 
 /// Returns a fix that suppresses a diagnostic in the innermost block of the project that contains it.
-std::optional<diagnostics::Fix> suppression_of(const diagnostics::Diagnostic& diagnostic, Span place,
+std::optional<diagnostics::Fix> suppression_of(const diagnostics::Diagnostic& diagnostic,
                                                const sema::Program& program) {
   if (diagnostic.code.severity == diagnostics::Severity::error) return std::nullopt;
+  const auto place = diagnostic.span;
   const auto file = std::ranges::find(program.files, place.file, &ast::File::id);
   if (file == program.files.end()) return std::nullopt;
   const auto code = code_text(diagnostic.code);
@@ -47,16 +48,8 @@ std::vector<ShownDiagnostic> shown_diagnostics(const Analysis& analysis) {
         !(is_project || is_syntax_error(diagnostic.code)) || !quota.admit(diagnostic)) {
       continue;
     }
-    const auto& sources = run->compilation.sources;
-    const auto is_own = [&](Span span) {
-      return span.known() && !sources[span.file].path.starts_with(standard_prefix);
-    };
-    auto span = diagnostic.span;
-    for (const auto& note : diagnostic.notes) {
-      if (!is_own(span)) span = note.span;
-    }
-    result.push_back(is_own(span) ? ShownDiagnostic{found, span, location_of(sources, span)}
-                                  : ShownDiagnostic{found, {}, {analysis.project.entry, {}}});
+    result.push_back({found, diagnostic.span.known() ? location_of(run->compilation.sources, diagnostic.span)
+                                                     : Location{analysis.project.entry, {}}});
   }
   return result;
 }
@@ -81,9 +74,6 @@ std::vector<LocatedText> related_locations(const ShownDiagnostic& shown) {
   const auto& [diagnostic, run] = shown.found;
   const auto& sources = run->compilation.sources;
   std::vector<LocatedText> related;
-  if (diagnostic.span.known() && diagnostic.span != shown.span) {
-    related.push_back({location_of(sources, diagnostic.span), "reported in the standard library"});
-  }
   for (const auto& note : diagnostic.notes) {
     if (note.span.known()) related.push_back({location_of(sources, note.span), note.text});
   }
@@ -93,7 +83,7 @@ std::vector<LocatedText> related_locations(const ShownDiagnostic& shown) {
 std::vector<QuickFix> quick_fixes(const ShownDiagnostic& shown) {
   const auto& [diagnostic, run] = shown.found;
   auto fixes = diagnostic.fixes;
-  if (auto suppression = suppression_of(diagnostic, shown.span, run->compilation.program)) {
+  if (auto suppression = suppression_of(diagnostic, run->compilation.program)) {
     fixes.push_back(std::move(*suppression));
   }
   std::vector<QuickFix> result;

@@ -12,13 +12,11 @@ namespace herdc::lsp {
 /// A diagnostic, and where the editor shows it.
 struct ShownDiagnostic {
   const tools::CheckedDiagnostic& found;
-  Span span;  ///< unknown if it has no location in the project's files
   Location location;
 };
 
 /// Returns the diagnostics that the project's settings select, or only the syntax errors of a file that is in
-/// no project. One that is in the standard library is shown at its first note in the project, or else at the
-/// start of the entry file.
+/// no project. One without a location is shown at the start of the entry file.
 std::vector<ShownDiagnostic> shown_diagnostics(const Analysis& analysis);
 
 /// Returns the message, followed by the label, the hints, and the notes that have no location.
@@ -32,7 +30,7 @@ struct LocatedText {
   Location location;
   std::string text;
 };
-/// Returns the notes that have a location, after the diagnostic's own location if it is shown elsewhere.
+/// Returns the notes that have a location.
 std::vector<LocatedText> related_locations(const ShownDiagnostic& shown);
 
 struct QuickFix {

@@ -103,7 +103,6 @@ std::string digest_of(std::string text, const std::map<FileQuery, std::string>& 
     add(query.path);
     add(answer);
   }
-  add(std::to_string(build.suppressed));
   for (const auto& tree : build.trees) add(tree.name), add(tree.files.digest);
   return sha256(text);
 }
@@ -112,7 +111,6 @@ std::string digest_of(std::string text, const std::map<FileQuery, std::string>& 
 std::string write(const CachedBuild& build) {
   std::string text = "=" + build.digest;
   const auto add = [&](char kind, std::string_view word) { text.append(nul).append(1, kind).append(word); };
-  add('a', std::to_string(build.suppressed));
   for (const auto& query : build.queries) {
     add('m', std::to_string(query.max_bytes));
     add('o', std::to_string(query.offset));
@@ -135,7 +133,6 @@ CachedBuild parse(std::string_view text) {
     const std::string word(text.substr(begin + 1, end - begin - 1));
     begin = end + 1;
     if (kind == '=') build.digest = word;
-    if (kind == 'a') std::from_chars(word.data(), word.data() + word.size(), build.suppressed);
     if (kind == 'm') std::from_chars(word.data(), word.data() + word.size(), max_bytes);
     if (kind == 'o') std::from_chars(word.data(), word.data() + word.size(), offset);
     if (kind == 's' || kind == 'c' || kind == 'n' || kind == 'p' || kind == 'l') {
@@ -172,8 +169,7 @@ std::optional<CachedBuild> find_cached_build(const FileSystem& files, const std:
 }
 
 void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree> trees,
-                 std::size_t suppressed, const std::vector<std::string>& arguments,
-                 const platform::Environment& environment) {
+                 const std::vector<std::string>& arguments, const platform::Environment& environment) {
   const auto directory = cache_directory(environment);
   if (environment.process_identity.empty() || directory.empty() || !platform::make_directories(directory)) {
     return;
@@ -182,7 +178,6 @@ void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree
   CachedBuild build;
   for (const auto& [query, answer] : files.answers()) build.queries.push_back(query);
   build.trees = std::move(trees);
-  build.suppressed = suppressed;
   build.digest = digest_of(key, files.answers(), build);
   (void)platform::replace_cache_file(directory + "/" + cache_file_name(key),
                                      write(build));  // a failure only slows down the next build

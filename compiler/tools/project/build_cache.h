@@ -54,8 +54,7 @@ struct CachedBuild {
   };
   std::vector<FileQuery> queries;
   std::vector<Tree> trees;
-  std::size_t suppressed = 0;  ///< number of suppressed diagnostics
-  std::string digest;          ///< covers the command line, executable, inputs and outputs
+  std::string digest;  ///< covers the command line, executable, inputs and outputs
 };
 
 /// Returns the cached build for this command line if all its inputs and generated files are unchanged.
@@ -66,7 +65,6 @@ std::optional<CachedBuild> find_cached_build(const FileSystem& files, const std:
 /// Stores a build in the cache, ignoring I/O errors. Call only if the build reported no diagnostics, because
 /// a cache hit does not repeat them.
 void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree> trees,
-                 std::size_t suppressed, const std::vector<std::string>& arguments,
-                 const platform::Environment& environment);
+                 const std::vector<std::string>& arguments, const platform::Environment& environment);
 
 }  // namespace herdc::tools

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include "compiler/checks/shared_hosts.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::tools {
@@ -75,13 +75,18 @@ std::vector<Diagnostic> without_unreliable_fixes(std::vector<Diagnostic> list, c
 class DiagnosticMerger {
  public:
   void add(const CompiledProject& run, const std::string& environment) {
-    for (auto& diagnostic : without_unreliable_fixes(run.sink.sorted(), run.compilation.sources)) {
-      const auto& span = diagnostic.span;
-      const auto path = span.known() ? run.compilation.sources[span.file].path : "";
-      const Key key{path, span.begin, span.end, diagnostic.code.number, diagnostic.message};
-      const auto [known, is_new] = index_.emplace(key, found_.size());
-      if (is_new) found_.push_back({{std::move(diagnostic), &run}, {}});
-      found_[known->second].environments.push_back(fmt::format("`{}`", environment));
+    const auto& sources = run.compilation.sources;
+    const auto name = fmt::format("`{}`", environment);
+    auto list = without_unreliable_fixes(run.sink.sorted(), sources);
+    list = pipeline::locate_in_project(std::move(list), run.compilation);
+    list = pipeline::merge_repeats(std::move(list), run.compilation);
+    // Match equal messages first, so that a similar diagnostic does not take their row.
+    for (const bool exactly : {true, false}) {
+      std::erase_if(list, [&](const Diagnostic& d) { return merge(d, sources, name, exactly); });
+    }
+    for (auto& diagnostic : list) {
+      index_.emplace(pipeline::cause_key(diagnostic, sources), found_.size());
+      found_.push_back({{std::move(diagnostic), &run}, {name}});
     }
   }
 
@@ -101,14 +106,62 @@ class DiagnosticMerger {
   }
 
  private:
-  using Key = std::tuple<std::string, std::uint32_t, std::uint32_t, int, std::string>;
   struct Row {
     CheckedDiagnostic found;
     std::vector<std::string> environments;
   };
-  std::map<Key, std::size_t> index_;
+
+  /// Merges `diagnostic` into one with the same cause from an earlier environment, and adds notes for what
+  /// differs. `exactly` also requires the same message. Returns false if there is no such diagnostic.
+  bool merge(const Diagnostic& diagnostic, const SourceMap& sources, const std::string& environment,
+             bool exactly) {
+    for (auto [at, end] = index_.equal_range(pipeline::cause_key(diagnostic, sources)); at != end; ++at) {
+      auto& row = found_[at->second];
+      auto& first = row.found.diagnostic;
+      if (row.environments.back() == environment || (exactly && first.message != diagnostic.message)) {
+        continue;
+      }
+      row.environments.push_back(environment);
+      const auto add_note = [&](const std::string& text) {
+        first.with_note({}, fmt::format("in environment {}: {}", environment, text));
+      };
+      if (first.message != diagnostic.message) add_note(diagnostic.message);
+      for (const auto& note : diagnostic.notes) {
+        if (!note.span.known() && std::ranges::count(first.notes, note.text, &diagnostics::Note::text) == 0) {
+          add_note(note.text);
+        }
+      }
+      return true;
+    }
+    return false;
+  }
+
+  std::multimap<std::string, std::size_t> index_;  ///< by `pipeline::cause_key`
   std::vector<Row> found_;
 };
+
+/// Merges the missing pins of all environments into the first one.
+std::vector<CheckedDiagnostic> with_merged_pins(std::vector<CheckedDiagnostic> list) {
+  const auto is_pin = [](const CheckedDiagnostic& found) {
+    return found.diagnostic.code.number == catalog::missing_pin.code.number;
+  };
+  const auto first = std::ranges::find_if(list, is_pin);
+  if (first == list.end()) return list;
+  std::vector<Diagnostic> pins;
+  for (const auto& found : list) {
+    if (!is_pin(found)) continue;
+    auto& span = pins.emplace_back(found.diagnostic).span;
+    if (found.run == first->run || !span.known()) continue;
+    // Each compilation numbers its own files, and may not have read this one.
+    const auto& file = found.run->compilation.sources[span.file];
+    const auto& sources = first->run->compilation.sources;
+    const auto id = sources.find(file.path);
+    span = id && sources[*id].text == file.text ? Span{*id, span.begin, span.end} : Span{};
+  }
+  first->diagnostic = pipeline::merge_missing_pins(std::move(pins)).front();
+  list.erase(std::remove_if(first + 1, list.end(), is_pin), list.end());
+  return list;
+}
 
 using Runs = std::vector<std::unique_ptr<CompiledProject>>;
 
@@ -126,18 +179,19 @@ Runs compile_unselected(const Project& project, const sema::Program& program, Co
   return runs;
 }
 
-/// Reports to each of `runs` its conflicts with all other environments. Skips those that have errors.
+/// Reports to each of `runs` its conflicts with all other environments. Skips those that have blocking
+/// errors.
 void compare_environments(const Runs& runs, const Runs& unselected) {
   std::vector<const model::Model*> models;
   for (const auto* list : {&runs, &unselected}) {
     for (const auto& run : *list) {
-      if (!run->sink.has_errors()) {
+      if (!run->sink.has_blocking_errors()) {
         for (const auto& cluster : run->compilation.clusters) models.push_back(&cluster.model);
       }
     }
   }
   for (const auto& run : runs) {
-    if (run->sink.has_errors()) continue;
+    if (run->sink.has_blocking_errors()) continue;
     for (const auto& cluster : run->compilation.clusters) {
       for (const auto* other : models) {
         if (other->environment != cluster.model.environment) {
@@ -172,7 +226,7 @@ ProjectCheck check_project(const Project& project, const CompileSettings& settin
     merger.add(*result.runs[i], names[i]);
     result.suppressed = std::max(result.suppressed, result.runs[i]->sink.suppressed_count());
   }
-  result.found = merger.take(names.size());
+  result.found = with_merged_pins(merger.take(names.size()));
   return result;
 }
 

@@ -53,6 +53,9 @@ std::string render_github(const Results& results) {
   std::string text;
   for (const auto& finding : results.findings) {
     auto message = printable(finding.message);
+    for (const auto& note : finding.notes) {
+      if (!note.place) message += "\n" + printable(note.text);
+    }
     for (const auto& hint : finding.hints) message += "\n" + printable(hint);
     text +=
         fmt::format("::{} file={}{},title={}::{}\n", level_of(finding), command_property(finding.place.path),

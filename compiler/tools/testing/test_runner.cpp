@@ -7,6 +7,7 @@
 
 #include "compiler/frontend/lower/session.h"
 #include "compiler/pipeline/compile.h"
+#include "compiler/pipeline/presentation.h"
 #include "compiler/support/diagnostics/render_text.h"
 
 namespace herdc::tools {
@@ -123,7 +124,7 @@ void run_variant(const TestVariant& variant, const pipeline::Inputs& inputs,
     }
   };
   const auto c = pipeline::compile(inputs, pipeline::Phase::artifacts, sink, {}, finish);
-  const auto reported = sink.sorted();
+  const auto reported = pipeline::present(sink, c);
   for (std::size_t i = 0; i < variant.tests.size(); ++i) {
     const auto& test = tests[variant.tests[i]];
     auto all = compare(test, reported, sink);

@@ -81,7 +81,6 @@ secret feeds-password { command = ["cat", "secrets/feeds-password"] }
 image miniflux {
   dockerfile  = "miniflux/Dockerfile"
   replication = "stateless"
-  allow HERD6041 because "any version will do"
 }
 service feeds {
   image  = miniflux
