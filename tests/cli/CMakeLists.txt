@@ -13,7 +13,8 @@ endfunction()
 # These run without root, and use only the package set `test` of tests/packages.sh.
 herdc_cli_tests(default commands every_command init linked_runtime)
 # The promises of SECURITY.md.
-herdc_cli_tests(default hostile_host import_hostile package_review sessions untrusted_repository)
+herdc_cli_tests(default package_review sessions)
+herdc_cli_tests(extended hostile_host import_hostile untrusted_repository)
 
 herdc_cli_tests(
   extended

@@ -33,4 +33,4 @@ foreach(page IN LISTS explained)
 endforeach()
 
 herdc_test(diagnostics/catalog_coverage COMMAND catalog_coverage ${CMAKE_SOURCE_DIR})
-herdc_test(diagnostics/every_cluster COMMAND every_cluster ${CMAKE_SOURCE_DIR})
+herdc_test(diagnostics/every_cluster SET extended COMMAND every_cluster ${CMAKE_SOURCE_DIR})
