@@ -66,9 +66,10 @@ void add_layers(const std::vector<ast::Item>& items, diff::Revision& side) {
   }
 }
 
-class Comparison {
+class RevisionComparison {
  public:
-  Comparison(const Traced& before, const Traced& after, const std::vector<std::string>& changeable_volumes)
+  RevisionComparison(const Traced& before, const Traced& after,
+                     const std::vector<std::string>& changeable_volumes)
       : scope_{.changeable_volumes = {changeable_volumes.begin(), changeable_volumes.end()}},
         before_(before),
         after_(after),
@@ -263,7 +264,7 @@ Status hash_contexts(const Project& project, CompiledProject& run, bool is_basel
 
 std::vector<diff::ClusterPreview> compare(const Traced& before, const Traced& after,
                                           const std::vector<std::string>& changeable_volumes) {
-  return Comparison(before, after, changeable_volumes).preview_clusters();
+  return RevisionComparison(before, after, changeable_volumes).preview_clusters();
 }
 
 }  // namespace herdc::tools
