@@ -225,8 +225,8 @@ std::string cause_key(const Diagnostic& diagnostic, const SourceMap& sources) {
   for (const auto& fix : diagnostic.fixes) {
     if (fix.safe) parts.push_back(fix.title);
   }
-  // The hints of a plan check are steps to take for one resource, such as `--move VOLUME`.
-  if (number >= catalog::member_id_changed.code.number) parts.push_back(join(diagnostic.hints, "\n"));
+  // A plan check describes the effect on one resource, such as a loss of data, so each must be reviewed.
+  if (number >= catalog::member_id_changed.code.number) parts.push_back(diagnostic.message);
   return join(parts, "\n");
 }
 
