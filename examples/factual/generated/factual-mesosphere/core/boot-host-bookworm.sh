@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    registry.example.com:5000/host-bookworm:fe46d86dcff4185a0dd7e7d2a92731fb
+    registry.example.com:5000/host-bookworm:f8e03157cd33fbaab9b99a94afdda92b
     serve
   )
 }

@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    registry.example.com:5000/host:c626f89e6114738414b87b2c9f6a463e
+    registry.example.com:5000/host:61d97a95ff17408d12880d31dd264780
     serve
   )
 }

@@ -33,7 +33,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    registry.example.com:5000/haproxy:f9a2b2956c7c5c5e0321658035a0f740
+    registry.example.com:5000/haproxy:65fe7689910cea1cb128c6f2fbffb94b
   )
   host_names=(
     ops100:10.0.0.100

@@ -73,7 +73,7 @@ declare -A missing_pins=(
 )
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:d9e47cfa14b0c02e2a92be22a66cc6ed
+gate_image=registry.example.com:5000/zookeeper:f42a7f2a8dc7cacb1e307bde117b5ac6
 gate=(
   /usr/local/bin/zookeeper-roll
   'ops100:2181,ops110:2181,ops120:2181'

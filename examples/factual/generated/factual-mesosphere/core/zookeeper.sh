@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=1024
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    registry.example.com:5000/zookeeper:d9e47cfa14b0c02e2a92be22a66cc6ed
+    registry.example.com:5000/zookeeper:f42a7f2a8dc7cacb1e307bde117b5ac6
   )
   host_names=(
     ops100:10.0.0.100
@@ -63,7 +63,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=registry.example.com:5000/zookeeper:d9e47cfa14b0c02e2a92be22a66cc6ed
+gate_image=registry.example.com:5000/zookeeper:f42a7f2a8dc7cacb1e307bde117b5ac6
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

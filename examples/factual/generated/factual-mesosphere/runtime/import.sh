@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The entry point of herdc's runtime, the Bash library behind the generated scripts. A script sources this file, and
-# then imports the modules that it needs. README.md describes the folders and the conventions.
+# then imports the modules that it needs. herdc links each folder of the library into one file, runtime/FOLDER.sh.
 
 if declare -F import >/dev/null; then
   return # a probe sources several scripts in one process
@@ -9,16 +9,85 @@ fi
 # The directory that contains runtime/. Links are resolved once, because a deployment may switch them during a run.
 generated_directory=$(CDPATH='' cd -P -- "${BASH_SOURCE[0]%runtime/import.sh}." && pwd)
 
-declare -gA imported_modules=()
+# The text of each file of the imported folders, without its final newline. A key is like 'docker/flags.tsv'.
+declare -gA runtime_files=()
 
-# import FOLDER/MODULE...: sources each module, unless that has been done before.
+declare -gA imported_modules=()
+is_importing=''
+module_directory='' # holds copies of the modules during an import; empty if it could not be created
+
+# import FOLDER/MODULE...: runs each module, unless that has been done before. The first call clears the EXIT trap.
 import() {
   local module
   for module in "$@"; do
-    if [[ -z ${imported_modules[$module]-} ]]; then
-      imported_modules[$module]=yes
-      # shellcheck source=/dev/null # each module is checked separately
-      source "$generated_directory/runtime/$module.sh"
+    if [[ -n ${imported_modules[$module]-} ]]; then
+      continue
+    elif [[ -n $is_importing ]]; then
+      run_module "$module"
+    else
+      run_from_copies "$module"
     fi
   done
+}
+
+# run_from_copies FOLDER/MODULE: Bash has no `#line` directive. Its errors name the file from which a function was
+# sourced, even after that file is deleted. So each module is sourced from a temporary copy with its own name.
+run_from_copies() {
+  local earlier_imports=${#imported_modules[@]}
+  create_module_directory 2>/dev/null || true # the disk may be full or read-only
+  if ((earlier_imports == 0)); then
+    trap remove_module_directory EXIT
+  fi
+
+  is_importing=yes
+  run_module "$1"
+  is_importing=''
+
+  remove_module_directory
+  if ((earlier_imports == 0)); then
+    trap - EXIT
+  fi
+}
+
+create_module_directory() {
+  local -a folders=("$generated_directory"/runtime/*.sh)
+  folders=("${folders[@]##*/}")
+  module_directory=$(command -p mktemp -d "${TMPDIR:-/tmp}/herd-runtime.XXXXXX") || return
+  (CDPATH='' cd -- "$module_directory" && command -p mkdir -- "${folders[@]%.sh}")
+}
+
+remove_module_directory() {
+  if [[ -n $module_directory ]]; then
+    command -p rm -rf -- "$module_directory"
+  fi
+}
+
+# run_module FOLDER/MODULE
+run_module() {
+  imported_modules[$1]=yes
+  if [[ -z ${runtime_files[$1.sh]+set} ]]; then
+    load_folder "${1%/*}"
+  fi
+  if [[ -n $module_directory ]] && copy_module "$1.sh" "${runtime_files[$1.sh]}" 2>/dev/null; then
+    # shellcheck source=/dev/null # each module is checked separately
+    source "$module_directory/$1.sh"
+  else
+    eval "${runtime_files[$1.sh]}" # only the locations in Bash's errors differ
+  fi
+}
+
+# copy_module PATH TEXT
+copy_module() { printf '%s\n' "$2" >"$module_directory/$1"; }
+
+# load_folder FOLDER: adds its files to `runtime_files`.
+load_folder() {
+  # shellcheck source=/dev/null # it only calls add_runtime_file
+  source "$generated_directory/runtime/$1.sh"
+}
+
+# add_runtime_file PATH: adds the standard input to `runtime_files`.
+add_runtime_file() {
+  local text max_length=1000000
+  read -r -N "$max_length" text || [[ -n $text ]] # without -N, `read` would make a system call for each byte
+  runtime_files[$1]=${text%$'\n'}
 }

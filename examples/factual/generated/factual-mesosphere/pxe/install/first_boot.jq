@@ -31,7 +31,7 @@ def merged:
 # Outputs the resources of a host.
 def resources_of($host; $group): .resources[] | select(.group == $group or any(.hosts[]; . == $host));
 
-# Outputs "KIND NAME IS_ENSEMBLE OBSTACLE" for each service and agent pool among the resources `own`.
+# Outputs "KIND NAME IS_ENSEMBLE BLOCKER" for each service and agent pool among the resources `own`.
 def steps(own):
   [.resources[].before[]?] as $after_job
   | [own | select(.kind == "secrets").secrets[]] as $agent_secrets

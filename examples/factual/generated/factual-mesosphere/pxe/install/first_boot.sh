@@ -116,12 +116,12 @@ call run "$release" "machines/$group/prepare.sh" >/dev/null || (($? == waiting))
 if [[ -e tree/machines/$group/encryption.conf ]]; then # the other hosts do not have its key yet
   finish "first boot has started no service; run \`herdc deploy --accept-new-host $host\`"
 fi
-query 'steps(own)' | while read -r kind name is_ensemble obstacle; do
-  if [[ -z $obstacle ]]; then
-    obstacle=$(start "$kind" "$name" "$is_ensemble")
+query 'steps(own)' | while read -r kind name is_ensemble blocker; do
+  if [[ -z $blocker ]]; then
+    blocker=$(start "$kind" "$name" "$is_ensemble")
   fi
-  if [[ -n $obstacle ]]; then
-    echo "$name is incomplete: $obstacle"
+  if [[ -n $blocker ]]; then
+    echo "$name is incomplete: $blocker"
   fi
 done
 finish "first boot has finished; run \`herdc deploy --accept-new-host $host\`"

@@ -2,7 +2,7 @@
 # shellcheck shell=sh
 # Decides whether this machine may be installed, and installs its image:  sh install.sh COMMAND
 #
-# It runs in the image's initramfs, which has BusyBox and the programs that stdlib/host/image/initramfs-hook.sh lists.
+# It runs in the image's initramfs, which has BusyBox and the programs in stdlib/host/image/std/initramfs-hook.sh.
 #
 #   start       Start the installed system if it is up to date; otherwise install the image
 #   decide      Print what would be done to each disk (dry run)

@@ -24,7 +24,7 @@ master_endpoints=(
   10.0.0.120:5050
 )
 
-# Flag files next to this script that apply to all hosts of the pool.
+# The flags of all hosts of the pool. `?NAME` is a boolean; the others have a file in etc/.
 flags=(
   containerizers
   executor_registration_timeout

@@ -8,8 +8,19 @@ set -euo pipefail
 tree=$1
 script=$(mktemp "$2/deploy.XXXXXX")
 
+# unpack_and_run ARG...: runs machines/deploy.sh from the archive on the standard input, in a private directory in
+# memory, which is removed afterwards.
+unpack_and_run() {
+  work=$(mktemp -d /run/herd-ansible.XXXXXX)
+  trap 'rm -rf -- "$work"' EXIT
+  mkdir -- "$work/tree"
+  base64 --decode | tar -xzm --no-same-owner -C "$work/tree"
+  bash "$work/tree/machines/deploy.sh" "$@" </dev/null
+}
+
 {
-  cat -- "${0%/*}/unpack.sh"
+  echo 'set -euo pipefail'
+  declare -f unpack_and_run
   echo "unpack_and_run \"\$@\" <<'END_OF_ARCHIVE'"
   tar -czf - -C "$tree" machines/deploy.sh runtime | base64
   echo END_OF_ARCHIVE

@@ -109,7 +109,7 @@
            or herd_report.get('generation', 0) | int < herd_wanted.generation | int) }}
   changed_when: ansible_check_mode and herd_differs | bool
 
-# A scheduler or an ensemble that cannot be examined is no obstacle, because this deployment may start or repair it.
+# A scheduler or an ensemble that cannot be examined is no blocker, because this deployment may start or repair it.
 - name: Refuse unsafe changes
   ansible.builtin.fail:
     msg: "{{ herd_problems | trim }}"

@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# The values that provision.sh sets for a Mesos agent, in addition to those of agent/values.sh. Its comments describe
-# them.
-
-master_endpoints=()
-flags=()
-draining=()
-package_source='' package_key=''
-host_count=0 host_index=0 host_flags=()
