@@ -6,17 +6,12 @@
   files: \.herd$
 - id: herdc-check
   name: herdc check
-  description: compiles every cluster.herd and reports what is wrong
-  entry: herdc check
-  args: ["."]
+  description: refuses a commit with errors, with outdated generated files, or with a change that is unsafe to apply
+  entry: herdc check --staged
   language: system
   pass_filenames: false
-- id: herdc-build-check
-  name: herdc build --check
-  description: the committed generated tree is what a build would write
-  entry: herdc build --check
-  language: system
-  pass_filenames: false
+  always_run: true
+  verbose: true
 # The same hooks in the image of cmake/Dockerfile, for machines without herdc.
 - id: herdc-fmt-docker
   name: herdc fmt
@@ -25,12 +20,8 @@
   files: \.herd$
 - id: herdc-check-docker
   name: herdc check
-  entry: herdc:latest herdc check
-  args: ["."]
+  entry: --env GIT_INDEX_FILE herdc:latest herdc check --staged
   language: docker_image
   pass_filenames: false
-- id: herdc-build-check-docker
-  name: herdc build --check
-  entry: herdc:latest herdc build --check
-  language: docker_image
-  pass_filenames: false
+  always_run: true
+  verbose: true

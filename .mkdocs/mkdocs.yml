@@ -77,6 +77,7 @@ nav:
           - how-to/audit.md
       - Automate:
           - how-to/test.md
+          - how-to/lint.md
           - how-to/ci.md
           - how-to/merge.md
           - how-to/updates.md

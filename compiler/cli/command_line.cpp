@@ -116,7 +116,7 @@ OptionUsage usage_of(const CLI::Option& option) {
 /// Returns what users typically do after `command` has succeeded, or "". `init`, `lock` and `build` print
 /// their own advice, which depends on what they wrote.
 std::string_view next_step(std::string_view command, const Options& options) {
-  if (options.print || !options.layers.empty() || options.format != "text") return "";
+  if (options.print || options.staged || !options.layers.empty() || options.format != "text") return "";
   if (command == "check" || command == "test") {
     return "run `herdc plan` to preview the changes, or `herdc deploy` to apply them";
   }

@@ -76,6 +76,7 @@ void assign_positionals(const std::vector<std::string>& words, bool asks_for_lay
     throw CLI::ValidationError("--print", "`layers` needs a field, as in `--print=layers NAME.FIELD`");
   }
   const std::size_t most = asks_for_layers ? 2 : 1;
+  if (options.staged) options.files = {"."};
   if (several && !options.print && !asks_for_layers && !words.empty()) options.files = words;
   if (several && !options.print && !asks_for_layers) return;
   if (words.size() > most) {
@@ -204,6 +205,19 @@ void add_check(CLI::App& app, Options& options) {
                  "List the ports, secrets and volumes that an intruder in a service, a job or an app gets")
       ->type_name("NAME")
       ->excludes("--survive");
+  auto* staged =
+      app.add_flag("--staged", options.staged,
+                   "Check what git would commit: each cluster.herd, its generated files, and whether "
+                   "the change is safe to apply")
+          ->excludes("--breach", "--fix", "--print", "--survive");
+  app.add_option("--from", options.from, "Git revision to compare the change with")
+      ->needs(staged)
+      ->capture_default_str()
+      ->type_name("GITREF");
+  app.add_option("-o,--output", options.output,
+                 "Output directory of the build [default: generated, next to FILE]")
+      ->needs(staged)
+      ->type_name("DIR");
 }
 
 void add_test(CLI::App& app, Options& options) {

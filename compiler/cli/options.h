@@ -108,7 +108,7 @@ struct Options {
   bool locked = false;
   bool timings = false;
   std::string format = "text";         ///< the valid values depend on the command
-  std::string from = "HEAD";           ///< plan: a git revision or a source directory
+  std::string from = "HEAD";           ///< plan, check: a git revision; plan: or a source directory
   bool has_from = false;               ///< plan: whether `--from` was given
   bool exit_code = false;              ///< plan
   int survive = 0;                     ///< check: the number of simultaneous failures, or 0
@@ -132,6 +132,7 @@ struct Options {
   std::vector<std::string> unsigned_packages;                ///< lock
   std::vector<std::string> directories = {"generated"};      ///< verify
   std::vector<std::string> files = {default_entry};          ///< check: files and directories
+  bool staged = false;                                       ///< check
   bool fix = false;                                          ///< check
   tools::Selection selection;                                ///< check
   bool compare = false;                                      ///< build --check

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/images/dockerfile_rules.h"
 #include "compiler/support/base/file_hash.h"
 #include "compiler/support/base/hash.h"
@@ -19,11 +18,11 @@ using model::SourceContext;
 /// Returns whether the target of `link` is absolute or climbs above the context.
 bool is_outside_link(const ContextEntry& link) {
   auto depth = std::ranges::count(link.path, '/');
-  for (const auto& part : split(link.head, "/")) {
+  for (const auto& part : split(link.link_target, "/")) {
     if (part == ".." && --depth < 0) return true;
     if (part != ".." && part != "." && !part.empty()) ++depth;
   }
-  return link.head.starts_with('/');
+  return link.link_target.starts_with('/');
 }
 
 /// Returns whether a COPY or ADD takes `path` from the context.
@@ -47,11 +46,12 @@ Result<std::vector<std::string>> context_records(const SourceContext& context, c
   std::vector<std::string> records;
   for (const auto& entry : context.entries) {
     if (entry.kind == FileKind::symlink) {
-      records.push_back(fmt::format("link ./{}//{}", entry.path, entry.head));
+      records.push_back(fmt::format("link ./{}//{}", entry.path, entry.link_target));
     }
     if (entry.executable) records.push_back("executable ./" + entry.path);
     if (entry.kind != FileKind::regular) continue;
-    const auto hash = hash_file(project, join_path(context.directory, entry.path));
+    const auto path = join_path(context.directory, entry.path);
+    const auto hash = project.summary(path, "sha256", [&] { return hash_file(project, path); });
     if (!hash) return hash.failure();
     records.push_back(fmt::format("{}  ./{}", *hash, entry.path));
   }
@@ -75,13 +75,11 @@ void check_source_context(model::ImageView image, const SourceContext& context,
                                  "target, or exclude the link in `{}`",
                                  ignore_file));
     }
-    const auto kind =
-        entry.kind == FileKind::regular ? dockerfile::secret_file_kind(path, entry.head) : std::nullopt;
-    if (!kind || !is_copied(build, entry.path)) continue;
+    if (entry.secret_kind.empty() || !is_copied(build, entry.path)) continue;
     // Repositories commit default settings and test keys. A file that git ignores is a local secret.
     const bool is_local = std::erase(git_ignored, path) > 0;
-    (is_local ? sink.report(catalog::secret_file, span, path, std::string(*kind), "the image")
-              : sink.report(catalog::secret_in_context, span, path, std::string(*kind)))
+    (is_local ? sink.report(catalog::secret_file, span, path, entry.secret_kind, "the image")
+              : sink.report(catalog::secret_in_context, span, path, entry.secret_kind))
         .with_note(image->span, "in this block")
         .with_hint(fmt::format("exclude the file in `{}`", ignore_file))
         .with_hint("to use it at run time, declare a `secret`, which is mounted at /run/secrets/NAME");

@@ -108,8 +108,8 @@ struct ContextEntry {
   std::string path;  ///< Relative to the context.
   FileKind kind = FileKind::regular;
   bool executable = false;
-  /// The target of a link, or the first bytes of a file that holds a secret; otherwise empty.
-  std::string head = {};
+  std::string link_target = {};
+  std::string secret_kind = {};    ///< The result of `dockerfile::secret_file_kind`, or empty.
   std::string root_evidence = {};  ///< The result of `dockerfile::packed_root_evidence`.
 };
 

@@ -255,6 +255,8 @@ Result<Comparison> compare(const Directory& tree, const Content& content, Diagno
   auto manifest = read_manifest(tree, sink);
   if (!manifest) return manifest.failure();
   if (!*manifest) return comparison;
+  const auto& own_version = content.manifest.facts.herdc_version;
+  if (!check_not_newer(**manifest, own_version, tree.display_path(manifest_name), sink)) return comparison;
   comparison.manifest = std::move(**manifest);
   auto snapshot = take_snapshot(tree, own_directories(comparison.manifest, content));
   if (!snapshot) return snapshot.failure();

@@ -40,8 +40,8 @@ struct Comparison {
 
 /// Compares `tree` with `content`.
 ///
-/// Reports manually edited files, unmanaged files that would be overwritten, an invalid manifest, and a
-/// directory that has other files but no manifest. After such an error the result is incomplete and the
+/// Reports manually edited files, unmanaged files that would be overwritten, an invalid or newer manifest,
+/// and a directory that has other files but no manifest. After such an error the result is incomplete and the
 /// caller must not write anything.
 Result<Comparison> compare(const Directory& tree, const Content& content, DiagnosticSink& sink);
 

@@ -108,12 +108,19 @@ std::nullopt_t unreadable(const std::string& display_path, std::string_view why,
   return std::nullopt;
 }
 
+diagnostics::Diagnostic& report_newer(const std::string& display_path, const std::string& version,
+                                      DiagnosticSink& sink) {
+  return sink.report(catalog::manifest_newer, {}, display_path)
+      .with_hint(version.empty() ? "upgrade herdc" : fmt::format("upgrade to herdc {} or later", version));
+}
+
 std::nullopt_t later_format(const json::Value& root, std::int64_t found, const std::string& display_path,
                             DiagnosticSink& sink) {
   const auto* version = root.member("herdc") == nullptr ? nullptr : root.member("herdc")->text();
-  sink.report(catalog::manifest_newer, {}, display_path, found, manifest_format)
-      .with_hint(fmt::format("upgrade to the herdc version that wrote it{} or later",
-                             version == nullptr ? "" : fmt::format(" ({})", *version)));
+  report_newer(display_path, version == nullptr ? "" : *version, sink)
+      .with_note({}, fmt::format("it has format {}, but this version supports formats up to {}", found,
+                                 manifest_format))
+      .with_hint("to downgrade on purpose, move the generated directory away and run `herdc build`");
   return std::nullopt;
 }
 
@@ -145,6 +152,8 @@ std::optional<Manifest> parse_as_json(std::string_view text, const std::string& 
 
 /// Adds the other side of a conflict to `manifest`. Digests and ordinals that differ become undetermined.
 void add_side(Manifest& manifest, const Manifest& other) {
+  manifest.facts.herdc_version =
+      std::max(manifest.facts.herdc_version, other.facts.herdc_version, NaturalLess());
   for (const auto& [path, file] : other.files) {
     auto& known = manifest.files.try_emplace(path, file).first->second;
     if (known.sha256 != file.sha256) known.sha256.clear();
@@ -275,6 +284,16 @@ Result<std::optional<Manifest>> read_manifest(const std::string& output_director
   const auto entry = tree->entry(std::string(manifest_name));
   if (entry && !entry->exists()) return std::optional<Manifest>();
   return read_manifest(*tree, sink);
+}
+
+bool check_not_newer(const Manifest& manifest, const std::string& own_version,
+                     const std::string& display_path, DiagnosticSink& sink) {
+  if (!natural_less(own_version, manifest.facts.herdc_version)) return true;
+  report_newer(display_path, manifest.facts.herdc_version, sink)
+      .with_hint(fmt::format(
+          R"(to downgrade on purpose, write `"herdc": "{}"` in the manifest and run `herdc build`)",
+          own_version));
+  return false;
 }
 
 }  // namespace herdc::output

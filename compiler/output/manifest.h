@@ -67,6 +67,11 @@ std::string render(const Manifest& manifest);
 std::optional<Manifest> parse_manifest(std::string_view text, const std::string& display_path,
                                        DiagnosticSink& sink);
 
+/// Reports an error and returns false if a later version of herdc than `own_version` wrote `manifest`.
+/// Replacing its files would undo that version's changes on all hosts.
+bool check_not_newer(const Manifest& manifest, const std::string& own_version,
+                     const std::string& display_path, DiagnosticSink& sink);
+
 /// Reads the manifest of `tree`. Returns an empty manifest if there is none. Reports an error and returns
 /// std::nullopt if it is invalid.
 Result<std::optional<Manifest>> read_manifest(const Directory& tree, DiagnosticSink& sink);

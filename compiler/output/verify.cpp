@@ -60,12 +60,6 @@ bool matches_disk(const Fingerprint& fingerprint, const std::string& output_dire
 
 namespace {
 
-/// Returns true for the files that images/build.sh writes.
-bool is_script_output(const std::string& path) {
-  if (parent_path(path) != bundle_directory) return path == builds_name;
-  return path.ends_with(".tar") || path.ends_with(".tar.sha256") || base_name(path) == ".gitignore";
-}
-
 std::string kind_problem(FileKind kind) {
   if (kind == FileKind::directory) return "it is a directory";
   return kind == FileKind::symlink ? "it is a symbolic link" : "it is a special file";
@@ -170,6 +164,11 @@ Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink
   if (const auto status = check_text(tree, **manifest, *found); !status) return status.failure();
   summarize_conversions(*found);
   return std::optional(Verification{files, std::move(*found)});
+}
+
+bool is_script_output(const std::string& path) {
+  if (parent_path(path) != bundle_directory) return path == builds_name;
+  return path.ends_with(".tar") || path.ends_with(".tar.sha256") || base_name(path) == ".gitignore";
 }
 
 bool is_unexpected(const std::string& path, const Snapshot& snapshot) {

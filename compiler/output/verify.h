@@ -44,6 +44,9 @@ struct Verification {
 /// returns std::nullopt if the manifest is invalid.
 Result<std::optional<Verification>> verify(const Directory& tree, DiagnosticSink& sink);
 
+/// Returns true for the files that images/build.sh writes.
+bool is_script_output(const std::string& path);
+
 /// Returns whether an entry of `snapshot` that herdc did not generate must be reported. The exceptions are
 /// the records and bundles of built images, and empty directories, which git does not track.
 bool is_unexpected(const std::string& path, const Snapshot& snapshot);

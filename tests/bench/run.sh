@@ -8,6 +8,7 @@
 #   tests/bench/run.sh --deploy-cpu [--runs N] [JOB...]
 #                                   Compare deployments to real hosts with `ssh` and Compose instead; requires root.
 #                                   deploy-cpu.sh lists the jobs.
+#   tests/bench/run.sh --hook       Compare the pre-commit hook with `git status` in a large repository instead
 #   tests/bench/run.sh --proxy      Measure the proxy with 5,000 routes and with 2,000 tasks instead; requires root
 #   tests/bench/run.sh --install    Measure a build with DNS, DHCP and PXE for 10,000 hosts instead
 #   tests/bench/run.sh --engines    Measure a build of 10,000 apps for Nomad and for Kubernetes instead
@@ -24,6 +25,7 @@ fi
 export HERDC
 [[ ${1-} != --audit ]] || exec python3 -B tests/bench/audit.py
 [[ ${1-} != --contexts ]] || exec python3 -B tests/bench/contexts.py
+[[ ${1-} != --hook ]] || exec python3 -B tests/bench/hook.py
 [[ ${1-} != --install ]] || exec python3 -B tests/bench/hosts.py
 [[ ${1-} != --engines ]] || exec python3 -B tests/bench/engines.py
 [[ ${1-} != --lsp ]] || exec python3 -B tests/bench/lsp.py

@@ -29,8 +29,20 @@ class Environments(Case):
     def rows(self):
         return json.loads((self.directory / "herd.lock").read_text())["ordinals"]
 
-    def test_build_asks_for_one(self):
-        result = self.herdc("build")
+    def test_build_covers_all(self):
+        self.assert_code(self.herdc("build", "--check"), 1)
+        self.assert_code(self.herdc("build"), 0)
+        self.assertEqual(self.rows().keys(), {"demo-production", "demo-staging"})
+        self.assert_code(self.herdc("build", "--check"), 0)
+
+    def test_a_conflict_in_one_prevents_writing_any(self):
+        self.write("generated/demo-staging/notes", "")
+        before = self.files()
+        self.assert_one(self.herdc("build"), "HERD7026")
+        self.assertEqual(self.files(), before)
+
+    def test_plan_asks_for_one(self):
+        result = self.herdc("plan")
         self.assert_one(result, "HERD2044")
         self.assertIn("`--env production` or `--env staging`", result.err)
 

@@ -144,6 +144,12 @@ class Traps(Remote):
         (self.directory / "cluster.herd").rename(self.directory / "renamed.herd")
         self.assert_harmless("plan", "renamed.herd")
 
+    def test_the_hook(self):
+        self.assert_harmless("check", "--staged")
+        self.assertIn("does not compile", self.assert_harmless("check", "--staged", "--from=HEAD~2").err)
+        (self.directory / "a.conf").unlink()
+        self.assert_harmless("check", "--staged")
+
     def test_other_commands_that_compile(self):
         for words in ["check"], ["build", "--check"], ["blame", "generated/demo/core/web.sh:1"], ["init", "new"]:
             self.assert_harmless(*words)

@@ -33,9 +33,10 @@ cd "$WORK/project"
 docker run --rm --volume "$PWD:/src" herdc herdc build
 git init --quiet && commit .
 pre-commit try-repo --all-files "$WORK/hooks" herdc-fmt-docker
-pre-commit try-repo --all-files "$WORK/hooks" herdc-build-check-docker
+pre-commit try-repo --all-files "$WORK/hooks" herdc-check-docker
 docker run --rm --user 1000 --volume "$PWD:/src" herdc herdc plan
 echo 'let broken = unknown' >>cluster.herd
+git add cluster.herd
 ! pre-commit try-repo --all-files "$WORK/hooks" herdc-check-docker >"$WORK/out" || fail "the hook accepts an error"
 grep -q HERD2002 "$WORK/out" || fail "$(cat "$WORK/out")"
 stop "$dockerd"

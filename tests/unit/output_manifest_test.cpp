@@ -95,8 +95,7 @@ TEST_CASE("every member of a manifest is validated") {
 
 TEST_CASE("a newer manifest is distinguished from an invalid one") {
   CHECK(refusal(R"({"format": 4, "herdc": "9.0", "anything": [1]})") ==
-        "HERD7025: manifest `generated/x/herd.manifest.json` has format 4, but this version of herdc "
-        "supports formats up to 3");
+        "HERD7025: manifest `generated/x/herd.manifest.json` was written by a newer herdc");
   CHECK(refusal(R"({"format": 0})").starts_with("HERD7024"));
   CHECK(refusal(R"({"format": "2"})").starts_with("HERD7024"));
 }

@@ -11,40 +11,6 @@
 namespace herdc::cli {
 namespace {
 
-/// Lists the images whose source changed since the build recorded in herd.lock.
-std::vector<std::string> changed_since_build(const pipeline::Compilation& c) {
-  std::vector<std::string> images;
-  for (const auto& cluster : c.clusters) {
-    for (const auto& [image, build] : cluster.model.builds) {
-      const auto rows = c.lowered.lock.builds.find(cluster.tree.name);
-      if (rows == c.lowered.lock.builds.end() || !rows->second.contains(image)) {
-        images.push_back(fmt::format("`{}`", image));
-      }
-    }
-  }
-  return images;
-}
-
-/// Describes why herd.lock is out of date, as the predicate of a sentence.
-std::string describe_stale_lock(const pipeline::Compilation& c) {
-  if (c.lock.conflicted) return "has a merge conflict";
-  if (c.lock.node_ports != c.lowered.lock.node_ports) return "is missing Kubernetes node ports";
-  std::vector<std::string> services;
-  for (const auto& cluster : c.clusters) {
-    for (const auto& [service, numbers] : cluster.model.ordinals) {
-      const auto rows_of = [&, &service = service](const sema::Lock& lock) {
-        const auto* rows = lock.find(cluster.tree.name, service);
-        return rows != nullptr ? *rows : model::Ordinals{};
-      };
-      if (rows_of(c.lock) != rows_of(c.lowered.lock)) services.push_back(fmt::format("`{}`", service));
-    }
-  }
-  if (services.empty()) {
-    return fmt::format("has outdated image IDs for {}", enumerate(changed_since_build(c)));
-  }
-  return fmt::format("is missing host ordinals for {}", enumerate(services));
-}
-
 void show_up_to_date(const std::string& tree, std::size_t files, const Options& options,
                      Environment& environment) {
   if (!options.quiet) environment.out << fmt::format("{} is up to date ({} files)\n", tree, files);
@@ -126,24 +92,42 @@ void update_cache(const CompiledProject& run, tools::TreeOutcomes outcomes,
   tools::cache_build(files, std::move(trees), options.line, environment);
 }
 
-int write(const Project& project, CompiledProject& run, const std::string& directory,
-          const tools::RecordingFileSystem& files, const Options& options, Environment& environment) {
+void check_locked(CompiledProject& run, const Options& options) {
   if (const auto& c = run.compilation; options.locked && !(c.lock == c.lowered.lock)) {
-    run.sink.report(catalog::lock_incomplete, Span{}, describe_stale_lock(c));
+    run.sink.report(catalog::lock_incomplete, Span{}, tools::describe_stale_lock(c));
   }
+}
+
+/// Writes the files of one compilation, and appends to `outcomes`. Returns the exit status.
+int write(const Project& project, CompiledProject& run, const std::string& directory,
+          tools::TreeOutcomes& outcomes, const Options& options, Environment& environment) {
+  check_locked(run, options);
   auto written = tools::write_generated(project, run, directory);
   if (written) report_conversions(*written, options, run.sink);
   const int code = show_diagnostics(run, options, environment);
   if (!written) return report_fatal(written.failure().message, environment);
   if (code != exit_success) return code;
-  auto& outcomes = *written;
-  for (const auto& [tree, outcome] : outcomes) {
+  for (auto& [tree, outcome] : *written) {
     show_outcome(outcome, fmt::format("{}/{}", directory, tree), options, environment);
+    outcomes.emplace_back(tree, std::move(outcome));
   }
+  return code;
+}
+
+void show_next_step(const tools::TreeOutcomes& outcomes, const Options& options, Environment& environment) {
   if (environment.terminal && !options.quiet &&
       std::ranges::any_of(outcomes, [](const auto& tree) { return tree.second.wrote; })) {
     environment.err << "next: commit the generated files, and run `herdc deploy` to update the hosts\n";
   }
+}
+
+int write_and_cache(const Project& project, CompiledProject& run, const std::string& directory,
+                    const tools::RecordingFileSystem& files, const Options& options,
+                    Environment& environment) {
+  tools::TreeOutcomes outcomes;
+  const int code = write(project, run, directory, outcomes, options, environment);
+  if (code != exit_success) return code;
+  show_next_step(outcomes, options, environment);
   if (!report_orphaned(project, run.compilation, directory, environment)) {
     update_cache(run, std::move(outcomes), files, options, environment);
   }
@@ -186,7 +170,8 @@ int compare_with_output(const Project& project, CompiledProject& run, const std:
   if (const int code = show_diagnostics(run, options, environment); code != exit_success) return code;
   bool current = c.lock == c.lowered.lock;
   if (!current) {
-    environment.out << fmt::format("changed  {}: it {}\n", pipeline::lock_file, describe_stale_lock(c));
+    environment.out << fmt::format("changed  {}: it {}\n", pipeline::lock_file,
+                                   tools::describe_stale_lock(c));
   }
   for (auto& [tree, outcome] : outcomes) current &= is_current(outcome, tree, options, environment);
   if (!current) {
@@ -197,6 +182,70 @@ int compare_with_output(const Project& project, CompiledProject& run, const std:
       std::ranges::all_of(outcomes, [](const auto& tree) { return tree.second.unexpected.empty(); });
   if (!clean) environment.out << "move or delete the foreign files, which herdc did not generate\n";
   return current && clean ? exit_success : exit_findings;
+}
+
+/// Prints the diagnostics of all environments, each once, and empties their sinks. Returns the exit status.
+int take_findings(ProjectCheck& check, const Options& options, Environment& environment) {
+  tools::merge_findings(check);
+  diagnostics::Quota quota(options.limits.errors);
+  std::vector<diagnostics::Diagnostic> list;
+  for (const auto& [diagnostic, run] : check.found) {
+    list.push_back(diagnostic);
+    if (!quota.admit(diagnostic)) continue;
+    const auto style = text_style(options, environment, run->root);
+    environment.err << diagnostics::render_text(diagnostic, run->compilation.sources, style) << "\n";
+  }
+  environment.err << quota.summary()
+                  << diagnostics::render_summary(list, options.verbose ? check.suppressed : 0);
+
+  int code = exit_success;
+  for (const auto& run : check.runs) {
+    code = std::max(code, exit_code_of(*run));
+    run->sink.take_since(0);
+  }
+  return code;
+}
+
+int compare_all_environments(const Project& project, const std::string& directory, const Options& options,
+                             Environment& environment) {
+  auto check = check_project(project, options, environment);
+  int code = take_findings(check, options, environment);
+  if (code != exit_success) return code;
+  for (const auto& run : check.runs) {
+    code = std::max(code, compare_with_output(project, *run, directory, options, environment));
+  }
+  return code;
+}
+
+/// Builds each environment. Writes nothing if any of them has an error or a conflict.
+int write_all_environments(const Project& project, const std::string& directory, Options options,
+                           Environment& environment) {
+  auto check = check_project(project, options, environment);
+  for (const auto& run : check.runs) {
+    if (run->sink.has_errors()) continue;
+    check_locked(*run, options);
+    const auto checked = tools::check_generated(project, *run, directory);
+    if (!checked) return report_fatal(checked.failure().message, environment);
+  }
+  if (const int code = take_findings(check, options, environment); code != exit_success) return code;
+
+  tools::TreeOutcomes outcomes;
+  bool has_lock_changed = false;
+  for (std::size_t i = 0; i < check.runs.size(); ++i) {
+    auto& run = check.runs[i];
+    if (has_lock_changed) {  // the first compilation would drop the new entries of the other environments
+      options.choices.environment = check.environments[i];
+      run = compile_project(project, options, environment);
+      if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
+      run->sink.take_since(0);
+    }
+    const int code = write(project, *run, directory, outcomes, options, environment);
+    if (code != exit_success) return code;
+    has_lock_changed |= !(run->compilation.lock == run->compilation.lowered.lock);
+  }
+  show_next_step(outcomes, options, environment);
+  report_orphaned(project, check.runs.front()->compilation, directory, environment);
+  return exit_success;
 }
 
 }  // namespace
@@ -220,13 +269,17 @@ int run_build(const Options& options, Environment& environment) {
   project->files = std::move(recording);
   const std::shared_ptr<CompiledProject> run = compile_project(*project, options, environment);
   environment.retained.push_back(run);
+  if (!options.print && tools::needs_environment(*run)) {
+    return options.compare ? compare_all_environments(*project, directory, options, environment)
+                           : write_all_environments(*project, directory, options, environment);
+  }
   if (run->sink.has_errors() || options.print) {
     if (options.print) environment.out << pipeline::print(run->compilation, *options.print);
     return show_diagnostics(*run, options, environment);
   }
   const auto ended = stopwatch(options, environment);
   const int code = options.compare ? compare_with_output(*project, *run, directory, options, environment)
-                                   : write(*project, *run, directory, files, options, environment);
+                                   : write_and_cache(*project, *run, directory, files, options, environment);
   if (ended) ended(options.compare ? "compare" : "write");
   return code;
 }

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <ostream>
+#include <set>
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/project/file_discovery.h"
 #include "compiler/tools/project/fix.h"
+#include "compiler/tools/project/staged.h"
 #include "compiler/tools/report/report.h"
 
 namespace herdc::cli {
@@ -21,7 +23,7 @@ class Check {
       : options_(options), environment_(environment), quota_(options.limits.errors) {}
 
   int run(const std::vector<std::string>& files) {
-    for (const auto& file : files) check(file);
+    for (const auto& file : files) options_.staged ? check_staged(file) : check(file);
     results_.omitted = quota_.omitted();
     environment_.err << quota_.summary();
     options_.format == "text" ? print_summary() : print();
@@ -31,21 +33,56 @@ class Check {
  private:
   void raise_status(int code) { status_ = std::max(status_, code); }
 
+  void fail(const std::string& message) { raise_status(report_fatal(message, environment_)); }
+
+  /// Returns the options with the defaults from the project's herd.toml, or std::nullopt after an error.
+  std::optional<Options> options_for(const Project& project) {
+    const auto settings = tools::read_settings(*project.files);
+    if (!settings) {
+      fail(path_in(project, "") + settings.failure().message);
+      return std::nullopt;
+    }
+    auto options = options_;
+    options.selection = tools::merge_selections(options_.selection, *settings);
+    return options;
+  }
+
   void check(const std::string& file) {
     auto project = open_project(file, environment_);
     if (!project) return raise_status(exit_fatal);
-    const auto settings = tools::read_settings(*project->files);
-    if (!settings) {
-      return raise_status(report_fatal(path_in(*project, "") + settings.failure().message, environment_));
-    }
-    auto options = options_;
-    const auto& selection = options.selection = tools::merge_selections(options_.selection, *settings);
-    if (options.fix) {
-      const auto fixed = tools::apply_fixes(*project, settings_of(options, environment_));
-      if (!fixed) return raise_status(report_fatal(fixed.failure().message, environment_));
+    const auto options = options_for(*project);
+    if (!options) return;
+    if (options->fix) {
+      const auto fixed = tools::apply_fixes(*project, settings_of(*options, environment_));
+      if (!fixed) return fail(fixed.failure().message);
       if (!fixed->empty()) environment_.err << join(*fixed, "") << "\n";
     }
-    const auto examination = check_project(*project, options, environment_);
+    report_all(check_project(*project, *options, environment_), file, options->selection);
+  }
+
+  void check_staged(const std::string& path) {
+    const auto staged = tools::open_staged(path, environment_);
+    if (!staged) return fail(staged.failure().message);
+    for (const auto& project : staged->projects) check_commit(project, *staged->index);
+  }
+
+  void check_commit(const Project& project, platform::GitIndex& index) {
+    const auto options = options_for(project);
+    if (!options) return;
+    const tools::CommitSettings settings{.compile = settings_of(*options, environment_),
+                                         .output_directory = output_directory(project, *options),
+                                         .baseline = options->from};
+    tools::Notes notes;
+    const auto examination = tools::check_commit(project, index, settings, notes, environment_);
+    if (!examination) return fail(examination.failure().message);
+    for (const auto& note : notes) {
+      if (shown_notes_.insert(note).second) environment_.err << fmt::format("note: {}\n", printable(note));
+    }
+    report_all(*examination, path_in(project, project.entry), options->selection);
+  }
+
+  void report_all(const ProjectCheck& examination, const std::string& file,
+                  const tools::Selection& selection) {
     for (const auto& run : examination.runs) raise_status(exit_code_of(*run));
     results_.projects.push_back(file);
     results_.suppressed += examination.suppressed;
@@ -108,6 +145,7 @@ class Check {
   diagnostics::Quota quota_;
   tools::Results results_;
   std::vector<Diagnostic> reported_;
+  std::set<std::string> shown_notes_;
   std::size_t hidden_ = 0;  ///< errors that were not selected
   std::size_t fixable_ = 0;
   std::size_t promoted_ = 0;  ///< warnings promoted by --error-on
@@ -139,6 +177,7 @@ int analyze_all(const std::vector<std::string>& files, Options options, Environm
 
 int run_check(const Options& options, Environment& environment) {
   if (options.print || !options.layers.empty()) return print_phase(options, environment);
+  if (options.staged) return Check(options, environment).run(options.files);
   std::vector<std::string> files;
   for (const auto& path : options.files) {
     auto found = tools::find_projects(path, environment);

@@ -11,10 +11,13 @@
 #include "compiler/model/validation/declared_names.h"
 #include "compiler/support/base/git_names.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
+#include "compiler/support/platform/repository.h"
 #include "compiler/tools/import/printer.h"
 #include "compiler/tools/pin/update_lock.h"
 #include "compiler/tools/project/new_project.h"
+#include "herdc/embedded_ci_templates.h"
 #include "herdc/embedded_starter_app.h"
 #include "herdc/embedded_starter_lock.h"
 #include "herdc/embedded_starter_source.h"
@@ -76,6 +79,22 @@ Result<std::vector<tools::NewHost>> starter_hosts(const Options& options, Enviro
   return hosts;
 }
 
+/// Writes the configuration of pre-commit, which reads it at the top of the repository. An existing one
+/// stays.
+void write_hooks(const std::string& directory, Environment& environment) {
+  const auto top = path_to_top(platform::find_location(directory));
+  const platform::Destination file{directory, join_path(top, ".pre-commit-config.yaml")};
+  const auto hooks =
+      std::ranges::find(embedded::ci_templates, "pre-commit-config.yaml", &embedded::File::path);
+  if (const auto created = platform::create_file(file, hooks->bytes)) {
+    environment.out << fmt::format("wrote {}; run `pre-commit install` to check each commit\n",
+                                   printable(file.display_path()));
+  } else {
+    environment.out << fmt::format("note: {}; add these hooks to it:\n\n{}",
+                                   printable(created.failure().message), hooks->bytes);
+  }
+}
+
 void show_first_steps(const Options& options, const std::vector<tools::NewHost>& hosts,
                       Environment& environment) {
   const bool is_local = options.new_hosts.empty();
@@ -126,6 +145,7 @@ int run_init(const Options& options, Environment& environment) {
       !written) {
     return report_fatal(written.failure().message, environment);
   }
+  write_hooks(options.directory, environment);
   show_first_steps(options, *hosts, environment);
   if (options.ci.empty()) return exit_success;
   environment.out << "\n";

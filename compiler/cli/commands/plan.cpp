@@ -47,19 +47,12 @@ std::optional<Project> open_baseline(const Project& project, const Options& opti
     baseline.files = std::make_unique<MemoryFileSystem>();
     return baseline;
   }
-  auto files = platform::open_revision(project.root, options.from, notes, environment);
-  if (!files) {
-    report_fatal(files.failure().message, environment);
+  auto committed = tools::open_committed(project, options.from, notes, environment);
+  if (!committed) {
+    report_fatal(committed.failure().message, environment);
     return std::nullopt;
   }
-  baseline.files = std::move(*files);
-  if (baseline.files->status(baseline.entry).kind != FileKind::missing) return baseline;
-  if (auto renamed = platform::open_renamed(project.root, project.entry, options.from, notes, environment)) {
-    notes.push_back(fmt::format("{} was named {} in {}", project.entry, renamed->path, options.from));
-    baseline.entry = renamed->path.substr(renamed->path.rfind('/') + 1);
-    baseline.files = std::move(renamed->files);
-  }
-  return baseline;
+  return std::move(*committed);
 }
 
 /// Notes new input files that git ignores, because other checkouts would build different images.

@@ -186,9 +186,14 @@ bool Checkout::require_up_to_date() const {
         enumerate(keys_of(outdated_))));
   }
   if (!is_lock_current()) return refuse("herd.lock is out of date");
-  if (!is_generated()) return refuse(directory() + " is out of date");
 
   run_->sink.take_since(0);  // the warnings have been printed
+  if (!is_generated()) {
+    (void)tools::check_generated(project_, *run_, settings_.output_directory);
+    if (!run_->sink.has_errors()) return refuse(directory() + " is out of date");
+    observer_.show_diagnostics(*run_);
+    return fail(fmt::format("`--locked`: {} is out of date", directory()));
+  }
   tools::check_modes_in_git(cluster().tree, settings_.output_directory, run_->sink, environment_);
   if (run_->sink.has_errors()) observer_.show_diagnostics(*run_);
   return !run_->sink.has_errors();

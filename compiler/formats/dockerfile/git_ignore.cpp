@@ -54,7 +54,7 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
       if (is_new) entry->second = read_gitignore(files, entry->first + ".gitignore");
       for (const auto& pattern : entry->second) {
         if ((is_directory || !pattern.directories_only) &&
-            pattern.glob.match(path.substr(start), {}).ignored) {
+            pattern.glob.match(std::string_view(path).substr(start), {}).ignored) {
           excluded = !pattern.negated;
         }
       }
@@ -63,6 +63,7 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
       start = slash + 1;
     }
   };
+  std::map<std::string, bool> excluded_directories;
   std::vector<std::string> ignored;
   for (const auto& given : paths) {
     const auto path = root.empty() && levels_up(given) > 0 ? via_top(files.location(), given) : given;
@@ -70,7 +71,9 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
     bool excluded = is_excluded(path, top, false);
     for (auto slash = path.find('/', top); !excluded && slash != path.npos;
          slash = path.find('/', slash + 1)) {
-      excluded = is_excluded(path.substr(0, slash), top, true);
+      const auto [directory, is_new] = excluded_directories.try_emplace(path.substr(0, slash));
+      if (is_new) directory->second = is_excluded(directory->first, top, true);
+      excluded = directory->second;
     }
     if (excluded) ignored.push_back(given);
   }

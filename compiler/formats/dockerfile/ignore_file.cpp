@@ -111,6 +111,22 @@ Result<PatternTokens> compile_pattern(std::string_view text) {
   return tokens;
 }
 
+/// Returns the longest sequence of plain ASCII characters in a pattern.
+std::string longest_literal(const PatternTokens& tokens) {
+  std::string longest, current;
+  for (const auto& token : tokens) {
+    const bool is_one_range =
+        token.kind == PatternToken::Kind::one && !token.negated && token.ranges.size() == 1;
+    if (is_one_range && token.ranges[0].first == token.ranges[0].second && token.ranges[0].first < 0x80) {
+      current += static_cast<char>(token.ranges[0].first);
+    } else {
+      current.clear();
+    }
+    if (current.size() > longest.size()) longest = current;
+  }
+  return longest;
+}
+
 bool accepts_character(const PatternToken& token, char32_t c) {
   return token.negated != std::any_of(token.ranges.begin(), token.ranges.end(), [&](const auto& range) {
            return range.first <= c && c <= range.second;
@@ -198,7 +214,7 @@ Result<IgnoreFile> IgnoreFile::parse(std::string_view text) {
     if (!exception && cleaned.starts_with('!')) return invalid("`!` must come first or be escaped");
     auto tokens = compile_pattern(cleaned);
     if (!tokens) return invalid(tokens.failure().message);
-    file.patterns_.push_back({exception, std::move(*tokens)});
+    file.patterns_.push_back({exception, *tokens, longest_literal(*tokens)});
   }
   return file;
 }
@@ -210,7 +226,8 @@ IgnoreFile::Match IgnoreFile::match(std::string_view path, const Match& parent) 
     const auto& pattern = patterns_[i];
     // Like Docker, skip a pattern that cannot change the result. Its match is then not inherited either.
     if (!result.patterns[i] && pattern.exception == result.ignored) {
-      result.patterns[i] = run_pattern(pattern.tokens, path).back() != 0;
+      result.patterns[i] =
+          path.find(pattern.literal) != path.npos && run_pattern(pattern.tokens, path).back() != 0;
     }
     if (result.patterns[i]) result.ignored = !pattern.exception;
   }
@@ -230,7 +247,7 @@ bool IgnoreFile::has_exception_below(std::string_view directory, const Match& ma
 
 std::vector<IgnoreFile::Rule> IgnoreFile::rules() const {
   std::vector<Rule> rules;
-  for (const auto& [exception, tokens] : patterns_) {
+  for (const auto& [exception, tokens, literal] : patterns_) {
     std::string paths;
     std::vector<std::string> directories;
     for (const auto& token : tokens) {

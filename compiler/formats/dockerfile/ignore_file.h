@@ -59,6 +59,7 @@ class IgnoreFile {
   struct Pattern {
     bool exception;
     std::vector<Token> tokens;
+    std::string literal;  ///< occurs in every path that matches, which rules out most paths quickly
   };
   std::vector<Pattern> patterns_;
 };

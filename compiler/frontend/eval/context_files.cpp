@@ -84,22 +84,36 @@ std::string if_exists(const FileSystem& files, const std::string& path) {
   return files.status(path).kind == FileKind::missing ? "" : path;
 }
 
-/// Sets `head` and `root_evidence` of the entry at `path`.
-Status inspect_entry(const FileSystem& files, const std::string& path, model::ContextEntry& entry) {
-  if (entry.kind == FileKind::directory) return success();
-  const bool is_link = entry.kind == FileKind::symlink;
-  const auto head = is_link ? files.read_link(path) : files.read_part(path, 0, head_bytes);
-  if (!head) return head.failure();
-  if (is_link || dockerfile::secret_file_kind(path, *head)) entry.head = *head;
-  if (is_link) return success();
+/// Returns the `secret_kind` and the `root_evidence` of a regular file, with a newline between them.
+Result<std::string> inspect_file(const FileSystem& files, const std::string& path) {
+  const auto head = files.read_part(path, 0, head_bytes);
+  if (!head) return head;
   const auto read = [&](std::uint64_t offset, std::size_t size) {
     if (offset + size <= head->size()) return head->substr(offset, size);
     auto part = files.read_part(path, offset, size);
     return part ? std::move(*part) : std::string();
   };
-  entry.root_evidence = head->size() < head_bytes
-                            ? dockerfile::packed_root_evidence(*head)
-                            : dockerfile::packed_root_evidence(read, files.status(path).size);
+  const auto root_evidence = head->size() < head_bytes
+                                 ? dockerfile::packed_root_evidence(*head)
+                                 : dockerfile::packed_root_evidence(read, files.status(path).size);
+  return fmt::format("{}\n{}", dockerfile::secret_file_kind(path, *head).value_or(""), root_evidence);
+}
+
+/// Sets the members of the entry at `path` that depend on its contents.
+Status inspect_entry(const FileSystem& files, const std::string& path, model::ContextEntry& entry) {
+  if (entry.kind == FileKind::directory) return success();
+  if (entry.kind == FileKind::symlink) {
+    const auto target = files.read_link(path);
+    if (!target) return target.failure();
+    entry.link_target = *target;
+    return success();
+  }
+  const auto findings = files.summary(path, "findings", [&] { return inspect_file(files, path); });
+  if (!findings) return findings.failure();
+  if (const auto newline = findings->find('\n'); newline != std::string::npos) {
+    entry.secret_kind = findings->substr(0, newline);
+    entry.root_evidence = findings->substr(newline + 1);
+  }
   return success();
 }
 

@@ -9,6 +9,9 @@
 
 namespace herdc::sema {
 
+/// The lines of an ignore file that keep herdc's own files out of a build context.
+inline constexpr std::string_view own_file_patterns = "**/*.herd\n**/herd.signers\n**/herd.toml\n";
+
 /// The selected files of a directory, by their paths in the project.
 struct DirectoryListing {
   std::vector<std::string> files;

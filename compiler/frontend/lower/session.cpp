@@ -123,6 +123,7 @@ Lowered Session::lower() {
   check_top_level_values(ev_);
   auto model = build_model(ev_);
   add_source_contexts(model, project_, sink_);
+  check_own_files(model, program_, project_, sources_, sink_);
   report_misspelled_comparisons(ev_);
   check_packages_locked(program_, lock_, sink_);
 

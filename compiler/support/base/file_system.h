@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,15 @@ class FileSystem {
   }
   /// Returns the path of the root in its repository, or "" if it is the top or in no repository.
   virtual std::string location() const { return ""; }
+
+  using Summarize = std::function<Result<std::string>()>;
+  /// Returns the result of `summarize`, which must depend only on the path and the contents of a regular
+  /// file. An implementation may cache it under `kind`, so that an unchanged file is not read again.
+  virtual Result<std::string> summary([[maybe_unused]] const std::string& path,
+                                      [[maybe_unused]] std::string_view kind,
+                                      const Summarize& summarize) const {
+    return summarize();
+  }
 };
 
 /// Returns the directory part of a relative path: "a/b" for "a/b/c", and "" for "a".

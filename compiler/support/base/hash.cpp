@@ -2,9 +2,21 @@
 
 #include <nettle/base16.h>
 #include <nettle/base64.h>
+#include <nettle/sha1.h>
 #include <nettle/sha2.h>
 
+#include <span>
+
 namespace herdc {
+namespace {
+
+std::string digits_of_digest(std::span<const std::uint8_t> digest) {
+  std::string digits(BASE16_ENCODE_LENGTH(digest.size()), '0');
+  nettle_base16_encode_update(digits.data(), digest.size(), digest.data());
+  return digits;
+}
+
+}  // namespace
 
 struct Sha256::State : sha256_ctx {};
 
@@ -22,9 +34,18 @@ void Sha256::update(std::string_view bytes) {
 std::string Sha256::finish() {
   std::uint8_t digest[SHA256_DIGEST_SIZE];
   nettle_sha256_digest(state_.get(), sizeof digest, digest);
-  std::string digits(BASE16_ENCODE_LENGTH(sizeof digest), '0');
-  nettle_base16_encode_update(digits.data(), sizeof digest, digest);
-  return digits;
+  return digits_of_digest(digest);
+}
+
+std::string sha1(std::string_view bytes) {
+  sha1_ctx state;
+  nettle_sha1_init(&state);
+  if (!bytes.empty()) {
+    nettle_sha1_update(&state, bytes.size(), reinterpret_cast<const std::uint8_t*>(bytes.data()));
+  }
+  std::uint8_t digest[SHA1_DIGEST_SIZE];
+  nettle_sha1_digest(&state, sizeof digest, digest);
+  return digits_of_digest(digest);
 }
 
 std::string base64(std::string_view bytes) {

@@ -261,12 +261,17 @@ Descriptor open_parent(const Directory& root, const std::string& path) {
 
 }  // namespace
 
-FileStatus DiskFileSystem::status(const std::string& path) const {
+Entry DiskFileSystem::entry(const std::string& path) const {
   const auto parent = open_parent(root_, path);
-  if (parent.get() < 0) return {errno == ELOOP ? FileKind::symlink : FileKind::missing, false, 0};
+  if (parent.get() < 0) return {errno == ELOOP ? FileKind::symlink : FileKind::missing};
   Entry entry;
   if (!stat_entry(parent.get(), base_name(path).c_str(), entry)) return {};
-  return {entry.kind, (entry.mode & 0111) != 0, entry.size};
+  return entry;
+}
+
+FileStatus DiskFileSystem::status(const std::string& path) const {
+  const auto found = entry(path);
+  return {found.kind, (found.mode & 0111) != 0, found.size};
 }
 
 Result<std::string> DiskFileSystem::read(const std::string& path, std::uint64_t max_bytes) const {

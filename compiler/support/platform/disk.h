@@ -123,6 +123,9 @@ class DiskFileSystem : public FileSystem {
                                 std::size_t size) const override;
   Result<std::string> read_link(const std::string& path) const override;
 
+  /// Works like `status`, but returns all metadata.
+  Entry entry(const std::string& path) const;
+
  private:
   explicit DiskFileSystem(Directory root) : root_(std::move(root)) {}
 

@@ -34,15 +34,6 @@ struct GitEntry {
 
 constexpr std::string_view submodule = "160000";
 
-/// Returns the SHA-256 digest in the Git LFS pointer `object`, or "" if the object is no pointer.
-/// Source: Git LFS 3.3, `docs/spec.md`.
-std::string lfs_digest(const GitRepository& repository, const std::string& object) {
-  static const Regex pointer(R"(version https://git-lfs\S+\noid sha256:[0-9a-f]{64}\nsize \d+\n)");
-  constexpr std::string_view label = "\noid sha256:";
-  const auto blob = repository.run({"cat-file", "blob", object}).output;
-  return pointer.matches(blob) ? blob.substr(blob.find(label) + label.size(), 64) : "";
-}
-
 /// A regular file on the disk.
 struct StoredFile {
   std::shared_ptr<const FileSystem> files;  ///< may be null
@@ -59,11 +50,6 @@ struct StoredFile {
 std::unique_ptr<FileSystem> open_or_null(const std::string& directory, Environment& environment) {
   auto files = environment.open(directory);
   return files ? std::move(*files) : nullptr;
-}
-
-bool has_filter(const GitEntry& entry) {
-  const auto attributes = entry.repository->run({"check-attr", "filter", "--", entry.path}).output;
-  return !attributes.ends_with(": unspecified\n") && !attributes.ends_with(": unset\n");
 }
 
 /// Returns whether the index has the object of `entry`, and the size and times of the working copy. The
@@ -202,10 +188,12 @@ class RevisionFileSystem : public FileSystem {
     const StoredFile working_copy{checkout_, path};
     if (is_checked_out(path)) return working_copy;
     const auto found = files_.find(path);
-    if (found == files_.end() || !has_filter(found->second)) return std::nullopt;
+    if (found == files_.end() || !found->second.repository->has_filter(found->second.path)) {
+      return std::nullopt;
+    }
     const auto& entry = found->second;
     if (is_in_checkout(path) && is_unchanged_since_checkout(entry)) return working_copy;
-    const auto digest = lfs_digest(*entry.repository, entry.object);
+    const auto digest = entry.repository->lfs_digest(entry.object);
     if (digest.empty()) {
       note(
           fmt::format("herdc runs no git filter, so {} of {} is compared as git stores it", path, revision_));
@@ -313,7 +301,7 @@ bool is_unchanged_lfs_file(const GitRepository& repository, const std::string& r
   if (columns[index_mode] != columns[file_mode]) return false;
   const StoredFile file{open_or_null(repository.top(), environment),
                         join({columns.begin() + path, columns.end()}, " ")};
-  const auto digest = lfs_digest(repository, columns[index_object]);
+  const auto digest = repository.lfs_digest(columns[index_object]);
   return !digest.empty() && file.has_digest(digest);
 }
 

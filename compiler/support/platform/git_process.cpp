@@ -49,6 +49,7 @@ struct GitLayout {
   std::string top;
   std::string own_directory;     ///< has HEAD and the index of the working tree
   std::string common_directory;  ///< has the objects and the branches
+  std::string index_file;        ///< empty for the usual one
   Words settings;                ///< each is a key, a newline and a value; or only a key, which means true
 };
 
@@ -78,6 +79,15 @@ Result<GitLayout> find_layout(const std::string& directory, Environment& environ
   return layout;
 }
 
+/// Returns the index that `git commit` has named, or "". With `--all` or paths, it is a temporary one.
+std::string index_of_hook(const GitLayout& layout, Environment& environment) {
+  const auto name = environment.variable("GIT_INDEX_FILE").value_or("");
+  if (name.empty() || find_top(".").value_or(layout.top) != layout.top) return "";
+  const auto path = fs::path(layout.top) / name;
+  if (std::error_code ignored; fs::exists(path, ignored)) return path.string();
+  return join_path(layout.own_directory, base_name(name));  // a container has the repository at another path
+}
+
 /// Fills the empty `directory` with links to the data of the repository, and with its storage format, which
 /// git accepts only from a file.
 Status link_data(const GitLayout& layout, const std::string& directory) {
@@ -99,6 +109,7 @@ Words isolated_git(const GitLayout& layout, const std::string& common, Environme
   for (const auto* name : copied_variables) {
     if (const auto value = environment.variable(name)) words.push_back(fmt::format("{}={}", name, *value));
   }
+  if (!layout.index_file.empty()) words.push_back("GIT_INDEX_FILE=" + layout.index_file);
   words.insert(words.end(),
                {"GIT_DIR=" + layout.own_directory, "GIT_COMMON_DIR=" + common, "GIT_WORK_TREE=" + layout.top,
                 "GIT_CONFIG_GLOBAL=/dev/null", "GIT_CONFIG_NOSYSTEM=1", "GIT_ALLOW_PROTOCOL=", "git",
@@ -112,11 +123,12 @@ Words isolated_git(const GitLayout& layout, const std::string& common, Environme
 
 }  // namespace
 
-Result<GitRepository::Pointer> GitRepository::open(const std::string& directory,
-                                                   Environment& environment) try {
+Result<GitRepository::Pointer> GitRepository::open(const std::string& directory, Environment& environment,
+                                                   Index index) try {
   const auto canonical = fs::canonical(directory.empty() ? "." : directory).string();
-  const auto layout = find_layout(canonical, environment);
+  auto layout = find_layout(canonical, environment);
   if (!layout) return layout.failure();
+  if (index == Index::being_committed) layout->index_file = index_of_hook(*layout, environment);
   const std::shared_ptr<GitRepository> repository(new GitRepository(environment));
   const auto common = fs::absolute(repository->common_.path()).string();
   if (const auto linked = link_data(*layout, common); !linked) return linked.failure();
@@ -137,6 +149,18 @@ GitRepository::Pointer GitRepository::open_submodule(const std::string& path) co
 
 ProgramResult GitRepository::run(const Words& arguments) const {
   return environment_.run(append(command_, arguments));
+}
+
+bool GitRepository::has_filter(const std::string& path) const {
+  const auto attributes = run({"check-attr", "filter", "--", path}).output;
+  return !attributes.ends_with(": unspecified\n") && !attributes.ends_with(": unset\n");
+}
+
+std::string GitRepository::lfs_digest(const std::string& object) const {
+  static const Regex pointer(R"(version https://git-lfs\S+\noid sha256:[0-9a-f]{64}\nsize \d+\n)");
+  constexpr std::string_view label = "\noid sha256:";
+  const auto blob = run({"cat-file", "blob", object}).output;
+  return pointer.matches(blob) ? blob.substr(blob.find(label) + label.size(), 64) : "";
 }
 
 ProgramResult run_git_client(const TemporaryDirectory& directory, const Words& arguments,

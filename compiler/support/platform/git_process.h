@@ -20,9 +20,15 @@ class GitRepository {
  public:
   using Pointer = std::shared_ptr<const GitRepository>;
 
+  enum class Index {
+    usual,
+    being_committed,  ///< that of `GIT_INDEX_FILE`, which git sets for the hooks of the current repository
+  };
+
   /// Opens the repository that contains `directory`. Fails if there is none, if git is not installed, or if
   /// git refuses the repository, for example because of `safe.directory`.
-  static Result<Pointer> open(const std::string& directory, Environment& environment);
+  static Result<Pointer> open(const std::string& directory, Environment& environment,
+                              Index index = Index::usual);
 
   /// Opens the submodule at `path`, which is relative to `directory()`. Returns null unless it is checked out
   /// at exactly that path.
@@ -31,6 +37,13 @@ class GitRepository {
   /// Runs a command that only reads, in `directory()`. It must not enter submodules, because git would then
   /// read their configuration.
   ProgramResult run(const std::vector<std::string>& arguments) const;
+
+  /// Returns whether the attributes select a filter for `path`, which is relative to `directory()`.
+  bool has_filter(const std::string& path) const;
+
+  /// Returns the SHA-256 digest in the Git LFS pointer `object`, or "" if the object is no pointer.
+  /// Source: Git LFS 3.3, `docs/spec.md`.
+  std::string lfs_digest(const std::string& object) const;
 
   const std::string& directory() const { return directory_; }  ///< the argument of `open`, made canonical
   const std::string& top() const { return top_; }              ///< the top of the working tree

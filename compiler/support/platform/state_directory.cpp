@@ -12,4 +12,11 @@ Result<std::string> state_directory(const Environment& environment) {
   return Failure{"herdc has no directory for its state; set HOME or XDG_STATE_HOME"};
 }
 
+std::string cache_directory(const Environment& environment) {
+  const auto cache = environment.variable("XDG_CACHE_HOME").value_or("");
+  if (cache.starts_with('/')) return cache + "/herdc";
+  const auto home = environment.variable("HOME").value_or("");
+  return home.starts_with('/') ? home + "/.cache/herdc" : "";
+}
+
 }  // namespace herdc::platform

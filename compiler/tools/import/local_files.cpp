@@ -280,8 +280,7 @@ std::set<std::string> private_entries(const Draft& draft, const Block& image, co
   const auto listing = sema::scan_context(*project.files, context, ignore_file);
   for (const auto& entry : listing ? listing->entries : std::vector<model::ContextEntry>{}) {
     const auto path = join_path(context, entry.path);
-    if (dockerfile::secret_file_kind(path, entry.head) &&
-        std::ranges::count(listing->git_ignored, path) > 0) {
+    if (!entry.secret_kind.empty() && std::ranges::count(listing->git_ignored, path) > 0) {
       paths.insert(root / path);
     }
   }
@@ -372,7 +371,9 @@ void keep_secrets_out_of_images(Draft& draft, const tools::Project& project) {
   for (auto& image : draft.blocks) {
     if (image.dockerfile.empty()) continue;
     const auto entries = private_entries(draft, image, project);
-    if (entries.empty()) continue;
+    const auto context = normalize_path(image.context);
+    const bool has_project = context.empty() || base_name(context) == "..";
+    if (entries.empty() && !has_project) continue;
     const auto own = image.dockerfile + ".dockerignore";
     if (project.files->status(own).kind != FileKind::missing) {
       for (const auto& entry : entries) {
@@ -380,10 +381,10 @@ void keep_secrets_out_of_images(Draft& draft, const tools::Project& project) {
       }
       continue;
     }
-    const auto common =
-        project.files->read(join_path(normalize_path(image.context), ".dockerignore"), largest_file);
+    const auto common = project.files->read(join_path(context, ".dockerignore"), largest_file);
     auto& text = image.files[own];
     if (common) text = std::string(trim(*common, "\n")) + "\n";
+    if (has_project) text += sema::own_file_patterns;
     for (const auto& entry : entries) {
       text += ignore_pattern(entry) + "\n";
       if (base_name(entry) == draft.secrets_directory) continue;  // it is new

@@ -8,6 +8,7 @@
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
+#include "compiler/support/platform/state_directory.h"
 
 namespace herdc::tools {
 namespace {
@@ -76,14 +77,6 @@ namespace {
 constexpr std::uint64_t max_cache_bytes = 256u << 20;
 constexpr std::string_view nul("\0", 1);  // cannot occur in a path or an argument
 
-/// Returns the cache directory according to the XDG specification, or "".
-std::string cache_directory(const platform::Environment& environment) {
-  const auto cache = environment.variable("XDG_CACHE_HOME").value_or("");
-  if (cache.starts_with('/')) return cache + "/herdc";
-  const auto home = environment.variable("HOME").value_or("");
-  return home.starts_with('/') ? home + "/.cache/herdc" : "";
-}
-
 std::string cache_key(const std::vector<std::string>& arguments, const platform::Environment& environment) {
   return fmt::format("{}{}{}", join(environment.process_identity, nul), nul, join(arguments, nul));
 }
@@ -151,7 +144,7 @@ CachedBuild parse(std::string_view text) {
 std::optional<CachedBuild> find_cached_build(const FileSystem& files, const std::string& output_directory,
                                              const std::vector<std::string>& arguments,
                                              const platform::Environment& environment) {
-  const auto directory = cache_directory(environment);
+  const auto directory = platform::cache_directory(environment);
   if (environment.process_identity.empty() || directory.empty()) return std::nullopt;
   const auto key = cache_key(arguments, environment);
   const auto cache = platform::DiskFileSystem::open(directory);
@@ -170,7 +163,7 @@ std::optional<CachedBuild> find_cached_build(const FileSystem& files, const std:
 
 void cache_build(const RecordingFileSystem& files, std::vector<CachedBuild::Tree> trees,
                  const std::vector<std::string>& arguments, const platform::Environment& environment) {
-  const auto directory = cache_directory(environment);
+  const auto directory = platform::cache_directory(environment);
   if (environment.process_identity.empty() || directory.empty() || !platform::make_directories(directory)) {
     return;
   }

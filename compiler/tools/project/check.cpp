@@ -15,13 +15,6 @@ namespace {
 
 using diagnostics::Diagnostic;
 
-bool needs_environment(const CompiledProject& run) {
-  const auto list = run.sink.sorted();
-  return std::any_of(list.begin(), list.end(), [](const Diagnostic& diagnostic) {
-    return diagnostic.code.number == catalog::environment_needed.code.number;
-  });
-}
-
 std::vector<std::string> environments_of(const sema::Program& program) {
   std::vector<std::string> names;
   for (const auto& file : program.files) {
@@ -221,13 +214,24 @@ ProjectCheck check_project(const Project& project, const CompileSettings& settin
     compare_environments(result.runs,
                          compile_unselected(project, result.runs.front()->compilation.program, settings));
   }
-  DiagnosticMerger merger;
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    merger.add(*result.runs[i], names[i]);
-    result.suppressed = std::max(result.suppressed, result.runs[i]->sink.suppressed_count());
-  }
-  result.found = with_merged_pins(merger.take(names.size()));
+  merge_findings(result);
   return result;
+}
+
+void merge_findings(ProjectCheck& check) {
+  DiagnosticMerger merger;
+  for (std::size_t i = 0; i < check.runs.size(); ++i) {
+    merger.add(*check.runs[i], check.environments[i]);
+    check.suppressed = std::max(check.suppressed, check.runs[i]->sink.suppressed_count());
+  }
+  check.found = with_merged_pins(merger.take(check.runs.size()));
+}
+
+bool needs_environment(const CompiledProject& run) {
+  const auto list = run.sink.sorted();
+  return std::any_of(list.begin(), list.end(), [](const Diagnostic& diagnostic) {
+    return diagnostic.code.number == catalog::environment_needed.code.number;
+  });
 }
 
 std::string environment_of_tree(const CompiledProject& run, const std::string& path) {

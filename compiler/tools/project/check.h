@@ -15,10 +15,18 @@ struct ProjectCheck {
   std::vector<std::string> environments;  ///< of each run; "" if the project has none
   std::vector<CheckedDiagnostic> found;   ///< without duplicates
   std::size_t suppressed = 0;
+  /// The earlier revisions that some of `found` point into; see `check_commit`.
+  std::vector<std::unique_ptr<CompiledProject>> baselines;
 };
 /// Compiles `project`. If it has environments and `settings` selects none, compiles each of them.
 /// Also reports conflicts between environments, unless `settings.last` stops the compilation early.
 ProjectCheck check_project(const Project& project, const CompileSettings& settings);
+
+/// Sets `found` and `suppressed` again, after more has been reported to the sinks of the runs.
+void merge_findings(ProjectCheck& check);
+
+/// Returns whether `run` failed because the project has environments and none was selected.
+bool needs_environment(const CompiledProject& run);
 
 /// Infers the environment from the path of a generated file: "staging" for `generated/shop-staging/x`.
 /// Returns "" unless `run` failed for lack of an environment and exactly one matches.

@@ -7,6 +7,7 @@
 
 #include "compiler/frontend/load/paths.h"
 #include "compiler/images/source_context.h"
+#include "compiler/support/platform/git.h"
 
 namespace herdc::tools {
 namespace {
@@ -213,6 +214,19 @@ Traced trace(const Project& project, const CompileSettings& settings) {
   Traced traced;
   traced.run = compile_project(project, settings, &traced.origins);
   return traced;
+}
+
+Result<Project> open_committed(const Project& project, const std::string& revision, Notes& notes,
+                               platform::Environment& environment) {
+  auto files = platform::open_revision(project.root, revision, notes, environment);
+  if (!files) return files.failure();
+  if ((*files)->status(project.entry).kind == FileKind::missing) {
+    if (auto renamed = platform::open_renamed(project.root, project.entry, revision, notes, environment)) {
+      notes.push_back(fmt::format("{} was named {} in {}", project.entry, renamed->path, revision));
+      return Project{project.root, base_name(renamed->path), std::move(renamed->files)};
+    }
+  }
+  return Project{project.root, project.entry, std::move(*files)};
 }
 
 Traced compile_baseline(const Project& baseline, const std::string& from, const CompileSettings& settings,

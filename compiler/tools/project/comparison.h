@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/diff/preview.h"
+#include "compiler/support/platform/environment.h"
 #include "compiler/tools/project/project.h"
 
 /// Compiles two revisions of a project for `herdc plan`, and compares them.
@@ -15,6 +16,11 @@ Traced trace(const Project& project, const CompileSettings& settings);
 
 /// Notes that tell the user about surprises in what was compared.
 using Notes = std::vector<std::string>;
+
+/// Opens `project` as it is in a git revision, where its entry file may have another path. `notes` must
+/// outlive the result. Fails like `platform::open_revision`.
+Result<Project> open_committed(const Project& project, const std::string& revision, Notes& notes,
+                               platform::Environment& environment);
 
 /// Compiles the baseline of `now`, which the notes call `from`. Falls back to an empty one if it lacks the
 /// entry file or has only unrelated environments.

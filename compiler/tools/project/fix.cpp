@@ -21,6 +21,15 @@ using FileContents = std::map<std::string, std::string>;  // new contents by pat
 
 constexpr int max_passes = 50;
 
+/// Returns whether `edit` is in a file that `--fix` may change: a source of the project, or an ignore file.
+/// herd.lock pins the files of packages.
+bool is_editable(const Edit& edit, const pipeline::Compilation& c) {
+  if (std::ranges::count(c.program.files, edit.span.file, &ast::File::id) > 0) return true;
+  const auto& path = c.sources[edit.span.file].path;
+  const auto has_file = [&](const auto& package) { return is_within(path, package.first); };
+  return path.ends_with(".dockerignore") && std::ranges::none_of(c.program.packages, has_file);
+}
+
 /// One pass of `--fix`: collects the safe fixes that do not overlap.
 class FixPass {
  public:
@@ -61,10 +70,7 @@ class FixPass {
   };
 
   bool is_free(const Edit& edit, const CompiledProject& run) const {
-    const auto& own = run.compilation.program.files;
-    if (std::none_of(own.begin(), own.end(), [&](const auto& file) { return file.id == edit.span.file; })) {
-      return false;
-    }
+    if (!is_editable(edit, run.compilation)) return false;
     const auto file = files_.find(run.compilation.sources[edit.span.file].path);
     return file == files_.end() ||
            std::none_of(file->second.edits.begin(), file->second.edits.end(), [&](const Edit& other) {
@@ -122,10 +128,7 @@ Result<std::vector<std::string>> apply_fixes(Project& project, const CompileSett
 }
 
 bool is_fixable(const CheckedDiagnostic& found) {
-  const auto& own = found.run->compilation.program.files;
-  const auto is_own = [&](const Edit& edit) {
-    return std::ranges::any_of(own, [&](const auto& file) { return file.id == edit.span.file; });
-  };
+  const auto is_own = [&](const Edit& edit) { return is_editable(edit, found.run->compilation); };
   return std::ranges::any_of(found.diagnostic.fixes, [&](const Fix& fix) {
     const auto edits = fix.safe ? found.run->resolve_fix(fix) : std::nullopt;
     return edits && std::ranges::all_of(*edits, is_own);

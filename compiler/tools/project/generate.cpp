@@ -45,7 +45,40 @@ Status preview_all(const Project& project, const pipeline::Compilation& c, const
   return success();
 }
 
+/// Lists the images whose source changed since the build recorded in herd.lock.
+std::vector<std::string> changed_since_build(const pipeline::Compilation& c) {
+  std::vector<std::string> images;
+  for (const auto& cluster : c.clusters) {
+    for (const auto& [image, build] : cluster.model.builds) {
+      const auto rows = c.lowered.lock.builds.find(cluster.tree.name);
+      if (rows == c.lowered.lock.builds.end() || !rows->second.contains(image)) {
+        images.push_back(fmt::format("`{}`", image));
+      }
+    }
+  }
+  return images;
+}
+
 }  // namespace
+
+std::string describe_stale_lock(const pipeline::Compilation& c) {
+  if (c.lock.conflicted) return "has a merge conflict";
+  if (c.lock.node_ports != c.lowered.lock.node_ports) return "is missing Kubernetes node ports";
+  std::vector<std::string> services;
+  for (const auto& cluster : c.clusters) {
+    for (const auto& [service, numbers] : cluster.model.ordinals) {
+      const auto rows_of = [&, &service = service](const sema::Lock& lock) {
+        const auto* rows = lock.find(cluster.tree.name, service);
+        return rows != nullptr ? *rows : model::Ordinals{};
+      };
+      if (rows_of(c.lock) != rows_of(c.lowered.lock)) services.push_back(fmt::format("`{}`", service));
+    }
+  }
+  if (services.empty()) {
+    return fmt::format("has outdated image IDs for {}", enumerate(changed_since_build(c)));
+  }
+  return fmt::format("is missing host ordinals for {}", enumerate(services));
+}
 
 output::ManifestFacts facts_of(const Project& project, const pipeline::Cluster& cluster) {
   output::ManifestFacts facts;
@@ -86,11 +119,23 @@ void check_modes_in_git(const artifact::Tree& tree, const std::string& directory
     const auto file = tree.artifacts.find(path);
     if (file != tree.artifacts.end() && file->second.executable != is_executable) wrong.push_back(path);
   }
+  report_wrong_modes(wrong, root, sink);
+}
+
+void report_wrong_modes(const std::vector<std::string>& wrong, const std::string& root,
+                        DiagnosticSink& sink) {
   if (wrong.empty()) return;
   sink.report(catalog::wrong_mode_in_git, {}, count_noun(wrong.size(), "generated file"),
               join_path(root, wrong.front()))
-      .with_note({}, "`core.fileMode` is false, so git ignores the modes on disk")
-      .with_hint(fmt::format("run `git -c core.fileMode=true add {}`, and commit", root));
+      .with_note({}, "if `core.fileMode` is false, git ignores the modes on disk")
+      .with_hint(
+          fmt::format("after `herdc build`, run `git -c core.fileMode=true add {}`, and commit", root));
+}
+
+Status check_generated(const Project& project, CompiledProject& run, const std::string& directory) {
+  const auto& c = run.compilation;
+  for (const auto& cluster : c.clusters) compare_ordinals(c, cluster, directory, run.sink);
+  return run.sink.has_errors() ? success() : preview_all(project, c, directory, run.sink);
 }
 
 Result<TreeOutcomes> write_generated(const Project& project, CompiledProject& run,

@@ -19,6 +19,15 @@ void compare_ordinals(const pipeline::Compilation& c, const pipeline::Cluster& c
 void check_modes_in_git(const artifact::Tree& tree, const std::string& directory, DiagnosticSink& sink,
                         platform::Environment& environment);
 
+/// Reports that error for the paths `wrong` in the generated directory `root`, if there are any.
+void report_wrong_modes(const std::vector<std::string>& wrong, const std::string& root, DiagnosticSink& sink);
+
+/// Describes why herd.lock is out of date, as the predicate of a sentence.
+std::string describe_stale_lock(const pipeline::Compilation& c);
+
+/// Reports the conflicts that `write_generated` would report, and writes nothing.
+Status check_generated(const Project& project, CompiledProject& run, const std::string& directory);
+
 /// The outcomes by the name of their generated directory.
 using TreeOutcomes = std::vector<std::pair<std::string, output::Outcome>>;
 

@@ -1,0 +1,70 @@
+#!/usr/bin/python3
+"""Compares the CPU time of `herdc check --staged`, with a warm cache, to that of `git status` in a large repository.
+
+Usage: HERDC=PATH tests/bench/hook.py. Prints the ratio of the medians, and fails if it exceeds 5.
+"""
+import os
+import pathlib
+import random
+import resource
+import shutil
+import sys
+import tempfile
+import time
+
+from measure import HERDC, HERE, median, run
+
+FILES, BYTES = 7_667, 183_000_000  # the size of a public Rails application
+RUNS, LIMIT = 9, 5
+CLUSTER = """\
+cluster bench { domain = "example.com" }
+machines servers { hosts = "web[1..2]", address = "10.0.0.\\(host.number)" }
+image app { dockerfile = "Dockerfile" }
+service web { image = app, on = servers, memory = 1GiB, cpus = 1 }
+"""
+IGNORED = "".join(f"/cache{number}/\n*.tmp{number}\n" for number in range(15))
+
+
+def create_repository():
+    source = random.Random(1)
+    for number in range(FILES):
+        path = pathlib.Path(f"app/module{number // 200}/part{number // 8}/file{number}.rb")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(source.randbytes(BYTES // FILES // 2).hex())
+    shutil.copy(HERE / "herd.lock", ".")
+    pathlib.Path("cluster.herd").write_text(CLUSTER)
+    pathlib.Path("Dockerfile").write_text("FROM std.debian.base\nCOPY . /app\n")
+    pathlib.Path(".dockerignore").write_text(IGNORED + "*.herd\n")
+    pathlib.Path(".gitignore").write_text(IGNORED)
+    run([HERDC, "build"])
+    time.sleep(2)  # neither program trusts the timestamp of a new file
+    git = ["git", "-c", "user.name=t", "-c", "user.email=t@example.com", "-c", "gc.auto=0", "-c", "core.compression=0"]
+    for words in ["init"], ["add", "--all"], ["commit", "--message=x"], ["repack", "-ad", "--window=0"]:
+        run([*git, *words])
+    path.write_text("an edit\n")
+    run([*git, "add", "--all"])
+
+
+def cpu_seconds(words):
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    run(words)
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+def main():
+    hook = [HERDC, "check", "--staged"]
+    with tempfile.TemporaryDirectory(prefix="herdc-bench-") as work:
+        os.environ["XDG_CACHE_HOME"] = f"{work}/cache"
+        os.mkdir(f"{work}/repository")
+        os.chdir(f"{work}/repository")
+        create_repository()
+        cold = cpu_seconds(hook)
+        rounds = [(cpu_seconds(hook), cpu_seconds(["git", "status"])) for _ in range(RUNS)]
+    warm, status = (median(times) for times in zip(*rounds))
+    print(f"hook: {cold:.3f} s cold, {warm:.3f} s warm; git status: {status:.3f} s; {warm / status:.1f} x")
+    if warm / status > LIMIT:
+        sys.exit(f"FAIL: the ratio exceeds {LIMIT}")
+
+
+main()

@@ -1,0 +1,2 @@
+FROM std.debian.base
+COPY . /app
