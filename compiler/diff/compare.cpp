@@ -94,12 +94,14 @@ Phrases describe_image(const model::Model& model, model::ImageView image) {
 /// instances, 64MiB".
 Phrases describe_new_declaration(const Revision& before, const Revision& after,
                                  const ResourceChange& planned) {
-  if ((planned.action != Action::add && planned.action != Action::run) || planned.kind->declared_by.empty())
+  if ((planned.action != Action::add && planned.action != Action::run) || planned.kind->declared_by.empty()) {
     return {};
+  }
   const auto type = planned.kind->declared_by.front();
   const auto* declaration = topology::find_by_name(after.model, type, planned.name);
-  if (declaration == nullptr || topology::find_by_name(before.model, type, planned.name) != nullptr)
+  if (declaration == nullptr || topology::find_by_name(before.model, type, planned.name) != nullptr) {
     return {};
+  }
   if (const auto app = model::as<model::AppView>(*declaration)) return describe_app(after.model, app);
   if (const auto service = model::as<model::ServiceView>(*declaration)) {
     return describe_service(after, service);
@@ -299,8 +301,9 @@ class UnattributedChanges {
   UnattributedChanges(const Revision& before, const Revision& after, const Explainer& explainer,
                       std::vector<ResourceChange>& resource_changes)
       : before_(before), after_(after), explainer_(explainer) {
-    for (auto& planned : resource_changes)
+    for (auto& planned : resource_changes) {
       resource_changes_[{planned.kind, planned.name}].push_back(&planned);
+    }
     for (const auto* revision : {&after, &before}) {
       for (auto& owners = owners_[revision]; const auto& declaration : revision->model.declarations) {
         if (declaration.in_use) {
@@ -360,8 +363,10 @@ class UnattributedChanges {
       } else if (owner != nullptr && std::ranges::count(kind->declared_by, owner->kind) > 0 &&
                  std::ranges::any_of(kind->directories,
                                      [&](auto prefix) { return path.starts_with(prefix); })) {
-        if (const auto found = resource_changes_.find({kind, owner->name}); found != resource_changes_.end())
+        if (const auto found = resource_changes_.find({kind, owner->name});
+            found != resource_changes_.end()) {
           return found->second;
+        }
       }
     }
     return resource_changes;
@@ -471,8 +476,9 @@ std::vector<ResourceChange> compare(const Revision& before, const Revision& afte
           planned.kind->represents(schema::BlockType::machines) && note != notes.end()) {
         planned.because += (planned.because.empty() ? "" : "; ") + note->second;
       }
-      if (planned.kind->complete_change != nullptr)
+      if (planned.kind->complete_change != nullptr) {
         planned.kind->complete_change(transition, pair.first, planned);
+      }
       planned.description = join(describe_new_declaration(before, after, planned), ", ");
       resource_changes.push_back(std::move(planned));
     }

@@ -7,9 +7,9 @@ namespace herdc::sema {
 namespace {
 
 using schema::Scalar;
-using Names = std::vector<std::string>;
+using NameList = std::vector<std::string>;
 
-Names expanded(std::string_view pattern) {
+NameList expanded(std::string_view pattern) {
   const auto names = expand_hosts(pattern, 1000);
   INFO(pattern);
   REQUIRE(names);
@@ -17,15 +17,15 @@ Names expanded(std::string_view pattern) {
 }
 
 TEST_CASE("host patterns") {
-  CHECK(expanded("ops1") == Names{"ops1"});
-  CHECK(expanded("ops[100..120 step 10]") == Names{"ops100", "ops110", "ops120"});
-  CHECK(expanded("cow[08..11]") == Names{"cow08", "cow09", "cow10", "cow11"});
-  CHECK(expanded("a[8..11]") == Names{"a8", "a9", "a10", "a11"});
-  CHECK(expanded("[x,y]-db") == Names{"x-db", "y-db"});
-  CHECK(expanded("r[1..2]-[a, b]") == Names{"r1-a", "r1-b", "r2-a", "r2-b"});
-  CHECK(expanded("x[5..5]") == Names{"x5"});
-  CHECK(expanded("x[1..10 step 4]") == Names{"x1", "x5", "x9"});
-  CHECK(expanded("x[0..2]") == Names{"x0", "x1", "x2"});
+  CHECK(expanded("ops1") == NameList{"ops1"});
+  CHECK(expanded("ops[100..120 step 10]") == NameList{"ops100", "ops110", "ops120"});
+  CHECK(expanded("cow[08..11]") == NameList{"cow08", "cow09", "cow10", "cow11"});
+  CHECK(expanded("a[8..11]") == NameList{"a8", "a9", "a10", "a11"});
+  CHECK(expanded("[x,y]-db") == NameList{"x-db", "y-db"});
+  CHECK(expanded("r[1..2]-[a, b]") == NameList{"r1-a", "r1-b", "r2-a", "r2-b"});
+  CHECK(expanded("x[5..5]") == NameList{"x5"});
+  CHECK(expanded("x[1..10 step 4]") == NameList{"x1", "x5", "x9"});
+  CHECK(expanded("x[0..2]") == NameList{"x0", "x1", "x2"});
 }
 
 TEST_CASE("capabilities, kernel parameters and owners") {

@@ -18,8 +18,9 @@ namespace {
 /// Appends a command to the sequence that changes the members of an ensemble without `herdc deploy`.
 void add_command(const std::string& command, backend::ResourceChange& planned) {
   const bool is_first = planned.manual_steps.empty();
-  if (is_first)
+  if (is_first) {
     planned.manual_steps.emplace_back("none with `herdc deploy --prune`, which runs the following");
+  }
   planned.manual_steps.push_back((is_first ? "" : "then ") + command);
 }
 
@@ -195,8 +196,9 @@ void complete_membership_change(const backend::Transition& transition, const bac
   // On a renamed host, the new member has already replaced the old one.
   auto leaving = removed;
   std::erase_if(leaving, [&](const auto& host) { return transition.host_renames.contains(host); });
-  if (!leaving.empty())
+  if (!leaving.empty()) {
     add_script_run(".sh --leave", enumerate(leaving) + ", unless permanently down", planned);
+  }
   add_script_run(".sh", kept_hosts, planned);
 }
 

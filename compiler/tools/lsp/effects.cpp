@@ -47,8 +47,9 @@ std::string_view verb_of(diff::Action action) {
 /// Formats "replaces 3 containers, reloads 1 proxy", the most disruptive action first.
 std::string summarize(const ResourceChanges& resource_changes) {
   std::map<std::tuple<diff::Action, int, std::string_view>, std::size_t> counts;
-  for (const auto* planned : resource_changes)
+  for (const auto* planned : resource_changes) {
     ++counts[{planned->action, planned->kind->summary_rank, planned->kind->noun}];
+  }
   std::vector<std::string> parts;
   for (const auto& [key, count] : counts) {
     const auto& [action, rank, noun] = key;
