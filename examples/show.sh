@@ -43,8 +43,8 @@ show 'HAProxy config' 6 "/$backend/,/^\$/{/^ *(backend|server|http-check expect)
 if [[ ${example##*/} == factual ]]; then
   cat <<'END'
 
-Three images of this example need `herdc lock`, with internet access: Mesos, Marathon and Chronos.
-Until they are pinned, a deployment skips them. See examples/factual/README.md.
+Three images of this example need `herdc lock`: Mesos, Marathon and Chronos. Until then, a deployment skips them.
+That takes internet access and the signing key of the Mesos package; see examples/factual/README.md.
 END
 fi
 

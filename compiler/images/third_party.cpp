@@ -271,8 +271,9 @@ void check_third_party(const Model& model, const std::vector<ThirdPartyImage>& i
   const ThirdPartyImage* reported = nullptr;
   for (const auto& image : images) {
     const bool is_declared = image.base.valid() && !model[image.base].is_inline;
-    const bool differs_only_in_platform =
-        reported != nullptr && reported->span == image.span && reported->verdict() == image.verdict();
+    const bool differs_only_in_platform = reported != nullptr && reported->span == image.span &&
+                                          reported->name.text() == image.name.text() &&
+                                          reported->verdict() == image.verdict();
     if ((is_declared && !checked.emplace(image.base, image.platform).second) || differs_only_in_platform) {
       continue;
     }

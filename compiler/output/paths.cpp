@@ -8,7 +8,9 @@
 namespace herdc::output {
 
 std::string generated_path_problem(std::string_view path) {
-  return path == attributes_name ? "" : artifact::validate_path(path);
+  if (path == attributes_name) return "";
+  // Earlier builds wrote agent flags such as `?no-strict`, which the next build must be able to delete.
+  return artifact::validate_path(path.starts_with("slaves/") ? replace_all(path, "/?", "/") : path);
 }
 
 std::set<std::string> directories_above(std::string_view path) {

@@ -44,6 +44,12 @@ class Pins(Noise):
         self.assert_one(self.herdc("build", "--env=staging"), "HERD7001")
         self.assertFalse((self.directory / "generated").exists())
 
+    def test_each_pin_of_a_loop_is_named(self):
+        [error] = self.errors(HOSTS + 'service kv for n, v in { a = "redis:7", b = "redis:8" } '
+                                      '{ image = v, on = ops, memory = 64MiB, cpus = 1 }\n')
+        self.assertIn("1 more pin is missing", error["message"])
+        self.assertRegex(self.herdc("check", "--format=github").out, "redis:7.*redis:8")
+
     def test_each_pin_is_suppressed_separately(self):
         [error] = self.errors(HOSTS + service("tool", 'allow HERD7001 because "a test"') +
                               service("cache", image='"redis:7"'))

@@ -1,4 +1,5 @@
 """Tests that the files that herdc writes pass the usual commit hooks, and are easy to review."""
+import hashlib
 import json
 import os
 import re
@@ -80,6 +81,18 @@ class Reviewable(Case):
         self.write("site/docs/b", "")
         self.cluster(more='image site { base = debian, steps = [{ copy = "site", to = "/site" }] }\n')
         self.assertIn("error[HERD7021]", self.herdc("build").err)
+
+    def test_a_flag_file_of_an_earlier_build_is_deleted(self):
+        self.cluster()
+        self.assert_code(self.herdc("build"), 0)
+        name = "slaves/cattle/etc/mesos-agent/?no-strict"
+        flag = self.write(f"generated/demo/{name}", "\n")
+        path = self.directory / "generated/demo/herd.manifest.json"
+        manifest = json.loads(path.read_text())
+        manifest["files"]["slaves cattle"] = {name: {"mode": "0644", "sha256": hashlib.sha256(b"\n").hexdigest()}}
+        path.write_text(json.dumps(manifest))
+        self.assert_code(self.herdc("build"), 0)
+        self.assertFalse(flag.exists())
 
     def test_files_of_the_project_keep_their_bytes_and_are_not_collapsed(self):
         script = "#!/bin/sh \ntrue"

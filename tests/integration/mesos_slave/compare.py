@@ -122,7 +122,8 @@ def compare(what, model, host, args, address=None):
     found = arguments(args)
     own, same, zk = flags_of(model, host)
     if what == "shared":
-        wanted = {key: value for key, value in own.items() if key in same}
+        # Only provision.sh creates the files of boolean flags, so `all` checks those.
+        wanted = {key: value for key, value in own.items() if key in same and not isinstance(value, bool)}
     else:
         wanted = own
         for name, value in (("master", zk), ("ip", address), ("log_dir", "/var/log/mesos")):
