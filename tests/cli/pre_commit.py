@@ -292,7 +292,8 @@ class PlainHook(Repository):
         self.write("app/asset", "text" + "x" * 600)
         time.sleep(2.1)  # a newer file is not cached, because its timestamp may be too coarse
         self.commit_build()
-        trace = self.run_in(self.directory, "strace", "-e", "trace=openat,openat2", "herdc", "check", "--staged").stderr
+        strace = "strace", "--follow-forks", "--detach-on=execve", "--trace=openat,openat2"  # threads, but not git
+        trace = self.run_in(self.directory, *strace, "herdc", "check", "--staged").stderr
         self.assertIn("Dockerfile", trace)
         self.assertNotIn("asset", trace)
         self.edit("text", "hsqs", "app/asset")
