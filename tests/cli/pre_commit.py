@@ -253,6 +253,27 @@ class PlainHook(Repository):
         self.stage_build()
         self.assert_refused("git ignores `generated/demo/")
 
+    def test_an_ignored_lock_file_is_missing(self):
+        self.write(".gitignore", "*.lock\n")
+        self.stage_build()
+        self.assert_refused("git add --force herd.lock")
+
+    def test_a_nested_source_is_a_project_unless_it_is_imported(self):
+        self.write("part/cluster.herd", API)
+        self.stage_build()
+        self.assert_refused("part/cluster.herd")
+        self.cluster(more='use "part/cluster.herd"\n')
+        self.commit_build()
+
+    def test_generated_directories_without_a_source(self):
+        self.commit_build()
+        self.edit("cluster demo", "cluster renamed")
+        self.assertIn("note: generated/demo is not checked", self.commit_build())
+        self.git("rm", "cluster.herd")
+        self.assert_refused("without its source")
+        self.git("rm", "-r", "generated")
+        self.assert_passes()
+
     def test_edited_and_foreign_files(self):
         self.commit_build()
         self.write("generated/demo/ansible/library/x.py", "")

@@ -63,7 +63,26 @@ class Check {
   void check_staged(const std::string& path) {
     const auto staged = tools::open_staged(path, environment_);
     if (!staged) return fail(staged.failure().message);
-    for (const auto& project : staged->projects) check_commit(project, *staged->index);
+    if (staged->projects.empty()) note(fmt::format("git's index has no {} in `{}`", default_entry, path));
+    for (const auto& project : staged->projects) {
+      if (!covered_.contains(normalize_path(path_in(project, project.entry)))) {
+        check_commit(project, *staged->index);
+      }
+    }
+    for (const auto& directory : staged->generated_directories) {
+      if (covered_.contains(normalize_path(directory))) continue;
+      if (const auto entry = tools::find_missing_entry(directory, *staged->index); !entry.empty()) {
+        fail(fmt::format("this commit has `{}` without its source; stage `{}`, or delete both", directory,
+                         entry));
+      } else if (status_ == exit_success) {
+        note(fmt::format("{} is not checked, because no {} generates it; delete it once no host uses it",
+                         directory, default_entry));
+      }
+    }
+  }
+
+  void note(const std::string& text) {
+    if (shown_notes_.insert(text).second) environment_.err << fmt::format("note: {}\n", printable(text));
   }
 
   void check_commit(const Project& project, platform::GitIndex& index) {
@@ -75,8 +94,13 @@ class Check {
     tools::Notes notes;
     const auto examination = tools::check_commit(project, index, settings, notes, environment_);
     if (!examination) return fail(examination.failure().message);
-    for (const auto& note : notes) {
-      if (shown_notes_.insert(note).second) environment_.err << fmt::format("note: {}\n", printable(note));
+    for (const auto& text : notes) note(text);
+    const auto& c = examination->runs.front()->compilation;
+    for (const auto& file : c.program.files) {
+      covered_.insert(normalize_path(path_in(project, c.sources[file.id].path)));
+    }
+    for (const auto& tree : c.lowered.trees) {
+      covered_.insert(normalize_path(join_path(settings.output_directory, tree)));
     }
     report_all(*examination, path_in(project, project.entry), options->selection);
   }
@@ -146,7 +170,8 @@ class Check {
   tools::Results results_;
   std::vector<Diagnostic> reported_;
   std::set<std::string> shown_notes_;
-  std::size_t hidden_ = 0;  ///< errors that were not selected
+  std::set<std::string> covered_;  ///< the sources and generated directories of the staged projects so far
+  std::size_t hidden_ = 0;         ///< errors that were not selected
   std::size_t fixable_ = 0;
   std::size_t promoted_ = 0;  ///< warnings promoted by --error-on
   int status_ = exit_success;

@@ -54,7 +54,7 @@ std::vector<std::string> git_ignored_files(const FileSystem& files, const std::v
       if (is_new) entry->second = read_gitignore(files, entry->first + ".gitignore");
       for (const auto& pattern : entry->second) {
         if ((is_directory || !pattern.directories_only) &&
-            pattern.glob.match(std::string_view(path).substr(start), {}).ignored) {
+            pattern.glob.has_match(std::string_view(path).substr(start))) {
           excluded = !pattern.negated;
         }
       }

@@ -219,6 +219,15 @@ Result<IgnoreFile> IgnoreFile::parse(std::string_view text) {
   return file;
 }
 
+bool IgnoreFile::Pattern::matches(std::string_view path) const {
+  return path.find(literal) != path.npos && run_pattern(tokens, path).back() != 0;
+}
+
+bool IgnoreFile::has_match(std::string_view path) const {
+  return std::ranges::any_of(
+      patterns_, [&](const Pattern& pattern) { return !pattern.exception && pattern.matches(path); });
+}
+
 IgnoreFile::Match IgnoreFile::match(std::string_view path, const Match& parent) const {
   Match result{false, parent.patterns};
   result.patterns.resize(patterns_.size());
@@ -226,8 +235,7 @@ IgnoreFile::Match IgnoreFile::match(std::string_view path, const Match& parent) 
     const auto& pattern = patterns_[i];
     // Like Docker, skip a pattern that cannot change the result. Its match is then not inherited either.
     if (!result.patterns[i] && pattern.exception == result.ignored) {
-      result.patterns[i] =
-          path.find(pattern.literal) != path.npos && run_pattern(pattern.tokens, path).back() != 0;
+      result.patterns[i] = pattern.matches(path);
     }
     if (result.patterns[i]) result.ignored = !pattern.exception;
   }

@@ -31,6 +31,9 @@ class IgnoreFile {
   /// it, or `{}` at the top of the context.
   Match match(std::string_view path, const Match& parent) const;
 
+  /// Returns whether any pattern matches `path` itself. Unlike `match`, it usually allocates no memory.
+  bool has_match(std::string_view path) const;
+
   /// Returns whether a `!` pattern can restore something below the ignored `directory`, whose result is
   /// `match`. If none can, the directory does not need to be listed.
   bool has_exception_below(std::string_view directory, const Match& match) const;
@@ -60,6 +63,8 @@ class IgnoreFile {
     bool exception;
     std::vector<Token> tokens;
     std::string literal;  ///< occurs in every path that matches, which rules out most paths quickly
+
+    bool matches(std::string_view path) const;
   };
   std::vector<Pattern> patterns_;
 };

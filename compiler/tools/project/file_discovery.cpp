@@ -84,12 +84,8 @@ Result<std::vector<std::string>> find_projects(const std::string& path,
   if (!*directory) return std::vector{path};
   const auto files = environment.open(path);
   if (!files) return files.failure();
-  return find_projects(path, **files);
-}
-
-Result<std::vector<std::string>> find_projects(const std::string& path, const FileSystem& files) {
   std::vector<std::string> found;
-  if (const auto status = collect_projects(files, "", found); !status) return status.failure();
+  if (const auto status = collect_projects(**files, "", found); !status) return status.failure();
   if (found.empty()) {
     return Failure{fmt::format("no {} found in `{}` or its subdirectories", default_entry, path)};
   }

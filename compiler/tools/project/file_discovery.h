@@ -18,7 +18,4 @@ Result<std::vector<std::string>> find_herd_files(const std::string& path,
 Result<std::vector<std::string>> find_projects(const std::string& path,
                                                const platform::Environment& environment);
 
-/// Returns the outermost cluster.herd files in `files`, whose root has the path `path`.
-Result<std::vector<std::string>> find_projects(const std::string& path, const FileSystem& files);
-
 }  // namespace herdc::tools

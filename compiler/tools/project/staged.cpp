@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "compiler/formats/artifact/shell_words.h"
-#include "compiler/tools/project/file_discovery.h"
+#include "compiler/frontend/load/packages.h"
 #include "compiler/tools/project/generate.h"
 
 namespace herdc::tools {
@@ -94,8 +94,10 @@ void check_staged_output(const Project& project, CompiledProject& run, const std
 
   for (const auto& cluster : c.clusters) output::validate(cluster.tree, run.sink);
   if (run.sink.has_errors()) return;
-  if (!(c.lock == c.lowered.lock)) {
-    const auto lock = path_in(project, pipeline::lock_file);
+  if (const auto lock = path_in(project, pipeline::lock_file); index.is_external(lock)) {
+    run.sink.report(catalog::commit_outdated, {}, lock, "is missing, because git ignores it")
+        .with_hint(fmt::format("run `git add --force {}`", artifact::posix_word(lock)));
+  } else if (!(c.lock == c.lowered.lock)) {
     run.sink.report(catalog::commit_outdated, {}, lock, describe_stale_lock(c))
         .with_hint(fmt::format("run `{}` and `git add {}`", build_command, artifact::posix_word(lock)));
   }
@@ -191,6 +193,27 @@ std::unique_ptr<CompiledProject> check_change(const Project& baseline, std::uniq
   return std::move(before.run);
 }
 
+/// Returns the staged files named `name` below `directory`, outer ones first. Omits those that are further
+/// inside a package or a generated directory.
+std::vector<std::string> find_staged(std::string_view name, const std::string& directory,
+                                     const GitIndex& index) {
+  const auto blobs = index.blobs_below(directory);
+  const auto prefix = directory == "." ? "" : directory.substr(0, directory.find_last_not_of('/') + 1);
+  std::vector<std::string> found;
+  for (const auto& [path, blob] : blobs) {
+    if (base_name(path) != name) continue;
+    const auto is_foreign = [&](const std::string& above) {
+      return blobs.contains(join_path(above, sema::package_file)) ||
+             blobs.contains(join_path(above, output::manifest_name));
+    };
+    if (std::ranges::none_of(output::directories_above(parent_path(path)), is_foreign)) {
+      found.push_back(join_path(prefix, path));
+    }
+  }
+  std::ranges::stable_sort(found, {}, [](const std::string& path) { return std::ranges::count(path, '/'); });
+  return found;
+}
+
 }  // namespace
 
 Result<StagedProjects> open_staged(const std::string& path, platform::Environment& environment) {
@@ -201,21 +224,31 @@ Result<StagedProjects> open_staged(const std::string& path, platform::Environmen
   auto index = GitIndex::open(is_directory ? path : root_of(path), environment);
   if (!index) return index.failure();
 
-  StagedProjects staged{.index = std::move(*index), .projects = {}};
+  StagedProjects staged{.index = std::move(*index)};
   std::vector entries{path};
   if (is_directory) {
-    const auto found = find_projects(path, *staged.index->files(path, GitIndex::Scope::tracked));
-    if (!found) {
-      return Failure{
-          fmt::format("git's index has no {} in `{}`; stage it with `git add`", default_entry, path)};
+    entries = find_staged(default_entry, path, *staged.index);
+    for (const auto& manifest : find_staged(output::manifest_name, path, *staged.index)) {
+      staged.generated_directories.push_back(parent_path(manifest));
     }
-    entries = *found;
   }
   for (const auto& entry : entries) {
     const auto root = root_of(entry);
     staged.projects.push_back({root, base_name(entry), staged.index->files(root, GitIndex::Scope::inputs)});
   }
   return staged;
+}
+
+std::string find_missing_entry(const std::string& generated_directory, GitIndex& index) {
+  const auto output_directory = parent_path(generated_directory);
+  if (base_name(output_directory) != "generated") return "";  // with `--output`, the source can be anywhere
+  DiagnosticSink unread;
+  const auto manifest = read_staged_manifest(generated_directory, index, unread);
+  if (!manifest) return "";
+  const auto project = index.files(output_directory + "/..", GitIndex::Scope::tracked);
+  const auto& entry = manifest->facts.entry;
+  return project->status(entry).kind == FileKind::missing ? join_path(parent_path(output_directory), entry)
+                                                          : "";
 }
 
 Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const CommitSettings& settings,

@@ -10,11 +10,15 @@ namespace herdc::tools {
 /// The projects in git's index.
 struct StagedProjects {
   std::unique_ptr<platform::GitIndex> index;
-  std::vector<Project> projects;  ///< their files refer to `index`
+  std::vector<Project> projects = {};                   ///< outer ones first; their files refer to `index`
+  std::vector<std::string> generated_directories = {};  ///< all that have a manifest
 };
-/// Opens the staged entry file `path`, or the staged projects below the directory `path`. Fails if there is
-/// none, or if the index cannot be read.
+/// Opens the staged entry file `path`, or the staged projects below the directory `path`. Fails if the index
+/// cannot be read.
 Result<StagedProjects> open_staged(const std::string& path, platform::Environment& environment);
+
+/// Returns the entry file from which a staged directory was generated if the index lacks it, or else "".
+std::string find_missing_entry(const std::string& generated_directory, platform::GitIndex& index);
 
 struct CommitSettings {
   CompileSettings compile;
