@@ -36,9 +36,13 @@ struct RemoteOptions {
   std::vector<std::string> rebuild;
   std::vector<std::string> new_hosts;  ///< --accept-new-host
   std::vector<std::string> take_over;
-  std::vector<std::string> skipped_checks;
-  std::vector<std::string> ssh_options;  ///< as arguments of ssh
-  std::string sudo_password_file;        ///< "prompt" asks for the password, here and below
+  std::vector<std::string> skipped_checks, skipped_gates, skipped_route_checks;
+  std::vector<std::string> empty_volumes;         ///< --init-volume
+  std::vector<std::string> started_services;      ///< --start
+  std::vector<std::string> discarded_containers;  ///< --discard-changes
+  std::string restart_id;                         ///< see `deploy::Settings`
+  std::vector<std::string> ssh_options;           ///< as arguments of ssh
+  std::string sudo_password_file;                 ///< "prompt" asks for the password, here and below
   std::vector<std::string> vault_password_files;
   std::string secrets_directory;
   std::vector<std::string> service_options, provision_options, launch_options;

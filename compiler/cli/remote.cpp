@@ -23,6 +23,19 @@ std::pair<std::string, std::string> split_assignment(const std::string& word) {
   return {word.substr(0, equals), equals == std::string::npos ? "" : word.substr(equals + 1)};
 }
 
+deploy::Overrides overrides_of(const Options& options) {
+  const auto names = [](const deploy::Words& words) { return deploy::Names(words.begin(), words.end()); };
+  const auto& given = options.remote;
+  deploy::Overrides overrides{.empty_volumes = names(given.empty_volumes),
+                              .changeable_volumes = names(options.changeable_volumes),
+                              .skipped_gates = names(given.skipped_gates),
+                              .skipped_route_checks = names(given.skipped_route_checks),
+                              .started_services = names(given.started_services),
+                              .discarded_containers = names(given.discarded_containers)};
+  for (const auto& word : given.skipped_checks) overrides.skipped_checks.insert(split_assignment(word));
+  return overrides;
+}
+
 deploy::Renderer::Style output_style(const Options& options, const Environment& environment) {
   const bool is_json = options.format == "json";
   const bool is_terminal =
@@ -72,9 +85,11 @@ Remote::Remote(const Options& options, Environment& environment)
     : output(environment.out, environment.err, output_style(options, environment)),
       options_(options.remote),
       environment_(environment),
-      settings_{options_.parallel,        options_.wait.value_or(deploy::Settings{}.wait_seconds),
-                options_.break_lock,      options_.adopt,
-                options_.service_options, options_.provision_options},
+      settings_{.parallel = options_.parallel,
+                .wait_seconds = options_.wait.value_or(deploy::Settings{}.wait_seconds),
+                .break_lock = options_.break_lock,
+                .adopts = options_.adopt,
+                .restart_id = options_.restart_id},
       ssh_{options_.ssh_options} {
   ssh_.on_wait = [this](const std::string& host, bool is_waiting) { output.note_wait(host, is_waiting); };
   settings_.launch_wait_seconds = options_.wait;
@@ -83,14 +98,13 @@ Remote::Remote(const Options& options, Environment& environment)
     const auto [engine, option] = split_assignment(word);
     settings_.launch_options[engine].push_back(option);
   }
-  // The scripts repeat this check, because only they can compare the values of secrets.
-  if (std::ranges::count(options_.skipped_checks, code_text(catalog::init_variable_changed.code)) > 0) {
-    settings_.service_options.emplace_back("--allow-init-change");
+  for (const auto& word : options_.service_options) {
+    const auto [service, option] = split_assignment(word);
+    settings_.service_options[service].push_back(option);
   }
   scope_.only = {options_.only.begin(), options_.only.end()};
   scope_.prune = options_.prune;
-  scope_.starts_stopped = std::ranges::count(options_.service_options, "--start") > 0;
-  scope_.changeable_volumes = {options.changeable_volumes.begin(), options.changeable_volumes.end()};
+  scope_.overrides = overrides_of(options);
   scope_.moved_volumes = {options.moved_volumes.begin(), options.moved_volumes.end()};
   scope_.restored_volumes = {options.restored_volumes.begin(), options.restored_volumes.end()};
   scope_.deleted_copies = {options_.deleted_copies.begin(), options_.deleted_copies.end()};
@@ -125,6 +139,18 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   for (const auto& word : options_.new_hosts) {
     const auto [pattern, fingerprint] = split_assignment(word);
     for (const auto& host : hosts_of({pattern}, "--accept-new-host")) new_hosts_[host] = fingerprint;
+  }
+  settings_.provision_options.clear();
+  for (const auto& word : options_.provision_options) {
+    const auto [pattern, option] = split_assignment(word);
+    for (const auto& host : hosts_of({pattern}, "--provision-option")) {
+      settings_.provision_options[host].push_back(option);
+    }
+  }
+  for (const auto& [name, words] : settings_.service_options) {
+    if (cluster_.find_service(name) == nullptr) {
+      return Failure{fmt::format("`--service-option`: unknown service, job or proxy `{}`", name)};
+    }
   }
   if (!options_.launch_host.empty()) {
     const auto hosts = hosts_of({options_.launch_host}, "--launch-host");

@@ -79,12 +79,19 @@ void add_launch_options(CLI::App& app, RemoteOptions& remote) {
       ->group("Scripts");
 }
 
+/// Returns a validator for the words that match the regular expression `pattern`, which `form` describes.
+std::function<std::string(const std::string&)> has_form(const char* pattern, const std::string& form) {
+  return [=](const std::string& word) { return Regex(pattern).matches(word) ? "" : "expected " + form; };
+}
+
 void add_script_options(CLI::App& app, RemoteOptions& remote) {
-  add_words(app, "--service-option", "OPTION", remote.service_options,
-            "Further option for core/SERVICE.sh, such as --init-volume")
+  add_words(app, "--service-option", "SERVICE=OPTION", remote.service_options,
+            "Further option for core/SERVICE.sh")
+      ->check(has_form("[^-=][^=]*=--.+", "SERVICE=OPTION, as in db=--skip-test"))
       ->group("Scripts");
-  add_words(app, "--provision-option", "OPTION", remote.provision_options,
-            "Further option for provision.sh, such as --drained")
+  add_words(app, "--provision-option", "HOSTS=OPTION", remote.provision_options,
+            "Further option for provision.sh on these agents")
+      ->check(has_form("[^-=][^=]*=.+", "HOSTS=OPTION, as in cow7=--drained"))
       ->group("Scripts");
   add_launch_options(app, remote);
 }
@@ -149,6 +156,12 @@ void add_change(CLI::App& app, Options& options) {
       ->type_name("SECONDS");
   app.add_flag("-v,--verbose", options.verbose, "Show the logs of the builds and the scripts");
   add_format(app, options, "Output format; json prints one event per line");
+  add_names(app, "--init-volume", "VOLUME", remote.empty_volumes,
+            "Accept that these volumes have lost their data, and start with empty ones");
+  add_names(app, "--skip-gate", "SERVICE", remote.skipped_gates,
+            "Bypass the rolling-update gates of these services");
+  add_names(app, "--skip-route-check", "PROXY", remote.skipped_route_checks,
+            "Continue although routes of these proxies have no working server");
   add_script_options(app, remote);
 }
 
@@ -167,14 +180,14 @@ void add_rollout(CLI::App& app, Options& options) {
   add_yes(app, options);
   app.add_flag("--prune", remote.prune,
                "Remove services, apps, jobs and members that are no longer declared");
-  app.add_flag_callback(
-      "--start", [&remote] { remote.service_options.emplace_back("--start"); },
-      "Start the services that `herdc stop` has stopped, instead of refusing");
+  add_names(app, "--start", "SERVICE", remote.started_services,
+            "Start these services although `herdc stop` has stopped them");
   add_data_changes(app, options);
   add_names(app, "--delete-old-copy", "VOLUME", remote.deleted_copies,
             "Delete the data that moves and restores of these volumes leave behind");
-  add_names(app, "--skip-check", "CODE", remote.skipped_checks,
-            "Deploy although these checks of `herdc plan` fail");
+  add_names(app, "--skip-check", "NAME=CODE", remote.skipped_checks,
+            "Deploy this service, job or app although it fails this check of `herdc plan`")
+      ->check(has_form("[^=]+=HERD[0-9]{4}", "NAME=CODE, as in db=HERD7053"));
   add_secret_options(app, remote);
   app.add_option("--secrets-directory", remote.secrets_directory,
                  "Directory of vault files, in which secret commands run [default: that of FILE]")
@@ -210,15 +223,8 @@ void add_deploy(CLI::App& app, Options& options) {
                    "Replace the unmanaged containers that services name in `adopts`, and restore them "
                    "all after a failure")
           ->excludes("--only", "--prune");
-  app.add_option_function<std::vector<std::string>>(
-         "--discard-changes",
-         [&remote](const auto& names) {
-           for (const auto& name : names) remote.service_options.push_back("--discard-changes=" + name);
-         },
-         "Adopt these containers even if they have changed files outside their mounts")
-      ->type_name("CONTAINER")
-      ->delimiter(',')
-      ->allow_extra_args(false)
+  add_names(app, "--discard-changes", "CONTAINER", remote.discarded_containers,
+            "Adopt these containers even if they have changed files outside their mounts")
       ->needs(adopt);
   add_names(
       app, "--take-over", "HOST", remote.take_over,

@@ -7,6 +7,7 @@
 
 #include "compiler/diff/access.h"
 #include "compiler/diff/moves.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
 #include "compiler/model/secret_strings.h"
@@ -297,6 +298,13 @@ void drop_changes_on_deleted_hosts(const PlanContext& context,
       .with_hint("if the machine is gone for good, there is nothing to do");
 }
 
+/// Attributes the diagnostics since `mark` to a declaration of the new revision.
+void attribute_to(const model::Declaration& declaration, std::size_t mark, const PlanContext& context) {
+  for (auto& found : context.sink.take_since(mark)) {
+    context.sink.add(std::move(found)).with_subjects(model::subjects_of(context.after.model, declaration));
+  }
+}
+
 }  // namespace
 
 ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
@@ -306,6 +314,7 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
   const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
   for (const auto service : model::all<ServiceView>(after.model)) {
     if (!scope.includes(service->name)) continue;
+    const auto mark = sink.mark();
     const bool ordinals_changed = check_ordinals(context, service);
     if (const auto ensemble = topology::ensemble_of(after.model, service)) {
       const EnsembleCheck ensemble_check(context, service, *ensemble);
@@ -314,12 +323,15 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
       ensemble_check.check_fixed_ports();
     }
     check_health_ports(context, service);
+    attribute_to(*service, mark, context);
   }
   std::set<std::set<std::string>> reported_locations;
   for (const auto workload : model::all<model::Workload>(after.model)) {
     if (!scope.includes(workload->name)) continue;
+    const auto mark = sink.mark();
     check_init_variables(context, workload);
     check_external_init_variables(context, workload, reported_locations);
+    attribute_to(*workload, mark, context);
   }
   for (const auto& backend : backend::all()) {
     for (const auto backend_check : backend.plan_checks) backend_check(context);

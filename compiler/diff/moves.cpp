@@ -7,6 +7,7 @@
 #include <set>
 
 #include "compiler/backend/api/data_changes.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/topology/launchers.h"
 #include "compiler/model/topology/routes.h"
 #include "compiler/model/views.h"
@@ -101,6 +102,7 @@ class MoveFinder {
       sink_
           .report(catalog::data_stays_on_scheduler, span, now.name, enumerate(data.paths),
                   enumerate(move.from))
+          .with_subjects(model::subjects_of(after_.model, now))
           .with_hint(fmt::format(
               "a move copies no data; unless it is a cache or on shared storage, stop the writers "
               "and copy it to {} before you shift the traffic",

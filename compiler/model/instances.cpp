@@ -138,6 +138,16 @@ void note_instances(const std::vector<InstanceInfo>& blocks, Span span, Diagnost
   }
 }
 
+std::vector<std::string> subjects_of(const Model& model, const Declaration& declaration) {
+  auto id = model.id_of(declaration);
+  if (model.replicas.contains(id)) id = model.replicas.at(id);
+  std::vector<std::string> names;
+  for (; id.valid() && model[id].kind != schema::BlockType::cluster; id = model[id].owner) {
+    names.push_back(model[id].name);
+  }
+  return names;
+}
+
 void name_instances(const Model& model, std::size_t mark, DiagnosticSink& sink) {
   if (sink.mark() == mark) return;
   const auto all = instances_of(model);

@@ -29,6 +29,11 @@ void note_instances(const std::vector<InstanceInfo>& blocks, Span span, diagnost
 /// declaration that it names, or else to the first instance of the component.
 void name_instances(const model::Model& model, std::size_t mark, DiagnosticSink& sink);
 
+/// Returns the name of a declaration, or that of its original if it is a replica, followed by the names of
+/// the declarations that contain it, except for a cluster. An override for `db` thus also covers the jobs
+/// inside `db`.
+std::vector<std::string> subjects_of(const Model& model, const Declaration& declaration);
+
 /// Attributes the suppressible errors reported since `mark` to `declaration`. All instances of a component
 /// report at the same span, but each has its own `allow`, so `name_instances` must know the instance.
 inline void attach_owner(const Declaration& declaration, std::size_t mark, DiagnosticSink& sink) {

@@ -231,8 +231,8 @@ class Launcher(Compiled):
         self.api("/v1/scheduler/iso8601", {"name": "restore", "schedule": "R/2199-01-01T00:00:00Z/P1D"})
         self.happened("POST restore")
         self.build(RESTORE)
-        self.assertIn("--adopt", self.launch(code=2))
-        self.launch("--adopt")
+        self.assertIn("--adopt=restore", self.launch(code=2))
+        self.launch("--adopt=restore")
         self.happened("POST restore")
 
     def test_run_and_status(self):

@@ -165,13 +165,26 @@ class History(Remote):
 class Arguments(Remote):
     def test_options(self):
         self.deploy("--only", "site", "--break-lock", "--wait", "7", "--limit", "ops,edge1,!ops2", "cluster.herd",
-                    "--service-option=--adopt", "--ssh-option", "User=me", "-i", "key", "--allow-data-change", "notes")
+                    "--service-option=site=--adopt", "--ssh-option", "User=me", "-i", "key",
+                    "--allow-data-change", "notes")
         self.assertEqual(set(self.hosts("probe")), {"edge1.example.org", "ops1"})
         self.assertEqual(self.calls("lock")[0]["arguments"][1], "any")
         [update] = self.calls("update")
         self.assertEqual(update["arguments"][1:],
                          ["site", "--wait=7", "--gate-wait=2", "--adopt", "--allow-data-change=notes"])
         self.assertIn("-i key -o User=me", " ".join(update["ssh"]))
+
+    def test_an_override_reaches_only_its_service(self):
+        self.source(more="service db { image = debian, on = ops, memory = 64MiB, cpus = 0.1 }\n")
+        self.deploy("--skip-gate=db", "--start=db", "--skip-check=db=HERD7053", "--service-option=db=--skip-test")
+        options = {call["arguments"][1]: call["arguments"][4:] for call in self.calls("update")}
+        self.assertEqual(options["db"], ["--skip-gate=db", "--skip-test", "--start", "--allow-init-change"])
+        self.assertEqual(options["site"], [])
+
+    def test_an_override_needs_a_name(self):
+        for word in "--service-option=--skip-test", "--provision-option=--drained", "--skip-check=HERD7053":
+            self.assertIn("expected", self.deploy(word, code=2).err)
+        self.assertIn("unknown service", self.deploy("--service-option=sight=--skip-test", code=2).err)
 
     def test_limit_from_a_file(self):
         self.write("hosts.txt", "ops2\nops1\n")
@@ -420,7 +433,7 @@ class Record(Remote):
         self.deploy()
 
     def assert_guarded(self, message):
-        error = self.deploy("--prune", "--skip-check", "HERD7036", "--allow-data-change", "other", code=1).err
+        error = self.deploy("--prune", "--skip-check", "db=HERD7036", "--allow-data-change", "other", code=1).err
         self.assertIn(message, error)
         self.assertIn("--allow-data-change rows", error)
         self.assert_no_change()
@@ -478,7 +491,8 @@ class Record(Remote):
         self.write("herd.lock", json.dumps({**self.locked(), "ordinals": {"demo": {"ring": {"ops1": 2, "ops2": 1}}}}))
         self.assertIn("error[HERD7030]", self.deploy(code=1).err)
         self.assert_no_change()
-        self.deploy("--skip-check", "HERD7030")
+        self.assertIn("--skip-check ring=HERD7030", self.deploy("--skip-check", "site=HERD7030", code=1).err)
+        self.deploy("--skip-check", "ring=HERD7030")
 
 
 class Secrets(Remote):

@@ -113,7 +113,7 @@ class Routes(Output):
     def setUp(self):
         super().setUp()
         self.source(more=PROXY)
-        self.deploy("--service-option=--force")  # the fake hosts do not answer for their proxies
+        self.deploy("--skip-route-check=lb")  # the fake hosts do not answer for their proxies
 
     def test_routes_have_the_names_of_the_source(self):
         self.answer("probe", {"kind": "routes", "resource": "lb", "notes": ["path:_:media"]},

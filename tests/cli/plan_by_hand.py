@@ -45,7 +45,7 @@ class ByHand(Shop):
         """Running members listen on the old port until they are replaced, but the gate queries them first."""
         self.edit(("  cpus   = 1\n", "  cpus   = 1\n  ports { client { host_port = 2182 } }\n"))
         todo, = self.by_hand("zookeeper")
-        self.assertTrue(todo.startswith("`herdc deploy --only zookeeper --service-option=--force`"), todo)
+        self.assertTrue(todo.startswith("`herdc deploy --only zookeeper --skip-gate zookeeper`"), todo)
         self.assertIn("port 2182", todo)
         self.assertIn("\n    manual step: `herdc deploy --only", self.herdc("plan").out)
         self.assertIn("<br>**manual step**: `` `herdc deploy --only", self.herdc("plan", "--format=markdown").out)
@@ -156,7 +156,7 @@ class Members(Plan):
             PREPARE, "then core/zookeeper.sh on core3",
             "then core/zookeeper-members.sh on ops1 or ops2",
             "then core/zookeeper.sh on ops1 and ops2, one at a time"])
-        self.assertIn("--only zookeeper --service-option=--init-volume`", " ".join(self.herdc("plan").err.split()))
+        self.assertIn("--only zookeeper --init-volume VOLUME`", " ".join(self.herdc("plan").err.split()))
 
     def test_other_machines_in_another_order(self):
         self.edit(('"ops[1..3]"', '["ops3", "ops1", "ops2"]'))

@@ -42,7 +42,7 @@ cat >variables.yml <<'END'
 ansible_ssh_transfer_method: piped
 herd_launch_host: cow1
 herd_launch_options: { marathon: ["--marathon=http://127.0.0.1:8080"] }
-herd_provision_options: [--monitor, "0"]
+herd_provision_options: { cow1: [--monitor, "0"], cow2: [--monitor, "0"], cow3: [--monitor, "0"] }
 END
 echo password >password
 export ANSIBLE_CONFIG=generated/farm/ansible/ansible.cfg ANSIBLE_VAULT_PASSWORD_FILE=password

@@ -38,7 +38,7 @@ cd "$WORK/project"
 cp "$here/deploy_apps/cluster.herd" "$root/examples/factual/herd.lock" .
 options=(
   --launch-host cow1 --launch-option={marathon,chronos}'=--marathon=http://127.0.0.1:8080'
-  --provision-option={--monitor,0}
+  --provision-option=all={--monitor,0}
 )
 
 keys=''   # typed at the confirmation prompt

@@ -230,10 +230,10 @@ grep -q 'zookeeper is being replaced on ops120' /tmp/out || fail "the lock holde
 "$docker" stop zookeeper >/dev/null
 run_until 0 "$old" || fail "a stopped member was not started: $(cat /tmp/out)"
 code=0
-run_until 0 "$new" --force || code=$?
-((code == 0)) || fail "--force: exit status $code: $(cat /tmp/out)"
+run_until 0 "$new" --skip-gate=zookeeper || code=$?
+((code == 0)) || fail "--skip-gate: exit status $code: $(cat /tmp/out)"
 rm /tmp/lock
-one_container "--force" "$new_memory"
+one_container "--skip-gate" "$new_memory"
 
 # An unmanaged container of the same name is an error. With --adopt it is kept as .pre-herd, wherever the run is killed.
 echo KILL >/tmp/signal

@@ -127,11 +127,11 @@ def case_locked(fixture):
     check(process.returncode == 0 and "/web: healthy" in output, output)
     fixture.control(hang=True)
     fixture.compile(web='labels { tier = "3" }')
-    fixture.launch("--wait", "1", "--no-rollback", "web", code=3)
+    fixture.launch("--wait", "1", "--no-rollback=web", "web", code=3)
     fixture.compile(web='labels { tier = "4" }')
     fixture.requests()
     fixture.control(hang=False)
-    fixture.launch("--force", "web")
+    fixture.launch("--force=web", "web")
     check(any("force=true" in c["path"] for c in fixture.changes()), "--force does not force")
 
 
@@ -140,7 +140,7 @@ def case_never_healthy(fixture):
     fixture.launch()
     fixture.control(fail=True, scale={"/web": 5})
     fixture.compile(web='env { LOG = "debug", BROKEN = "yes" }'.replace('LOG = "debug", ', ""))
-    output = fixture.launch("--wait", "2", "--no-rollback", code=1)
+    output = fixture.launch("--wait", "2", "--no-rollback=web", code=1)
     for words in ("is not healthy after 2 seconds", "unhealthy: connection refused", "Command exited with status 137"):
         check(words in output, f"{words!r} is not in\n{output}")
     fixture.control(fail=False)
@@ -227,10 +227,10 @@ def case_unmanaged(fixture):
     fixture.control(apps={"/db": {"id": "/db", "cmd": "sleep 1"}})
     output = fixture.launch(code=2)
     check("--adopt" in output and not fixture.changes(), output)
-    fixture.launch("--adopt")
+    fixture.launch("--adopt=db")
     check("cmd" not in fixture.app("db"), "not taken over")
     fixture.control(apps={"/web": {"id": "/web", "cmd": "sleep 1", "labels": {"org.herdc.cluster": "shop"}}})
-    check("belongs to cluster shop" in fixture.launch("--adopt", code=2), "another cluster's app is taken over")
+    check("belongs to cluster shop" in fixture.launch("--adopt=web", code=2), "another cluster's app is taken over")
 
 
 def case_electing(fixture):

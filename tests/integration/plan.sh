@@ -16,10 +16,10 @@ for number in 1 2 3; do
   host=ops$number
   mkdir "$WORK/$host"
   # Bypass the gate, because the fake engine cannot run it.
-  commands=("$WORK/0/generated/demo/core/ops-up.sh --force")
+  commands=("$WORK/0/generated/demo/core/ops-up.sh --skip-gate=keeper")
   for ((edit = 1; edit < last; ++edit)); do
     up=$WORK/$edit/generated/demo/core/ops-up.sh
-    commands+=("$up "{--dry-run,'--force --prune'}" --allow-data-change=pages")
+    commands+=("$up "{--dry-run,'--skip-gate=keeper --prune'}" --allow-data-change=pages")
   done
   "$here/machine.sh" --name "$host" --address "10.80.0.$number/24" --work "$WORK" -- \
     "$here/record.sh" "$WORK/$host" "${commands[@]}" &

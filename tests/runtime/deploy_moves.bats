@@ -48,7 +48,7 @@ setup_file() {
 setup() { restore_host incoming; }
 
 @test "nothing starts on a copy before it is open, or on the old one" {
-  refuses 'is unfinished' db --allow-data-change=rows --init-volume --moving
+  refuses 'is unfinished' db --allow-data-change=rows --init-volume=rows --moving
   refuses 'is unfinished' db --test
   refuses 'is not complete' deploy open_volumes '' "$new_data"
 

@@ -171,7 +171,8 @@ check_reload() { # SERVER_LINE ACCEPTS OPTION STATUS
     server ops1 10.0.0.1:81 check          | no  | --wait=1 | 3
     server ops2 10.0.0.2:80 check          | no  | --wait=1 | 3
     server ops1 10.0.0.1:81 check          | yes | --wait=1 | 0
-    server ops1 10.0.0.1:81 check          | no  | --force  | 0
+    server ops1 10.0.0.1:81 check          | no  | --skip-route-check=lb | 0
+    server ops1 10.0.0.1:81 check          | no  | --skip-gate=lb | 3
     server local web:81 check              | no  | --wait=1 | 0
 END
 }

@@ -99,7 +99,7 @@ check_lost_guard() { # VOLUME PREPARATION OPTION STATUS
     directory $disk/data volume=v                  | rm $FAKE/mounts  |               | 2
     directory $disk/data read-only mounted=$disk   | :                |               | 2
     named_volume $disk/data volume=v               | :                |               | 2
-    named_volume $disk/data volume=v               | :                | --init-volume | 0
+    named_volume $disk/data volume=v               | :                | --init-volume=v | 0
 END
 }
 

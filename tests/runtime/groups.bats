@@ -56,7 +56,7 @@ blocking() { echo "blocking_jobs+=($1)" >>"$GENERATED/core/ops-up.d/$1.conf"; }
     write_member a ops1 1; blocking a            |               | 1 | a;*job a did not succeed; the remaining *skipped
     write_member a ops1 1; blocking a            | --status      | 1 | a --status;web --status
     rm -r "$GENERATED/core/ops-up.d"             | --prune       | 2 | *ops-up.d is missing; copy the whole *
-    :                                            | --init-volume | 2 | *--init-volume applies to a single service*
+    :                                            | --start | 2 | *--start applies to a single service*
     :                                            | --help        | 0 | Usage: ops-up.sh *
 END
 }
@@ -89,7 +89,7 @@ running_job() { deploy "$1" --label=org.herdc.job=key && write_file "$state/jobs
     deploy a; deploy b | --remove a        | 0 | ops1 a: removed; data is kept                      | b stranger web
     running_job j      | --remove j        | 3 | *j was not removed: the job is still running       | j stranger web
     gated zk           | --remove zk       | 3 | *=ops2:10.0.0.2 --entrypoint=/gate sha256:1; use * | zk stranger web
-    write_member far ops2 0; deploy far | --prune --force | 0 | web --force;far --leave --force     | far stranger web
+    write_member far ops2 0; deploy far | --prune --skip-gate=far | 0 | web *;far --leave --skip-gate=far | far stranger web
 END
 }
 
@@ -134,7 +134,7 @@ END
   assert_status 3
   [[ -d $state/releases/shop ]]
 
-  run_script core/retire.sh --force
+  run_script core/retire.sh --skip-gate=zk
   assert_output 'ops1: retired; the data is kept'
   assert_containers stranger:running:no:app:1
   assert_called 'systemctl disable --quiet --now nomad.service'

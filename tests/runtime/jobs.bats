@@ -304,6 +304,6 @@ END
   restore_host empty
   write_job manual app:1 "directories() { directory '$HERD_ROOT/srv/files' 0:0 0755 volume=files; }"
   job
-  job --dry-run --init-volume
+  job --dry-run --init-volume=files
   assert_output "its volumes are initialized"
 }

@@ -50,8 +50,9 @@ check_launch() { # HEALTH MEMBERS INSTANCES OPTIONS STATUS CHANGES TEXT
     healthy | "live_count": 5, "recorded_digest": "old" | | | 0 | replace db 5 | instances: 5 live, 2 declared
     healthy | "owner": "shop/staging/ID" | | | 2 | | belongs to cluster shop, environment staging, project ID
     healthy | "live_count": "status[$(log_call scheduler hacked)]" | | | 1 | | has an invalid count
-    healthy | "marker": "" | | | 2 | | use --adopt
-    healthy | "marker": "", "owner": "" | | --adopt | 0 | update in place db 2 | owner: cluster shop
+    healthy | "marker": "" | | | 2 | | use --adopt=db
+    healthy | "marker": "" | | --adopt=other | 2 | | use --adopt=db
+    healthy | "marker": "", "owner": "" | | --adopt=db | 0 | update in place db 2 | owner: cluster shop
 END
 }
 

@@ -27,7 +27,9 @@ check_options() { # WORDS EXPRESSION VALUE
     --status --json              | ${options[mode]} ${HERD_SECRETS-unset}  | describe unset
     --help --unknown             | ${options[mode]}                        | help
     --restart=a=b --adopt=any    | ${options[restart]} ${options[adopt]}   | a=b any
-    --drop-mount=a --force       | ${dropped_mounts[*]} ${options[force]}  | a yes
+    --drop-mount=a --skip-gate=b | ${dropped_mounts[*]} ${skipped_gates[*]} | a b
+    --status --stop              | | snippet.sh: --status and --stop are mutually exclusive
+    --init-volume                | | snippet.sh: --init-volume requires a name, as in --init-volume=NAME
     --exec -- ls --help          | ${options[mode]} ${further_args[*]}     | execute ls --help
     -- ls                        | | snippet.sh: unexpected words after --; see --help
     --restart=                   | | snippet.sh: unknown option --restart=; see --help

@@ -47,7 +47,7 @@ check_gate() { # HOST WORDS RULE OPTION STATUS OPERATIONS CONTAINERS MESSAGE
 @test "the gate decides about a first start" {
   each_row check_gate <<'END'
     empty | web:1 | gate_says data 3 | | 2 | data      | | nothing was changed: ops2 is down
-    empty | web:1 | gate_says join 1 | | 3 | data join | | not started: ops2 is down; use --force to start it anyway
+    empty | web:1 | gate_says join 1 | | 3 | data join | | not started: ops2 is down; use --skip-gate=web to start it
 END
 }
 
@@ -56,7 +56,7 @@ END
   each_row check_gate <<END
     deployed | web:1 | docker stop web  |         | 0 | data       | $old | web: restart
     deployed | web:2 | gate_says take 3 |         | 3 | data take  | $old | update postponed: ops2 is down
-    deployed | web:2 | gate_says take 3 | --force | 0 | data works | $new | bypassing the rolling-update gate (--force)
+    deployed | web:2 | gate_says take 3 | --skip-gate=web | 0 | data works | $new | bypassing the rolling-update gate
     deployed | web:2 | on_docker --nth=1 'stop *' 'signal_script HUP' | | 1 | data take back | $old | interrupted
 END
 }
@@ -126,10 +126,12 @@ check_former_host() { # OPTION STATUS MESSAGE
   gate_says leave 3
   each_row check_former_host <<'END'
             | 3 | still has its container; run core/web.sh --leave
-    --leave | 3 | web was not removed: ops2 is down; use --force to remove it anyway
+    --leave | 3 | web was not removed: ops2 is down; use --skip-gate=web to remove it anyway
 END
 
-  web --leave --force
+  web --leave --skip-gate=other
+  assert_status 3
+  web --leave --skip-gate=web
   assert_status 0
   assert_gate leave
   assert_log 'removed; data is kept'

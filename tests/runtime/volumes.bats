@@ -182,10 +182,11 @@ END
   from=deployed
   each_row check_guard <<'END'
     rm -r "$HERD_ROOT/srv"              | |               | the disk is not mounted or is a different one
-    rm -r "$HERD_ROOT/srv"              | | --init-volume
+    rm -r "$HERD_ROOT/srv"              | | --init-volume=pg
+    rm -r "$HERD_ROOT/srv"              | | --init-volume=other | use --init-volume=pg to start db
     rm -r "$data"                       | |               | of db no longer exists
-    : >"$marker"                        | | --init-volume | is empty or damaged, possibly after a power failure
-    echo shop db ops2 >"$marker"        | | --init-volume | contains data of service db on ops2 in cluster shop
+    : >"$marker"                        | | --init-volume=pg | is empty or damaged, possibly after a power failure
+    echo shop db ops2 >"$marker"        | | --init-volume=pg | contains data of service db on ops2 in cluster shop
     echo shop db ops2 >"$marker"        | | --allow-data-change=pg | contains data of service db on ops2
     echo shop web ops1 >"$marker"       | |               | To hand it over to db, use --allow-data-change=pg
     echo shop web ops1 >"$marker"       | | --allow-data-change=pg

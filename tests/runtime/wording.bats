@@ -16,7 +16,7 @@ check_advice() {
 }
 
 # check_gate_advice MESSAGE FOR_HERDC
-check_gate_advice() { check_advice service/gate "adapt_gate_advice <<<'$1'" "$1" "$2"; }
+check_gate_advice() { check_advice service/gate "adapt_gate_advice zk <<<'$1'" "$1" "$2"; }
 
 # refute_in_runtime REGEX [EXCEPTIONS]: no string in a module may match.
 refute_in_runtime() {
@@ -30,18 +30,18 @@ refute_in_runtime() {
   each_row check_advice <<'END'
     common/messages | set_script_name web.sh; log_error x | web.sh: x             | web: x
     common/messages | echo "$run_again"                   | run this script again | repeat the command
-    common/messages | echo "$service_option--force"       | --force               | --service-option=--force
+    common/messages | service_option db --skip-test       | --skip-test           | --service-option db=--skip-test
     launcher/engine | describe_engine x X c; launch_option --force | --force      | --launch-option x=--force
 END
   each_row check_gate_advice <<'END'
     busy; run core/zk-members.sh again | busy
-    busy; use --break-lock             | busy; if that host is permanently lost, pass --service-option=--force
+    busy; use --break-lock             | busy; if that host is permanently lost, pass --skip-gate=zk
     busy; try again later              | busy; try again later
 END
 }
 
 @test "no message recommends a script or one of its options to every caller" {
-  local of_herdc='use --(adopt|allow-data-change|discard-changes)|--service-option'
+  local of_herdc='use --(adopt|allow-data-change|discard-changes)|--skip-(gate|route-check)='
   local never_with_herdc='use --project|on the build host'
   refute_in_runtime 'script again|\b(use|pass) --[a-z]|\brun [^ ]*\.sh\b' \
     "advice |run_again=|$of_herdc|$never_with_herdc|build.sh --bundle"

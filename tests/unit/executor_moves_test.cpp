@@ -102,7 +102,7 @@ TEST_CASE("a move that is ambiguous or incomplete is refused") {
   }
   SECTION("the service was stopped on request") {
     shop.report_container("h1", "db").is_kept_stopped = true;
-    CHECK_THAT(shop.refusals(), ContainsSubstring("pass `--start`"));
+    CHECK_THAT(shop.refusals(), ContainsSubstring("pass `--start db`"));
   }
   SECTION("the service has a gate") {
     shop.service("db").is_gated = true;

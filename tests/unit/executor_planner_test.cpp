@@ -160,9 +160,9 @@ TEST_CASE("a service does not lose its data unless an option names the volume") 
       record.data["db"]["retired"] = {"rows"};
     }
   }
-  shop.scope.changeable_volumes = {"other"};
+  shop.scope.overrides.changeable_volumes = {"other"};
   CHECK_THAT(refusals_of(shop, record), ContainsSubstring("--allow-data-change rows"));
-  shop.scope.changeable_volumes = {"rows"};
+  shop.scope.overrides.changeable_volumes = {"rows"};
   CHECK(refusals_of(shop, record) == "");
 }
 

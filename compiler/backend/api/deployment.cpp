@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/start_order.h"
@@ -154,6 +155,7 @@ class DeploymentBuilder {
     const model::ServiceView view(model_[id]);
     auto& service = result_.services.emplace_back(Deployment::Service{view->name});
     service.id = id;
+    service.subjects = model::subjects_of(model_, *view);
     for (const auto host : view.on()) service.hosts.push_back(model_.hosts[*host].name);
     // The configuration of a `proxy` belongs to that block, and that of another server to the service's name.
     Deployment::Names owners = {fmt::format("{} {}", model::keyword_of(model_, *view), view->path)};

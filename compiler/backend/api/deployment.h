@@ -117,6 +117,7 @@ struct Deployment {
     std::vector<Port> ports = {};  ///< those that all of these hosts may connect to
     std::map<std::string, std::vector<Mount>> mounts = {};  ///< by host
     Names restores = {};                                    ///< the volumes that this job fills from a backup
+    std::vector<std::string> subjects = {};                 ///< see `model::subjects_of`
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }

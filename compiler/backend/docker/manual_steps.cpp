@@ -96,8 +96,8 @@ void add_gate_bypass(const backend::Transition& transition, model::ServiceView s
   for (const auto port : declared_port_numbers(service)) {
     if (!old_ports.contains(port) && gate_connects_to(after, service, port)) {
       planned.manual_steps.push_back(
-          fmt::format("`herdc deploy --only {} --service-option=--force`: the gate connects to "
-                      "port {}, on which a member listens only after it is replaced",
+          fmt::format("`herdc deploy --only {0} --skip-gate {0}`: the gate connects to "
+                      "port {1}, on which a member listens only after it is replaced",
                       planned.name, port));
     }
   }

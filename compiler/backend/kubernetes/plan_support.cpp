@@ -4,6 +4,7 @@
 
 #include "compiler/backend/kubernetes/backend.h"
 #include "compiler/backend/kubernetes/builder.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/model_diff.h"
 
@@ -142,6 +143,7 @@ void check_claim_changes(const backend::PlanContext& context) {
     }
     const model::AppView app(*topology::find_by_name(context.after.model, BlockType::app, planned.name));
     context.sink.report(catalog::claim_template_changed, app.mounts().span(), app->path)
+        .with_subjects(model::subjects_of(context.after.model, *app))
         .with_hint(
             fmt::format("revert the change, or resize the claims and run `kubectl delete statefulset {} "
                         "--cascade=orphan` before you deploy",

@@ -9,6 +9,7 @@
 #include "compiler/backend/marathon/app_builder.h"
 #include "compiler/backend/marathon/backend.h"
 #include "compiler/backend/marathon/launch_script.h"
+#include "compiler/model/instances.h"
 #include "compiler/model/schedulers.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/engines/marathons.h"
@@ -219,9 +220,9 @@ void check_persistent_volumes(const backend::PlanContext& context) {
       for (const auto& change : planned.changes) {
         if (change.refused) names.push_back(change.name);
       }
-      context.sink
-          .report(catalog::reserved_resource_changed, find_app(context.after, planned)->span, planned.name,
-                  enumerate(names))
+      const auto app = find_app(context.after, planned);
+      context.sink.report(catalog::reserved_resource_changed, app->span, planned.name, enumerate(names))
+          .with_subjects(model::subjects_of(context.after.model, *app))
           .with_hint(
               "revert the change, or declare a second app, move the data to it, and then remove this one");
     } else if (is_app_change(planned, backend::Action::remove)) {

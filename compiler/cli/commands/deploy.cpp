@@ -253,7 +253,6 @@ class DeployCommand {
   }
 
   int roll_out(const deploy::HistoryEntry& entry, const deploy::Names& private_files = {}) {
-    const auto& skipped = options_.remote.skipped_checks;
     const deploy::CheckoutRequest request{
         .identities = identities_,
         .entry = entry,
@@ -262,7 +261,6 @@ class DeployCommand {
         .ask = [this](const std::string& question) { return confirm(question); },
         .suppliers = builds_.suppliers(),
         .builds = builds_.signed_lines(),
-        .skipped_checks = {skipped.begin(), skipped.end()},
         .private_files = private_files};
     return Remote::exit_status(
         deploy::deploy_checkout(checkout_, remote_.hosts(secrets_), request, remote_.emit, environment_));

@@ -111,8 +111,7 @@ Result<Maintenance> describe_maintenance(Maintenance::Kind kind, const std::vect
 int run_restart(const Options& options, Environment& environment) {
   auto restart = options;
   restart.remote.only = {options.remote.service};
-  // With the token, a step that is repeated restarts its container only once.
-  restart.remote.service_options.push_back("--restart=" + platform::random_hex(16));
+  restart.remote.restart_id = platform::random_hex(16);
   return maintain(Maintenance::Kind::restart, {}, restart, environment);
 }
 
@@ -125,7 +124,7 @@ int run_stop(const Options& options, Environment& environment) {
 int run_start(const Options& options, Environment& environment) {
   auto start = options;
   start.remote.only = {options.remote.service};
-  start.remote.service_options.emplace_back("--start");
+  start.remote.started_services = {options.remote.service};
   return maintain(Maintenance::Kind::start, {}, start, environment);
 }
 

@@ -14,7 +14,6 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                       .cluster = checkout.cluster(),
                       .sources = sources,
                       .limits = settings.compile.limits,
-                      .skipped_checks = given.skipped_checks,
                       .style = {.root = checkout.compiled().root}};
 
   const LocalHistory local(hosts.scope.cluster, environment);

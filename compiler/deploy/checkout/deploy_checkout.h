@@ -11,9 +11,8 @@ struct CheckoutRequest {
   std::function<bool()> confirm;                         ///< see `Request`
   std::function<bool(const std::string& question)> ask;  ///< see `Request`
   ImageSuppliers suppliers;
-  std::string builds;         ///< see `Request`
-  Names skipped_checks = {};  ///< see `Target`
-  Names private_files = {};   ///< further files that count as private, although git does not ignore them
+  std::string builds;        ///< see `Request`
+  Names private_files = {};  ///< further files that count as private, although git does not ignore them
 };
 
 /// Deploys the last compilation of a checkout, and keeps its sources on this machine for a rollback. Returns

@@ -287,9 +287,10 @@ Words HostClient::probe_entries(ProbeMode mode) const {
   auto entries = word_if(mode == ProbeMode::checks, "--checks");
   entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--dry-run"}));
   for (const auto* service : scope.services_on(name())) {
-    entries.push_back(probe_entry(
-        "service", service->name,
-        concat({{script_path(*service), option}, hosts_.service_options(), hosts_.moving_options(name())})));
+    entries.push_back(probe_entry("service", service->name,
+                                  concat({{script_path(*service), option},
+                                          hosts_.service_options(service->name, name()),
+                                          hosts_.moving_options(name())})));
     if (mode == ProbeMode::plan && std::ranges::count(service->files, members_path(*service)) > 0) {
       entries.push_back(probe_entry("members", service->name, {members_path(*service), option}));
     }
@@ -405,15 +406,16 @@ Answer HostClient::retire() const {
 // --- Images ---
 
 PullAnswer HostClient::pull(const std::vector<const Service*>& services) const {
-  Words names;
+  Words words;
   Names secrets;
   for (const auto* service : services) {
-    names.push_back(service->name);
+    words = concat({words,
+                    {service->name},
+                    hosts_.service_options(service->name, name()),
+                    hosts_.moving_options(name())});
     secrets.insert(service->secrets.begin(), service->secrets.end());
   }
-  const auto answer =
-      in_release("pull", concat({names, hosts_.service_options(), hosts_.moving_options(name())}),
-                 hosts_.secret_files(secrets));
+  const auto answer = in_release("pull", words, hosts_.secret_files(secrets));
   PullAnswer pulled{answer};
   for (const auto* image : answer.report.all<ImageReport>()) pulled.missing[image->resource] = image->summary;
   return pulled;
@@ -455,7 +457,7 @@ Answer HostClient::remove_old_images() const {
 Words HostClient::update_options(const Service& service) const {
   // The gate's wait is short, because the next round repeats a step that it refuses.
   return concat({{fmt::format("--wait={}", hosts_.settings.wait_seconds), "--gate-wait=2"},
-                 hosts_.service_options(),
+                 hosts_.service_options(service.name, name()),
                  script_options_,
                  word_if(service.is_ensemble, "--require-peers")});
 }
@@ -512,12 +514,12 @@ Answer HostClient::keep_stopped(const Service& service) const {
 }
 
 Answer HostClient::stop_service(const std::string& service) const {
-  return in_release("stop", {host_.group, service});
+  return in_release("stop", concat({{host_.group, service}, hosts_.gate_option(service)}));
 }
 
 Answer HostClient::start_stopped(const std::string& service) const {
   const auto wait = fmt::format("--wait={}", hosts_.settings.wait_seconds);
-  return in_release("run_deployed", concat({{service, wait}, hosts_.service_options()}));
+  return in_release("run_deployed", concat({{service, wait}, hosts_.service_options(service, name())}));
 }
 
 Answer HostClient::withdraw(const Service& service) const {
@@ -525,7 +527,7 @@ Answer HostClient::withdraw(const Service& service) const {
 }
 
 Answer HostClient::remove_service(const std::string& service) const {
-  return in_release("remove", {host_.group, service});
+  return in_release("remove", concat({{host_.group, service}, hosts_.gate_option(service)}));
 }
 
 Answer HostClient::end_adoptions(AdoptionEnd end) const {

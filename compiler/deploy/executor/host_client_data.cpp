@@ -53,7 +53,7 @@ struct TransferLog {
 TextAnswer HostClient::receive(const DataMove::Volume& volume) const {
   const Script script{*volume.service};
   const auto words = concat({{"core/" + script.service.name + ".sh", "--receive=" + volume.target},
-                             hosts_.service_options(),
+                             hosts_.service_options(script.service.name, name()),
                              hosts_.moving_options(name())});
   const auto answer = in_release("run", words, secrets_for(script));
   if (const auto* line = answer.report.find<VolumeReport>()) return {answer, line->storage};
@@ -124,7 +124,7 @@ Answer HostClient::test_service(const Service& service) const {
 }
 
 Answer HostClient::discard_test(const Service& service) const {
-  return run_script({service}, {"--end-surge", "--force"});
+  return run_script({service}, {"--end-surge", "--kill"});
 }
 
 Answer HostClient::open_volumes(const DataMove& move) const {

@@ -157,10 +157,37 @@ Words Hosts::take_over_option(const std::string& host) const {
   return scope.take_over.contains(host) ? Words{"--take-over"} : Words{};
 }
 
-Words Hosts::service_options() const {
-  auto options = settings.service_options;
+Words Hosts::gate_option(const std::string& service) const {
+  return scope.is_among(service, scope.overrides.skipped_gates) ? Words{"--skip-gate=" + service} : Words{};
+}
+
+Words Hosts::service_options(const std::string& service, const std::string& host) const {
+  const auto& overrides = scope.overrides;
+  auto options = gate_option(service);
+  for (const auto& [name, words] : settings.service_options) {
+    if (scope.is_among(service, {name})) options = concat({options, words});
+  }
+  if (scope.is_among(service, overrides.started_services)) options.emplace_back("--start");
+  if (overrides.skipped_route_checks.contains(service)) options.push_back("--skip-route-check=" + service);
   if (settings.adopts) options.emplace_back("--adopt=any");
-  for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
+
+  // A script ignores the volumes and the containers of others. Only it knows its anonymous and former
+  // volumes.
+  for (const auto& name : overrides.discarded_containers) options.push_back("--discard-changes=" + name);
+  for (const auto& volume : overrides.changeable_volumes) options.push_back("--allow-data-change=" + volume);
+  for (const auto& volume : overrides.empty_volumes) options.push_back("--init-volume=" + volume);
+
+  const auto* declared = scope.cluster.find_service(service);
+  if (declared == nullptr) return options;
+  // A script has no name for a volume that it only reads.
+  for (const auto& mount : mounts_on(*declared, host)) {
+    if (overrides.empty_volumes.contains(mount.volume)) options.push_back("--init-volume=" + mount.storage);
+  }
+  // The scripts repeat this check, because only they can compare the values of secrets.
+  if (overrides.skips_check(catalog::init_variable_changed.code, declared->subjects)) {
+    options.emplace_back("--allow-init-change");
+  }
+  if (!settings.restart_id.empty() && !declared->job) options.push_back("--restart=" + settings.restart_id);
   return options;
 }
 
@@ -181,7 +208,9 @@ Words Hosts::moving_options(const std::string& host) const {
 
 Words Hosts::provision_command(const std::string& name) const {
   const auto& host = hosts_.at(name);
-  const auto command = concat({{"slaves/" + host.group + "/provision.sh"}, settings.provision_options});
+  const auto options = settings.provision_options.find(name);
+  const auto command = concat({{"slaves/" + host.group + "/provision.sh"},
+                               options == settings.provision_options.end() ? Words{} : options->second});
   if (host.is_agent && scope.includes(host.group)) return command;
   Words apps;  // only their secrets are installed
   for (const auto* entry : scope.agent_secrets_on(host)) apps.insert(apps.end(), {"--app", entry->app});
@@ -199,7 +228,9 @@ Words Hosts::launcher_words(const Deployment::Launcher& launcher) const {
 
 Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& arguments) const {
   Words options;
-  for (const auto& volume : scope.changeable_volumes) options.push_back("--allow-data-change=" + volume);
+  for (const auto& volume : scope.overrides.changeable_volumes) {
+    options.push_back("--allow-data-change=" + volume);
+  }
   return concat({launcher_words(launcher), options, take_over_option(scope.host_of(launcher)), arguments,
                  scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
 }

@@ -17,10 +17,13 @@ struct Settings {
   int wait_seconds = 120;     ///< the time that a service may take to become healthy
   bool break_lock = false;
   bool adopts = false;  ///< whether services replace the unmanaged containers that they name
-  Words service_options = {}, provision_options = {};
-  std::map<std::string, Words> launch_options = {};  ///< by engine
-  std::optional<int> launch_wait_seconds = {};       ///< overrides the launchers' own time limits
-  std::optional<int> timeout_seconds = {};           ///< overrides the deadline of every answer
+  std::string restart_id =
+      {};  ///< of `herdc restart`; with it, a repeated step restarts its container only once
+  std::map<std::string, Words> service_options = {};    ///< by service
+  std::map<std::string, Words> provision_options = {};  ///< by host
+  std::map<std::string, Words> launch_options = {};     ///< by engine
+  std::optional<int> launch_wait_seconds = {};          ///< overrides the launchers' own time limits
+  std::optional<int> timeout_seconds = {};              ///< overrides the deadline of every answer
 };
 
 /// The hosts of one command, and the files and secrets that each may receive. `HostClient` calls their
@@ -85,8 +88,10 @@ class Hosts {
 
   /// Returns "--take-over" if the user has passed it for this host, and otherwise nothing.
   Words take_over_option(const std::string& host) const;
-  /// Returns the user's options for each core/SERVICE.sh.
-  Words service_options() const;
+  /// Returns the option that bypasses the gate of a service if the user has passed it, and otherwise nothing.
+  Words gate_option(const std::string& service) const;
+  /// Returns the options of core/SERVICE.sh for the overrides that apply to it. It need not be declared.
+  Words service_options(const std::string& service, const std::string& host) const;
   /// Returns the options with which those scripts accept the volumes that the scope moves or restores.
   Words moving_options(const std::string& host) const;
   /// Returns the call of provision.sh, or nothing if the scope has no work for it on this host.

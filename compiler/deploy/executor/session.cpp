@@ -131,7 +131,10 @@ class Session {
   /// Deploys to one host, under the lock of this session. The host has kept its record, which is up to date.
   /// It is still drained, so this session checks the routes later.
   bool redeploy(const std::string& host) {
-    const Scope scope{.cluster = hosts_.scope.cluster, .hosts = {host}, .locked = hosts_.scope.hosts};
+    const Scope scope{.cluster = hosts_.scope.cluster,
+                      .hosts = {host},
+                      .overrides = hosts_.scope.overrides,
+                      .locked = hosts_.scope.hosts};
     const Hosts hosts(hosts_, scope);
     auto identities = identify_hosts(hosts, emit_);
     if (!identities) return false;

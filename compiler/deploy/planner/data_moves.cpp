@@ -174,7 +174,7 @@ class MoveFinder {
   /// Returns whether --allow-data-change names a volume, and neither --move nor --restore does.
   bool is_left_behind(const DataMove::Volume& volume) const {
     const auto is_named = [&](const std::string& name) { return has_name(volume, name); };
-    return std::ranges::any_of(scope_.changeable_volumes, is_named) &&
+    return std::ranges::any_of(scope_.overrides.changeable_volumes, is_named) &&
            std::ranges::none_of(scope_.moved_volumes, is_named) &&
            std::ranges::none_of(scope_.restored_volumes, is_named);
   }
@@ -307,8 +307,9 @@ class MoveFinder {
 
     for (const auto& stopped : move.stopped) {
       const auto* container = draft_.find<ContainerReport>(move.from, stopped);
-      if (container != nullptr && container->is_kept_stopped && !scope_.starts_stopped) {
-        refuse(stopped + " was stopped on request, and a move starts it; pass `--start`");
+      if (container != nullptr && container->is_kept_stopped &&
+          !scope_.is_among(stopped, scope_.overrides.started_services)) {
+        refuse(fmt::format("{0} was stopped on request, and a move starts it; pass `--start {0}`", stopped));
       }
     }
 

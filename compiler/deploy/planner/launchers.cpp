@@ -139,7 +139,9 @@ class LauncherPlanner {
     const bool has_started = std::ranges::any_of(
         draft_.reports.at(host).workloads_on(to.name),
         [&](const auto* line) { return line->resource == name && line->action != Report::Action::add; });
-    if (stops || !has_started) {
+    const bool is_accepted =
+        draft_.scope.overrides.skips_check(catalog::data_stays_on_scheduler.code, {name});
+    if ((stops || !has_started) && !is_accepted) {
       draft_.guard_data("", to.workloads.at(name).volumes,
                         fmt::format("{} would run on {} without its data on {}", name, to.name, from.name));
     }

@@ -155,7 +155,8 @@ class OldCopyPlanner {
     const auto& name = line.resource;
     const auto* move = find_move(copy, &DataMove::to, &DataMove::Volume::storage);
     const bool has_source = move != nullptr && !move->is_restore();
-    if (scope_.deleted_copies.contains(name) && (has_source || scope_.changeable_volumes.contains(name))) {
+    if (scope_.deleted_copies.contains(name) &&
+        (has_source || scope_.overrides.changeable_volumes.contains(name))) {
       return add_deletion(copy.host, name, {.storage = line.storage, .makes_room = true});
     }
 

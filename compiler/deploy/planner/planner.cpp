@@ -375,9 +375,11 @@ void run_plan_checks(const Target& target, Draft& draft) {
   for (const auto& [name, hosts] : hosts_by_name(draft.scope)) {
     if (draft.scope.includes(name) && is_selected(draft.scope, hosts)) deployed.insert(name);
   }
-  auto accounted = draft.scope.changeable_volumes;
-  for (const auto& [host, volumes] : draft.moved) accounted.insert(volumes.begin(), volumes.end());
-  std::ranges::move(check_against_record(draft.record, target, deployed, accounted),
+  auto overrides = draft.scope.overrides;
+  for (const auto& [host, volumes] : draft.moved) {
+    overrides.changeable_volumes.insert(volumes.begin(), volumes.end());
+  }
+  std::ranges::move(check_against_record(draft.record, target, deployed, overrides),
                     std::back_inserter(draft.plan.findings));
   if (draft.plan.refusals.empty() && std::ranges::any_of(draft.plan.findings, &Finding::is_error)) {
     draft.plan.refusals.emplace_back("the change from the deployed version fails the checks of `herdc plan`");
@@ -471,7 +473,7 @@ void Draft::refuse(std::string reason) {
 
 void Draft::guard_data(const std::string& host, Names volumes, const std::string& problem, Remedy remedy) {
   std::erase_if(volumes, [&](const auto& volume) { return moved[host].contains(volume); });
-  if (std::ranges::includes(scope.changeable_volumes, volumes)) return;
+  if (std::ranges::includes(scope.overrides.changeable_volumes, volumes)) return;
   const auto names = fmt::format("{}", fmt::join(volumes, ","));
   std::string advice;
   if (remedy == Remedy::move) {

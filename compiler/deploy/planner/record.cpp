@@ -97,17 +97,19 @@ Result<pipeline::Compilation> compile_deployed(const pipeline::Inputs& inputs) {
   }
 }
 
-void add_findings(const DiagnosticSink& sink, const pipeline::Compilation& compilation, const Target& target,
-                  std::vector<Finding>& findings) {
+void add_findings(DiagnosticSink& sink, const pipeline::Compilation& compilation, const Target& target,
+                  const Overrides& overrides, std::vector<Finding>& findings) {
+  // This comes first, because `present` may merge the diagnostics of several services. HERD7036 has no
+  // subject.
+  for (auto& found : sink.take_since(0)) {
+    if (!overrides.skips_check(found.code, found.subjects)) sink.add(std::move(found));
+  }
   for (auto& found : pipeline::present(sink, compilation)) {
     // The planner hands a port over, or refuses the deployment.
     if (found.code.number == catalog::port_still_in_use.code.number) continue;
-    const auto code = code_text(found.code);
-    const bool is_about_data = found.code.number == catalog::data_left_behind.code.number ||
-                               found.code.number == catalog::data_stays_on_scheduler.code.number;
-    if (!is_about_data && target.skipped_checks.contains(code)) continue;
-    if (!is_about_data && is_error(found.code.severity)) {
-      found.with_hint(fmt::format("to deploy anyway, pass `--skip-check {}`", code));
+    if (is_error(found.code.severity) && !found.subjects.empty()) {
+      found.with_hint(fmt::format("to deploy anyway, pass `--skip-check {}={}`", found.subjects.front(),
+                                  code_text(found.code)));
     }
     Finding finding{diagnostics::render_text(found, compilation.sources, target.style),
                     is_error(found.code.severity)};
@@ -116,7 +118,7 @@ void add_findings(const DiagnosticSink& sink, const pipeline::Compilation& compi
 }
 
 Status check_version(const Record::Version& version, const Target& target, const Names& deployed,
-                     const Names& changeable_volumes, std::vector<Finding>& findings) {
+                     const Overrides& overrides, std::vector<Finding>& findings) {
   const auto& sources = version.sources;
   const auto files = open_sources(sources);
   auto old =
@@ -139,9 +141,9 @@ Status check_version(const Record::Version& version, const Target& target, const
   };
   DiagnosticSink sink, old_sink;
   diff::plan_cluster(revision(*cluster, old->sources), revision(target.cluster, target.compilation.sources),
-                     {includes, changeable_volumes}, sink, old_sink);
-  add_findings(sink, target.compilation, target, findings);
-  add_findings(old_sink, *old, target, findings);
+                     {includes, overrides.changeable_volumes}, sink, old_sink);
+  add_findings(sink, target.compilation, target, overrides, findings);
+  add_findings(old_sink, *old, target, overrides, findings);
   return success();
 }
 
@@ -320,7 +322,7 @@ Record merge_records(const std::vector<Record>& records) {
 }
 
 std::vector<Finding> check_against_record(const Record& record, const Target& target, const Names& deployed,
-                                          const Names& changeable_volumes) {
+                                          const Overrides& overrides) {
   std::vector<Finding> findings;
   auto new_names = deployed;  // each may be the successor of anything
   for (const auto& version : record.versions) {
@@ -329,8 +331,7 @@ std::vector<Finding> check_against_record(const Record& record, const Target& ta
   for (auto version : record.versions) {
     if (version.sources == target.sources) continue;
     version.names.insert(new_names.begin(), new_names.end());
-    if (const auto checked = check_version(version, target, deployed, changeable_volumes, findings);
-        !checked) {
+    if (const auto checked = check_version(version, target, deployed, overrides, findings); !checked) {
       findings.push_back(
           {"warning: the checks of `herdc plan` were skipped, because the deployed version does not "
            "compile: " +

@@ -113,7 +113,6 @@ struct Target {
   const pipeline::Cluster& cluster;
   const Sources& sources;
   Limits limits = {};
-  Names skipped_checks = {};  ///< codes such as "HERD7031"; they do not apply to the checks of data
   diagnostics::TextStyle style = {};
 };
 
@@ -129,6 +128,6 @@ struct Finding {
 /// errors only about the `deployed` names that have that version. A version that does not compile is a
 /// warning.
 std::vector<Finding> check_against_record(const Record& record, const Target& target, const Names& deployed,
-                                          const Names& changeable_volumes);
+                                          const Overrides& overrides);
 
 }  // namespace herdc::deploy

@@ -102,11 +102,19 @@ bool Scope::is_limited() const {
          });
 }
 
+bool Overrides::skips_check(const diagnostics::Code& code, const std::vector<std::string>& subjects) const {
+  return std::ranges::any_of(
+      subjects, [&](const auto& name) { return skipped_checks.contains({name, code_text(code)}); });
+}
+
+bool Scope::is_among(const std::string& service, const Names& names) const {
+  const auto* declared = cluster.find_service(service);
+  return names.contains(service) || (declared != nullptr && names.contains(declared->declared_name()));
+}
+
 bool Scope::includes(const std::string& name) const {
   if (cluster.unpinned.contains(name)) return false;
-  if (only.empty() || only.contains(name)) return true;
-  const auto* service = cluster.find_service(name);
-  return (service != nullptr && only.contains(service->declared_name())) ||
+  return only.empty() || is_among(name, only) ||
          std::ranges::any_of(waiting_for(cluster, name),
                              [&](const auto& later) { return only.contains(later); });
 }

@@ -10,23 +10,38 @@ namespace herdc::deploy {
 using backend::Deployment;
 using Names = Deployment::Names;
 
+/// The safeguards that the user has turned off. Each member names what it applies to.
+struct Overrides {
+  Names empty_volumes = {};                                           ///< --init-volume
+  Names changeable_volumes = {};                                      ///< --allow-data-change
+  Names skipped_gates = {};                                           ///< --skip-gate
+  Names skipped_route_checks = {};                                    ///< --skip-route-check
+  Names started_services = {};                                        ///< --start
+  Names discarded_containers = {};                                    ///< --discard-changes
+  std::set<std::pair<std::string, std::string>> skipped_checks = {};  ///< --skip-check: names and codes
+
+  /// Returns whether a check of `herdc plan` is skipped for one of `subjects`; see `model::subjects_of`.
+  bool skips_check(const diagnostics::Code& code, const std::vector<std::string>& subjects) const;
+};
+
 /// The part of a cluster that one command covers, and what the user has permitted there.
 struct Scope {
   const Deployment& cluster;
-  Names hosts;                    ///< see `select_hosts`
-  Names only = {};                ///< --only; empty selects everything
-  bool prune = false;             ///< --prune
-  Names changeable_volumes = {};  ///< --allow-data-change
-  Names take_over = {};           ///< the hosts of --take-over
-  Names moved_volumes = {};       ///< --move
-  Names restored_volumes = {};    ///< --restore
-  Names deleted_copies = {};      ///< --delete-old-copy
-  bool starts_stopped = false;    ///< --start
+  Names hosts;         ///< see `select_hosts`
+  Names only = {};     ///< --only; empty selects everything
+  bool prune = false;  ///< --prune
+  Overrides overrides = {};
+  Names take_over = {};         ///< the hosts of --take-over
+  Names moved_volumes = {};     ///< --move
+  Names restored_volumes = {};  ///< --restore
+  Names deleted_copies = {};    ///< --delete-old-copy
   Names absent = {};  ///< the selected hosts that have left `hosts`, because they are down or fully retired
   Names locked = {};  ///< the hosts that the command has locked, if that has a wider scope than this one
 
   /// Returns a service that the cluster is known to have, such as the proxy of a route.
   const Deployment::Service& service(const std::string& name) const;
+  /// Returns whether `names` has a service, or the one of which it is a replica. It need not be declared.
+  bool is_among(const std::string& service, const Names& names) const;
   /// Returns whether some hosts are left out.
   bool is_limited() const;
   /// Returns whether a service, job, agent pool or app is deployed. `only` implies replicas, and the jobs

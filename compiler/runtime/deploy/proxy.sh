@@ -28,7 +28,7 @@ print_excluded_hosts() {
 # accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
   local proxy=$1 config=$2 backend targets route
-  local hint='to reload anyway, pass --service-option=--force'
+  local hint="to reload anyway, pass --skip-route-check=$proxy"
   is_running_now "$proxy" || return 0
   while read -r backend targets; do
     if [[ -z $(print_listening "$targets") ]]; then

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
-import common/apt common/capture common/files common/messages common/paths common/report
+import common/apt common/capture common/files common/lists common/messages common/paths common/report
 import deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
@@ -28,7 +28,7 @@ update_service() {
   local release=$1 name=$2 deployed status=0
   admit "$name"
   protect_releases
-  if [[ -f $release/haproxy/$name.cfg && " ${*:3} " != *' --force '* ]]; then
+  if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi
   deployed=$(readlink -- "$releases/services/$name") || deployed=$release
@@ -103,7 +103,7 @@ report_member() {
   run_script "$deployed" "core/$name.sh" --status
 }
 
-# stop_service RELEASE GROUP SERVICE: frees the ports and the volumes of a service that is going to be removed.
+# stop_service RELEASE GROUP SERVICE [OPTION...]: frees the ports and the volumes of a service that will be removed.
 # run_deployed can start it again. Only its gate may stop a member of an ensemble, so that one is removed at once.
 stop_service() {
   local name=$3
@@ -140,30 +140,37 @@ stop_for_good() {
   { change_container update --restart=no "$1" && change_container stop "$1"; } || die "$failed" "failed to stop $1"
 }
 
-# remove_service RELEASE GROUP SERVICE
+# remove_service RELEASE GROUP SERVICE [OPTION...]
 remove_service() {
   local release=$1 script=core/$2-up.sh name=$3
   if [[ ! -e $release/$script ]]; then
     script=core/herd.retire.sh
   fi
-  run_script "$release" "$script" --remove "$name"
+  run_script "$release" "$script" --remove "$name" "${@:4}"
   rm -f -- "$releases"/{services,former}/"$name"
 }
 
-# pull_for_services RELEASE SERVICE... [OPTION...]: fetches their images, and then repeats the dry run of each database
-# with the OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
+# pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
+# database with its OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
 pull_for_services() {
-  local release=$1 name
-  local -a names=()
+  local release=$1 name word
+  local -a names=() words
   shift
-  while [[ $# != 0 && $1 != -* ]]; do
-    names+=("$1")
-    shift
+  for word in "$@"; do
+    if [[ $word != -* ]]; then
+      names+=("$word")
+    fi
   done
   pull_once_each "$release" "${names[@]}" || return
   for name in "${names[@]}"; do
+    shift
+    words=()
+    while [[ ${1-} == -* ]]; do
+      words+=("$1")
+      shift
+    done
     if grep -q '^data_versions+=' -- "$release/core/$name.sh"; then
-      run_script "$release" "core/$name.sh" --dry-run "$@" || return
+      run_script "$release" "core/$name.sh" --dry-run "${words[@]}" || return
     fi
   done
 }

@@ -36,7 +36,8 @@ Options:
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
   --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
-  --force         Bypass the rolling-update gates, for example when the other members are permanently lost
+  --skip-gate=SERVICE
+                  Bypass the gate of that service, for example when the other members are permanently lost
   --watch=UNIT    For systemd: keep running, and start each container as soon as its disk is mounted
   --shutdown      For systemd: if the host is shutting down, stop the containers in reverse start order
   --help          Show this help and exit
@@ -65,7 +66,7 @@ group_main() {
         orphan_task=prune only=$2
         shift
         ;;
-      --init-volume | --stop | --receive=* | --test)
+      --allow-init-change | --drop-mount=* | --start | --stop | --receive=* | --test)
         die "$could_not_run" "$1 applies to a single service; pass it to the script of that service"
         ;;
       *) passed+=("$1") ;;

@@ -65,7 +65,7 @@ leave_through_script() {
   case ${options[mode]}:$1 in
     status:*) words=(--status) ;;
     plan:* | describe:*) words=(--dry-run) ;;
-    up:prune) words=(--leave ${options[force]:+--force}) ;;
+    up:prune) words=(--leave "${skipped_gates[@]/#/--skip-gate=}") ;;
   esac
   if [[ -n $report_fd && ${options[mode]} == up ]]; then
     HERD_HOST=$host "$script" "${words[@]}" --json >&"$report_fd"

@@ -6,7 +6,7 @@ import encryption/files encryption/stages service/options
 
 retire_usage() {
   cat <<END
-Usage: $script_name [--dry-run] [--json] [--force] [--remove NAME]
+Usage: $script_name [--dry-run] [--json] [--skip-gate=SERVICE] [--remove NAME]
 
 Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers and those that they have
 adopted, its secrets, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's packages. The
@@ -16,7 +16,8 @@ Options:
   --dry-run      Show what would be done
   --json         Print reports as JSON, and the log on the standard error
   --remove NAME  Remove only the containers of that service
-  --force        Remove a member of an ensemble although its rolling-update gate objects
+  --skip-gate=SERVICE
+                 Remove a member of that ensemble although its rolling-update gate objects
   --help         Show this help and exit
 
 Exit status: 0 success, 1 failure, 2 could not run, 3 an ensemble still needs this host.

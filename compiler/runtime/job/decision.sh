@@ -52,6 +52,17 @@ decide_job() {
   fi
 }
 
+# Tests whether --init-volume names one of the job's volumes.
+has_given_up_volume() {
+  local storage
+  for storage in "${volume_storage[@]}"; do
+    if is_given_up "$storage"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
 find_job_changes() {
   compare_descriptions "$(<"$job_directory/definition")" "$job_description"
   # `docker system prune --all` removes the image of a job that is not running. A new image is a change already.
@@ -61,7 +72,7 @@ find_job_changes() {
   find_input_changes || true
   find_timer_changes
   find_access_drift
-  if [[ -n ${options[init_volume]} ]] && ((${#volume_storage[@]} > 0)); then
+  if has_given_up_volume; then
     add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
   fi
   if [[ $run_state == service ]]; then

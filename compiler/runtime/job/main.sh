@@ -25,17 +25,12 @@ Options:
   --checks        With --status --json, run the checks too
   --images        List the job's image
   --pull          Only fetch that image
-  --init-volume   Start with empty volumes after the data on this host has been lost
+  --init-volume=VOLUME
+                  Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
   --allow-init-change
                   Accept a new value of a variable that the image reads only when it initializes its data
-  --receive=PATH  For a move: create the volume at PATH in the container, and keep the job from running on it
-  --moving        For a restore: accept volumes that are being filled
-  --restoring=STORAGE
-                  For a restore: accept that this directory or Docker volume has lost its data
-  --last-success=TIME
-                  Record that the job has succeeded on its previous host, unless it has done so here
   --help          Show this help and exit
 
 Environment:
@@ -63,6 +58,8 @@ job_main() {
   mode=${options[mode]}
   if [[ -z $wants_run ]]; then
     reject_further_args
+  elif [[ -n $mode_option ]]; then
+    die "$could_not_run" "--run and $mode_option are mutually exclusive"
   elif [[ $mode == up ]]; then
     mode=run
   fi

@@ -56,7 +56,7 @@ give_up() {
   [[ $kind == app ]] || exit "$code"
 
   engine abandon
-  [[ -z $no_rollback && $method != @(add|restart|roll back) ]] || exit "$code"
+  ! is_among "${without_rollback[@]}" && [[ $method != @(add|restart|roll back) ]] || exit "$code"
   if [[ $method != replace ]] && engine was_healthy; then
     exit "$code"
   fi

@@ -27,9 +27,9 @@ options=(
   'instances=keep|set Keep the count of a scaled app until its declared count changes (default), or reset it'
   'wait=SECONDS Timeout for each job, and for each further task of an app to become healthy'
   'monitor=SECONDS Time for which an updated app must stay healthy (default: 10)'
-  'no-rollback Leave a failed version in place'
-  'force Override a deployment that is in progress'
-  'adopt Claim declared apps and jobs that were created manually'
+  'no-rollback=APP Leave a failed version of APP in place'
+  'force=APP Override a deployment of APP that is in progress'
+  'adopt=NAME Claim a declared app or job that was created manually'
   'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
   'scheduler=NAME Act only on this scheduler'
   'help Show this help and exit'
@@ -41,10 +41,11 @@ default_wait=600
 mode=launch # or the name of the option that selects another command
 
 # The options without a value.
-dry_run='' json='' follow='' timestamps='' prune='' force='' adopt='' take_over='' no_rollback='' tty=''
+dry_run='' json='' follow='' timestamps='' prune='' take_over='' tty=''
 
 arguments=()                                     # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
+forced=() adopted=() without_rollback=()         # likewise
 changeable_volumes=()
 declare -gA given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                  # overrides the addresses of one scheduler
@@ -106,6 +107,9 @@ set_option() {
     drain | undrain) given[host]=$value ;;
     remove) removed+=("$value") prune=yes ;;
     restart) restarted+=("$value") ;;
+    force) forced+=("$value") ;;
+    adopt) adopted+=("$value") ;;
+    no-rollback) without_rollback+=("$value") ;;
     destroy) destroyed+=("$value") ;;
     allow-data-change) changeable_volumes+=("$value") ;;
     help) usage && exit 0 ;;

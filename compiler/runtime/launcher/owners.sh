@@ -26,9 +26,9 @@ check_owner() {
   local problem=''
   if is_ours; then
     return 0
-  elif [[ -z $marker && -z $adopt ]]; then
+  elif [[ -z $marker ]] && ! is_among "${adopted[@]}"; then
     problem="${marked:+$marked is }not managed by $(advice 'this script' herdc)"
-    problem+="; use $(launch_option --adopt) to take it over"
+    problem+="; use $(launch_option "--adopt=$name") to take it over"
   elif [[ -n $marker && -z $take_over ]]; then
     if [[ $marker != "$cluster" ]]; then
       forget_owner # the record may describe another object or an earlier app

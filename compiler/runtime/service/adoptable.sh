@@ -54,13 +54,16 @@ require_same_mounts() {
       # Its directory is no substitute: `docker volume prune` would delete a volume that is only bind-mounted.
       die "$could_not_run" "container $service keeps $target in the Docker volume $storage; nothing was changed." \
         "Mount a volume with \`external { driver = \"local\", name = \"$storage\" }\` there," \
-        "or copy the data and use $service_option--drop-mount=$target"
+        "or copy the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
     elif [[ -n $ours ]]; then
       die "$could_not_run" "container $service mounts $target from $storage, but the service declares $ours;" \
-        "nothing was changed. Declare the existing path, or move the data and use $service_option--drop-mount=$target"
+        "nothing was changed. Declare the existing path, or move the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
     fi
     die "$could_not_run" "container $service writes to $storage at $target, which the service does not mount;" \
-      "nothing was changed. Mount it, or use $service_option--drop-mount=$target"
+      "nothing was changed. Mount it, or use" \
+      "$(service_option "$service" "--drop-mount=$target")"
   done
 }
 

@@ -48,9 +48,9 @@ sort_anonymous_volume() {
     fi
   elif [[ -n $directory ]]; then
     anonymous_volumes[$target]=$name
-  elif [[ -z ${options[init_volume]} ]]; then
+  elif ! is_given_up "$name"; then
     die "$could_not_run" "$service had data in $target, but its Docker volume $name no longer exists;" \
-      "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
+      "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
   fi
 }
 

@@ -147,14 +147,15 @@ record_filled_volumes() {
 # Exits if the service is not running, and a volume that had data is empty.
 require_filled_volumes() {
   local file=$owners/$deployment/filled/$service id=${container_named[$service]-} storage
-  [[ -z ${options[init_volume]} && -f $file ]] || return 0
+  [[ -f $file ]] || return 0
   if [[ -n $id ]] && is_running "$id"; then
     return 0
   fi
   while IFS= read -r storage; do
-    if [[ -n ${writable_volumes[$storage]-} ]] && ! find_data "$service" "$storage"; then
+    if [[ -n ${writable_volumes[$storage]-} ]] && ! is_given_up "$storage" &&
+      ! find_data "$service" "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed." \
-        "Restore the data, or use $service_option--init-volume to start $service with an empty volume"
+        "Restore the data, or use $(init_option "$storage") to start $service with an empty volume"
     fi
   done <"$file"
 }
@@ -331,7 +332,7 @@ die_of_init_change() {
 }
 
 name_init_option() {
-  echo "\`herdc deploy --skip-check HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
+  echo "\`herdc deploy --skip-check $service=HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
@@ -344,7 +345,7 @@ require_same_external_init_env() {
     if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
       die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
         "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
-        "destination. If the data does accept it, use \`herdc deploy --skip-check HERD7053\`"
+        "destination. If the data does accept it, use \`herdc deploy --skip-check $service=HERD7053\`"
     fi
   done
 }

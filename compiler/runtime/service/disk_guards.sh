@@ -56,7 +56,7 @@ require_guard() {
   local path=$1
   if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
     die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
-      "different one; nothing was changed. Mount it, or use $service_option--init-volume to start $service without it"
+      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
   fi
 }
 

@@ -90,13 +90,15 @@ run_gate() {
   fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
   gate_image_id=$REPLY
   container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
-    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v | adapt_gate_advice
+    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v |
+    adapt_gate_advice "$name"
 }
 
-# Copies the output of a gate. Its advice, which follows a semicolon, is meant for those who run the scripts.
+# adapt_gate_advice SERVICE: copies the output of a gate. Its advice, which follows a semicolon, is meant for those who
+# run the scripts.
 adapt_gate_advice() {
   sed -E "${is_run_by_herdc:+
-    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass $service_option--force/
+    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass --skip-gate=$1/
     s/; [^;]*\\.sh\\b.*//
     s/this script/the source/
   }"
@@ -139,12 +141,12 @@ require_own_member() {
 may_join() {
   local reason status=0
   read_roll_state
-  has_gate && [[ -z ${options[force]} && -z $REPLY ]] || return 0
+  has_gate && [[ -z $REPLY ]] && ! is_gate_skipped "$service" || return 0
   reason=$(ask_gate join "$roll_digest" 0) || status=$?
   ((status != 0)) || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use $service_option--force to start it anyway"
+  log_error "not started: $reason; use --skip-gate=$service to start it anyway"
   report_waiting "$reason"
   return "$waiting"
 }
@@ -152,11 +154,11 @@ may_join() {
 # enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
 enter_gate() {
   is_running "$1" || return 0
-  if has_gate && [[ -n ${options[force]} ]]; then
-    log "bypassing the rolling-update gate (--force)"
+  if has_gate && is_gate_skipped "$service"; then
+    log "bypassing the rolling-update gate (--skip-gate)"
   elif has_gate; then
     take_rolling_lock
-  elif [[ -n ${options[require_peers]} && -z ${options[force]} ]] && is_waiting_for_peers; then
+  elif [[ -n ${options[require_peers]} ]] && ! is_gate_skipped "$service" && is_waiting_for_peers; then
     postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
   fi
 }
@@ -176,7 +178,7 @@ take_rolling_lock() {
 
   postpone_update "${reason:-${gate[0]} exited with status $status}" || true
   log_error "the running container was not changed; try again later," \
-    "or use $service_option--force if the other members are permanently lost"
+    "or use --skip-gate=$service if the other members are permanently lost"
   return "$waiting"
 }
 
@@ -229,11 +231,11 @@ may_leave() {
     return "$could_not_run"
   fi
   has_gate || return 0
-  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # also with --force, so that the gate forgets this host
-  ((status != 0)) && [[ -z ${options[force]} ]] || return 0
+  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
+  ((status != 0)) && ! is_gate_skipped "$name" || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use $service_option--force to remove it anyway"
+  log_error "$container_name was not removed: $reason; use --skip-gate=$name to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
 }

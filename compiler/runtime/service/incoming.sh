@@ -83,7 +83,7 @@ require_vacant() {
 # --- The test ---
 
 # Implements --test: starts the service on its complete volumes, and waits until it is healthy. It runs as the surge
-# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --force kills it.
+# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --kill kills it.
 test_service() {
   begin_changes
   remove_surge
@@ -97,7 +97,7 @@ test_service() {
     prepare_surge
     run_surge_container ||
       die "$failed" "$service does not work in its new place. If it only needs its ports, its name or a service that" \
-        "starts later, pass $service_option--skip-test; the move then cannot be undone"
+        "starts later, pass $(service_option "$service" --skip-test); the move then cannot be undone"
   fi
   print_report service "$service"
 }

@@ -27,31 +27,20 @@ Options:
   --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
   --stop          Stop the container, and keep it stopped, also after a reboot
   --start         Start it again after --stop
-  --surge         Only start the new version as $service.surge, for a proxy to use during the update
-  --keep-surge    Do not remove that container after the update
-  --end-surge     Only remove that container; with --force, without an orderly stop
-  --receive=PATH  For a move: create the volume at PATH in the container, and keep the service from starting on it
-  --test          For a move: start the service as $service.surge, where no client can reach it
-  --skip-test     For a move: let --test succeed without starting anything
-  --moving        For a move: with --dry-run, assume that the data will be in place
-  --restoring=STORAGE
-                  For a restore: accept that this directory or Docker volume has lost its data
+  --skip-test     When the data moves, do not test the service before clients can reach it
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
-  --trial=start   Start the container, and exit with status 3 instead of waiting until it is healthy
-  --trial=brief   Do the same unless it becomes healthy within 10 seconds
-  --trial=judge   Wait for a container that one of those has started, and commit it or roll it back
-  --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
-  --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
   --discard-changes=CONTAINER
                   Adopt that container even if it has changed files outside its mounts
   --drop-mount=PATH
                   Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
-  --force         Bypass the rolling-update gate, for example when the other members are permanently lost
+  --skip-gate=$service
+                  Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
-  --init-volume   Start with empty volumes after the data on this host has been lost
+  --init-volume=VOLUME
+                  Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment

@@ -33,13 +33,13 @@ find_other_writer() {
 # is its name in the source, or `-`.
 require_valid_marker() {
   local path=$1 writers=$2 name=$3 marked_deployment marked_service marked_host is_ours=''
-  local start_empty="use $service_option--init-volume to start $service with an empty volume"
+  local start_empty="to start $service with an empty volume"
   local -a markers
   if ! find_markers "$path" markers; then
     is_known_volume "$path" && ! may_be_empty "$path" || return 0
     markers_of "$path" markers
     die "$could_not_run" "$service had data in $path, but the marker file ${markers[-1]} is missing, so the disk is" \
-      "not mounted or is a different one; nothing was changed. Mount it, or $start_empty"
+      "not mounted or is a different one; nothing was changed. Mount it, or use $(init_option "$path") $start_empty"
   elif ! read_marker "${markers[0]}"; then
     die "$could_not_run" "marker file ${markers[0]} is empty or damaged, possibly after a power failure, so the owner" \
       "of the data in $path is unknown; nothing was changed. If the data belongs to $service on $host, delete it," \
@@ -60,7 +60,7 @@ require_valid_marker() {
       "or remove ${markers[*]} if the data is meant for $service on $host"
   elif [[ ! -d $path ]] && ! may_be_empty "$path"; then
     die "$could_not_run" "the data directory $path of $service no longer exists; nothing was changed." \
-      "Restore it, or $start_empty"
+      "Restore it, or use $(init_option "$path") $start_empty"
   fi
 }
 

@@ -1,5 +1,22 @@
 # shellcheck shell=bash
 # The options that the scripts of services, jobs and groups share. main.sh has their help text.
+#
+# These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
+#
+#   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
+#   --keep-surge         Do not remove that container after the update.
+#   --end-surge          Only remove that container; with --kill, without an orderly stop.
+#   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
+#   --trial=brief        Do the same unless it becomes healthy within 10 seconds.
+#   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
+#   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
+#   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
+#   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
+#   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
+#   --test               Start the service as SERVICE.surge, where no client can reach it.
+#   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
+#   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
+#   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
 import common/lists common/messages common/report
 
 declare -gA options=(
@@ -16,20 +33,24 @@ declare -gA options=(
   [moving]=''
   [skip_test]=''
   [start]=''
-  [force]=''
+  [kill]=''
   [checks]=''
   [require_peers]=''
   [keep_surge]=''
-  [init_volume]=''
   [allow_init_change]=''
   [rm]=''
   [tty]=''
 )
 allowed_volumes=()      # from --allow-data-change
+empty_volumes=()        # from --init-volume
+skipped_gates=()        # from --skip-gate
 restored_storage=()     # from --restoring
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
 further_args=()         # the words after `--`
+mode_option=''          # the option that has selected the mode
+
+declare -gA storage_names=() # the name of each volume in the source, by its directory or Docker volume
 
 # parse_options WORD...: sets the variables above, or exits.
 parse_options() {
@@ -70,10 +91,10 @@ parse_options() {
 parse_option() {
   local value=${1#*=}
   case $1 in
-    --status | --print | --images | --pull | --surge | --stop | --leave | --test) options[mode]=${1#--} ;;
-    --end-surge) options[mode]=end_surge ;;
-    --exec) options[mode]=execute ;;
-    --break-lock) options[mode]=break_lock ;;
+    --status | --print | --images | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
+    --end-surge) select_mode end_surge "$1" ;;
+    --exec) select_mode execute "$1" ;;
+    --break-lock) select_mode break_lock "$1" ;;
     --json) start_reports ;;
     --wait=*) parse_seconds wait --wait "$value" ;;
     --gate-wait=*) parse_seconds gate_wait --gate-wait "$value" ;;
@@ -82,17 +103,23 @@ parse_option() {
     --adopt) options[adopt]=yes ;;
     --adopt=any) options[adopt]=any ;;
     --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
-    --receive=/*) options[mode]=receive options[receive]=$value ;;
+    --receive=/*)
+      select_mode receive "$1"
+      options[receive]=$value
+      ;;
     --skip-test) options[skip_test]=yes ;;
     --moving) options[moving]=yes ;;
     --restoring=?*) restored_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
-    --force) options[force]=yes ;;
+    --kill) options[kill]=yes ;;
     --require-peers) options[require_peers]=yes ;;
     --keep-surge) options[keep_surge]=yes ;;
-    --init-volume) options[init_volume]=yes ;;
+    --init-volume=?*) empty_volumes+=("$value") ;;
+    --skip-gate=?*) skipped_gates+=("$value") ;;
+    --skip-route-check=?*) ;; # deploy/scripts.sh runs that check
+    --init-volume | --skip-gate) die "$could_not_run" "$1 requires a name, as in $1=NAME" ;;
     --allow-init-change) options[allow_init_change]=yes ;;
     --rm) options[rm]=yes ;;
     --tty) options[tty]=yes ;;
@@ -103,6 +130,13 @@ parse_option() {
   esac
 }
 
+# select_mode MODE OPTION: exits if another option has already selected a mode.
+select_mode() {
+  [[ ${mode_option:-$2} == "$2" ]] || die "$could_not_run" "$mode_option and $2 are mutually exclusive"
+  options[mode]=$1
+  mode_option=$2
+}
+
 # parse_seconds KEY OPTION VALUE: sets an element of `options`.
 parse_seconds() {
   local key=$1 option=$2 value=$3
@@ -110,12 +144,28 @@ parse_seconds() {
   options[$key]=$((10#$value))
 }
 
+# name_storage STORAGE VOLUME: lets --init-volume refer to a directory or a Docker volume by its name in the source.
+name_storage() {
+  if [[ -n $1 && $2 != - ]]; then
+    storage_names[$1]=$2
+  fi
+}
+
+# init_option STORAGE: prints the option that accepts the loss of this volume, and of no other.
+init_option() { printf -- '--init-volume=%q' "${storage_names[$1]-$1}"; }
+
+# is_given_up STORAGE: tests whether --init-volume names a volume.
+is_given_up() { is_listed "$1" "${empty_volumes[@]}" || is_listed "${storage_names[$1]-$1}" "${empty_volumes[@]}"; }
+
 # may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
 may_be_empty() {
-  if [[ -z ${options[init_volume]} ]]; then
+  if ! is_given_up "$1"; then
     is_listed "$1" "${restored_storage[@]}"
   fi
 }
+
+# is_gate_skipped SERVICE
+is_gate_skipped() { is_listed "$1" "${skipped_gates[@]}"; }
 
 # Makes this run wait for the container's health as usual.
 forbid_trial() { options[trial]=''; }

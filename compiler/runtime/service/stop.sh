@@ -35,7 +35,7 @@ refuse_if_kept_stopped() {
     exit "$converged"
   fi
   die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
-    "run \`herdc start $service\` or \`herdc deploy --start\`, or deploy other services with --only")"
+    "run \`herdc start $service\` or \`herdc deploy --start $service\`, or deploy other services with --only")"
 }
 
 forget_stop() { stop_marker && update_record "$REPLY"; }

@@ -147,5 +147,5 @@ remove_surge_after_failure() {
 end_surge() {
   lock_service
   read_service_containers
-  remove_surge ${options[force]:+kill}
+  remove_surge ${options[kill]:+kill}
 }

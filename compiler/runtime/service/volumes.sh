@@ -57,6 +57,8 @@ declare_volume() {
   fi
 
   volume_storage+=("$storage")
+  name_storage "$storage" "${fields[name]}"
+  name_storage "${fields[data_path]}" "${fields[name]}"
   for key in "${!fields[@]}"; do
     volume[$index.$key]=${fields[$key]}
   done
@@ -260,7 +262,7 @@ check_named_volume() {
     # Only a plain local volume holds its data itself. Any other one can be created again.
     if is_known_volume "$name" && ! may_be_empty "$name" && [[ $driver == local && -z $wanted_options ]]; then
       die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
-        "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
+        "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
     fi
     return 0
   fi

@@ -151,6 +151,11 @@ Diagnostic& Diagnostic::with_fix(Fix fix) {
   return *this;
 }
 
+Diagnostic& Diagnostic::with_subjects(std::vector<std::string> names) {
+  subjects = std::move(names);
+  return *this;
+}
+
 Diagnostic& Diagnostic::about(Span the_block) {
   block = the_block;
   return *this;

@@ -43,6 +43,8 @@ struct Diagnostic {
   /// The block that the diagnostic concerns, if no note points to it. Distinguishes the instances of a
   /// component.
   Span block = {};
+  /// The names under which the user can turn off this check of `herdc plan`; see `model::subjects_of`.
+  std::vector<std::string> subjects = {};
 
   // Defined out of line to avoid a false GCC 12 warning at -O3.
   Diagnostic& with_label(std::string text);
@@ -55,6 +57,7 @@ struct Diagnostic {
   Diagnostic& with_fix(Fix fix);
   /// Adds a fix that replaces `place` with `text`, and that `--fix` applies if `safe` is true.
   Diagnostic& with_safe_fix(std::string title, Span place, std::string text, bool safe = true);
+  Diagnostic& with_subjects(std::vector<std::string> names);
   Diagnostic& about(Span the_block);
 };
 

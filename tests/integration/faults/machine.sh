@@ -222,7 +222,7 @@ test_data_moved_away() {
   run_variant old web
   assert_status 2
   [[ ! -e /srv/pages ]] || fail "$description: /srv/pages was recreated"
-  run_variant old web --init-volume
+  run_variant old web --init-volume=/srv/pages
   assert_status 0
   [[ -d /srv/pages ]] || fail "$description: /srv/pages was not recreated"
 }
@@ -241,12 +241,12 @@ test_member_that_has_to_stay() {
 }
 
 test_gate_unavailable() {
-  description="a new member is not started if the gate fails, except with --force"
+  description="a new member is not started if the gate fails, except with --skip-gate"
   inject '[[ $* != run*" join keeper "* ]] || exit 125'
   run_variant old keeper
   assert_status 3
   assert_containers ""
-  run_variant old keeper --force
+  run_variant old keeper --skip-gate=keeper
   assert_status 0
 }
 
@@ -277,7 +277,7 @@ test_left_while_stopped() {
   assert_status 3
   assert_containers "keeper exited always old"
   inject "$(filter_inspect 's/^state .*/state paused/')"
-  run_variant old keeper-left --leave --force
+  run_variant old keeper-left --leave --skip-gate=keeper
   assert_status 2
   assert_containers "keeper exited always old"
   inject

@@ -19,7 +19,7 @@ launch 2
 assert_output 'service/db is not managed by this script'
 
 log "a persistent volume survives an update and a rollback"
-launch 0 --adopt
+launch 0 --adopt=db
 edit 'echo one' 'echo two'
 launch 0
 launch 0 --rollback db

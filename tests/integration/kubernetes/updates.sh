@@ -59,7 +59,7 @@ same "$(kube get ingresses,poddisruptionbudgets --output name)" '' "the remainin
 log "--no-rollback leaves a failed update to --rollback"
 edit 'echo $VERSION >' 'exit 7; echo $VERSION >'
 has_failure_reason() {
-  ! on_node generated/demo/kubernetes/launch.sh --wait 1 --no-rollback web 2>"$WORK/errors" &&
+  ! on_node generated/demo/kubernetes/launch.sh --wait 1 --no-rollback=web web 2>"$WORK/errors" &&
     grep 'exited with status 7' "$WORK/errors"
 }
 wait_for 300 "the reason of the failure" has_failure_reason

@@ -17,7 +17,7 @@ store v1
 jq '.Job.Meta = {}' generated/demo/nomad/plain.json | nomad job run -json -detach - >/dev/null
 launch 2 plain
 assert_output 'use --adopt'
-launch 0 --adopt --force plain
+launch 0 --adopt=plain --force=plain plain
 launch 0 --logs plain
 assert_output 'on 10.82.0.5'
 for owner in '' other; do

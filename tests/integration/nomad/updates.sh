@@ -88,12 +88,12 @@ describe_web() {
   nomad job inspect web | jq --arg text "$1" '.Job.UI.Description = $text' | nomad job run -json -detach - >/dev/null
 }
 describe_web 'Declared instances: 1'
-launch 0 --force
+launch 0 --force=web
 assert_output 'nomad/web: update in place'
 describe_web 'herdc: {"owner": "demo//other"}'
 launch 2
 assert_output 'belongs to cluster demo, project other'
-launch 0 --take-over --force
+launch 0 --take-over --force=web
 same "$(tasks web)" "$before" "the tasks"
 
 log "a new spread is noticed, although Nomad's plan omits it"
@@ -104,7 +104,7 @@ assert_output 'nomad/web: update in place'
 
 log "a task that cannot be placed is explained, and its deployment does not hold up the fix"
 web v3 'placement { attributes { disk = "tape" } }'
-launch 3 --wait 20 --no-rollback
+launch 3 --wait 20 --no-rollback=web
 assert_output "excluded by \${meta.disk} = tape"
 web v3
 launch 0

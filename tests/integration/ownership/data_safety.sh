@@ -43,11 +43,13 @@ reported '.abandons == ["/data/inner"]'
 expect 2 "$core/db.sh"
 assert_row /data/inner/table
 compile production
+lost=$("$docker" inspect --format '{{range .Mounts}}{{with .Name}}--init-volume={{.}} {{end}}{{end}}' db)
 "$docker" rm --force --volumes db >/dev/null
 "$docker" volume prune --force >/dev/null
 expect 2 "$core/db.sh"
 logged "db had data in /data/inner"
-expect 0 "$core/db.sh" --init-volume
+# shellcheck disable=SC2086 # one option for each volume
+expect 0 "$core/db.sh" $lost
 
 log "another running container writes to the directory"
 "$docker" rm --force db >/dev/null

@@ -181,7 +181,7 @@ for edit in 's|/srv/rows|/srv/existing|' '/rows/d' 's|"/data"|"/other"|' 's|/srv
   probe 0
   reported '.resource == "db" and .abandons == ["rows"]'
   reported '.resource == "dump" and .abandons == ["dumps"]'
-  expect 2 "$core/db.sh" --init-volume --force --allow-data-change=unknown
+  expect 2 "$core/db.sh" --init-volume=rows --skip-gate=db --allow-data-change=unknown
   logged --allow-data-change=rows
 done
 expect 2 "$core/dump.sh"

@@ -44,7 +44,7 @@ log "a deleted volume"
 "$docker" volume rm "$volume" >/dev/null
 expect 2 "$core/db.sh"
 logged "db had data in the Docker volume $volume"
-expect 0 "$core/db.sh" --init-volume
+expect 0 "$core/db.sh" --init-volume="$volume"
 
 log "the options reach the driver, and a change of them is refused"
 mkdir -m 0777 /srv/exported /srv/other

@@ -121,9 +121,9 @@ expect_script 2 "web had data in /disk/web/pages"
 [[ ! -e /disk/web ]] || fail "something was created on the wrong disk"
 mkdir /disk/web
 echo "options web box8" >/disk/web/.pages.herd-volume
-expect_script 2 "contains data of service web on box8" --init-volume
+expect_script 2 "contains data of service web on box8" --init-volume=/disk/web/pages
 rm -r /disk/web
-expect_script 0 "created the directory /disk/web/pages" --init-volume
+expect_script 0 "created the directory /disk/web/pages" --init-volume=/disk/web/pages
 expect_script 0 "keep"
 
 # shellcheck source=tests/integration/service_engine/secrets.sh

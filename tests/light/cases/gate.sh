@@ -12,6 +12,15 @@ service member from small {
   ensemble {}
   leader_check = ["test", "-e", "/state/leader"]
 }
+
+service second from small {
+  on          = ops
+  after       = [member]
+  replication = "replicated"
+  env { VERSION = "old" }
+  health { command = ["true"], interval = 1s, start_period = 0s }
+  ensemble {}
+}
 END
 is_sick() { [[ $(on "$1" docker inspect --format '{{.State.Health.Status}}' member) == unhealthy ]]; }
 version_on() { on "$1" docker exec member cat /www/index.html; }
@@ -39,6 +48,12 @@ assert_equal "the member that was updated last" ops100 "$(instances member | sor
 log "a member that is permanently lost"
 power_off ops120
 change cluster.herd '"v2"' '"v3"'
-refused --force herdc deploy --yes --wait 2 --limit ops110
-deploy --limit ops110 --service-option=--force
+change cluster.herd '"old"' '"new"'
+refused --skip-gate=member herdc deploy --yes --wait 2 --limit ops110
+
+log "the hint of one gate does not open another"
+before=$(on ops110 docker inspect --format '{{.Id}}' second)
+refused --skip-gate=second herdc deploy --yes --wait 15 --limit ops110 --skip-gate=member
+assert_equal "the other service" "$before" "$(on ops110 docker inspect --format '{{.Id}}' second)"
+deploy --limit ops110 --skip-gate=second
 assert_equal "the version on ops110" v3 "$(version_on ops110)"

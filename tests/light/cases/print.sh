@@ -46,7 +46,7 @@ check_service() {
   local host=$1 service=$2 created replaced command pasted check filter=.
   expect 0 "$host" "core/$service.sh"
   created=$(settings "$host" "$service")
-  expect 0 "$host" "core/$service.sh" --restart --force
+  expect 0 "$host" "core/$service.sh" --restart --skip-gate="$service"
   replaced=$(settings "$host" "$service")
   assert_equal "$service after a replacement" "$created" "$replaced"
 

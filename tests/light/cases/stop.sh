@@ -43,7 +43,7 @@ assert_rows
 
 log "a deployment can start the new version instead"
 expect 0 workstation herdc stop web
-deploy --start
+deploy --start web
 assert_equal "the pages" "v2 v2" "$(versions)"
 expect 0 workstation herdc status
 

@@ -42,7 +42,7 @@ write_file ops100 /srv/uploads/.herd-volume <<<'e2e other ops110'
 expect 0 workstation herdc exec --rm copy -- restic "${repository[@]}" backup --host=copy /data
 on ops100 umount /srv/uploads
 new_disk
-deploy --only copy-restore --service-option=--init-volume
+deploy --only copy-restore --init-volume uploads
 run_job copy-restore
 assert_restored
 assert_equal "the marker" "$marker" "$(on ops100 cat /srv/uploads/.herd-volume)"

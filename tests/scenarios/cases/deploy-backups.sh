@@ -45,9 +45,9 @@ sql "INSERT INTO notes VALUES ('only in the WAL')"
 
 log "the data is lost"
 on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
-refused 'the volume is empty, but db has backups' herdc deploy --yes --service-option=--init-volume "${slow[@]}"
+refused 'the volume is empty, but db has backups' herdc deploy --yes --init-volume data-db "${slow[@]}"
 change cluster.herd 'backup = nearby' 'backup = nearby, restore = "latest"'
-deploy --service-option=--init-volume "${slow[@]}"
+deploy --init-volume data-db "${slow[@]}"
 assert_rows 1001
 
 log "a restore to a time that is too early, and then to the right one"
@@ -59,7 +59,7 @@ change cluster.herd '"latest"' "\"$early\""
 refused 'has not been restored' herdc deploy --yes "${slow[@]}"
 for rows in 1001 1002; do
   on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
-  deploy --service-option=--init-volume "${slow[@]}"
+  deploy --init-volume data-db "${slow[@]}"
   assert_rows "$rows"
   if [[ $rows != 1002 ]]; then
     change cluster.herd "$early" "$late"
@@ -71,7 +71,7 @@ change cluster.herd ", restore = \"$late\"" ''
 log "a major upgrade"
 change cluster.herd "${base_tags[0]}" "${base_tags[1]}"
 echo 'job upgrade from std.postgres.upgrade { of = db }' >>"$source/cluster.herd"
-upgrade=(--skip-check HERD7053 --service-option=--allow-init-change "${slow[@]}")
+upgrade=(--skip-check db=HERD7053 "${slow[@]}")
 refused 'the server is running' herdc deploy --yes "${upgrade[@]}"
 assert_rows 1001
 on ops100 docker stop db

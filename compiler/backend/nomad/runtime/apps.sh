@@ -131,12 +131,13 @@ is_abandoned() {
 # Waits for a deployment that is in progress, which a new version would cancel.
 await_unlocked() {
   local logged=''
-  while [[ -z $force ]] && fetch_deployment "$(query live '.Version // -1')" && is_deploying && ! is_abandoned; do
+  while ! is_among "${forced[@]}" && fetch_deployment "$(query live '.Version // -1')" &&
+    is_deploying && ! is_abandoned; do
     if [[ -z $logged ]]; then
       log "locked by deployment $(query deployment '.ID[:8]'); waiting"
     fi
     logged=yes
-    pause "$id is still locked by a deployment; try again later, or use $(launch_option --force)"
+    pause "$id is still locked by a deployment; try again later, or use $(launch_option "--force=$name")"
     fetch_live
   done
 }

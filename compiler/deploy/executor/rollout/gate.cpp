@@ -26,7 +26,7 @@ std::string find_gate_objection(const Hosts& hosts, const Stage& stage, const St
   const auto* update = step.as<UpdateService>();
   if (update == nullptr || !update->stops) return "";
   const auto& service = *update->service;
-  if (!service.has_builtin_gate || std::ranges::count(hosts.settings.service_options, "--force") > 0) {
+  if (!service.has_builtin_gate || hosts.scope.is_among(service.name, hosts.scope.overrides.skipped_gates)) {
     return "";
   }
 
@@ -38,7 +38,7 @@ std::string find_gate_objection(const Hosts& hosts, const Stage& stage, const St
   if (!own.problem.empty() && update->is_urgent) return "";
   for (const auto& [host, member] : members) {
     if (host != step.host && !member.problem.empty()) {
-      return member.problem + "; if it is permanently lost, pass --service-option=--force";
+      return member.problem + "; if it is permanently lost, pass --skip-gate=" + service.name;
     }
   }
   for (const auto& other : stage) {

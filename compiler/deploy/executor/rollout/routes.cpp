@@ -31,10 +31,7 @@ bool affects_routes(const Step& step) {
 
 RouteMonitor::RouteMonitor(const Hosts& hosts, const Plan& plan, Progress& progress)
     : hosts_(hosts), progress_(progress) {
-  if (!plan.checks_routes || std::ranges::none_of(plan.stages | std::views::join, affects_routes) ||
-      std::ranges::count(hosts.service_options(), "--force") > 0) {
-    return;
-  }
+  if (!plan.checks_routes || std::ranges::none_of(plan.stages | std::views::join, affects_routes)) return;
 
   const auto& scope = hosts.scope;
   // `working` starts with every backend that should have a server. The dead ones are removed below.
@@ -44,6 +41,7 @@ RouteMonitor::RouteMonitor(const Hosts& hosts, const Plan& plan, Progress& progr
     if (!plan.is_maintenance && scope.deploys_route(proxy, backend)) by_proxy[proxy].expected.insert(backend);
   }
   for (const auto& [proxy, routes] : by_proxy) {
+    if (scope.overrides.skipped_route_checks.contains(proxy)) continue;
     for (const auto& host : scope.service(proxy).hosts) {
       if (scope.hosts.contains(host)) proxies_.push_back({host, proxy, routes.working, routes.expected});
     }

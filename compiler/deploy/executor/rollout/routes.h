@@ -7,8 +7,8 @@ namespace herdc::deploy {
 /// Compares the routes of the running proxies with their state before the first step.
 class RouteMonitor {
  public:
-  /// Samples the routes of the proxies in the scope. Checks nothing if `plan` cannot affect them, or with
-  /// `--service-option=--force`.
+  /// Samples the routes of the proxies in the scope. Checks nothing if `plan` cannot affect them. Leaves out
+  /// the proxies of `--skip-route-check`.
   RouteMonitor(const Hosts& hosts, const Plan& plan, Progress& progress);
 
   /// Fails the deployment unless each route works that worked before, or whose target is deployed.

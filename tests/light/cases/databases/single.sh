@@ -39,8 +39,8 @@ segment=$(sql ops100 solo 'INSERT INTO notes VALUES (4)' 'SELECT pg_walfile_name
 add_segments ops100 solo 5
 on ops100 sh -c "docker stop solo && rm -r /srv/solo/pgdata /srv/backups/solo/archive/solo/*/*/$segment-*"
 change cluster.herd '= nearby' '= nearby, restore = "latest"'
-refused 'is missing or unreadable' herdc deploy --yes --service-option=--init-volume "${slow[@]}"
+refused 'is missing or unreadable' herdc deploy --yes --init-volume data-solo "${slow[@]}"
 change cluster.herd '"latest"' '"partial"'
-deploy --service-option=--init-volume "${slow[@]}"
+deploy --init-volume data-solo "${slow[@]}"
 assert_equal "the rows" '1 2 3' "$(rows ops100 solo)"
 await_status 0

@@ -8,7 +8,7 @@ service db from std.postgres.server {
   mounts { "/data" = converted-data }
 }
 END
-deploy --only db --skip-check HERD7053 --allow-data-change data-db
+deploy --only db --skip-check db=HERD7053 --allow-data-change data-db
 expect 0 workstation herdc exec db -- psql --single-transaction --set=ON_ERROR_STOP=1 --file=- app <"$home/app.sql"
 deploy --prune
 assert_notes db

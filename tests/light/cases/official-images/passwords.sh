@@ -1,11 +1,12 @@
 # follow_advice USER NEW: runs the command in the last refusal, with the password of MariaDB's root as its input.
 follow_advice() {
-  local pattern="\`(herdc exec [^\`]*)\`" advice
+  local pattern="\`(herdc exec [^\`]*)\`" advice name
   [[ $(tr -s ' \n' ' ' <<<"$output") =~ $pattern ]] || fail "the refusal has no command: $output"
   advice=${BASH_REMATCH[1]//\'USER\'/\'$1\'}
   advice=${advice//-U USER/-U $1}
   expect 0 workstation sh -c "${advice//NEW/$2}" <<<old-root
-  deploy --skip-check HERD7053
+  read -r _ _ name _ <<<"$advice"
+  deploy --skip-check "$name=HERD7053"
 }
 
 before=$(instances db maria)
