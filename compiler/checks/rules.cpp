@@ -73,6 +73,7 @@ std::span<const topology::Rule> rules() {
       {"host-networking", check_host_networking},
       {"capability", check_capabilities},
       {"nested-volume", check_nested_volumes},
+      {"previous-data", check_relocations},
       {"wildcard-address", check_wildcard_addresses},
       {"public-port", check_public_ports},
       {.name = "public-traffic", .run = check_public_traffic, .superseded_by = catalog::public_port.code},

@@ -103,6 +103,9 @@ RuleFunction check_safeguards;
 // nested_volumes.cpp
 RuleFunction check_nested_volumes;
 
+// relocations.cpp
+RuleFunction check_relocations;
+
 // unauthenticated.cpp
 RuleFunction check_unauthenticated_access;
 

@@ -161,7 +161,8 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
   return status;
 }
 
-std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option) {
+std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option,
+                                                   const deploy::Names& lost) {
   const auto emit_with_hint = [&](deploy::Event event) {
     if (has_limit_option && scope_.hosts.size() > 1 &&
         event.message.starts_with(remote::unreachable_prefix)) {
@@ -169,7 +170,7 @@ std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensa
     }
     emit(event);
   };
-  auto reports = deploy::identify_hosts(hosts(), emit_with_hint, dispensable);
+  auto reports = deploy::identify_hosts(hosts(), emit_with_hint, dispensable, lost);
   for (const auto& host : cluster_.hosts) {
     if (reports && !reports->contains(host.name) && scope_.hosts.erase(host.name) > 0) {
       scope_.absent.insert(host.name);

@@ -39,7 +39,7 @@ class Remote {
   /// Verifies the hosts of the scope, and leaves out those for which `deploy::identify_hosts` has no report.
   /// With `has_limit_option`, the error for an unreachable host recommends --limit.
   std::optional<deploy::Identities> identify(const deploy::Names& dispensable = {},
-                                             bool has_limit_option = true);
+                                             bool has_limit_option = true, const deploy::Names& lost = {});
 
   /// Prepares the transport once, after `select`. From now on, an interrupt does not end the process.
   Status open();

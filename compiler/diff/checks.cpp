@@ -7,6 +7,7 @@
 
 #include "compiler/diff/access.h"
 #include "compiler/diff/moves.h"
+#include "compiler/diff/suppressions.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
 #include "compiler/model/official_images.h"
@@ -309,6 +310,7 @@ void attribute_to(const model::Declaration& declaration, std::size_t mark, const
 
 ClusterPreview plan_cluster(const Revision& before, const Revision& after, const backend::PlanScope& scope,
                             DiagnosticSink& sink, DiagnosticSink& old_sink) {
+  const auto start = sink.mark();
   auto resource_changes = compare(before, after);
   auto moves = extract_moves(before, after, scope, resource_changes, sink);
   const PlanContext context{{before, after}, resource_changes, sink, old_sink, backend::engines(), scope};
@@ -337,6 +339,7 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   }
   drop_changes_on_deleted_hosts(context, resource_changes);
+  apply_suppressions(context, start, sink);
   return {(after.model.cluster.valid() ? after : before).tree.name, std::move(resource_changes),
           std::move(moves), compare_access(before, after)};
 }
@@ -347,8 +350,10 @@ void check_successor(const Revision& removed, const Revision& added, DiagnosticS
   const auto is_old = [&](const model::Host& host) { return old_hosts.contains({host.name, host.address}); };
   if (std::none_of(added.model.hosts.begin(), added.model.hosts.end(), is_old)) return;
   const auto& cluster = added.model[added.model.cluster];
+  const auto mark = sink.mark();
   sink.report(catalog::cluster_renamed, cluster.span, added.tree.name, removed.tree.name)
       .with_hint("keep the old name, or claim the hosts with `herdc deploy --take-over HOST`");
+  apply_suppressions({removed, added}, mark, sink);
 }
 
 }  // namespace herdc::diff

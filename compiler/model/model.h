@@ -190,6 +190,15 @@ struct ImagePins {
   std::map<std::string, DebPin> debs = {};  ///< By `image::ThirdPartyPackage::key`.
 };
 
+/// An `allow` for a check of `herdc plan`.
+struct PlanSuppression {
+  std::string code;         ///< "HERD7053"
+  std::string declaration;  ///< The name of the declaration whose block contains it.
+  std::string reason;
+  Span region = {};  ///< That block.
+  bool is_expired = false;
+};
+
 /// The evaluated program for one cluster, which is the input of checks and backends.
 ///
 /// Ids follow the source order. `of_kind`, edges and maps do not, so reordering declarations does not change
@@ -221,7 +230,8 @@ struct Model {
   /// The context of each image whose Dockerfile is not in the standard library.
   std::map<DeclId, std::shared_ptr<const SourceContext>> source_contexts;
   std::map<DeclId, DeclId> dockerfile_bases;  ///< The declared image or base that a Dockerfile builds on.
-  std::vector<std::vector<DeclId>> by_kind;   ///< Empty until `index_kinds` is called.
+  std::vector<PlanSuppression> plan_suppressions;
+  std::vector<std::vector<DeclId>> by_kind;  ///< Empty until `index_kinds` is called.
 
   const Declaration& operator[](DeclId id) const { return declarations[id]; }
   /// Returns the id of `declaration`, which must be an element of `declarations` and not a copy.

@@ -192,6 +192,7 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     auto& cluster = c.clusters.emplace_back(Cluster{lowered.model});
     cluster.tree.name = lowered.tree;
 
+    cluster.model.plan_suppressions = find_plan_suppressions(cluster.model, sink);
     backend::expand(cluster.model, inputs.origins);
     model::mount_sockets_read_only(cluster.model);
     cluster.model.node_ports =

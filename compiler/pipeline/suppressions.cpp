@@ -119,4 +119,21 @@ void report_unused_suppressions(const SourceMap& sources, DiagnosticSink& sink) 
   }
 }
 
+std::vector<model::PlanSuppression> find_plan_suppressions(const model::Model& model,
+                                                           const DiagnosticSink& sink) {
+  std::vector<model::PlanSuppression> found;
+  for (const auto& suppression : sink.suppressions()) {
+    if (!is_plan_check(suppression.code)) continue;
+    const auto region = suppression.region;  // starts with the declared name
+    for (const auto& declaration : model.declarations) {
+      if (declaration.in_use && declaration.span.file == region.file &&
+          declaration.span.begin == region.begin) {
+        found.push_back({code_text(suppression.code), declaration.name, suppression.reason, region,
+                         sink.is_expired(suppression)});
+      }
+    }
+  }
+  return found;
+}
+
 }  // namespace herdc::pipeline

@@ -82,6 +82,7 @@ herdc_cli_tests(
   plan_layers
   plan_limits
   plan_moves
+  plan_intent
   plan_names
   plan_reasons
   plan_routes

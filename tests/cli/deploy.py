@@ -483,6 +483,22 @@ class Record(Remote):
         self.replace("/srv/other", "/srv/rows")
         self.deploy()
 
+    def test_data_is_left_behind_once(self):
+        self.database('on = "ops1"')
+        self.replace('"/srv/rows"', '"/srv/new", previous { at = ["ops1:/srv/rows"], data = "leave" }')
+        self.deploy()
+        self.assertIn("--abandon=/srv/rows", str(self.calls("probe")))
+        self.replace("/srv/new", "/srv/newer")
+        self.assert_guarded("HERD7036")
+        self.assertNotIn("--abandon", str(self.calls("probe")))
+
+    def test_suppression_reaches_its_script_once(self):
+        self.database('on = "ops1"')
+        self.replace('on = "ops1" }', 'on = "ops1", allow HERD7053 because "the password was changed" }')
+        for expected in 1, 0:
+            self.deploy()
+            self.assertEqual(str(self.calls("probe")).count("--allow-init-change"), expected)
+
     def test_other_plan_checks_run(self):
         self.source(
             more="service ring { image = debian, on = ops, memory = 64MiB, cpus = 0.1, env { ID = host.ordinal } }\n")

@@ -19,6 +19,8 @@ service shop {
 }
 """
 
+MOVE = 'previous { at = ["web1:/srv/data"], data = "move" }'
+
 SPARE = """\
 machines spare { hosts = "far1", address = "10.0.1.1" }
 service lone { image = std.debian.image, on = spare, memory = 64MiB, cpus = 0.1 }
@@ -71,7 +73,7 @@ class Names(Plan):
         result = self.plan(code=1)
         self.assertIn("error[HERD7036]: `shop` will start with an empty `/srv/data` on web2, "
                       "and its data remains on web1", result.err)
-        self.assertIn("pass `--move data`", result.err)
+        self.assertIn(MOVE, result.err)
         self.edit(('"web2"', '["web1", "web2"]'))
         self.assertNotIn("HERD7036", self.plan().err, "one more, which the source asks for")
         self.edit(('["web1", "web2"]', '"web2"'), ("= data", "= { volume = data, read_only = true }"))
@@ -81,7 +83,7 @@ class Names(Plan):
         self.edit(("on     = web", 'on     = "web1"'))
         self.commit()
         self.edit(('"web1"', '"web2"'), ("/srv/data", "/srv/shop"))
-        self.assertIn("pass `--move data`", self.plan(code=1).err)
+        self.assertIn(MOVE, self.plan(code=1).err)
 
     def test_another_machine_and_another_name(self):
         self.edit(("on     = web", 'on     = "web1"'))
@@ -90,7 +92,7 @@ class Names(Plan):
         result = self.plan(code=1)
         self.assertIn("error[HERD7036]: `store` will start with an empty `/srv/data` on web2, "
                       "and its data remains on web1", result.err)
-        self.assertIn("pass `--move data`", result.err)
+        self.assertIn(MOVE, result.err)
 
     def test_a_proxy_that_goes_to_another_machine(self):
         """A proxy can rebuild the state in its directory."""

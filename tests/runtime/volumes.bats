@@ -178,6 +178,16 @@ check_access() { # OWNER_GROUP_MODE FLAG PREDECESSOR_USER STATUS
 END
 }
 
+@test "a script does not start without the data that the source moves or restores" {
+  from=empty
+  each_row check_guard <<'END'
+    :                          | notes=(previous=move)    | | declares a move of volume pg
+    mkdir -p "$data"           | notes=(previous=restore) | | declares a restore of volume pg
+    write_file "$data/table" x | notes=(previous=move)    |
+    :                          | notes=(previous=leave)   |
+END
+}
+
 @test "a missing, foreign or emptied disk is refused" {
   from=deployed
   each_row check_guard <<'END'

@@ -1,5 +1,6 @@
 #include <ranges>
 
+#include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
@@ -43,6 +44,19 @@ struct MovingShop : Shop {
     line.service = "db";
     line.storage = line.peer_storage = "/srv";
     line.peers = peers;
+  }
+
+  void declare_previous(model::Relocation::Action action, const std::string& host = "h1",
+                        const std::string& storage = "/srv") {
+    cluster.intent.relocations = {
+        {"rows", action, {model::DataLocation{host, storage}}, {model::DataLocation{"h2", "/srv"}}}};
+    scope.intent = pending_intent(scope, record);
+  }
+
+  void remove_containers(const std::string& host) {
+    std::erase_if(reports.at(host).lines, [](const ReportLine& line) {
+      return std::holds_alternative<ContainerReport>(line) || std::holds_alternative<MountReport>(line);
+    });
   }
 
   void lose(const std::string& host) {
@@ -165,6 +179,76 @@ TEST_CASE("a restore replaces only what is lost") {
     shop.report_data("h2", "db");
     CHECK_THAT(shop.refusals(), ContainsSubstring("volume rows on h2 has data"));
   }
+}
+
+TEST_CASE("a declared move never leads to an empty volume") {
+  constexpr auto move = model::Relocation::Action::move;
+  MovingShop shop;
+  CHECK_THAT(shop.refusals(), ContainsSubstring(R"(previous { at = ["h1:/srv"], data = "move" })"));
+  shop.declare_previous(move);
+  SECTION("the old host has the data") {
+    CHECK_THAT(shop.steps(), ContainsSubstring("copy db@h2; switch over db@h2"));
+  }
+  SECTION("an interrupted deployment has moved it") {
+    shop.report_state("h1", "old", {"h2"});
+    CHECK(shop.steps() == "add db@h2; add fill@h2; remove db@h1");
+  }
+  SECTION("the block names another path") {
+    shop.declare_previous(move, "h1", "/other");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("its data is not there"));
+  }
+  SECTION("there is neither a record nor a container") {
+    shop.record = {};
+    shop.remove_containers("h1");
+    CHECK(shop.steps() == "add db@h2; add fill@h2");
+    shop.reports["h1"].filled_storage = {"/srv"};
+    CHECK_THAT(shop.refusals(), ContainsSubstring("no container mounts it"));
+    shop.lose("h1");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("h1 is not selected"));
+    shop.declare_previous(move, "gone");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("gone is not a host of the cluster"));
+  }
+}
+
+TEST_CASE("a declared restore replaces only data that is lost, and only once") {
+  constexpr auto restore = model::Relocation::Action::restore;
+  const std::string restoring = "restore db@h2; switch over db@h2; add db@h2; add fill@h2";
+  MovingShop shop;
+  shop.declare_previous(restore);
+  SECTION("the old host has the data") {
+    shop.reports["h1"].filled_storage = {"/srv"};
+    CHECK_THAT(shop.refusals(), ContainsSubstring("h1:/srv still has its data"));
+    shop.declare_previous(restore, "h3");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("does not name its data on h1:/srv"));
+  }
+  SECTION("the old host does not report") {
+    shop.lose("h1");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("do not exclude that host"));
+    shop.scope.absent = {"h1"};
+    CHECK(shop.steps() == restoring);
+
+    record_intent(shop.cluster, {"fill"}, false, shop.record);
+    CHECK(shop.record.used_intent.empty());
+    record_intent(shop.cluster, {"db", "fill"}, false, shop.record);
+    shop.declare_previous(restore);
+    CHECK_THAT(shop.refusals(), ContainsSubstring("h1 cannot be reached"));
+  }
+  SECTION("the hosts are blank") {
+    shop.record = {};
+    shop.remove_containers("h1");
+    shop.declare_previous(restore, "h2");
+    CHECK(shop.steps() == restoring);
+    shop.reports["h2"].filled_storage = {"/srv"};
+    CHECK(shop.steps() == "add db@h2; add fill@h2");
+  }
+}
+
+TEST_CASE("data is left behind only at the declared location") {
+  MovingShop shop;
+  shop.declare_previous(model::Relocation::Action::leave);
+  CHECK(shop.steps() == "add db@h2; add fill@h2");
+  shop.declare_previous(model::Relocation::Action::leave, "h1", "/other");
+  CHECK_THAT(shop.refusals(), ContainsSubstring("without its data on h1"));
 }
 
 TEST_CASE("a lost host that returns is stopped first, and its data never moves") {

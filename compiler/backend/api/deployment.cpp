@@ -113,6 +113,7 @@ class DeploymentBuilder {
                         .posts_deployments = alerts.posts_deployments().is_true()};
     }
     add_mounts();
+    result_.intent = {model::relocations_of(model_), model_.plan_suppressions};
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
     for (const auto secret : model::all<model::SecretView>(model_)) {
@@ -367,6 +368,7 @@ class DeploymentBuilder {
                                         schema::traits_of(source.engine).uses_mesos
                                             ? Deployment::Names{}
                                             : secrets_of(view, launcher.origins)};
+      launcher.workloads[view->name].subjects = model::subjects_of(model_, *view);
       if (schema::traits_of(source.engine).has_own_nodes) {  // other schedulers pull through their agents
         add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets, launcher.origins);
       }

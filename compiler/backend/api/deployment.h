@@ -8,6 +8,7 @@
 
 #include "compiler/backend/api/backend.h"
 #include "compiler/model/jobs.h"
+#include "compiler/model/relocations.h"
 #include "compiler/model/topology/ssh.h"
 
 namespace herdc::backend {
@@ -126,9 +127,10 @@ struct Deployment {
   /// An app or a job on a scheduler.
   struct Workload {
     bool is_job = false;
-    Names volumes = {};  ///< those that it writes to
-    Names secrets = {};  ///< those that its launcher needs
-    Names after = {};    ///< the names of everything that it waits for
+    Names volumes = {};                      ///< those that it writes to
+    Names secrets = {};                      ///< those that its launcher needs
+    Names after = {};                        ///< the names of everything that it waits for
+    std::vector<std::string> subjects = {};  ///< see `model::subjects_of`
   };
 
   /// The call of ENGINE/launch.sh for one scheduler. See `topology::Launcher`.
@@ -174,6 +176,12 @@ struct Deployment {
     std::int64_t key_generation;
   };
 
+  /// The statements of the source that are about one change.
+  struct Intent {
+    std::vector<model::Relocation> relocations = {};
+    std::vector<model::PlanSuppression> suppressions = {};
+  };
+
   struct Url {
     std::string text;
     std::string host = {};  ///< set if `text` has the address of this one host
@@ -197,6 +205,7 @@ struct Deployment {
   bool has_registry = false;
   std::optional<Alerts> alerts;
   std::optional<Encryption> encryption;
+  Intent intent = {};
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "compiler/backend/api/data_changes.h"
+#include "compiler/backend/docker/declared_moves.h"
 #include "compiler/backend/docker/plan_support.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
@@ -44,6 +45,7 @@ struct MountOnHost {
   const backend::Revision& after;
   const std::vector<HostMount>& old;
   const HostMount& now;
+  const std::string& host;
 
   const std::string& service() const { return after.model[now.service].name; }
 };
@@ -78,17 +80,43 @@ std::string empty_directory(const std::string& directory) {
   return fmt::format("an empty `{}`", directory);
 }
 
-/// Returns how the data in `volumes` gets to its new place.
-std::string move_hint(const model::Model& model, model::DeclId id, const std::set<std::string>& volumes) {
-  const model::ServiceView service(model[id]);
+/// A mount of the old revision whose data the mount `now` would not have.
+struct DirectoryMove {
+  std::string old_host;
+  HostMount old, now;
+};
+
+std::string leave_hint(const DeclaredMoves& declared, const HostMount& old,
+                       const model::Declaration& volume) {
+  return "if the data is already in place or is not needed, " +
+         declared.advice(old, volume, model::Relocation::Action::leave);
+}
+
+/// Adds the hints that say how the data of one service gets to its new place.
+void add_move_hints(diagnostics::Diagnostic& error, const model::Model& model, const DeclaredMoves& declared,
+                    const std::vector<DirectoryMove>& directories) {
+  const model::ServiceView service(model[directories.front().now.service]);
   if (service.rolling_update() || topology::ensemble_of(model, service)) {
-    return "to keep the data, change one host at a time, so that the other members can give it their data";
+    error.with_hint(
+        "to keep the data, change one host at a time, so that the other members can give it their data");
+    for (const auto& [host, old, now] : directories) {
+      error.with_hint(leave_hint(declared, old, model[now.volume]));
+    }
+    return;
   }
-  return fmt::format("to take the data along, pass `--move {}`", fmt::join(volumes, ","));
+  for (const auto& [host, old, now] : directories) {
+    error.with_hint(fmt::format("to take the data along, {}{}",
+                                declared.can_reach(host) ? "" : "keep " + host + " in the source, and ",
+                                declared.advice(old, model[now.volume], model::Relocation::Action::move)));
+  }
+  error.with_hint(
+      "write `data = \"restore\"` instead to use the latest backup, or `data = \"leave\"` if the data is "
+      "already in place or is not needed");
 }
 
 /// Reports a mount point whose host directory changed. Returns whether it did.
-bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
+bool check_path(const MountOnHost& mount, const DeclaredMoves& declared,
+                const backend::PlanContext& context) {
   const auto& old_name = context.service_renames.old_name(mount.service());
   const HostMount* old_mount = nullptr;
   for (const auto& other : mount.old) {
@@ -97,22 +125,23 @@ bool check_path(const MountOnHost& mount, const backend::PlanContext& context) {
     }
   }
   if (old_mount == nullptr || old_mount->path == mount.now.path) return false;
+  if (declared.accounts_for({mount.host, old_mount->path}, mount.now.volume)) return false;
   const std::set volumes = {mount.before.model[old_mount->volume].name};
   if (!protects_data(context.scope, mount.service(), volumes)) return false;
   const model::VolumeView volume(mount.after.model[mount.now.volume]);
   const auto previous_user = std::find_if(mount.old.begin(), mount.old.end(), [&](const HostMount& other) {
     return other.path == mount.now.path;
   });
-  context.sink
-      .report(catalog::data_left_behind, volume.host_path() ? volume.host_path().span() : volume->span,
-              mount.service(),
-              previous_user == mount.old.end()
-                  ? empty_directory(mount.now.path)
-                  : fmt::format("the data of `{}` in `{}`", mount.before.model[previous_user->service].name,
-                                mount.now.path),
-              fmt::format("in `{}`", old_mount->path))
-      .with_hint(move_hint(mount.after.model, mount.now.service, volumes))
-      .with_hint(backend::data_change_hint(volumes));
+  auto& error =
+      context.sink.report(catalog::data_left_behind,
+                          volume.host_path() ? volume.host_path().span() : volume->span, mount.service(),
+                          previous_user == mount.old.end()
+                              ? empty_directory(mount.now.path)
+                              : fmt::format("the data of `{}` in `{}`",
+                                            mount.before.model[previous_user->service].name, mount.now.path),
+                          fmt::format("in `{}`", old_mount->path));
+  add_move_hints(error, mount.after.model, declared, {{mount.host, *old_mount, mount.now}});
+  error.with_hint(backend::data_change_hint(volumes));
   return true;
 }
 
@@ -130,10 +159,11 @@ std::map<std::string, model::DeclId> services_on(const model::Model& model, mode
 /// host.
 class UnmountCheck {
  public:
-  explicit UnmountCheck(const backend::PlanContext& context)
+  UnmountCheck(const backend::PlanContext& context, const DeclaredMoves& declared)
       : before_(context.before),
         after_(context.after),
         scope_(context.scope),
+        declared_(declared),
         sink_(context.sink),
         now_(model::mounts_by_host(after_.model)) {}
 
@@ -142,6 +172,7 @@ class UnmountCheck {
     for (const auto& old_mount : old) {
       const auto service = services.find(before_.model[old_mount.service].name);
       if (service == services.end() || is_mounted(old_mount, service->second, now_[host.index])) continue;
+      if (declared_.is_left({after_.model.hosts[host].name, old_mount.path})) continue;
       const std::set volumes = {before_.model[old_mount.volume].name};
       if (!protects_data(scope_, service->first, volumes)) continue;
       if (!reported_.emplace(service->second, old_mount.container).second) {
@@ -151,6 +182,7 @@ class UnmountCheck {
           .report(catalog::data_left_behind, after_.model[service->second].span, service->first,
                   empty_directory(old_mount.container), fmt::format("in `{}`", old_mount.path))
           .with_hint(fmt::format("mount it again with `mounts {{ \"{}\" = … }}`", old_mount.container))
+          .with_hint(leave_hint(declared_, old_mount, before_.model[old_mount.volume]))
           .with_hint(backend::data_change_hint(volumes));
     }
   }
@@ -168,6 +200,7 @@ class UnmountCheck {
   const backend::Revision& before_;
   const backend::Revision& after_;
   const backend::PlanScope& scope_;
+  const DeclaredMoves& declared_;
   DiagnosticSink& sink_;
   const std::vector<std::vector<HostMount>> now_;  ///< indexed by host
   std::set<std::pair<model::DeclId, std::string>> reported_;
@@ -186,6 +219,7 @@ bool replicates_data(const model::Model& model, model::ServiceView service, cons
 
 struct DataMountsDiff {
   const DataMounts &old, &now;
+  const DeclaredMoves& declared;
 };
 
 std::span<const HostMount> mounts_on(const DataMounts& mounts, const std::string& host) {
@@ -193,35 +227,31 @@ std::span<const HostMount> mounts_on(const DataMounts& mounts, const std::string
   return found == mounts.end() ? std::span<const HostMount>() : found->second;
 }
 
-/// One mount point of a service that changes its host.
-struct DirectoryMove {
-  std::string to;      ///< the path on the new host
-  std::string volume;  ///< its name in the old revision
-};
-
 struct ServiceRename {
   const std::string &now, &old_name;
 };
 
 /// Returns the directories to copy when a service moves to another host. Omits those that are already in use
-/// there.
-std::vector<DirectoryMove> moved_directories(const backend::Revision& before, const backend::Revision& after,
+/// there, and those that are `declared`.
+std::vector<DirectoryMove> moved_directories(const backend::Transition& transition,
                                              const DataMountsDiff& mounts, const ServiceRename& service,
                                              const MembershipChange& hosts) {
-  std::map<std::string, HostMount> old_mounts;  // by mount point
-  std::set<std::string> taken;
-  for (const auto& mounted : mounts_on(mounts.old, hosts.removed.front())) {
-    if (before.model[mounted.service].name == service.old_name) {
-      old_mounts.emplace(mounted.container, mounted);
-    }
-  }
-  for (const auto& mounted : mounts_on(mounts.old, hosts.added.front())) taken.insert(mounted.path);
   std::vector<DirectoryMove> directories;
-  for (const auto& mounted : mounts_on(mounts.now, hosts.added.front())) {
-    if (const auto old = old_mounts.find(mounted.container);
-        after.model[mounted.service].name == service.now && old != old_mounts.end() &&
-        !taken.contains(mounted.path)) {
-      directories.push_back({mounted.path, before.model[old->second.volume].name});
+  const auto taken = mounts_on(mounts.old, hosts.added.front());
+  for (const auto& now : mounts_on(mounts.now, hosts.added.front())) {
+    if (transition.after.model[now.service].name != service.now ||
+        std::ranges::count(taken, now.path, &HostMount::path) > 0) {
+      continue;
+    }
+    for (const auto& host : hosts.removed) {
+      const auto old_mounts = mounts_on(mounts.old, host);
+      const auto old = std::ranges::find_if(old_mounts, [&](const HostMount& one) {
+        return transition.before.model[one.service].name == service.old_name &&
+               one.container == now.container;
+      });
+      if (old == old_mounts.end() || mounts.declared.accounts_for({host, old->path}, now.volume)) continue;
+      directories.push_back({host, *old, now});
+      break;  // report once for all hosts
     }
   }
   return directories;
@@ -238,20 +268,19 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
     if (hosts.added.empty() || hosts.removed.empty() || replicates_data(after.model, service, hosts)) {
       continue;
     }
-    const auto directories = moved_directories(before, after, mounts, {service->name, old_name}, hosts);
+    const auto directories = moved_directories(context, mounts, {service->name, old_name}, hosts);
     std::set<std::string> volumes;
     std::vector<std::string> empty;
-    for (const auto& [to, volume] : directories) {
-      volumes.insert(volume);
-      empty.push_back(empty_directory(to));
+    for (const auto& directory : directories) {
+      volumes.insert(before.model[directory.old.volume].name);
+      empty.push_back(empty_directory(directory.now.path));
     }
     if (!protects_data(context.scope, service->name, volumes)) continue;
     const auto added = describe_hosts(hosts.added), removed = describe_hosts(hosts.removed);
-    context.sink
-        .report(catalog::data_left_behind, service.on().span(), service->name,
-                fmt::format("{} on {}", enumerate(empty), added), "on " + removed)
-        .with_hint(move_hint(after.model, after.model.id_of(*service), volumes))
-        .with_hint(backend::data_change_hint(volumes));
+    auto& error = context.sink.report(catalog::data_left_behind, service.on().span(), service->name,
+                                      fmt::format("{} on {}", enumerate(empty), added), "on " + removed);
+    add_move_hints(error, after.model, mounts.declared, directories);
+    error.with_hint(backend::data_change_hint(volumes));
   }
 }
 
@@ -281,11 +310,16 @@ void check_abandoned_volumes(const backend::PlanContext& context, const DataMoun
       for (const auto id : writers[volume]) {
         const model::ServiceView service(after[id]);
         if (!needs_data(service, old) || !protects_data(context.scope, service->name, {volume})) continue;
-        context.sink
-            .report(catalog::data_left_behind, service.on().span(), service->name,
-                    fmt::format("other data in volume `{}`", volume),
-                    fmt::format("in `{}` on {}", old.path, old_host))
-            .with_hint(backend::data_change_hint({volume}));
+        const auto& successor = *topology::find_by_name(after, schema::BlockType::volume, volume);
+        if (mounts.declared.accounts_for({old_host, old.path}, after.id_of(successor))) continue;
+        auto& error = context.sink.report(catalog::data_left_behind, service.on().span(), service->name,
+                                          fmt::format("other data in volume `{}`", volume),
+                                          fmt::format("in `{}` on {}", old.path, old_host));
+        error.with_hint(leave_hint(mounts.declared, old, successor));
+        if (service->name != before[old.service].name) {
+          error.with_hint("write `data = \"move\"` instead to take the data along");
+        }
+        error.with_hint(backend::data_change_hint({volume}));
         writers.erase(volume);  // report once for all hosts
         break;
       }
@@ -358,29 +392,30 @@ void check_data_changes(const backend::PlanContext& context) {
   const auto old = data_mounts_by_host(before.model);
   std::set<model::DeclId> misplaced;  // report once for all hosts
   std::set<std::pair<model::DeclId, std::string>> moved;
-  UnmountCheck unmounted(context);
+  const DeclaredMoves declared(context);
+  UnmountCheck unmounted(context, declared);
   for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i) {
     if (const auto known = old.find(after.model.hosts[model::HostId{i}].name); known != old.end()) {
       unmounted.check(model::HostId{i}, known->second);
     }
   }
   const auto new_mounts = data_mounts_by_host(after.model);
-  check_host_moves(context, {old, new_mounts});
+  check_host_moves(context, {old, new_mounts, declared});
   for (const auto& [host, mounts] : new_mounts) {
     const auto known = old.find(host);
     if (known == old.end()) continue;
     for (const auto& now : mounts) {
-      const MountOnHost mount{before, after, known->second, now};
+      const MountOnHost mount{before, after, known->second, now, host};
       if (!misplaced.contains(now.service) && check_owner(mount, mounts, context)) {
         misplaced.insert(now.service);
       }
       const std::pair key(now.service, now.container);
-      if (!moved.contains(key) && check_path(mount, context)) moved.insert(key);
+      if (!moved.contains(key) && check_path(mount, declared, context)) moved.insert(key);
     }
   }
   // The checks above explain the common cases better, and one cause gets one error.
   if (sink.find(catalog::data_left_behind.code) == nullptr) {
-    check_abandoned_volumes(context, {old, new_mounts});
+    check_abandoned_volumes(context, {old, new_mounts, declared});
   }
 }
 

@@ -149,6 +149,10 @@ Directory& add_directory(ContainerBuilder& builder, VolumeView volume, MountView
   }
   if (volume.shared().exists()) directory.origins.push_back(volume.shared().span());
   if (model::is_data_volume(*volume) && !mount.read_only().is_true()) {
+    if (const auto action = volume.previous().data()) {
+      directory.notes.push_back(ShellWord::literal("previous=" + *action));
+      directory.origins.push_back(action.span());
+    }
     directory.volume = volume->name;
     directory.origins.push_back(volume->span);
   }

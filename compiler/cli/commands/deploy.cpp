@@ -9,6 +9,7 @@
 #include "compiler/deploy/checkout/builds.h"
 #include "compiler/deploy/checkout/deploy_checkout.h"
 #include "compiler/deploy/checkout/generated_secrets.h"
+#include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
 
@@ -183,7 +184,8 @@ class DeployCommand {
     if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
     // Which host has lost the data is known only from the record on the others.
     auto identities =
-        remote_.identify(options_.restored_volumes.empty() ? deploy::Names{} : remote_.scope().hosts);
+        remote_.identify(options_.restored_volumes.empty() ? deploy::Names{} : remote_.scope().hosts, true,
+                         deploy::presumably_lost_hosts(remote_.scope().cluster.intent));
     if (identities) identities_ = std::move(*identities);
     return identities.has_value();
   }

@@ -128,7 +128,7 @@ std::vector<diff::Finding> all_findings(const CompiledProject& before, const Com
 
 void show_plan_diagnostics(const CompiledProject& run, const Options& options, Environment& environment) {
   diagnostics::Quota quota(options.limits.errors);
-  for (const auto& one : plan_diagnostics(run)) {  // these cannot be suppressed
+  for (const auto& one : plan_diagnostics(run)) {
     if (quota.admit(one)) {
       environment.err << diagnostics::render_text(one, run.compilation.sources,
                                                   text_style(options, environment, run.root))

@@ -369,6 +369,10 @@ NamesAnswer HostClient::find_secrets(const Names& names) const {
   return names_answer(read({concat({{"find_secrets", list}, hosts_.claims(name())})}), names);
 }
 
+NamesAnswer HostClient::find_filled(const Names& storage) const {
+  return names_answer(read({concat({{"find_filled"}, {storage.begin(), storage.end()}})}), storage);
+}
+
 NamesAnswer HostClient::connect(const Names& endpoints) const {
   const auto words = concat({{"connect"}, {endpoints.begin(), endpoints.end()}});
   return names_answer(read({words}, Duration::hint), endpoints);

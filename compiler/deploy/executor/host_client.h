@@ -77,6 +77,8 @@ class HostClient {
   ReportAnswer measure() const;
   /// Selects the secrets of which a service on the host has a copy.
   NamesAnswer find_secrets(const Names& names) const;
+  /// Selects the directories and Docker volumes that hold valid data, even if no container mounts them.
+  NamesAnswer find_filled(const Names& storage) const;
   /// Selects each "ADDRESS:PORT" that accepts a TCP connection from the host.
   NamesAnswer connect(const Names& endpoints) const;
 

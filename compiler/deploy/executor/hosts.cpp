@@ -176,6 +176,9 @@ Words Hosts::service_options(const std::string& service, const std::string& host
   for (const auto& name : overrides.discarded_containers) options.push_back("--discard-changes=" + name);
   for (const auto& volume : overrides.changeable_volumes) options.push_back("--allow-data-change=" + volume);
   for (const auto& volume : overrides.empty_volumes) options.push_back("--init-volume=" + volume);
+  for (const auto& location : scope.previous_locations(model::Relocation::Action::leave)) {
+    if (location.host == host) options.push_back("--abandon=" + location.storage);
+  }
 
   const auto* declared = scope.cluster.find_service(service);
   if (declared == nullptr) return options;
@@ -184,7 +187,7 @@ Words Hosts::service_options(const std::string& service, const std::string& host
     if (overrides.empty_volumes.contains(mount.volume)) options.push_back("--init-volume=" + mount.storage);
   }
   // The scripts repeat this check, because only they can compare the values of secrets.
-  if (overrides.skips_check(catalog::init_variable_changed.code, declared->subjects)) {
+  if (scope.waives(catalog::init_variable_changed.code, declared->subjects)) {
     options.emplace_back("--allow-init-change");
   }
   if (!settings.restart_id.empty() && !declared->job) options.push_back("--restart=" + settings.restart_id);
@@ -192,13 +195,14 @@ Words Hosts::service_options(const std::string& service, const std::string& host
 }
 
 Words Hosts::moving_options(const std::string& host) const {
-  if (scope.moved_volumes.empty() && scope.restored_volumes.empty() && scope.deleted_copies.empty()) {
+  if (scope.moved_volumes.empty() && scope.restored_volumes.empty() && scope.deleted_copies.empty() &&
+      scope.intent.relocations.empty()) {
     return {};
   }
   Words options = {"--moving"};
   for (const auto* job : scope.services_on(host)) {
     for (const auto& mount : mounts_on(*job, host)) {
-      if (job->restores.contains(mount.volume) && scope.restored_volumes.contains(mount.volume)) {
+      if (job->restores.contains(mount.volume) && scope.may_restore(mount.volume)) {
         options.push_back("--restoring=" + mount.storage);
       }
     }

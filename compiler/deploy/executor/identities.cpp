@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "compiler/remote/ssh.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -39,8 +40,8 @@ bool require(const std::string& host, const Answer& answer, const EventSink& emi
   return answer.ok();
 }
 
-std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit,
-                                         const Names& dispensable) {
+std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit, const Names& dispensable,
+                                         const Names& lost) {
   auto machines = hosts.scope.hosts;
   std::erase_if(machines, [&](const auto& host) { return !hosts.is_machine(host); });
   if (!machines.empty()) emit(Event::phase("Connect to " + count_noun(machines.size(), "host")));
@@ -49,11 +50,13 @@ std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& em
   bool is_valid = true;
   for (const auto& [host, answer] : on_each(hosts, machines, &HostClient::identify)) {
     const bool is_retired = hosts[host].is_retired;
+    const bool may_fail =
+        lost.contains(host) ? answer.reason().starts_with(remote::unreachable_prefix) : is_retired;
     if (is_retired && answer.ok() && answer.identity.is_new) {
       const auto note =
           fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host);
       emit(Event::finding(note).on(host));
-    } else if (!answer.ok() && !was_interrupted() && (is_retired || dispensable.contains(host))) {
+    } else if (!answer.ok() && !was_interrupted() && (may_fail || dispensable.contains(host))) {
       const auto warning = fmt::format("warning: continuing without {}{}: {}", host,
                                        is_retired ? ", so nothing is removed from it" : "", answer.reason());
       emit(Event::finding(warning).on(host));

@@ -12,9 +12,9 @@ using Identities = std::map<std::string, IdentityReport>;
 ///
 /// Returns their reports, or std::nullopt after an error event for each host that must not be deployed to. A
 /// host that is retired or `dispensable` causes only a warning, and gets no report. Neither does a host whose
-/// retirement is complete.
+/// retirement is complete. A host in `lost` is left out only if it cannot be reached at all.
 std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& emit,
-                                         const Names& dispensable = {});
+                                         const Names& dispensable = {}, const Names& lost = {});
 
 /// The identities of the hosts in the scope, and of those outside it that the command has needed so far.
 class KnownHosts {

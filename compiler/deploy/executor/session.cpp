@@ -9,6 +9,7 @@
 #include "compiler/deploy/executor/outcomes.h"
 #include "compiler/deploy/executor/record_store.h"
 #include "compiler/deploy/executor/survey.h"
+#include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::deploy {
@@ -69,7 +70,7 @@ RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& a
 class Session {
  public:
   Session(const Hosts& hosts, const Request& request, const EventSink& emit)
-      : hosts_(hosts), request_(request), emit_(emit) {}
+      : scope_(hosts.scope), hosts_(hosts, scope_), request_(request), emit_(emit) {}
 
   bool run() {
     emit_(Event::phase(request_.maintenance ? "Examine the hosts" : "Compare the hosts with the source"));
@@ -93,8 +94,20 @@ class Session {
 
   bool make_plan() { return request_.maintenance ? plan_change(*request_.maintenance) : plan_new_version(); }
 
+  bool read_record() {
+    if (!records_.read(lock_.first_host())) return false;
+    scope_.intent = pending_intent(scope_, records_.record());
+    return true;
+  }
+
   bool plan_new_version() {
-    if (!survey_.probe(lock_, ProbeMode::plan) || !records_.read(lock_.first_host())) return false;
+    // The options of the probe depend on the intent. The record is final only once the probe has locked all
+    // hosts.
+    const auto& [relocations, suppressions] = scope_.cluster.intent;
+    if ((!relocations.empty() || !suppressions.empty()) && !read_record()) return false;
+    if (!survey_.probe(lock_, ProbeMode::plan) || !read_record() || !survey_.find_relocated_data()) {
+      return false;
+    }
     survey_.find_unrecorded_data(records_.record());
     survey_.find_firewalls();
     survey_.find_excluded_parties();
@@ -182,7 +195,8 @@ class Session {
     plan_.notes.insert(plan_.notes.end(), failures.begin(), failures.end());
   }
 
-  const Hosts& hosts_;
+  Scope scope_;  ///< that of the command, with the pending intent
+  const Hosts hosts_;
   const Request& request_;
   const EventSink& emit_;
   const EventSink emit_with_cause_ = explaining_blocked_ports(hosts_, emit_);

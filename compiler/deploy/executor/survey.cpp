@@ -44,6 +44,21 @@ void Survey::find_unrecorded_data(const Record& record) {
   }
 }
 
+bool Survey::find_relocated_data() {
+  std::map<std::string, Names> storage;  // by host
+  for (const auto& relocation : hosts_.scope.intent.relocations) {
+    if (relocation.action == model::Relocation::Action::leave) continue;
+    for (const auto& old : relocation.from) storage[old.host].insert(old.storage);
+    for (const auto& now : relocation.to) storage[now.host].insert(now.storage);
+  }
+  auto asked = hosts_.scope.hosts;
+  std::erase_if(asked, [&](const auto& host) { return !storage.contains(host) || !hosts_.is_machine(host); });
+  const auto answers = on_each(
+      hosts_, asked, [&](const HostClient& host) { return host.find_filled(storage.at(host.name())); });
+  for (const auto& [host, answer] : answers) reports_[host].filled_storage = answer.names;
+  return require_all(answers, emit_);
+}
+
 template <class Kind>
 void Survey::add_optional(const std::map<std::string, ReportAnswer>& answers, std::string_view subject) {
   for (const auto& [host, answer] : answers) {

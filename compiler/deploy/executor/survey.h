@@ -19,6 +19,9 @@ class Survey {
   /// without versions may be incomplete, because the playbook has deployed since.
   void find_unrecorded_data(const Record& record);
 
+  /// Finds out which of the old and new locations of the pending moves and restores hold data.
+  bool find_relocated_data();
+
   /// Reads the routes of the proxies outside the scope, and examines the services outside it that gain a
   /// route.
   void find_excluded_parties();

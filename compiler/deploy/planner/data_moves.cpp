@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <ranges>
 
 #include "compiler/support/base/text.h"
@@ -18,6 +19,8 @@ struct Departure {
   std::string from, to;  ///< `to` is empty unless the service has exactly one new host
   DataMove::Volume volume;
   bool is_committed = false;
+
+  model::DataLocation origin() const { return {from, volume.old_storage}; }
 };
 
 /// Returns the first writable mount of a service on a host whose `member` has a value, or null.
@@ -62,6 +65,10 @@ class MoveFinder {
       take_departures(name);
     }
     for (const auto& name : scope_.restored_volumes) add_restore(name);
+    for (const auto& relocation : scope_.intent.relocations) {
+      if (relocation.action == model::Relocation::Action::move) add_declared_move(relocation);
+      if (relocation.action == model::Relocation::Action::restore) add_declared_restore(relocation);
+    }
     for (auto& move : draft_.moves) finish(move);
   }
 
@@ -131,6 +138,7 @@ class MoveFinder {
       volume.storage = state->peer_storage;
     }
     departures_.push_back({host, to, std::move(volume), is_committed});
+    origins_.emplace(departures_.back().volume.name, departures_.back().origin());
   }
 
   // --- What moves together ---
@@ -139,9 +147,12 @@ class MoveFinder {
   void take_departures(const std::string& name) {
     // A host could call any volume by the name of a declared one.
     const bool is_declared = writer_of(cluster_, name) != nullptr;
-    const auto is_named = [&](const Departure& departure) {
+    take_departures_if([&](const Departure& departure) {
       return is_declared ? departure.volume.name == name : has_name(departure.volume, name);
-    };
+    });
+  }
+
+  void take_departures_if(const std::function<bool(const Departure&)>& is_named) {
     for (auto first = std::ranges::find_if(departures_, is_named); first != departures_.end();
          first = std::ranges::find_if(departures_, is_named)) {
       const auto departure = *first;
@@ -163,7 +174,7 @@ class MoveFinder {
   bool take_companion(DataMove& move) {
     const auto found = std::ranges::find_if(departures_, [&](const Departure& other) {
       return other.from == move.from && other.to == move.to && other.is_committed == move.is_committed &&
-             std::ranges::count(move.services, other.volume.service) > 0 && !is_left_behind(other.volume);
+             std::ranges::count(move.services, other.volume.service) > 0 && !is_left_behind(other);
     });
     if (found == departures_.end()) return false;
     add_volume(move, found->volume);
@@ -171,8 +182,11 @@ class MoveFinder {
     return true;
   }
 
-  /// Returns whether --allow-data-change names a volume, and neither --move nor --restore does.
-  bool is_left_behind(const DataMove::Volume& volume) const {
+  /// Returns whether the source or --allow-data-change gives up a volume, and neither --move nor --restore
+  /// does.
+  bool is_left_behind(const Departure& departure) const {
+    const auto& volume = departure.volume;
+    if (scope_.previous_locations(model::Relocation::Action::leave).contains(departure.origin())) return true;
     const auto is_named = [&](const std::string& name) { return has_name(volume, name); };
     return std::ranges::any_of(scope_.overrides.changeable_volumes, is_named) &&
            std::ranges::none_of(scope_.moved_volumes, is_named) &&
@@ -291,6 +305,134 @@ class MoveFinder {
            });
   }
 
+  // --- `previous` blocks ---
+
+  /// Returns whether this deployment covers a service or a job that mounts one of the new locations.
+  bool is_selected(const model::Relocation& relocation) const {
+    return std::ranges::any_of(relocation.to, [&](const auto& to) {
+      return scope_.hosts.contains(to.host) &&
+             std::ranges::any_of(scope_.services_on(to.host), [&](const auto* service) {
+               return std::ranges::count(mounts_on(*service, to.host), to.storage, &Mount::storage) > 0;
+             });
+    });
+  }
+
+  bool is_declared_host(const std::string& host) const {
+    return std::ranges::count(cluster_.hosts, host, &Deployment::Host::name) > 0;
+  }
+
+  bool is_mounted(const model::DataLocation& location) const {
+    return !users_of(draft_, location.host, {location.storage}).empty();
+  }
+
+  /// Returns whether a container already uses data at a new location. Files alone may be those of anything.
+  bool is_in_service(const model::DataLocation& location) const {
+    return draft_.is_filled(location) && is_mounted(location);
+  }
+
+  /// Returns whether this deployment or an earlier one takes the data away from a location.
+  bool has_departed(const model::DataLocation& old) const {
+    const auto* state = state_of(draft_, old.host, old.storage);
+    return (state != nullptr && state->state == "old") ||
+           std::ranges::any_of(draft_.moves, [&](const auto& move) {
+             return move.from == old.host &&
+                    std::ranges::count(move.volumes, old.storage, &DataMove::Volume::old_storage) > 0;
+           });
+  }
+
+  /// Returns the hosts on which the deployment record has a volume, for any service.
+  Names recorded_hosts(const std::string& volume) const {
+    Names hosts;
+    for (const auto& service : cluster_.services) hosts.merge(recorded_hosts(service, volume));
+    return hosts;
+  }
+
+  /// Returns why the data that may be at `old` cannot move, or "" if the volume has never been there.
+  std::string find_obstacle(const std::string& volume, const model::DataLocation& old) const {
+    if (scope_.hosts.contains(old.host)) {
+      return draft_.is_filled(old)
+                 ? "no container mounts it for this volume; first deploy the previous source"
+                 : "";
+    }
+    if (is_declared_host(old.host)) return old.host + " is not selected, or cannot be reached";
+    const bool may_have_data = draft_.record.versions.empty() || recorded_hosts(volume).contains(old.host);
+    return may_have_data ? old.host + " is not a host of the cluster" : "";
+  }
+
+  void add_declared_move(const model::Relocation& relocation) {
+    const auto& name = relocation.volume;
+    if (std::ranges::all_of(relocation.to, [&](const auto& to) { return is_in_service(to); })) return;
+    const auto refuse_move = [&](const model::DataLocation& old, const std::string& obstacle) {
+      refuse(
+          fmt::format("volume {} cannot move from {}: {}\nIf that data is lost, write `data = \"restore\"` "
+                      "or `data = \"leave\"` in its `previous` block.",
+                      name, old.text(), obstacle));
+    };
+    const bool is_deployed = is_selected(relocation);
+    take_departures_if([&](const Departure& one) {
+      return is_deployed && one.volume.name == name && relocation.from.contains(one.origin()) &&
+             !is_in_service({one.to, one.volume.storage});
+    });
+    for (const auto& old : relocation.from) {
+      // Any deployment writes a record, from which the next one would conclude that an unknown host has no
+      // data.
+      const bool is_unknown = !is_declared_host(old.host) && draft_.record.versions.empty();
+      if (has_departed(old) || (!is_deployed && !is_unknown)) continue;
+      if (const auto obstacle = find_obstacle(name, old); !obstacle.empty()) refuse_move(old, obstacle);
+    }
+    const bool has_source = std::ranges::any_of(relocation.from, [&](const auto& old) {
+      return has_departed(old) || !find_obstacle(name, old).empty();
+    });
+    const bool is_in_place =
+        std::ranges::all_of(relocation.to, [&](const auto& to) { return is_mounted(to); });
+    if (is_deployed && !has_source && !is_in_place && !recorded_hosts(name).empty()) {
+      refuse_move(*relocation.from.begin(), "the volume has been deployed, but its data is not there");
+    }
+  }
+
+  /// Returns why a backup may be older than a copy that still exists, or "".
+  std::string find_better_copy(const model::Relocation& relocation) const {
+    for (const auto& old : relocation.from) {
+      if (draft_.is_filled(old)) return old.text() + " still has its data; write `data = \"move\"` instead";
+      if (is_declared_host(old.host) && !scope_.hosts.contains(old.host) &&
+          !scope_.absent.contains(old.host)) {
+        return old.host + " may still have its data; do not exclude that host with --limit";
+      }
+    }
+    const auto unnamed = [](const std::string& place) {
+      return "`previous` does not name its data on " + place;
+    };
+    for (const auto& origin : origins_) {
+      if (origin.first == relocation.volume && !relocation.from.contains(origin.second)) {
+        return unnamed(origin.second.text());
+      }
+    }
+    for (const auto& host : recorded_hosts(relocation.volume)) {
+      if (std::ranges::count(relocation.from, host, &model::DataLocation::host) == 0) return unnamed(host);
+    }
+    return "";
+  }
+
+  void add_declared_restore(const model::Relocation& relocation) {
+    const auto& name = relocation.volume;
+    if (!is_selected(relocation) ||
+        std::ranges::all_of(relocation.to, [&](const auto& to) { return draft_.is_filled(to); })) {
+      return;
+    }
+    if (const auto reason = find_better_copy(relocation); !reason.empty()) {
+      return refuse(fmt::format("volume {} is not restored, because {}", name, reason));
+    }
+    add_restore(name);
+
+    // Blank hosts have no record that would name the lost ones.
+    for (auto& move : draft_.moves) {
+      if (std::ranges::count(move.volumes, name, &DataMove::Volume::name) == 0) continue;
+      for (const auto& old : relocation.from) {
+        if (scope_.absent.contains(old.host)) move.lost_hosts.insert(old.host);
+      }
+    }
+  }
+
   // --- Checking ---
 
   void finish(DataMove& move) {
@@ -359,7 +501,8 @@ class MoveFinder {
   Draft& draft_;
   const Scope& scope_;
   const Deployment& cluster_;
-  std::vector<Departure> departures_;  ///< those that are not part of a move yet
+  std::vector<Departure> departures_;                        ///< those that are not part of a move yet
+  std::multimap<std::string, model::DataLocation> origins_;  ///< of all departures, by volume
 };
 
 std::vector<std::string> describe(const DataMove& move) {
@@ -386,7 +529,10 @@ bool starts_user(const Step& step, const DataMove& move) {
 }  // namespace
 
 void find_moves(Draft& draft) {
-  if (draft.scope.moved_volumes.empty() && draft.scope.restored_volumes.empty()) return;
+  if (draft.scope.moved_volumes.empty() && draft.scope.restored_volumes.empty() &&
+      draft.scope.intent.relocations.empty()) {
+    return;
+  }
   MoveFinder(draft).run();
 }
 

@@ -8,8 +8,8 @@ namespace herdc::deploy {
 
 // --- data_moves.cpp ---
 
-/// Sets `Draft::moves` to those of --move and --restore, and adds their volumes to `Draft::moved`. Refuses a
-/// move that is ambiguous or incomplete.
+/// Sets `Draft::moves` to those of the pending `previous` blocks, --move and --restore, and adds their
+/// volumes to `Draft::moved`. Refuses a move that is ambiguous or incomplete.
 void find_moves(Draft& draft);
 
 /// Adds the steps that prepare the moves, and adapts those of their services.

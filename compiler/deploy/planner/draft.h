@@ -24,6 +24,8 @@ struct Draft {
   }
   /// Returns whether a host reports that a service runs and is healthy.
   bool is_healthy(const std::string& host, const std::string& service) const;
+  /// Returns whether a location of a pending `previous` block is known to hold valid data.
+  bool is_filled(const model::DataLocation& location) const;
   /// Returns the hosts that are drained. The proxies remember those outside the scope.
   Names drained_hosts() const;
   /// Adds a refusal to the plan, unless it already has the same one.

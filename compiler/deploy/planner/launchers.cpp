@@ -140,7 +140,7 @@ class LauncherPlanner {
         draft_.reports.at(host).workloads_on(to.name),
         [&](const auto* line) { return line->resource == name && line->action != Report::Action::add; });
     const bool is_accepted =
-        draft_.scope.overrides.skips_check(catalog::data_stays_on_scheduler.code, {name});
+        draft_.scope.waives(catalog::data_stays_on_scheduler.code, to.workloads.at(name).subjects);
     if ((stops || !has_started) && !is_accepted) {
       draft_.guard_data("", to.workloads.at(name).volumes,
                         fmt::format("{} would run on {} without its data on {}", name, to.name, from.name));

@@ -8,6 +8,7 @@
 #include "compiler/deploy/planner/concurrency.h"
 #include "compiler/deploy/planner/data_moves.h"
 #include "compiler/deploy/planner/handovers.h"
+#include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
@@ -234,6 +235,26 @@ Record::VolumesByHost locate_data(const Deployment::Service& service, const Draf
   return data;
 }
 
+/// Returns `volumes` without those whose data on `host` is not needed according to `intent`: it is left
+/// behind, or it has survived in the place where it was to be restored.
+Names without_declared(Names volumes, const std::string& host, const Deployment::Intent& intent,
+                       const Draft& draft) {
+  for (const auto& relocation : intent.relocations) {
+    for (const auto& old : relocation.from) {
+      const bool has_survived = relocation.to.contains(old) && draft.is_filled(old);
+      if (old.host != host || (relocation.action != model::Relocation::Action::leave && !has_survived)) {
+        continue;
+      }
+      // Without a container, the path is unknown here. HERD7036 compares it with the deployed source.
+      std::erase_if(volumes, [&](const auto& volume) {
+        const auto* mount = draft.find<MountReport>(host, volume);
+        return mount == nullptr ? volume == relocation.volume : mount->storage == old.storage;
+      });
+    }
+  }
+  return volumes;
+}
+
 /// Refuses to start a service on a host that does not have the data which the service has written so far.
 void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   const auto has_container = [&](const std::string& host) {
@@ -254,7 +275,8 @@ void guard_new_hosts(const Deployment::Service& service, Draft& draft) {
   };
   if ((service.is_replicated || service.is_gated) && std::ranges::any_of(service.hosts, has_copy)) return;
 
-  for (const auto& [host, volumes] : data) {
+  for (const auto& [host, all_volumes] : data) {
+    const auto volumes = without_declared(all_volumes, host, draft.scope.intent, draft);
     const auto* identity = draft.find<IdentityReport>(host);
     if (!service.runs_on(host)) {
       draft.guard_data(host, volumes,
@@ -276,7 +298,9 @@ void guard_former_hosts(const Deployment::Service& service, Draft& draft) {
   if (!service.keeps_data || service.is_gated) return;
   for (const auto& host : hosts_with<RemoveService>(draft, service.name)) {
     if (may_remove_from(draft.scope, host)) {
-      draft.guard_data(host, reported_volumes(draft, host, service.name),
+      // A block that has been used counts too, because --prune may follow in a later deployment.
+      const auto volumes = reported_volumes(draft, host, service.name);
+      draft.guard_data(host, without_declared(volumes, host, draft.scope.cluster.intent, draft),
                        fmt::format("{} would continue without its data on {}", service.name, host));
     }
   }
@@ -304,6 +328,19 @@ void guard_excluded_jobs(Draft& draft) {
           fmt::format("job {0} must succeed first, but --limit excludes its host {1}; add that host, or run "
                       "`herdc deploy --only {0}` first",
                       job->name, job->hosts.front()));
+    }
+  }
+}
+
+/// Refuses to continue without a host only because of a declared restore that has already happened.
+void guard_lost_hosts(Draft& draft) {
+  const auto& scope = draft.scope;
+  if (!scope.restored_volumes.empty()) return;
+  const auto excused = presumably_lost_hosts(scope.intent);
+  for (const auto& host : presumably_lost_hosts(scope.cluster.intent)) {
+    if (scope.absent.contains(host) && !excused.contains(host) && !scope.cluster.is_retired(host)) {
+      draft.refuse(
+          fmt::format("{0} cannot be reached; list it in `retired`, or pass `--limit '!{0}'`", host));
     }
   }
 }
@@ -409,6 +446,33 @@ bool has_mount(const HostReport& report, const Names& volumes) {
                              [&](const auto* mount) { return volumes.contains(mount->resource); });
 }
 
+/// Returns a line for each of `volumes` on `host` with the `previous` block that would allow the deployment.
+std::string describe_blocks(const Draft& draft, const std::string& host, const Names& volumes,
+                            Draft::Remedy remedy) {
+  using enum model::Relocation::Action;
+  const auto action = remedy == Draft::Remedy::move      ? move
+                      : remedy == Draft::Remedy::restore ? restore
+                                                         : leave;
+  std::map<std::string, std::string>
+      storage;  // by volume; without a report, the present path is the best guess
+  for (const auto& service : draft.scope.cluster.services) {
+    if (service.hosts.empty()) continue;
+    for (const auto& mount : mounts_on(service, service.runs_on(host) ? host : service.hosts.front())) {
+      const auto* reported = draft.find<MountReport>(host, mount.volume);
+      if (volumes.contains(mount.volume)) {
+        storage[mount.volume] = reported == nullptr ? mount.storage : reported->storage;
+      }
+    }
+  }
+  std::string lines;
+  for (const auto& [volume, place] : storage) {
+    const model::Relocation relocation{volume, action, {model::DataLocation{host, place}}};
+    lines += fmt::format("\nTo declare the change in the source instead, add `{}` to volume {}.",
+                         relocation.text(), volume);
+  }
+  return lines;
+}
+
 /// The order of the hosts within a round. A host that is already down is `urgent`, so that no other one is
 /// taken down beside it.
 enum class Turn { parallel, urgent, normal, last };
@@ -451,6 +515,11 @@ bool Draft::is_healthy(const std::string& host, const std::string& service) cons
   return line != nullptr && line->running && line->is_healthy();
 }
 
+bool Draft::is_filled(const model::DataLocation& location) const {
+  return reports.contains(location.host) &&
+         reports.at(location.host).filled_storage.contains(location.storage);
+}
+
 Names Draft::drained_hosts() const {
   Names drained, remembered;
   for (const auto& [host, report] : reports) {
@@ -488,8 +557,9 @@ void Draft::guard_data(const std::string& host, Names volumes, const std::string
   } else if (remedy == Remedy::restore) {
     advice = fmt::format("To use the latest backup, pass `--restore {}`.\n", names);
   }
-  refuse(fmt::format("{}\n{}{} the change, or put the data in place and pass `--allow-data-change {}`.",
-                     problem, advice, advice.empty() ? "Undo" : "Otherwise undo", names));
+  refuse(fmt::format("{}\n{}{} the change, or put the data in place and pass `--allow-data-change {}`.{}",
+                     problem, advice, advice.empty() ? "Undo" : "Otherwise undo", names,
+                     host.empty() ? "" : describe_blocks(*this, host, volumes, remedy)));
 }
 
 Plan plan_deployment(const Scope& scope, const HostReports& reports, const Record& record,
@@ -519,6 +589,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
     guard_drained_hosts(service, draft);
   }
   guard_excluded_jobs(draft);
+  guard_lost_hosts(draft);
   guard_firewalls(draft);
   guard_names(draft);
   if (target != nullptr) run_plan_checks(*target, draft);
@@ -586,6 +657,7 @@ Record update_record(Record record, const Scope& scope, const Plan& plan, const 
   const bool is_complete = std::ranges::all_of(declared, [&](const auto& entry) {
     return completed.contains(entry.first) || scope.cluster.unpinned.contains(entry.first);
   });
+  record_intent(scope.cluster, completed, is_complete, record);
   const auto is_gone = [&](const std::string& name) { return is_complete && !declared.contains(name); };
   // A removed service leaves its data behind, which stays on record until a successor has taken its volumes.
   std::erase_if(record.data, [&](const auto& entry) {

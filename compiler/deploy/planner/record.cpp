@@ -281,7 +281,9 @@ std::string write_record(const Record& record) {
       data.push_back(Object{{"service", service}, {"host", host}, {"volumes", to_json(volumes)}});
     }
   }
-  const auto body = json::write(Object{{"versions", std::move(versions)}, {"data", std::move(data)}});
+  const auto body = json::write(Object{{"versions", std::move(versions)},
+                                       {"data", std::move(data)},
+                                       {"used_intent", to_json(record.used_intent)}});
   return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
 }
 
@@ -303,6 +305,7 @@ Result<Record> parse_record(std::string_view text) {
   for (const auto& entry : document->items_at("data")) {
     record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
   }
+  record.used_intent = names_at(*document, "used_intent");
   return record;
 }
 

@@ -94,6 +94,7 @@ struct Record {
   std::uint32_t serial = 0;                   ///< grows with each change, so the highest one is the latest
   std::vector<Version> versions;              ///< oldest first; several only after partial deployments
   std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
+  Names used_intent = {};  ///< identifies the statements that have had their effect; see intent.h
 
   bool operator==(const Record&) const = default;
 };

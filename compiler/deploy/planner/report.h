@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -162,6 +163,8 @@ Report& common_part(ReportLine& line);
 /// Everything that one host has reported.
 struct HostReport {
   std::vector<ReportLine> lines;
+  /// The directories and Docker volumes that hold valid data, among those of the pending `previous` blocks.
+  std::set<std::string> filled_storage = {};
 
   /// Returns the last line of a kind, about `resource` unless that is empty. Returns null if there is none.
   template <class Kind>

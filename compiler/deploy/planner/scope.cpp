@@ -107,6 +107,27 @@ bool Overrides::skips_check(const diagnostics::Code& code, const std::vector<std
       subjects, [&](const auto& name) { return skipped_checks.contains({name, code_text(code)}); });
 }
 
+bool Scope::waives(const diagnostics::Code& code, const std::vector<std::string>& subjects) const {
+  return overrides.skips_check(code, subjects) ||
+         std::ranges::any_of(intent.suppressions, [&](const auto& one) {
+           return one.code == code_text(code) && std::ranges::count(subjects, one.declaration) > 0;
+         });
+}
+
+bool Scope::may_restore(const std::string& volume) const {
+  return restored_volumes.contains(volume) || std::ranges::any_of(intent.relocations, [&](const auto& one) {
+           return one.volume == volume && one.action == model::Relocation::Action::restore;
+         });
+}
+
+model::DataLocations Scope::previous_locations(model::Relocation::Action action) const {
+  model::DataLocations locations;
+  for (const auto& relocation : intent.relocations) {
+    if (relocation.action == action) locations.insert(relocation.from.begin(), relocation.from.end());
+  }
+  return locations;
+}
+
 bool Scope::is_among(const std::string& service, const Names& names) const {
   const auto* declared = cluster.find_service(service);
   return names.contains(service) || (declared != nullptr && names.contains(declared->declared_name()));

@@ -37,6 +37,14 @@ struct Scope {
   Names deleted_copies = {};    ///< --delete-old-copy
   Names absent = {};  ///< the selected hosts that have left `hosts`, because they are down or fully retired
   Names locked = {};  ///< the hosts that the command has locked, if that has a wider scope than this one
+  Deployment::Intent intent = {};  ///< see `pending_intent`
+
+  /// Returns whether --skip-check or a pending suppression turns off the hosts' counterpart of a plan check.
+  bool waives(const diagnostics::Code& code, const std::vector<std::string>& subjects) const;
+  /// Returns whether --restore or a pending `previous` block asks for the restore of a volume.
+  bool may_restore(const std::string& volume) const;
+  /// Returns the locations that the pending `previous` blocks with `action` name.
+  model::DataLocations previous_locations(model::Relocation::Action action) const;
 
   /// Returns a service that the cluster is known to have, such as the proxy of a route.
   const Deployment::Service& service(const std::string& name) const;

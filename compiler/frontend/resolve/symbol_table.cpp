@@ -34,11 +34,18 @@ std::string expiry_date(const ast::Allow& allow, DiagnosticSink& sink) {
 }
 
 /// Registers an `allow` item for `region`, which is the enclosing block or file.
-void add_suppression(const ast::Allow& allow, Span region, DiagnosticSink& sink) {
+void add_suppression(const ast::Allow& allow, Span region, bool is_in_declaration, DiagnosticSink& sink) {
   const auto code = diagnostics::find_code(allow.code.text);
   if (!code) {
     sink.allow({{}, region, allow.code.span});  // reported later, when the intended code can be suggested
-  } else if (code->severity == diagnostics::Severity::error) {
+  } else if (code->number == catalog::data_left_behind.code.number) {
+    sink.report(catalog::cannot_allow, allow.code.span, diagnostics::code_text(*code))
+        .with_hint("add a `previous` block to the volume instead, as `herdc plan` prints it");
+  } else if (is_plan_check(*code) && !is_in_declaration) {
+    sink.report(catalog::bad_allow, allow.code.span,
+                "a check of `herdc plan` is suppressed for one declaration")
+        .with_hint("move it into the block that declares the affected service, app or group");
+  } else if (code->severity == diagnostics::Severity::error && !is_plan_check(*code)) {
     sink.report(catalog::cannot_allow, allow.code.span, diagnostics::code_text(*code))
         .with_hint("only warnings can be suppressed; fix the error instead")
         .with_fix(diagnostics::removal_fix(allow.code.span));
@@ -165,7 +172,9 @@ class SymbolCollector {
   }
   void top(const ast::Use&, Span) {}
   void top(const ast::Require& require, Span) { module_.requirements.push_back(&require); }
-  void top(const ast::Allow& allow, Span span) { add_suppression(allow, {span.file, 0, UINT32_MAX}, sink_); }
+  void top(const ast::Allow& allow, Span span) {
+    add_suppression(allow, {span.file, 0, UINT32_MAX}, false, sink_);
+  }
   void top(const ast::Field& field, Span) {
     const auto* name = std::get_if<ast::Name>(&field.key.value);
     if (name != nullptr) module_.names.emplace(name->text, broken_name(name->span));
@@ -273,7 +282,8 @@ class SymbolCollector {
   }
   void inner(const ast::Allow& allow, Span, BlockDecl& block_decl) {
     const auto begin = std::min(block_decl.name.span.begin, block_decl.body->span.begin);
-    add_suppression(allow, {block_decl.body->span.file, begin, block_decl.body->span.end}, sink_);
+    add_suppression(allow, {block_decl.body->span.file, begin, block_decl.body->span.end},
+                    block_decl.role == BlockDecl::Role::declaration, sink_);
   }
   void inner(const ast::Change& change, Span span, BlockDecl& block_decl) {
     if (!may_change(block_decl)) return misplaced(span, "`change`", std::string(change_hint));

@@ -29,6 +29,7 @@ declare -gA operations=(
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'
   ['save_image']='none save_image'
+  ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
 
   ['run']='release run_script'

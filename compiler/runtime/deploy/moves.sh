@@ -9,7 +9,7 @@
 #   6. on the new host   open_volumes                The new copy is an ordinary volume.
 #
 # Before step 4, the old copy is the valid one, and after it the new one. Until step 6 begins, thaw_volumes goes back.
-import common/messages common/paths common/project common/report docker/containers docker/volumes
+import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
 import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
@@ -150,6 +150,22 @@ delete_copy() {
 }
 
 # --- Reports ---
+
+# print_filled_storage STORAGE...: prints those that have files, and are neither an old nor an unfinished copy.
+print_filled_storage() {
+  local storage
+  read_volume_states
+  for storage in "$@"; do
+    if [[ $storage != /* ]]; then
+      has_docker_client || continue
+      require_docker # otherwise the volume would seem to be missing
+      inspect_volumes "$storage" || continue
+    fi
+    if ! has_state "$storage" old incoming complete && has_files "$storage"; then
+      printf '%s\n' "$storage" >&"$report_fd"
+    fi
+  done
+}
 
 # Reports each volume that has a state.
 report_volume_states() {

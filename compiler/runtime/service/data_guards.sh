@@ -3,7 +3,7 @@
 import common/lists common/messages common/paths common/project docker/containers docker/images
 import host/data host/inventory host/records host/removal host/storage host/volume_states
 import service/anonymous_volumes service/containers service/definition service/description service/image
-import service/inputs service/options service/secrets service/settings service/volumes
+import service/inputs service/markers service/options service/secrets service/settings service/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -18,6 +18,7 @@ check_volumes() {
 # Exits if the new container would not have the service's data. The volumes must have been checked.
 require_kept_data() {
   require_valid_copies
+  require_declared_data
   [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
@@ -49,6 +50,23 @@ require_valid_copies() {
         die_of_state "$marked"
       fi
     done
+  done
+}
+
+# Exits if the source declares a move or a restore to a volume that is new and empty. Only herdc sees the other hosts,
+# so only it can fill that volume, or know that there is nothing to move.
+require_declared_data() {
+  local i storage
+  [[ -z $is_run_by_herdc && -z ${HERD_BOOT-} ]] || return 0 # a boot starts only what has been deployed
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    [[ ${volume[$i.previous]} =~ ^(move|restore)$ ]] || continue
+    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service"; }; then
+      continue
+    elif is_missing_volume "$i" || ! has_files "$storage"; then
+      die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]}, but $storage" \
+        "has no data yet; nothing was changed. Run \`herdc deploy\`, or remove \`previous\` to start without data"
+    fi
   done
 }
 
@@ -110,6 +128,7 @@ find_unmounted_data() {
     ours=$REPLY
     is_same_storage "$storage" "$ours" && continue
     has_state "$storage" old && continue
+    is_listed "$storage" "${left_storage[@]}" && continue
     if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
       abandon "$REPLY"
     fi

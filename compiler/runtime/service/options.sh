@@ -16,6 +16,7 @@
 #   --test               Start the service as SERVICE.surge, where no client can reach it.
 #   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
+#   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
 import common/lists common/messages common/report
 
@@ -44,6 +45,7 @@ declare -gA options=(
 allowed_volumes=()      # from --allow-data-change
 empty_volumes=()        # from --init-volume
 skipped_gates=()        # from --skip-gate
+left_storage=()         # from --abandon
 restored_storage=()     # from --restoring
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
@@ -109,6 +111,7 @@ parse_option() {
       ;;
     --skip-test) options[skip_test]=yes ;;
     --moving) options[moving]=yes ;;
+    --abandon=?*) left_storage+=("$value") ;;
     --restoring=?*) restored_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
     --start) options[start]=yes ;;

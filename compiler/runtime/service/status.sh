@@ -82,6 +82,7 @@ describe_service() {
     report_flag adopts
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    require_declared_data
     refuse_if_kept_stopped
     require_safe_start
   elif is_kept_stopped; then

@@ -15,6 +15,7 @@ import service/options service/settings
 #   is_exclusive  `yes` unless containers from outside the deployment may write to it
 #   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
 #   giver         the other service that its marker names, if --allow-data-change hands it over
+#   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
 #   mount_point   where its disk must be mounted; may be empty
 #   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
 #   data_path     the directory that gets a guard if it is on a data disk; may be empty
@@ -34,7 +35,7 @@ declare_volume() {
   local storage=$2 index=${#volume_storage[@]} note key
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
-    [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]=''
+    [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -43,6 +44,7 @@ declare_volume() {
       read-only) fields[is_writable]='' ;;
       other-writers) fields[is_exclusive]='' ;;
       shared=*) fields[writers]=${note#*=} ;;
+      previous=*) fields[previous]=${note#*=} ;;
       mounted=*) fields[mount_point]=${note#*=} ;;
       driver=*) fields[driver]=${note#*=} ;;
       option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;

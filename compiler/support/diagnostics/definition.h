@@ -27,6 +27,11 @@ constexpr bool is_optional(const Code& code) {
   return (code.number >= 4180 && code.number < 4200) || code.number == 6041;
 }
 
+/// Returns true for the checks of `herdc plan` (HERD7030 to HERD7059), which compare two revisions.
+constexpr bool is_plan_check(const Code& code) {
+  return code.number >= 7030 && code.number < 7060;
+}
+
 template <class... Args>
 struct Definition {
   Code code;

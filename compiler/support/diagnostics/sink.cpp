@@ -199,6 +199,7 @@ bool DiagnosticSink::is_expired(const Suppression& suppression) const {
 }
 
 bool DiagnosticSink::is_suppressed(const Diagnostic& diagnostic) const {
+  if (is_plan_check(diagnostic.code)) return false;
   return std::any_of(suppressions_.begin(), suppressions_.end(), [&](const Suppression& suppression) {
     return !is_expired(suppression) && covers(suppression, diagnostic);
   });
@@ -214,7 +215,7 @@ std::vector<Suppression> DiagnosticSink::expired_suppressions() const {
 std::vector<Suppression> DiagnosticSink::unused_suppressions() const {
   std::vector<Suppression> result;
   for (const auto& suppression : suppressions_) {
-    if (!is_expired(suppression) &&
+    if (!is_expired(suppression) && !is_plan_check(suppression.code) &&
         std::none_of(list_.begin(), list_.end(), [&](const auto& d) { return covers(suppression, d); })) {
       result.push_back(suppression);
     }

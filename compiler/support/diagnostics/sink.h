@@ -119,12 +119,16 @@ class DiagnosticSink {
   }
   /// Returns the first skipped construct if no error explains it, which indicates a compiler bug.
   std::optional<Span> unexplained() const { return has_blocking_errors() ? std::nullopt : left_out_; }
+  /// Adds a suppression. That of a plan check is only stored, because it depends on the baseline whether it
+  /// counts.
   void allow(Suppression suppression) { suppressions_.push_back(std::move(suppression)); }
+  const std::vector<Suppression>& suppressions() const { return suppressions_; }
+  bool is_expired(const Suppression& suppression) const;
   /// Sets the date (YYYY-MM-DD) against which suppressions expire. Without a date, none expires.
   void set_today(std::string today) { today_ = std::move(today); }
   const std::string& today() const { return today_; }
   std::vector<Suppression> expired_suppressions() const;
-  /// Returns the unexpired suppressions that match no diagnostic.
+  /// Returns the unexpired suppressions that match no diagnostic, except those of plan checks.
   std::vector<Suppression> unused_suppressions() const;
   /// Returns the unsuppressed diagnostics without duplicates, sorted by file, position and code.
   std::vector<Diagnostic> sorted() const;
@@ -140,7 +144,6 @@ class DiagnosticSink {
   std::vector<Diagnostic> take_since(std::size_t mark);
 
  private:
-  bool is_expired(const Suppression& suppression) const;
   bool is_suppressed(const Diagnostic& diagnostic) const;
 
   std::deque<Diagnostic> list_;
