@@ -1,6 +1,7 @@
 """Tests `herdc check --staged`: as the hook of the real pre-commit, without a network, and as a plain git hook."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import time
@@ -169,6 +170,23 @@ class PreCommit(Repository, Project):
         in_ci = self.herdc("check", "--staged", "--from=HEAD~", "--format=github")
         self.assert_code(in_ci, 1)
         self.assertRegex(in_ci.out, "::error file=cluster.herd.*HERD7036")
+
+    def test_the_hints_for_the_database_of_the_starter_can_be_followed(self):
+        source = "shop/cluster.herd"
+        self.assert_code(self.herdc("init", "shop", "--hosts=10.1.0.1,10.1.0.2"), 0)
+        self.build()
+        self.commit_build("shop")
+        for action in "move", "leave":
+            self.edit('on       = "server1"', 'on       = "server2"', source)
+            self.stage_build("shop")
+            output = self.assert_refused("[HERD7036]").replace('"move"', f'"{action}"')
+            self.assertEqual(output.count("[HERD"), 1, output)
+            in_service = re.search("`(change backups [^`]*)` to `db`", output)[1]
+            in_volume = re.search("`(previous [^`]*)` to volume `db-data`", output)[1]
+            self.edit("std.postgres.server {", f"std.postgres.server {{\n{in_service}", source)
+            self.edit("volume db-data {", f"volume db-data {{ {in_volume},", source)
+            self.commit_build("shop")
+            self.git("reset", "--hard", "HEAD~")
 
     def test_fmt(self):
         self.install("herdc-fmt")

@@ -102,6 +102,18 @@ setup() { restore_host incoming; }
   refuses 'mount its disk' deploy delete_copy "$data"
 }
 
+@test "a volume that has been emptied is not offered" {
+  write_file "$OWNER/filled/db" "$data"
+  rm "$data/table"
+  refuses 'had data, but is now empty' deploy offer_volume "$data"
+}
+
+@test "a restore that has written nothing is refused" {
+  succeeds deploy require_restored "$data"
+  rm "$data/table"
+  refuses 'has written nothing' deploy require_restored "$data"
+}
+
 @test "an old copy that someone has deleted is forgotten" {
   restore_host committed
   rm -r "$data"

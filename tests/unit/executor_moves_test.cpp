@@ -239,7 +239,7 @@ TEST_CASE("a declared restore replaces only data that is lost, and only once") {
     shop.declare_previous(restore, "h2");
     CHECK(shop.steps() == restoring);
     shop.reports["h2"].filled_storage = {"/srv"};
-    CHECK(shop.steps() == "add db@h2; add fill@h2");
+    CHECK_THAT(shop.refusals(), ContainsSubstring("h2:/srv has files that no container uses"));
   }
 }
 

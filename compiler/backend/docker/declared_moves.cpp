@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "compiler/model/topology/model_diff.h"
+
 namespace herdc::docker {
 namespace {
 
@@ -19,6 +21,21 @@ MountsByHostName mounts_by_host_name(const model::Model& model) {
 bool is_in_use(const MountsByHostName& mounts, const model::DataLocation& location) {
   return mounts.contains(location.host) &&
          std::ranges::count(mounts.at(location.host), location.storage, &model::HostMount::path) > 0;
+}
+
+/// Returns the outermost block that gets `volume` from a component, or null if the volume is written in
+/// place.
+const model::Declaration* declaring_instance(const model::Model& model, const model::Declaration& volume) {
+  const auto* written = &volume;
+  for (auto id = volume.owner; id.valid(); id = model[id].owner) {
+    const auto declares = [span = written->span](Span body) {
+      return body.file == span.file && body.begin <= span.begin && span.end <= body.end;
+    };
+    if (volume.path.starts_with(model[id].path + ".") && std::ranges::any_of(model[id].made_from, declares)) {
+      written = &model[id];
+    }
+  }
+  return written == &volume ? nullptr : written;
 }
 
 }  // namespace
@@ -88,7 +105,13 @@ std::string DeclaredMoves::advice(const model::HostMount& old, const model::Decl
       }
     }
   }
-  return fmt::format("add `{}` to volume `{}`", relocation.text(), volume.path);
+  const auto* present = topology::find_by_name(after_, schema::BlockType::volume, volume.name);
+  if (present == nullptr) return fmt::format("add `{}` to any volume", relocation.text());
+  if (const auto* instance = declaring_instance(after_, *present)) {
+    return fmt::format("add `change {} {{ {} }}` to `{}`", present->path.substr(instance->path.size() + 1),
+                       relocation.text(), instance->path);
+  }
+  return fmt::format("add `{}` to volume `{}`", relocation.text(), present->path);
 }
 
 }  // namespace herdc::docker

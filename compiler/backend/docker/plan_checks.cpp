@@ -175,8 +175,8 @@ class UnmountCheck {
       if (declared_.is_left({after_.model.hosts[host].name, old_mount.path})) continue;
       const std::set volumes = {before_.model[old_mount.volume].name};
       if (!protects_data(scope_, service->first, volumes)) continue;
-      if (!reported_.emplace(service->second, old_mount.container).second) {
-        continue;  // report once for all hosts
+      if (!reported_.insert(old_mount.volume).second) {
+        continue;  // report once for all hosts and services
       }
       sink_
           .report(catalog::data_left_behind, after_.model[service->second].span, service->first,
@@ -203,7 +203,7 @@ class UnmountCheck {
   const DeclaredMoves& declared_;
   DiagnosticSink& sink_;
   const std::vector<std::vector<HostMount>> now_;  ///< indexed by host
-  std::set<std::pair<model::DeclId, std::string>> reported_;
+  std::set<model::DeclId> reported_;
 };
 
 /// Returns whether new members receive their data from the kept ones, or else a general plan check reports
@@ -260,6 +260,7 @@ std::vector<DirectoryMove> moved_directories(const backend::Transition& transiti
 /// Reports services that move to other hosts and leave their data behind.
 void check_host_moves(const backend::PlanContext& context, const DataMountsDiff& mounts) {
   const auto &before = context.before, &after = context.after;
+  std::set<std::string> reported;  // the jobs of a database mount its volumes too
   for (const auto service : model::all<model::ServiceView>(after.model)) {
     if (service.mounts().empty()) continue;
     const auto& old_name = context.service_renames.old_name(service->name);
@@ -275,7 +276,10 @@ void check_host_moves(const backend::PlanContext& context, const DataMountsDiff&
       volumes.insert(before.model[directory.old.volume].name);
       empty.push_back(empty_directory(directory.now.path));
     }
-    if (!protects_data(context.scope, service->name, volumes)) continue;
+    if (!protects_data(context.scope, service->name, volumes) || std::ranges::includes(reported, volumes)) {
+      continue;
+    }
+    reported.insert(volumes.begin(), volumes.end());
     const auto added = describe_hosts(hosts.added), removed = describe_hosts(hosts.removed);
     auto& error = context.sink.report(catalog::data_left_behind, service.on().span(), service->name,
                                       fmt::format("{} on {}", enumerate(empty), added), "on " + removed);
@@ -391,7 +395,7 @@ void check_data_changes(const backend::PlanContext& context) {
   auto& sink = context.sink;
   const auto old = data_mounts_by_host(before.model);
   std::set<model::DeclId> misplaced;  // report once for all hosts
-  std::set<std::pair<model::DeclId, std::string>> moved;
+  std::set<model::DeclId> moved;
   const DeclaredMoves declared(context);
   UnmountCheck unmounted(context, declared);
   for (std::uint32_t i = 0; i < after.model.hosts.size(); ++i) {
@@ -409,8 +413,7 @@ void check_data_changes(const backend::PlanContext& context) {
       if (!misplaced.contains(now.service) && check_owner(mount, mounts, context)) {
         misplaced.insert(now.service);
       }
-      const std::pair key(now.service, now.container);
-      if (!moved.contains(key) && check_path(mount, declared, context)) moved.insert(key);
+      if (!moved.contains(now.volume) && check_path(mount, declared, context)) moved.insert(now.volume);
     }
   }
   // The checks above explain the common cases better, and one cause gets one error.

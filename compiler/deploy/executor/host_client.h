@@ -170,6 +170,8 @@ class HostClient {
                            const LogHandler& on_progress) const;
   Answer freeze(const DataMove& move) const;
   Answer seal_volumes(const DataMove& move) const;
+  /// Fails if a volume is empty, although its restore job has succeeded.
+  Answer require_restored(const std::string& storage) const;
   Answer leave_volumes(const DataMove& move) const;
   Answer thaw_volumes(const DataMove& move) const;
   /// Starts a container that no client can reach. It runs until `end_surge` stops it or `discard_test` kills

@@ -101,6 +101,10 @@ Answer HostClient::freeze(const DataMove& move) const {
               {with_storage({"freeze_volumes", join(last_first, ",")}, move.frozen_storage())});
 }
 
+Answer HostClient::require_restored(const std::string& storage) const {
+  return call(Duration::change, {Words{"require_restored", storage}});
+}
+
 Answer HostClient::seal_volumes(const DataMove& move) const {
   Words words = {"seal_volumes", move.has_old_copy() ? move.from : ""};
   for (const auto& volume : move.volumes) words.insert(words.end(), {volume.storage, volume.old_storage});

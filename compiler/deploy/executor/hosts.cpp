@@ -195,8 +195,12 @@ Words Hosts::service_options(const std::string& service, const std::string& host
 }
 
 Words Hosts::moving_options(const std::string& host) const {
+  const auto involves_host = [&](const model::Relocation& relocation) {
+    return std::ranges::count(relocation.from, host, &model::DataLocation::host) > 0 ||
+           std::ranges::count(relocation.to, host, &model::DataLocation::host) > 0;
+  };
   if (scope.moved_volumes.empty() && scope.restored_volumes.empty() && scope.deleted_copies.empty() &&
-      scope.intent.relocations.empty()) {
+      std::ranges::none_of(scope.intent.relocations, involves_host)) {
     return {};
   }
   Words options = {"--moving"};

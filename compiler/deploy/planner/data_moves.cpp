@@ -348,7 +348,7 @@ class MoveFinder {
   }
 
   /// Returns why the data that may be at `old` cannot move, or "" if the volume has never been there.
-  std::string find_obstacle(const std::string& volume, const model::DataLocation& old) const {
+  std::string find_blocker(const std::string& volume, const model::DataLocation& old) const {
     if (scope_.hosts.contains(old.host)) {
       return draft_.is_filled(old)
                  ? "no container mounts it for this volume; first deploy the previous source"
@@ -362,11 +362,11 @@ class MoveFinder {
   void add_declared_move(const model::Relocation& relocation) {
     const auto& name = relocation.volume;
     if (std::ranges::all_of(relocation.to, [&](const auto& to) { return is_in_service(to); })) return;
-    const auto refuse_move = [&](const model::DataLocation& old, const std::string& obstacle) {
+    const auto refuse_move = [&](const model::DataLocation& old, const std::string& blocker) {
       refuse(
           fmt::format("volume {} cannot move from {}: {}\nIf that data is lost, write `data = \"restore\"` "
                       "or `data = \"leave\"` in its `previous` block.",
-                      name, old.text(), obstacle));
+                      name, old.text(), blocker));
     };
     const bool is_deployed = is_selected(relocation);
     take_departures_if([&](const Departure& one) {
@@ -378,10 +378,10 @@ class MoveFinder {
       // data.
       const bool is_unknown = !is_declared_host(old.host) && draft_.record.versions.empty();
       if (has_departed(old) || (!is_deployed && !is_unknown)) continue;
-      if (const auto obstacle = find_obstacle(name, old); !obstacle.empty()) refuse_move(old, obstacle);
+      if (const auto blocker = find_blocker(name, old); !blocker.empty()) refuse_move(old, blocker);
     }
     const bool has_source = std::ranges::any_of(relocation.from, [&](const auto& old) {
-      return has_departed(old) || !find_obstacle(name, old).empty();
+      return has_departed(old) || !find_blocker(name, old).empty();
     });
     const bool is_in_place =
         std::ranges::all_of(relocation.to, [&](const auto& to) { return is_mounted(to); });
@@ -415,9 +415,15 @@ class MoveFinder {
 
   void add_declared_restore(const model::Relocation& relocation) {
     const auto& name = relocation.volume;
-    if (!is_selected(relocation) ||
-        std::ranges::all_of(relocation.to, [&](const auto& to) { return draft_.is_filled(to); })) {
-      return;
+    if (!is_selected(relocation)) return;
+    if (const auto& to = *relocation.to.begin(); draft_.is_filled(to)) {  // a restore has one destination
+      const auto* state = state_of(draft_, to.host, to.storage);
+      if (is_mounted(to) || (state != nullptr && state->state == "restored")) return;
+      return refuse(
+          fmt::format("volume {} is not restored, because {} has files that no container uses\nIf they are "
+                      "its data, write "
+                      "`data = \"leave\"` in its `previous` block. Otherwise move them away.",
+                      name, to.text()));
     }
     if (const auto reason = find_better_copy(relocation); !reason.empty()) {
       return refuse(fmt::format("volume {} is not restored, because {}", name, reason));

@@ -76,6 +76,7 @@ declare -gA operations=(
   ['send_volume']='shared send_volume'
   ['receive_volume']='shared receive_volume'
   ['freeze_volumes']='exclusive freeze_volumes'
+  ['require_restored']='exclusive require_restored'
   ['seal_volumes']='exclusive seal_volumes'
   ['leave_volumes']='exclusive leave_volumes'
   ['thaw_volumes']='exclusive thaw_volumes'

@@ -62,6 +62,9 @@ add_users() {
   done
 }
 
+# require_restored STORAGE: exits if a volume is empty after its restore job has succeeded.
+require_restored() { has_files "$1" || die "$could_not_run" "the restore has written nothing to $1"; }
+
 # seal_volumes OLD_HOST [STORAGE OLD_STORAGE]...: makes the data of incoming volumes durable, and then marks them as
 # complete. The old host and its storage are empty for a restore that has none.
 seal_volumes() {

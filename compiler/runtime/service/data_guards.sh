@@ -53,7 +53,7 @@ require_valid_copies() {
   done
 }
 
-# Exits if the source declares a move or a restore to a volume that is new and empty. Only herdc sees the other hosts,
+# Exits if the source declares a move or a restore to a volume that is new here. Only herdc sees the other hosts,
 # so only it can fill that volume, or know that there is nothing to move.
 require_declared_data() {
   local i storage
@@ -61,12 +61,11 @@ require_declared_data() {
   for i in "${!volume_storage[@]}"; do
     storage=${volume_storage[i]}
     [[ ${volume[$i.previous]} =~ ^(move|restore)$ ]] || continue
-    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service"; }; then
+    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service" || has_files "$storage"; }; then
       continue
-    elif is_missing_volume "$i" || ! has_files "$storage"; then
-      die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]}, but $storage" \
-        "has no data yet; nothing was changed. Run \`herdc deploy\`, or remove \`previous\` to start without data"
     fi
+    die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]} to $storage;" \
+      "nothing was changed. Run \`herdc deploy\`, or put the data in place and write \`data = \"leave\"\`"
   done
 }
 

@@ -76,7 +76,7 @@ require_vacant() {
   if [[ $storage == /* ]] || inspect_volumes "$storage"; then
     ! has_files "$storage" ||
       die "$could_not_run" "$storage already has files, or is not a plain volume; nothing was changed." \
-        "Choose another path, or deploy without --move and --restore to use it as it is"
+        "Choose another path, or deploy without the move or the restore to use it as it is"
   fi
 }
 

@@ -54,7 +54,7 @@ declare_on ops110
 refused HERD7036 herdc plan
 declare_previous "$(grep -m 1 -o 'previous {[^}]*}' <<<"$output")"
 expect 0 workstation herdc plan
-expect 0 workstation herdc build
+expect 0 workstation sh -c 'herdc build && git add --all && herdc check --staged'
 commit move
 deploy_clone
 assert_note ops110 original

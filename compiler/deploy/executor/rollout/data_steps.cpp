@@ -225,6 +225,9 @@ class Mover {
         return as_failure(answer, "an earlier restore is still running");
       }
     }
+    for (const auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
+      if (auto answer = new_host_.require_restored(volume.storage); !answer.ok()) return answer;
+    }
     return Answer::success();
   }
 
