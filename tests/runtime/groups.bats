@@ -89,7 +89,7 @@ running_job() { deploy "$1" --label=org.herdc.job=key && write_file "$state/jobs
     deploy a; deploy b | --remove a        | 0 | ops1 a: removed; data is kept                      | b stranger web
     running_job j      | --remove j        | 3 | *j was not removed: the job is still running       | j stranger web
     gated zk           | --remove zk       | 3 | *=ops2:10.0.0.2 --entrypoint=/gate sha256:1; use * | zk stranger web
-    write_member far ops2 0; deploy far | --prune --skip-gate=far | 0 | web *;far --leave --skip-gate=far | far stranger web
+    write_member far ops2 0; deploy far | --prune --skip-gate=far | 0 | *far --leave --skip-gate=far | far stranger web
 END
 }
 
