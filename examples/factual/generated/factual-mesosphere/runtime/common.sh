@@ -494,13 +494,11 @@ is_run_by_herdc='' # `yes` if the reader has run a command of herdc, and knows n
 # Parts of advice.
 run_again='run this script again'
 prepare_host=machines/GROUP/prepare.sh
-service_option='' # precedes an option of core/SERVICE.sh
 
 if [[ ${HERD_CALLER-} == herdc ]]; then
   is_run_by_herdc=yes
   run_again='repeat the command'
   prepare_host="\`herdc deploy\`"
-  service_option=--service-option=
 fi
 
 script_name='' # the prefix of errors
@@ -520,6 +518,9 @@ advice() {
     printf %s "$1"
   fi
 }
+
+# service_option SERVICE OPTION: prints how the reader passes an option to the script of a service.
+service_option() { advice "$2" "--service-option $1=$2"; }
 
 # print_line WORD...: prints one line, with non-printable characters replaced by `?`.
 print_line() {

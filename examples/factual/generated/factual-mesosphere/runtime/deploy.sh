@@ -1180,6 +1180,7 @@ declare -gA operations=(
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'
   ['save_image']='none save_image'
+  ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
 
   ['run']='release run_script'
@@ -1226,6 +1227,7 @@ declare -gA operations=(
   ['send_volume']='shared send_volume'
   ['receive_volume']='shared receive_volume'
   ['freeze_volumes']='exclusive freeze_volumes'
+  ['require_restored']='exclusive require_restored'
   ['seal_volumes']='exclusive seal_volumes'
   ['leave_volumes']='exclusive leave_volumes'
   ['thaw_volumes']='exclusive thaw_volumes'
@@ -1451,7 +1453,7 @@ add_runtime_file deploy/moves.sh <<'END_OF_RUNTIME_FILE'
 #   6. on the new host   open_volumes                The new copy is an ordinary volume.
 #
 # Before step 4, the old copy is the valid one, and after it the new one. Until step 6 begins, thaw_volumes goes back.
-import common/messages common/paths common/project common/report docker/containers docker/volumes
+import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
 import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
@@ -1503,6 +1505,9 @@ add_users() {
     fi
   done
 }
+
+# require_restored STORAGE: exits if a volume is empty after its restore job has succeeded.
+require_restored() { has_files "$1" || die "$could_not_run" "the restore has written nothing to $1"; }
 
 # seal_volumes OLD_HOST [STORAGE OLD_STORAGE]...: makes the data of incoming volumes durable, and then marks them as
 # complete. The old host and its storage are empty for a restore that has none.
@@ -1592,6 +1597,22 @@ delete_copy() {
 }
 
 # --- Reports ---
+
+# print_filled_storage STORAGE...: prints those that have files, and are neither an old nor an unfinished copy.
+print_filled_storage() {
+  local storage
+  read_volume_states
+  for storage in "$@"; do
+    if [[ $storage != /* ]]; then
+      has_docker_client || continue
+      require_docker # otherwise the volume would seem to be missing
+      inspect_volumes "$storage" || continue
+    fi
+    if ! has_state "$storage" old incoming complete && has_files "$storage"; then
+      printf '%s\n' "$storage" >&"$report_fd"
+    fi
+  done
+}
 
 # Reports each volume that has a state.
 report_volume_states() {
@@ -2148,7 +2169,7 @@ print_excluded_hosts() {
 # accepts a connection. HAProxy would use a static server before its first health check, and forget the previous ones.
 require_new_servers() {
   local proxy=$1 config=$2 backend targets route
-  local hint='to reload anyway, pass --service-option=--force'
+  local hint="to reload anyway, pass --skip-route-check=$proxy"
   is_running_now "$proxy" || return 0
   while read -r backend targets; do
     if [[ -z $(print_listening "$targets") ]]; then
@@ -2856,7 +2877,7 @@ add_runtime_file deploy/scripts.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
-import common/apt common/capture common/files common/messages common/paths common/report
+import common/apt common/capture common/files common/lists common/messages common/paths common/report
 import deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
@@ -2883,7 +2904,7 @@ update_service() {
   local release=$1 name=$2 deployed status=0
   admit "$name"
   protect_releases
-  if [[ -f $release/haproxy/$name.cfg && " ${*:3} " != *' --force '* ]]; then
+  if [[ -f $release/haproxy/$name.cfg ]] && ! is_listed "--skip-route-check=$name" "${@:3}"; then
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi
   deployed=$(readlink -- "$releases/services/$name") || deployed=$release
@@ -2958,7 +2979,7 @@ report_member() {
   run_script "$deployed" "core/$name.sh" --status
 }
 
-# stop_service RELEASE GROUP SERVICE: frees the ports and the volumes of a service that is going to be removed.
+# stop_service RELEASE GROUP SERVICE [OPTION...]: frees the ports and the volumes of a service that will be removed.
 # run_deployed can start it again. Only its gate may stop a member of an ensemble, so that one is removed at once.
 stop_service() {
   local name=$3
@@ -2995,30 +3016,37 @@ stop_for_good() {
   { change_container update --restart=no "$1" && change_container stop "$1"; } || die "$failed" "failed to stop $1"
 }
 
-# remove_service RELEASE GROUP SERVICE
+# remove_service RELEASE GROUP SERVICE [OPTION...]
 remove_service() {
   local release=$1 script=core/$2-up.sh name=$3
   if [[ ! -e $release/$script ]]; then
     script=core/herd.retire.sh
   fi
-  run_script "$release" "$script" --remove "$name"
+  run_script "$release" "$script" --remove "$name" "${@:4}"
   rm -f -- "$releases"/{services,former}/"$name"
 }
 
-# pull_for_services RELEASE SERVICE... [OPTION...]: fetches their images, and then repeats the dry run of each database
-# with the OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
+# pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
+# database with its OPTIONs. The probe could not see the version of a missing image, and no service has changed yet.
 pull_for_services() {
-  local release=$1 name
-  local -a names=()
+  local release=$1 name word
+  local -a names=() words
   shift
-  while [[ $# != 0 && $1 != -* ]]; do
-    names+=("$1")
-    shift
+  for word in "$@"; do
+    if [[ $word != -* ]]; then
+      names+=("$word")
+    fi
   done
   pull_once_each "$release" "${names[@]}" || return
   for name in "${names[@]}"; do
+    shift
+    words=()
+    while [[ ${1-} == -* ]]; do
+      words+=("$1")
+      shift
+    done
     if grep -q '^data_versions+=' -- "$release/core/$name.sh"; then
-      run_script "$release" "core/$name.sh" --dry-run "$@" || return
+      run_script "$release" "core/$name.sh" --dry-run "${words[@]}" || return
     fi
   done
 }
@@ -3310,8 +3338,8 @@ add_runtime_file deploy/transfer.sh <<'END_OF_RUNTIME_FILE'
 #
 # herdc runs send_volume on one host and receive_volume on the other, and connects their standard streams. So the data
 # travels through its two SSH connections, and neither host can log in to the other, or choose the other's arguments.
-import common/apt common/capture common/messages common/paths common/report
-import host/space host/storage host/volume_states
+import common/apt common/capture common/messages common/paths common/project common/report
+import host/data host/records host/space host/storage host/volume_states
 
 readonly spare_percent=10 # for the data that is written meanwhile, and for rsync's temporary file
 
@@ -3333,6 +3361,9 @@ print_size() { { du --summarize --block-size=1 -- "$1" 2>/dev/null || true; } | 
 offer_volume() {
   directory_of "$1"
   report_string used "$(print_size "$REPLY")"
+  if grep -qsxF -- "$1" "$owners/$deployment"/filled/* && ! has_files "$1"; then
+    die "$could_not_run" "$1 had data, but is now empty; restore the volume or leave it behind instead of moving it"
+  fi
   require_rsync
   report_string name size
   print_report usage "$1"

@@ -44,7 +44,8 @@ Options:
   --wait SECONDS  Timeout for each service to become healthy (default: 60)
   --prune         Remove this deployment's containers that are no longer declared for this host; data is kept
   --remove NAME   Remove only the containers of that undeclared service, and run no other script
-  --force         Bypass the rolling-update gates, for example when the other members are permanently lost
+  --skip-gate=SERVICE
+                  Bypass the gate of that service, for example when the other members are permanently lost
   --watch=UNIT    For systemd: keep running, and start each container as soon as its disk is mounted
   --shutdown      For systemd: if the host is shutting down, stop the containers in reverse start order
   --help          Show this help and exit
@@ -73,7 +74,7 @@ group_main() {
         orphan_task=prune only=$2
         shift
         ;;
-      --init-volume | --stop | --receive=* | --test)
+      --allow-init-change | --drop-mount=* | --start | --stop | --receive=* | --test)
         die "$could_not_run" "$1 applies to a single service; pass it to the script of that service"
         ;;
       *) passed+=("$1") ;;
@@ -294,7 +295,7 @@ leave_through_script() {
   case ${options[mode]}:$1 in
     status:*) words=(--status) ;;
     plan:* | describe:*) words=(--dry-run) ;;
-    up:prune) words=(--leave ${options[force]:+--force}) ;;
+    up:prune) words=(--leave "${skipped_gates[@]/#/--skip-gate=}") ;;
   esac
   if [[ -n $report_fd && ${options[mode]} == up ]]; then
     HERD_HOST=$host "$script" "${words[@]}" --json >&"$report_fd"
@@ -354,7 +355,7 @@ import encryption/files encryption/stages service/options
 
 retire_usage() {
   cat <<END
-Usage: $script_name [--dry-run] [--json] [--force] [--remove NAME]
+Usage: $script_name [--dry-run] [--json] [--skip-gate=SERVICE] [--remove NAME]
 
 Remove cluster $cluster from this host, which the source lists in \`retired\`: its containers and those that they have
 adopted, its secrets, systemd units, firewall rules, tunnel and generated files, and the holds on Docker's packages. The
@@ -364,7 +365,8 @@ Options:
   --dry-run      Show what would be done
   --json         Print reports as JSON, and the log on the standard error
   --remove NAME  Remove only the containers of that service
-  --force        Remove a member of an ensemble although its rolling-update gate objects
+  --skip-gate=SERVICE
+                 Remove a member of that ensemble although its rolling-update gate objects
   --help         Show this help and exit
 
 Exit status: 0 success, 1 failure, 2 could not run, 3 an ensemble still needs this host.

@@ -60,6 +60,17 @@ decide_job() {
   fi
 }
 
+# Tests whether --init-volume names one of the job's volumes.
+has_given_up_volume() {
+  local storage
+  for storage in "${volume_storage[@]}"; do
+    if is_given_up "$storage"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
 find_job_changes() {
   compare_descriptions "$(<"$job_directory/definition")" "$job_description"
   # `docker system prune --all` removes the image of a job that is not running. A new image is a change already.
@@ -69,7 +80,7 @@ find_job_changes() {
   find_input_changes || true
   find_timer_changes
   find_access_drift
-  if [[ -n ${options[init_volume]} ]] && ((${#volume_storage[@]} > 0)); then
+  if has_given_up_volume; then
     add_change "its volumes are initialized" # otherwise a deployment would skip the job, and mark no new disk
   fi
   if [[ $run_state == service ]]; then
@@ -216,17 +227,12 @@ Options:
   --checks        With --status --json, run the checks too
   --images        List the job's image
   --pull          Only fetch that image
-  --init-volume   Start with empty volumes after the data on this host has been lost
+  --init-volume=VOLUME
+                  Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
   --allow-init-change
                   Accept a new value of a variable that the image reads only when it initializes its data
-  --receive=PATH  For a move: create the volume at PATH in the container, and keep the job from running on it
-  --moving        For a restore: accept volumes that are being filled
-  --restoring=STORAGE
-                  For a restore: accept that this directory or Docker volume has lost its data
-  --last-success=TIME
-                  Record that the job has succeeded on its previous host, unless it has done so here
   --help          Show this help and exit
 
 Environment:
@@ -254,6 +260,8 @@ job_main() {
   mode=${options[mode]}
   if [[ -z $wants_run ]]; then
     reject_further_args
+  elif [[ -n $mode_option ]]; then
+    die "$could_not_run" "--run and $mode_option are mutually exclusive"
   elif [[ $mode == up ]]; then
     mode=run
   fi
@@ -437,6 +445,7 @@ describe_job_state() {
   look_at_containers
   check_job_volumes
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    require_declared_data
     require_usable_external_data
     require_identity_support
   fi

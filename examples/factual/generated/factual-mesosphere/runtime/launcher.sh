@@ -511,7 +511,7 @@ give_up() {
   [[ $kind == app ]] || exit "$code"
 
   engine abandon
-  [[ -z $no_rollback && $method != @(add|restart|roll back) ]] || exit "$code"
+  ! is_among "${without_rollback[@]}" && [[ $method != @(add|restart|roll back) ]] || exit "$code"
   if [[ $method != replace ]] && engine was_healthy; then
     exit "$code"
   fi
@@ -1066,9 +1066,9 @@ options=(
   'instances=keep|set Keep the count of a scaled app until its declared count changes (default), or reset it'
   'wait=SECONDS Timeout for each job, and for each further task of an app to become healthy'
   'monitor=SECONDS Time for which an updated app must stay healthy (default: 10)'
-  'no-rollback Leave a failed version in place'
-  'force Override a deployment that is in progress'
-  'adopt Claim declared apps and jobs that were created manually'
+  'no-rollback=APP Leave a failed version of APP in place'
+  'force=APP Override a deployment of APP that is in progress'
+  'adopt=NAME Claim a declared app or job that was created manually'
   'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
   'scheduler=NAME Act only on this scheduler'
   'help Show this help and exit'
@@ -1080,10 +1080,11 @@ default_wait=600
 mode=launch # or the name of the option that selects another command
 
 # The options without a value.
-dry_run='' json='' follow='' timestamps='' prune='' force='' adopt='' take_over='' no_rollback='' tty=''
+dry_run='' json='' follow='' timestamps='' prune='' take_over='' tty=''
 
 arguments=()                                     # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
+forced=() adopted=() without_rollback=()         # likewise
 changeable_volumes=()
 declare -gA given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                  # overrides the addresses of one scheduler
@@ -1145,6 +1146,9 @@ set_option() {
     drain | undrain) given[host]=$value ;;
     remove) removed+=("$value") prune=yes ;;
     restart) restarted+=("$value") ;;
+    force) forced+=("$value") ;;
+    adopt) adopted+=("$value") ;;
+    no-rollback) without_rollback+=("$value") ;;
     destroy) destroyed+=("$value") ;;
     allow-data-change) changeable_volumes+=("$value") ;;
     help) usage && exit 0 ;;
@@ -1245,9 +1249,9 @@ check_owner() {
   local problem=''
   if is_ours; then
     return 0
-  elif [[ -z $marker && -z $adopt ]]; then
+  elif [[ -z $marker ]] && ! is_among "${adopted[@]}"; then
     problem="${marked:+$marked is }not managed by $(advice 'this script' herdc)"
-    problem+="; use $(launch_option --adopt) to take it over"
+    problem+="; use $(launch_option "--adopt=$name") to take it over"
   elif [[ -n $marker && -z $take_over ]]; then
     if [[ $marker != "$cluster" ]]; then
       forget_owner # the record may describe another object or an earlier app

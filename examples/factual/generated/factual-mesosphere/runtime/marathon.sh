@@ -142,7 +142,7 @@ await_unlocked() {
       log "locked by $locks; waiting"
     fi
     logged=yes
-    pause "$id is still locked by $locks; try again later, or use $(launch_option --force)"
+    pause "$id is still locked by $locks; try again later, or use $(launch_option "--force=$id")"
   done
   if [[ -z $logged ]]; then # a conflict without a lock: the caller must not repeat its request forever
     pause "Marathon has not accepted the change of $id"
@@ -154,7 +154,10 @@ await_unlocked() {
 # change CHECK SEND: runs the request SEND as soon as the app is not locked. SEND receives the value of Marathon's
 # parameter `force`. CHECK is that of `retry`.
 change() {
-  overrides=$force
+  overrides=''
+  if is_among "${forced[@]}"; then
+    overrides=yes
+  fi
   while :; do
     old_version=$live_version
     retry "$1" "$2" "$(true_or_false "$overrides")" || abort "$failed" "Marathon rejected $id: $reason"

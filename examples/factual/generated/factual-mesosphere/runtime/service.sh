@@ -62,13 +62,16 @@ require_same_mounts() {
       # Its directory is no substitute: `docker volume prune` would delete a volume that is only bind-mounted.
       die "$could_not_run" "container $service keeps $target in the Docker volume $storage; nothing was changed." \
         "Mount a volume with \`external { driver = \"local\", name = \"$storage\" }\` there," \
-        "or copy the data and use $service_option--drop-mount=$target"
+        "or copy the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
     elif [[ -n $ours ]]; then
       die "$could_not_run" "container $service mounts $target from $storage, but the service declares $ours;" \
-        "nothing was changed. Declare the existing path, or move the data and use $service_option--drop-mount=$target"
+        "nothing was changed. Declare the existing path, or move the data and use" \
+        "$(service_option "$service" "--drop-mount=$target")"
     fi
     die "$could_not_run" "container $service writes to $storage at $target, which the service does not mount;" \
-      "nothing was changed. Mount it, or use $service_option--drop-mount=$target"
+      "nothing was changed. Mount it, or use" \
+      "$(service_option "$service" "--drop-mount=$target")"
   done
 }
 
@@ -170,9 +173,9 @@ sort_anonymous_volume() {
     fi
   elif [[ -n $directory ]]; then
     anonymous_volumes[$target]=$name
-  elif [[ -z ${options[init_volume]} ]]; then
+  elif ! is_given_up "$name"; then
     die "$could_not_run" "$service had data in $target, but its Docker volume $name no longer exists;" \
-      "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
+      "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
   fi
 }
 
@@ -1183,7 +1186,7 @@ add_runtime_file service/data_guards.sh <<'END_OF_RUNTIME_FILE'
 import common/lists common/messages common/paths common/project docker/containers docker/images
 import host/data host/inventory host/records host/removal host/storage host/volume_states
 import service/anonymous_volumes service/containers service/definition service/description service/image
-import service/inputs service/options service/secrets service/settings service/volumes
+import service/inputs service/markers service/options service/secrets service/settings service/volumes
 
 abandoned=() # the volumes whose data the new container would not have
 
@@ -1198,6 +1201,7 @@ check_volumes() {
 # Exits if the new container would not have the service's data. The volumes must have been checked.
 require_kept_data() {
   require_valid_copies
+  require_declared_data
   [[ -z ${options[moving]} ]] || return 0
   if ((${#abandoned[@]} > 0)); then
     die "$could_not_run" "$service would no longer have its data in volume ${abandoned[*]}; nothing was changed." \
@@ -1229,6 +1233,22 @@ require_valid_copies() {
         die_of_state "$marked"
       fi
     done
+  done
+}
+
+# Exits if the source declares a move or a restore to a volume that is new here. Only herdc sees the other hosts,
+# so only it can fill that volume, or know that there is nothing to move.
+require_declared_data() {
+  local i storage
+  [[ -z $is_run_by_herdc && -z ${HERD_BOOT-} ]] || return 0 # a boot starts only what has been deployed
+  for i in "${!volume_storage[@]}"; do
+    storage=${volume_storage[i]}
+    [[ ${volume[$i.previous]} =~ ^(move|restore)$ ]] || continue
+    if is_known_volume "$storage" && { [[ -n $job ]] || exists "$service" || has_files "$storage"; }; then
+      continue
+    fi
+    die "$could_not_run" "the source declares a ${volume[$i.previous]} of volume ${volume[$i.name]} to $storage;" \
+      "nothing was changed. Run \`herdc deploy\`, or put the data in place and write \`data = \"leave\"\`"
   done
 }
 
@@ -1290,6 +1310,7 @@ find_unmounted_data() {
     ours=$REPLY
     is_same_storage "$storage" "$ours" && continue
     has_state "$storage" old && continue
+    is_listed "$storage" "${left_storage[@]}" && continue
     if find_data "$service" "$storage" "${ours:+${writable_volumes[$ours]-}}"; then
       abandon "$REPLY"
     fi
@@ -1327,14 +1348,15 @@ record_filled_volumes() {
 # Exits if the service is not running, and a volume that had data is empty.
 require_filled_volumes() {
   local file=$owners/$deployment/filled/$service id=${container_named[$service]-} storage
-  [[ -z ${options[init_volume]} && -f $file ]] || return 0
+  [[ -f $file ]] || return 0
   if [[ -n $id ]] && is_running "$id"; then
     return 0
   fi
   while IFS= read -r storage; do
-    if [[ -n ${writable_volumes[$storage]-} ]] && ! find_data "$service" "$storage"; then
+    if [[ -n ${writable_volumes[$storage]-} ]] && ! is_given_up "$storage" &&
+      ! find_data "$service" "$storage"; then
       die "$could_not_run" "$service had data in $storage, which is now empty; nothing was changed." \
-        "Restore the data, or use $service_option--init-volume to start $service with an empty volume"
+        "Restore the data, or use $(init_option "$storage") to start $service with an empty volume"
     fi
   done <"$file"
 }
@@ -1511,7 +1533,7 @@ die_of_init_change() {
 }
 
 name_init_option() {
-  echo "\`herdc deploy --skip-check HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
+  echo "\`herdc deploy --skip-check $service=HERD7053\`$(advice ' (--allow-init-change for this script)' '')"
 }
 
 # require_same_external_init_env DESCRIPTION: exits if a variable of `external_init_env` differs from that in the
@@ -1524,7 +1546,7 @@ require_same_external_init_env() {
     if has_new_value "$name" "$deployed" && ! has_new_value "$location" "$deployed"; then
       die "$could_not_run" "$name or the secret in it has changed, but the data at $location of $service can be used" \
         "only with the previous value; nothing was changed. Undo the change, or use the new value with a new" \
-        "destination. If the data does accept it, use \`herdc deploy --skip-check HERD7053\`"
+        "destination. If the data does accept it, use \`herdc deploy --skip-check $service=HERD7053\`"
     fi
   done
 }
@@ -1895,7 +1917,7 @@ require_guard() {
   local path=$1
   if ! may_be_empty "$path" && was_guarded "$path" && ! has_entry "${guard[file]}"; then
     die "$could_not_run" "$path was on a disk with the file ${guard[file]##*/}, so that disk is not mounted or is a" \
-      "different one; nothing was changed. Mount it, or use $service_option--init-volume to start $service without it"
+      "different one; nothing was changed. Mount it, or use $(init_option "$path") to start $service without it"
   fi
 }
 
@@ -2070,13 +2092,15 @@ run_gate() {
   fetch_image "$gate_image" "$gate_id" "$gate_digest" "$architecture" >/dev/null || return
   gate_image_id=$REPLY
   container_message "$((seconds + command_seconds))" run "${words[@]}" --entrypoint="${gate[0]}" "$gate_image_id" \
-    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v | adapt_gate_advice
+    "${gate[@]:1}" "$operation" "$name" "$host" "$digest" "$seconds" "$(print_members)" | cat -v |
+    adapt_gate_advice "$name"
 }
 
-# Copies the output of a gate. Its advice, which follows a semicolon, is meant for those who run the scripts.
+# adapt_gate_advice SERVICE: copies the output of a gate. Its advice, which follows a semicolon, is meant for those who
+# run the scripts.
 adapt_gate_advice() {
   sed -E "${is_run_by_herdc:+
-    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass $service_option--force/
+    s/; [^;]*--break-lock.*/; if that host is permanently lost, pass --skip-gate=$1/
     s/; [^;]*\\.sh\\b.*//
     s/this script/the source/
   }"
@@ -2119,12 +2143,12 @@ require_own_member() {
 may_join() {
   local reason status=0
   read_roll_state
-  has_gate && [[ -z ${options[force]} && -z $REPLY ]] || return 0
+  has_gate && [[ -z $REPLY ]] && ! is_gate_skipped "$service" || return 0
   reason=$(ask_gate join "$roll_digest" 0) || status=$?
   ((status != 0)) || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "not started: $reason; use $service_option--force to start it anyway"
+  log_error "not started: $reason; use --skip-gate=$service to start it anyway"
   report_waiting "$reason"
   return "$waiting"
 }
@@ -2132,11 +2156,11 @@ may_join() {
 # enter_gate ID: passes the gate and takes the rolling-update lock before a container is stopped, or returns 3.
 enter_gate() {
   is_running "$1" || return 0
-  if has_gate && [[ -n ${options[force]} ]]; then
-    log "bypassing the rolling-update gate (--force)"
+  if has_gate && is_gate_skipped "$service"; then
+    log "bypassing the rolling-update gate (--skip-gate)"
   elif has_gate; then
     take_rolling_lock
-  elif [[ -n ${options[require_peers]} && -z ${options[force]} ]] && is_waiting_for_peers; then
+  elif [[ -n ${options[require_peers]} ]] && ! is_gate_skipped "$service" && is_waiting_for_peers; then
     postpone_update "port $ready_port is unreachable on ${missing_peers[*]}"
   fi
 }
@@ -2156,7 +2180,7 @@ take_rolling_lock() {
 
   postpone_update "${reason:-${gate[0]} exited with status $status}" || true
   log_error "the running container was not changed; try again later," \
-    "or use $service_option--force if the other members are permanently lost"
+    "or use --skip-gate=$service if the other members are permanently lost"
   return "$waiting"
 }
 
@@ -2209,11 +2233,11 @@ may_leave() {
     return "$could_not_run"
   fi
   has_gate || return 0
-  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # also with --force, so that the gate forgets this host
-  ((status != 0)) && [[ -z ${options[force]} ]] || return 0
+  reason=$(run_gate leave "$name" - 0 "${@:3}") || status=$? # even if it is skipped, so that it forgets this host
+  ((status != 0)) && ! is_gate_skipped "$name" || return 0
 
   reason=${reason:-the gate exited with status $status}
-  log_error "$container_name was not removed: $reason; use $service_option--force to remove it anyway"
+  log_error "$container_name was not removed: $reason; use --skip-gate=$name to remove it anyway"
   report_waiting "$reason" "$name"
   return "$waiting"
 }
@@ -2639,14 +2663,14 @@ require_vacant() {
   if [[ $storage == /* ]] || inspect_volumes "$storage"; then
     ! has_files "$storage" ||
       die "$could_not_run" "$storage already has files, or is not a plain volume; nothing was changed." \
-        "Choose another path, or deploy without --move and --restore to use it as it is"
+        "Choose another path, or deploy without the move or the restore to use it as it is"
   fi
 }
 
 # --- The test ---
 
 # Implements --test: starts the service on its complete volumes, and waits until it is healthy. It runs as the surge
-# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --force kills it.
+# container, without ports and aliases, so the move can still be undone. --end-surge stops it, or with --kill kills it.
 test_service() {
   begin_changes
   remove_surge
@@ -2660,7 +2684,7 @@ test_service() {
     prepare_surge
     run_surge_container ||
       die "$failed" "$service does not work in its new place. If it only needs its ports, its name or a service that" \
-        "starts later, pass $service_option--skip-test; the move then cannot be undone"
+        "starts later, pass $(service_option "$service" --skip-test); the move then cannot be undone"
   fi
   print_report service "$service"
 }
@@ -3277,31 +3301,20 @@ Options:
   --restart[=ID]  Replace the container even if it is up to date, but only once for each ID
   --stop          Stop the container, and keep it stopped, also after a reboot
   --start         Start it again after --stop
-  --surge         Only start the new version as $service.surge, for a proxy to use during the update
-  --keep-surge    Do not remove that container after the update
-  --end-surge     Only remove that container; with --force, without an orderly stop
-  --receive=PATH  For a move: create the volume at PATH in the container, and keep the service from starting on it
-  --test          For a move: start the service as $service.surge, where no client can reach it
-  --skip-test     For a move: let --test succeed without starting anything
-  --moving        For a move: with --dry-run, assume that the data will be in place
-  --restoring=STORAGE
-                  For a restore: accept that this directory or Docker volume has lost its data
+  --skip-test     When the data moves, do not test the service before clients can reach it
   --exec          Run COMMAND, or a shell, in the container; with --rm in a new one, and with --tty on a terminal
   --wait SECONDS  Timeout for the health check and for the rolling-update gate (default: 60)
-  --trial=start   Start the container, and exit with status 3 instead of waiting until it is healthy
-  --trial=brief   Do the same unless it becomes healthy within 10 seconds
-  --trial=judge   Wait for a container that one of those has started, and commit it or roll it back
-  --gate-wait=N   Wait at most N seconds for the gate's approval (default: as for --wait)
-  --require-peers Without a gate, do not stop a running container while another host of the service is unreachable
   --adopt         Replace the unmanaged container in \`adopts\` or of the same name, and keep it as $service.pre-herd
   --discard-changes=CONTAINER
                   Adopt that container even if it has changed files outside its mounts
   --drop-mount=PATH
                   Adopt that container although the service does not have its writable mount at PATH
   --leave         Remove the container from a host that was removed from the service; data is kept
-  --force         Bypass the rolling-update gate, for example when the other members are permanently lost
+  --skip-gate=$service
+                  Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
-  --init-volume   Start with empty volumes after the data on this host has been lost
+  --init-volume=VOLUME
+                  Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
                   take VOLUME over from another service of this deployment
@@ -3405,13 +3418,13 @@ find_other_writer() {
 # is its name in the source, or `-`.
 require_valid_marker() {
   local path=$1 writers=$2 name=$3 marked_deployment marked_service marked_host is_ours=''
-  local start_empty="use $service_option--init-volume to start $service with an empty volume"
+  local start_empty="to start $service with an empty volume"
   local -a markers
   if ! find_markers "$path" markers; then
     is_known_volume "$path" && ! may_be_empty "$path" || return 0
     markers_of "$path" markers
     die "$could_not_run" "$service had data in $path, but the marker file ${markers[-1]} is missing, so the disk is" \
-      "not mounted or is a different one; nothing was changed. Mount it, or $start_empty"
+      "not mounted or is a different one; nothing was changed. Mount it, or use $(init_option "$path") $start_empty"
   elif ! read_marker "${markers[0]}"; then
     die "$could_not_run" "marker file ${markers[0]} is empty or damaged, possibly after a power failure, so the owner" \
       "of the data in $path is unknown; nothing was changed. If the data belongs to $service on $host, delete it," \
@@ -3432,7 +3445,7 @@ require_valid_marker() {
       "or remove ${markers[*]} if the data is meant for $service on $host"
   elif [[ ! -d $path ]] && ! may_be_empty "$path"; then
     die "$could_not_run" "the data directory $path of $service no longer exists; nothing was changed." \
-      "Restore it, or $start_empty"
+      "Restore it, or use $(init_option "$path") $start_empty"
   fi
 }
 
@@ -3970,6 +3983,24 @@ END_OF_RUNTIME_FILE
 add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The options that the scripts of services, jobs and groups share. main.sh has their help text.
+#
+# These options are internal to `herdc deploy`, the playbook and the other scripts, and may change in any version:
+#
+#   --surge              Only start the new version as SERVICE.surge, for a proxy to use during the update.
+#   --keep-surge         Do not remove that container after the update.
+#   --end-surge          Only remove that container; with --kill, without an orderly stop.
+#   --trial=start        Start the container, and exit with status 3 instead of waiting until it is healthy.
+#   --trial=brief        Do the same unless it becomes healthy within 10 seconds.
+#   --trial=judge        Wait for a container that one of those has started, and commit it or roll it back.
+#   --gate-wait=N        Wait at most N seconds for the gate's approval, instead of the time of --wait.
+#   --require-peers      Without a gate, do not stop a container while another host of the service is unreachable.
+#   --adopt=any          Adopt a container if there is one. The caller must end the adoptions.
+#   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
+#   --test               Start the service as SERVICE.surge, where no client can reach it.
+#   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
+#   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
+#   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
+#   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
 import common/lists common/messages common/report
 
 declare -gA options=(
@@ -3986,20 +4017,25 @@ declare -gA options=(
   [moving]=''
   [skip_test]=''
   [start]=''
-  [force]=''
+  [kill]=''
   [checks]=''
   [require_peers]=''
   [keep_surge]=''
-  [init_volume]=''
   [allow_init_change]=''
   [rm]=''
   [tty]=''
 )
 allowed_volumes=()      # from --allow-data-change
+empty_volumes=()        # from --init-volume
+skipped_gates=()        # from --skip-gate
+left_storage=()         # from --abandon
 restored_storage=()     # from --restoring
 dropped_mounts=()       # from --drop-mount
 discarded_containers=() # from --discard-changes
 further_args=()         # the words after `--`
+mode_option=''          # the option that has selected the mode
+
+declare -gA storage_names=() # the name of each volume in the source, by its directory or Docker volume
 
 # parse_options WORD...: sets the variables above, or exits.
 parse_options() {
@@ -4040,10 +4076,10 @@ parse_options() {
 parse_option() {
   local value=${1#*=}
   case $1 in
-    --status | --print | --images | --pull | --surge | --stop | --leave | --test) options[mode]=${1#--} ;;
-    --end-surge) options[mode]=end_surge ;;
-    --exec) options[mode]=execute ;;
-    --break-lock) options[mode]=break_lock ;;
+    --status | --print | --images | --pull | --surge | --stop | --leave | --test) select_mode "${1#--}" "$1" ;;
+    --end-surge) select_mode end_surge "$1" ;;
+    --exec) select_mode execute "$1" ;;
+    --break-lock) select_mode break_lock "$1" ;;
     --json) start_reports ;;
     --wait=*) parse_seconds wait --wait "$value" ;;
     --gate-wait=*) parse_seconds gate_wait --gate-wait "$value" ;;
@@ -4052,17 +4088,24 @@ parse_option() {
     --adopt) options[adopt]=yes ;;
     --adopt=any) options[adopt]=any ;;
     --trial=start | --trial=brief | --trial=judge) options[trial]=$value ;;
-    --receive=/*) options[mode]=receive options[receive]=$value ;;
+    --receive=/*)
+      select_mode receive "$1"
+      options[receive]=$value
+      ;;
     --skip-test) options[skip_test]=yes ;;
     --moving) options[moving]=yes ;;
+    --abandon=?*) left_storage+=("$value") ;;
     --restoring=?*) restored_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;
     --start) options[start]=yes ;;
     --checks) options[checks]=yes ;;
-    --force) options[force]=yes ;;
+    --kill) options[kill]=yes ;;
     --require-peers) options[require_peers]=yes ;;
     --keep-surge) options[keep_surge]=yes ;;
-    --init-volume) options[init_volume]=yes ;;
+    --init-volume=?*) empty_volumes+=("$value") ;;
+    --skip-gate=?*) skipped_gates+=("$value") ;;
+    --skip-route-check=?*) ;; # deploy/scripts.sh runs that check
+    --init-volume | --skip-gate) die "$could_not_run" "$1 requires a name, as in $1=NAME" ;;
     --allow-init-change) options[allow_init_change]=yes ;;
     --rm) options[rm]=yes ;;
     --tty) options[tty]=yes ;;
@@ -4073,6 +4116,13 @@ parse_option() {
   esac
 }
 
+# select_mode MODE OPTION: exits if another option has already selected a mode.
+select_mode() {
+  [[ ${mode_option:-$2} == "$2" ]] || die "$could_not_run" "$mode_option and $2 are mutually exclusive"
+  options[mode]=$1
+  mode_option=$2
+}
+
 # parse_seconds KEY OPTION VALUE: sets an element of `options`.
 parse_seconds() {
   local key=$1 option=$2 value=$3
@@ -4080,12 +4130,28 @@ parse_seconds() {
   options[$key]=$((10#$value))
 }
 
+# name_storage STORAGE VOLUME: lets --init-volume refer to a directory or a Docker volume by its name in the source.
+name_storage() {
+  if [[ -n $1 && $2 != - ]]; then
+    storage_names[$1]=$2
+  fi
+}
+
+# init_option STORAGE: prints the option that accepts the loss of this volume, and of no other.
+init_option() { printf -- '--init-volume=%q' "${storage_names[$1]-$1}"; }
+
+# is_given_up STORAGE: tests whether --init-volume names a volume.
+is_given_up() { is_listed "$1" "${empty_volumes[@]}" || is_listed "${storage_names[$1]-$1}" "${empty_volumes[@]}"; }
+
 # may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
 may_be_empty() {
-  if [[ -z ${options[init_volume]} ]]; then
+  if ! is_given_up "$1"; then
     is_listed "$1" "${restored_storage[@]}"
   fi
 }
+
+# is_gate_skipped SERVICE
+is_gate_skipped() { is_listed "$1" "${skipped_gates[@]}"; }
 
 # Makes this run wait for the container's health as usual.
 forbid_trial() { options[trial]=''; }
@@ -5269,6 +5335,7 @@ describe_service() {
     report_flag adopts
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
+    require_declared_data
     refuse_if_kept_stopped
     require_safe_start
   elif is_kept_stopped; then
@@ -5371,7 +5438,7 @@ refuse_if_kept_stopped() {
     exit "$converged"
   fi
   die "$could_not_run" "$service was stopped on request; $(advice 'pass --start' \
-    "run \`herdc start $service\` or \`herdc deploy --start\`, or deploy other services with --only")"
+    "run \`herdc start $service\` or \`herdc deploy --start $service\`, or deploy other services with --only")"
 }
 
 forget_stop() { stop_marker && update_record "$REPLY"; }
@@ -5528,7 +5595,7 @@ remove_surge_after_failure() {
 end_surge() {
   lock_service
   read_service_containers
-  remove_surge ${options[force]:+kill}
+  remove_surge ${options[kill]:+kill}
 }
 END_OF_RUNTIME_FILE
 
@@ -5945,6 +6012,7 @@ import service/options service/settings
 #   is_exclusive  `yes` unless containers from outside the deployment may write to it
 #   writers       the services that write to it, separated by commas; `(jobs)` stands for all jobs
 #   giver         the other service that its marker names, if --allow-data-change hands it over
+#   previous      `move`, `restore` or `leave` if the source has a `previous` block for it
 #   mount_point   where its disk must be mounted; may be empty
 #   driver, options   of a named volume; the options are flags of `docker volume create`, one per line
 #   data_path     the directory that gets a guard if it is on a data disk; may be empty
@@ -5964,7 +6032,7 @@ declare_volume() {
   local storage=$2 index=${#volume_storage[@]} note key
   local -A fields=(
     [type]=$1 [name]=- [owner]=$3 [mode]=$4 [is_writable]=yes [is_exclusive]=yes [writers]=$service
-    [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]=''
+    [giver]='' [mount_point]='' [driver]=local [options]='' [data_path]='' [previous]=''
   )
   for note in "${@:5}"; do
     case $note in
@@ -5973,6 +6041,7 @@ declare_volume() {
       read-only) fields[is_writable]='' ;;
       other-writers) fields[is_exclusive]='' ;;
       shared=*) fields[writers]=${note#*=} ;;
+      previous=*) fields[previous]=${note#*=} ;;
       mounted=*) fields[mount_point]=${note#*=} ;;
       driver=*) fields[driver]=${note#*=} ;;
       option=*) fields[options]+=${fields[options]:+$'\n'}--opt=${note#*=} ;;
@@ -5987,6 +6056,8 @@ declare_volume() {
   fi
 
   volume_storage+=("$storage")
+  name_storage "$storage" "${fields[name]}"
+  name_storage "${fields[data_path]}" "${fields[name]}"
   for key in "${!fields[@]}"; do
     volume[$index.$key]=${fields[$key]}
   done
@@ -6190,7 +6261,7 @@ check_named_volume() {
     # Only a plain local volume holds its data itself. Any other one can be created again.
     if is_known_volume "$name" && ! may_be_empty "$name" && [[ $driver == local && -z $wanted_options ]]; then
       die "$could_not_run" "$service had data in the Docker volume $name, which no longer exists;" \
-        "nothing was changed. Restore it, or use $service_option--init-volume to start $service with an empty volume"
+        "nothing was changed. Restore it, or use $(init_option "$name") to start $service with an empty volume"
     fi
     return 0
   fi

@@ -7,7 +7,7 @@
     herd_stops: "{{ herd_step.report.get('running', false) and (herd_step.report.get('unfinished') or herd_step.report.action in ['replace', 'restart']) }}"
     herd_members: >-
       {{ herd_cluster.resources | selectattr('gate', 'defined') | selectattr('name', '==', herd_step.name) | map(attribute='hosts') | flatten
-         | difference([herd_step.host]) if herd_stops and herd_step.healthy and '--force' not in herd_step.options else [] }}
+         | difference([herd_step.host]) if herd_stops and herd_step.healthy and ('--skip-gate=' ~ herd_step.name) not in herd_step.options else [] }}
     # The host may then fail its health check only because it still lacks the update.
     herd_postponed: "{{ herd_objection | length > 0 or 3 in herd_drained.results | default([]) | map(attribute='rc', default=0) }}"
     # The servers to drain, by the host of their proxy.
