@@ -27,7 +27,12 @@ show() {
 }
 
 # The excerpts follow ZooKeeper, if the example has it.
-show Source 7 '/^(service|app) [^ ]+ \{$/,/^\}/p; /^service zookeeper from/,/^\}/p' "$example"/{cluster,*,*/*}.herd
+if grep -q '^service zookeeper ' "$example/cluster.herd"; then
+  block='^service zookeeper '
+else
+  block='^ *(service|app) .*\{$'
+fi
+show Source 7 "/$block/,/^ *\}/p" "$example"/{cluster,*,*/*}.herd
 printf '\nherdc has compiled it into %s, for example:\n' "$tree"
 show Dockerfile 6 '/^(FROM|USER|ENTRYPOINT) /p; /^RUN apt-get/,+2p' "$tree"images/{zookeeper,*}/Dockerfile
 show 'docker run script' 8 's/^ +(docker run|--(name|memory|cpus|publish|mount)=)/\1/p' "$tree"core/{zookeeper,*}.sh

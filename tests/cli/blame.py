@@ -241,7 +241,7 @@ service parts {
         self.assert_code(result, 2)
         self.assertRegex(result.err, r"line number out of range: core/web.sh has \d+ lines")
         result = self.herdc("blame", "deploy.sh:1")
-        self.assertIn("machines/deploy.sh, runtime/deploy.sh", result.err)
+        self.assertIn("machines/deploy.sh or runtime/deploy.sh", result.err)
         self.assert_code(self.herdc("blame"), 2)
 
     def test_all_lines_of_a_file(self):

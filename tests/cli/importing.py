@@ -99,7 +99,8 @@ class Compose(Import):
         self.write(".dockerignore", "bin")
         self.assert_code(self.compose({"web": {"build": {"context": str(self.directory)},
                                                "environment": {"API_TOKEN": "iePh4aen"}}}), 0)
-        self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(), "bin\n/secrets\n")
+        self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(),
+                         "bin\n**/*.herd\n**/herd.signers\n**/herd.toml\n/secrets\n")
 
     def test_unknown_and_rejected_keys_are_losses(self):
         services = {"web": {"image": "nginx:1", "future": {"key": 1}, "user": "not a user", "hostname": "kept"}}

@@ -29,16 +29,22 @@ class Environments(Case):
     def rows(self):
         return json.loads((self.directory / "herd.lock").read_text())["ordinals"]
 
+    def share_hosts(self):
+        self.write("cluster.herd", (self.directory / "cluster.herd").read_text() + 'allow HERD4208 because "a test"\n')
+
     def test_build_covers_all(self):
+        self.assertIn("error[HERD4208]", self.herdc("build").err)
+        self.share_hosts()
         self.assert_code(self.herdc("build", "--check"), 1)
         self.assert_code(self.herdc("build"), 0)
         self.assertEqual(self.rows().keys(), {"demo-production", "demo-staging"})
         self.assert_code(self.herdc("build", "--check"), 0)
 
     def test_a_conflict_in_one_prevents_writing_any(self):
+        self.share_hosts()
         self.write("generated/demo-staging/notes", "")
         before = self.files()
-        self.assert_one(self.herdc("build"), "HERD7026")
+        self.assertIn("error[HERD7026]", self.herdc("build").err)
         self.assertEqual(self.files(), before)
 
     def test_plan_asks_for_one(self):

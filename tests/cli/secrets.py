@@ -65,6 +65,7 @@ RECORDS = {
     "app_readiness": ("app", "readiness {{ {field} }}"),
     "app_fetch": ("app", "fetch = [{{ {field} }}]"),
     "external_volume": ("volume", "external {{ {field} }}"),
+    "previous_data": ("volume", "previous {{ {field} }}"),
     "service_upgrade": ("service", "upgrade {{ {field} }}"),
     "upgrade": ("app", "upgrade {{ {field} }}"),
     "route": ("proxy", 'route "b.example.com" {{ servers = ["10.0.9.9:80"], {field} }}'),

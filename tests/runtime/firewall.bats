@@ -46,7 +46,7 @@ check_reach() { # EARLIER_RULE STATUS
   restore_host loaded
   echo "$1" | cat - "$FAKE/iptables" >"$FAKE/edited"
   mv "$FAKE/edited" "$FAKE/iptables"
-  run_bash host/firewall 'has_contents "$firewall_state" "$(bash "$firewall_loader" --list)"'
+  run_bash host/firewall 'has_contents "$firewall_state" "$(run_firewall_loader --list)"'
   assert_status "$2"
 }
 

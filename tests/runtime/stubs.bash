@@ -53,7 +53,7 @@ timeout() {
   while [[ $1 == -* ]]; do
     shift
   done
-  if [[ $* == *'/dev/tcp/'* ]]; then
+  if [[ $* == *'/dev/tcp/'* && $* != *send_request* ]]; then
     is_in_fake_list reachable "${*: -2:1}:${*: -1}"
   else
     "${@:2}"

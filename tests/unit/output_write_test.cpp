@@ -367,7 +367,7 @@ TEST_CASE("a listed file is removed only if its digest matches") {
   Writing w;
   w.write("precious", "mine");
   w.write("herd.manifest.json",
-          fmt::format(R"({{"format": 3, "herdc": "1", "entry": "a", "ordinals": {{}}, "files":
+          fmt::format(R"({{"format": 3, "herdc": "0.1.0", "entry": "a", "ordinals": {{}}, "files":
     {{"x": {{"precious": {{"mode": "0644", "sha256": "{}"}}}}}}}})",
                       std::string(64, '0')));
   CHECK(w.refusals() == Paths{"HERD7022 generated file `factual/precious` was edited manually"});
