@@ -187,7 +187,8 @@ services:
         self.write("key.local", "-----BEGIN PRIVATE KEY-----\n" + "A" * 64 + "\n")
         self.write("data/table", "")
         result = self.compose("services: {web: {build: ., volumes: ['./data:/data']}}")
-        self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(), "/.env\n/data\n/key.local\n")
+        self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(),
+                         "**/*.herd\n**/herd.signers\n**/herd.toml\n/.env\n/data\n/key.local\n")
         self.assertIn(".env, data, key.local: Dockerfile.dockerignore keeps it out", result.out)
 
 

@@ -55,8 +55,9 @@ std::string render_github(const Results& results) {
     auto message = printable(finding.message);
     const bool lists_pins = finding.code.number == catalog::missing_pin.code.number;
     for (const auto& note : finding.notes) {
-      if (!note.place || (lists_pins && note.text.ends_with("is not pinned")))
+      if (!note.place || (lists_pins && note.text.ends_with("is not pinned"))) {
         message += "\n" + printable(note.text);
+      }
     }
     for (const auto& hint : finding.hints) message += "\n" + printable(hint);
     text +=
