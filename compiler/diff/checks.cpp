@@ -7,6 +7,7 @@
 
 #include "compiler/diff/access.h"
 #include "compiler/diff/moves.h"
+#include "compiler/diff/needs_planner.h"
 #include "compiler/diff/suppressions.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/jobs.h"
@@ -338,10 +339,11 @@ ClusterPreview plan_cluster(const Revision& before, const Revision& after, const
   for (const auto& backend : backend::all()) {
     for (const auto backend_check : backend.plan_checks) backend_check(context);
   }
+  auto needs_planner = changes_that_need_planner(context);
   drop_changes_on_deleted_hosts(context, resource_changes);
   apply_suppressions(context, start, sink);
   return {(after.model.cluster.valid() ? after : before).tree.name, std::move(resource_changes),
-          std::move(moves), compare_access(before, after)};
+          std::move(moves), compare_access(before, after), std::move(needs_planner)};
 }
 
 void check_successor(const Revision& removed, const Revision& added, DiagnosticSink& sink) {

@@ -77,6 +77,7 @@ struct ClusterPreview {
   std::vector<ResourceChange> resource_changes;
   std::vector<Move> moves = {};
   std::vector<AccessChange> access = {};
+  std::vector<std::string> needs_planner = {};  ///< see needs_planner.h
 };
 
 /// Compares two revisions, and runs the general plan checks and those of the backends. This is all that

@@ -57,6 +57,13 @@ std::string summary_text(const std::vector<std::string>& sentences) {
   return text;
 }
 
+/// Returns a paragraph that is both plain text and Markdown, or "" if the playbook can apply the plan.
+std::string planner_paragraph(const ClusterPreview& cluster_plan) {
+  if (cluster_plan.needs_planner.empty()) return "";
+  return fmt::format("\nThis needs `herdc deploy`; the playbook refuses it:\n- {}\n",
+                     fmt::join(cluster_plan.needs_planner, "\n- "));
+}
+
 std::string cluster_text(const ClusterPreview& cluster_plan) {
   std::string text = summary_text(summary(cluster_plan)), details;
   for (const auto& move : cluster_plan.moves) add_move(move, details);
@@ -68,7 +75,7 @@ std::string cluster_text(const ClusterPreview& cluster_plan) {
   }
   text += "\n" + details + "\n";
   for (const auto& line : counts_by_host(cluster_plan.resource_changes)) text += line + "\n";
-  return text;
+  return text + planner_paragraph(cluster_plan);
 }
 
 /// Formats `text` as a code span that is safe inside a table cell.
@@ -138,6 +145,7 @@ std::string cluster_markdown(const ClusterPreview& cluster_plan) {
     text += fmt::format("- {} {}\n", code_span(describe(change)), change.location);
   }
   text += "\n| action | resource | hosts | details |\n|---|---|---|---|\n" + rows;
+  text += planner_paragraph(cluster_plan);
   text += "\n<details><summary>by host</summary>\n\n";
   for (const auto& line : counts_by_host(cluster_plan.resource_changes)) text += "- " + line + "\n";
   return text + "\n</details>\n";
@@ -211,6 +219,7 @@ json::Value cluster_value(const ClusterPreview& cluster_plan) {
         {"client", client}, {"change", verb}, {"destination", destination}, {"location", location}});
   }
   if (!access.empty()) object["access"] = std::move(access);
+  if (!cluster_plan.needs_planner.empty()) object["needs_planner"] = json_strings(cluster_plan.needs_planner);
   return object;
 }
 

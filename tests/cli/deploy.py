@@ -693,7 +693,8 @@ class Records(Remote):
 
     def test_the_playbook_has_deployed_since(self):
         for path in self.state.glob("hosts/*/record"):
-            path.write_text(path.read_text().replace(" ", " stale ", 1))
+            body = json.dumps(json.loads(path.read_text().partition("\n")[2]) | {"versions": []})
+            path.write_text(f"9 {hashlib.sha256(body.encode()).hexdigest()}\n{body}")
         self.replace("ops[1..2]", "ops[2..2]")
         self.assert_refused()
 

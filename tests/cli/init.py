@@ -32,7 +32,10 @@ class Init(Case):
         self.assertEqual((result.code, result.err), (0, ""))
         self.assert_code(self.herdc("fmt", "--check", "cluster.herd"), 0)
         text = (self.directory / f"generated/{cluster}/ansible/inventory.yml").read_text()
-        return yaml.safe_load(text)["herd_hosts"]["children"]["servers"]
+        group = yaml.safe_load(text)["herd_hosts"]["children"]["herd_servers"]
+        for variables in group["hosts"].values():
+            self.assertEqual(variables.pop("herd_deployment"), cluster)
+        return group
 
     def test_this_machine(self):
         result = self.init("My_Shop")

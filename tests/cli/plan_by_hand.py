@@ -325,6 +325,42 @@ class Renamed(Plan):
         self.assertEqual(codes, ["HERD7031"])
 
 
+class NeedsPlanner(Plan):
+    def source(self):
+        site = "image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1"
+        return CLUSTER + f"""
+volume uploads {{ host_path = "/srv/uploads" }}
+service shop {{ {site}, ports {{ http = 8001 }}, env {{ V = "1" }}, mounts {{ "/media" = uploads }} }}
+service media {{ {site}, ports {{ http = 8002 }} }}
+proxy edge {{
+  on = ops
+  route "web.example.com" {{ to = shop.ports.http }}
+}}
+"""
+
+    def named(self, *edits):
+        self.edit(*edits)
+        return self.herdc("plan").out.partition("the playbook refuses it:\n")[2].splitlines()
+
+    def test_a_port(self):
+        self.assertEqual(self.named(("8001", "8003")), [])
+        self.assertEqual(self.named(("8002", "8001")), ["- port 8001/tcp passes from shop to media"])
+
+    def test_a_volume(self):
+        mount = ', mounts { "/media" = uploads }'
+        self.assertEqual(self.named((mount, ""), ("8002 }", "8002 }" + mount)),
+                         ["- volume uploads passes from shop to media"])
+
+    def test_a_route(self):
+        route = '  route "web.example.com/media" { to = media.ports.http }\n'
+        self.assertEqual(self.named(('  route "', route + '  route "')), [])
+        self.assertEqual(self.named(('V = "1"', 'V = "2"')),
+                         ["- shop is updated while it loses route web.example.com/media"])
+
+    def test_members(self):
+        self.assertEqual(self.named(("ops[1..3]", "ops[1..4]")), ["- the members of zookeeper change"])
+
+
 class Left(Shop):
     def find(self, code, *pairs, exit_code=0):
         self.edit(*pairs)

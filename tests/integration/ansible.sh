@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the playbooks of the examples with ansible-lint, that Ansible reads their inventories without a warning, and
-# how it shares SSH connections.
+# which hosts it connects to, and how.
 set -euo pipefail
 # shellcheck source=tests/integration/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -37,3 +37,28 @@ END
 ANSIBLE_SSH_EXECUTABLE=/bin/echo ansible all --inventory generated/sites/ansible/inventory.yml -m raw \
   -a true </dev/null >calls 2>&1
 [[ $(grep -o 'ControlPath=[^ ]*' calls | sort -u | wc -l) == 2 ]] || fail "$(<calls)"
+
+log "no foreign host is contacted"
+printf '%s\n' '#!/bin/sh' "echo \"\$*\" >>$PWD/contacted" 'exit 255' >ssh && chmod +x ssh
+play() {
+  : >contacted
+  ANSIBLE_SSH_EXECUTABLE=$PWD/ssh ansible-playbook generated/sites/ansible/site.yml "$@" </dev/null
+}
+ours=(--inventory generated/sites/ansible/inventory.yml)
+printf '%s\n' '[east]' stranger >own.ini
+expect 4 play "${ours[@]}" --inventory own.ini
+[[ $(<contacted) == *10.0.0.1* && $(<contacted) != *stranger* ]] || fail "$(<contacted)"
+printf '%s\n' '[herd_east]' stranger >own.ini
+expect 2 play "${ours[@]}" --inventory own.ini
+assert_output 'not in the inventory of sites: stranger'
+assert_empty "the connections" cat contacted
+
+log "a run without hosts is no success"
+expect 2 play --inventory own.ini
+assert_output 'No host of the cluster is selected'
+expect 2 play "${ours[@]}" --limit localhost,elsewhere
+assert_output 'No host of the cluster is selected'
+
+log "ansible-pull is refused"
+expect 2 play "${ours[@]}" --connection local --limit localhost,east1 # what it runs on a host with that name
+assert_output 'cannot deploy a cluster of several hosts'

@@ -55,7 +55,7 @@ set_token() {
 play() { # STATUS OPTION...
   local status=0
   "$HERDC" build >"$WORK/out" 2>&1 || fail "$(<"$WORK/out")"
-  ansible-playbook generated/farm/ansible/site.yml --limit cattle -e @variables.yml -e @secrets.yml \
+  ansible-playbook generated/farm/ansible/site.yml --limit herd_cattle -e @variables.yml -e @secrets.yml \
     "${@:2}" >"$WORK/out" 2>&1 </dev/null || status=$?
   [[ $status == "$1" ]] || fail "exit status $status, expected $1: $(<"$WORK/out")"
 }

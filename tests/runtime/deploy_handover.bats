@@ -27,7 +27,11 @@ setup() { restore_host deployed; }
 check_blockers() { # FLAGS SETTINGS BLOCKER
   write_service new "$1 app:1" "$2"
   deploy probe '' '' R 'service:new=core/new.sh --dry-run'
-  assert_report service new "\"health\":\"absent\",${3:+\"blockers\":[\"$3\"],}\"action\":\"add\""
+  if [[ -z ${3-} ]]; then
+    assert_report service new '"health":"absent","action":"add"'
+  else
+    assert_report_has service new "\"blockers\":[\"$3\"],\"needs_planner\":\"it takes ${3#* } from ${3%% *};"
+  fi
 }
 
 @test "a service reports the ports and volumes that it would take from another one" {
@@ -87,11 +91,38 @@ END
   local members='"routes":["a.test a web",":81 port:81"],"changes":["b"],"held":["^:81$"]'
   stub sleep 'SECONDS=$((SECONDS + 60))'
   deploy probe '' '' R
-  assert_report route_table lb "$members"
+  assert_report_has route_table lb "$members,\"needs_planner\":"
 
   deploy withdraw lb
   deploy probe '' '' R
   refute_output route_table
+}
+
+check_lost_targets() { # ROUTES NEXT_ROUTES LOSERS
+  write_file "$WORK/map" "# route ${1//; /$'\n'# route }"
+  write_file "$WORK/next" "# route ${2//; /$'\n'# route }"
+  assert_equal "$(awk -f "$repository/compiler/runtime/deploy/lost_targets.awk" "$WORK"/{map,next} | sort | xargs)" \
+    "${3-}"
+}
+
+@test "the targets that lose requests" {
+  each_row check_lost_targets <<'END'
+    a.test a web              | a.test a web; a.test/media m media | web
+    a.test a web              | a.test a web; a.test/media m web   |
+    a.test a web              | a.test a web; b.test b wiki        |
+    a.test a web              | a.test a web canary                |
+    a.test a web canary       | a.test a web                       | canary
+    a.test/x/y a web          | a.test/x a web                     |
+    *.test a web              | *.test a web; a.test b wiki        | web
+    */api a api               | */api a api; a.test b wiki         | api
+    * a web                   | * a web; :81 b wiki                |
+    :81 a web; * b web        | * b web                            | web
+END
+  write_file "$STATE/config/lb/lb.cfg" ''
+  write_file "$STATE/config/lb/lb.map" '# route a.test a web'
+  write_file "$GENERATED/haproxy/lb.map" '# route a.test a wiki'
+  deploy probe '' '' R
+  assert_report_has route_table lb '"losers":["web"],"gainers":["wiki"]'
 }
 
 @test "holds add up until they are released, and survive a proxy that is not running" {

@@ -142,7 +142,7 @@ check_unlock() { # HOLDER SENT_RECORD STATUS STORED_RECORD LOCK
 @test "unlock stores the record" {
   each_row check_unlock <<'END'
     mine  | 2 new | 0 | 2 new       | released
-    mine  | empty | 0 | 1 stale old | released
+    mine  | empty | 0 | 1 old       | released
     other | none  | 0 | 1 old       | kept
     other | 2 new | 2 | 1 old       | kept
 END

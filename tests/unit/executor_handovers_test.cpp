@@ -4,7 +4,7 @@
 #include <regex>
 
 #include "compiler/deploy/planner/route_moves.h"
-#include "compiler/deploy/planner/route_table.h"
+#include "compiler/diff/route_table.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
@@ -572,9 +572,9 @@ TEST_CASE("a forged route table with too many combinations of hosts and paths is
 }
 
 TEST_CASE("the pattern of a held route matches its host with any port") {
-  const RouteTable table({"*.a.test one", "b.a.test/x.y two", ":81 three"});
+  const diff::RouteTable table({"*.a.test one", "b.a.test/x.y two", ":81 three"});
   const auto parts = divide_requests(table, table);
-  const auto matches = [&](const Requests& part, const std::string& sample) {
+  const auto matches = [&](const diff::Requests& part, const std::string& sample) {
     return std::regex_search(sample, std::regex(pattern_of(part, parts)));
   };
   CHECK(matches({"*.a.test", ""}, "c.a.test:8080/x"));

@@ -1,8 +1,5 @@
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <set>
-
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/launchers.h"
@@ -20,13 +17,25 @@ using artifact::Document;
 constexpr const char* cluster_group = "herd_hosts";
 /// The group of the schedulers whose launchers run on the deploying machine.
 constexpr const char* schedulers_group = "herd_schedulers";
+/// The group to which the role adds a host that has failed.
+constexpr const char* failed_group = "herd_failed";
 
-/// Converts a declaration's name to a group name, which must be an identifier and not be in `taken`. Names
-/// contain no underscores, so different names stay different.
-std::string group_name(std::string name, const std::set<std::string_view>& taken) {
-  std::ranges::replace(name, '-', '_');
-  if (is_digit(name.front())) name.insert(0, "_");
-  return taken.contains(name) ? name + "_" : name;
+/// Converts a declaration's name to a group name. Ansible merges the groups of all inventories by name, so
+/// without the prefix, the user's hosts could join ours. Names contain no underscores, so they stay
+/// different.
+std::string group_name(const std::string& declared) {
+  const auto name = "herd_" + replace_all(declared, "-", "_");
+  const bool is_reserved = name == cluster_group || name == schedulers_group || name == failed_group;
+  return is_reserved ? name + "_" : name;
+}
+
+/// Adds a host with a variable that it cannot inherit from a group, by which the role knows its own hosts.
+Document& add_inventory_host(const backend::Input& input, Document& hosts, const std::string& name,
+                             Span span) {
+  auto& host = hosts.object_at(name, span);
+  auto& marker = host.put("herd_deployment", Document::string(input.tree, span));
+  marker.extra_origins = {input.model[input.model.cluster].span};
+  return host;
 }
 
 Document inventory_group(const backend::Input& input, model::DeclId id) {
@@ -58,7 +67,7 @@ Document inventory_group(const backend::Input& input, model::DeclId id) {
   for (const auto host_id : model.hosts_of(id)) {
     const auto& host = model.hosts[host_id];
     const auto target = topology::ssh_target(model, host_id);
-    auto& own = hosts.object_at(host.name, host.span);
+    auto& own = add_inventory_host(input, hosts, host.name, host.span);
     own.extra_origins = {host.span, ssh.host().span(), ssh.port().span(), connection};
     if (target.is_local) {
       own.put("ansible_connection", Document::string("local", connection));
@@ -74,16 +83,12 @@ Document inventory_group(const backend::Input& input, model::DeclId id) {
 
 Document inventory(const backend::Input& input) {
   const auto& model = input.model;
-  std::set<std::string_view> taken = {"all",         "ungrouped",   "localhost",
-                                      "herd_failed", cluster_group, schedulers_group};
-  for (const auto& host : model.hosts) taken.insert(host.name);
-
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
   auto& all = root.object_at(cluster_group, span);
   for (const auto kind : {schema::BlockType::machines, schema::BlockType::slaves}) {
     for (const auto id : model.of_kind(kind)) {
-      all.object_at("children", span).put(group_name(model[id].name, taken), inventory_group(input, id));
+      all.object_at("children", span).put(group_name(model[id].name), inventory_group(input, id));
       const auto hosts = model.hosts_of(id);
       if (hosts.empty() || all.find("vars") != nullptr) continue;
       const auto& first = model.hosts[hosts.front()];
@@ -98,10 +103,8 @@ Document inventory(const backend::Input& input) {
     if (!launcher.is_local) continue;
     const auto& name = launcher.hosts.front();
     const auto own = model[launcher.scheduler].span;
-    all.object_at("children", span)
-        .object_at(schedulers_group, own)
-        .object_at("hosts", own)
-        .object_at(name, own);
+    auto& group = all.object_at("children", span).object_at(schedulers_group, own);
+    add_inventory_host(input, group.object_at("hosts", own), name, own);
     if (all.find("vars") == nullptr) {
       all.object_at("vars", span).put("herd_lock_host", Document::string(name, own));
     }

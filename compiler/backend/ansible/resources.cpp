@@ -5,6 +5,7 @@
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/backend/api/deployment.h"
 #include "compiler/model/topology/encryption.h"
+#include "compiler/model/topology/routes.h"
 
 namespace herdc::ansible {
 namespace {
@@ -58,6 +59,7 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
   for (const auto& image : service.images) images.insert(image.name);
   Resource resource("service", service.name, service.origins);
   if (!service.before.empty()) resource.list("before", service.before);
+  if (!service.volumes.empty()) resource.list("volumes", service.volumes);
   const Deployment::Names hosts(service.hosts.begin(), service.hosts.end());
   resource.list("hosts", hosts)
       .list("files", backend::service_paths(service))
@@ -71,6 +73,7 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
       .flag("ensemble", service.is_ensemble)
       .flag("gate", service.has_builtin_gate)
       .flag("keeps_data", service.keeps_data)
+      .flag("replicated", service.is_replicated || service.is_gated)
       .move_to(resources);
   for (const auto& route : service.routes) {
     Resource("route", service.name, route.origins).text("prefix", route.server_prefix).move_to(resources);
@@ -106,6 +109,38 @@ void add_launcher(const Deployment& deployment, const Deployment::Launcher& laun
       .text("engine", launcher.engine)
       .text("unpinned", missing_pins(deployment, needed))
       .move_to(resources);
+}
+
+/// Adds a resource for each `previous` block.
+void add_relocations(const model::Model& model, const Deployment& deployment, Document& resources) {
+  for (const auto& relocation : deployment.intent.relocations) {
+    const model::VolumeView volume(
+        *topology::find_by_name(model, schema::BlockType::volume, relocation.volume));
+    const auto previous = volume.previous();
+    std::vector origins = {previous.span(), previous.data().span(), volume->span};
+    for (const auto location : previous.at()) origins.push_back(location.span());
+    Resource("previous", relocation.volume, origins)
+        .list("at", previous.at().to_vector())
+        .text("data", *previous.data())
+        .text("intent", relocation.text())
+        .move_to(resources);
+  }
+}
+
+/// Adds a resource for each route that needs no healthy server.
+void add_idle_routes(const model::Model& model, const Deployment& deployment, Document& resources) {
+  for (const auto proxy : model::all<model::ProxyView>(model)) {
+    for (const auto& [label, route] : proxy.route()) {
+      const auto backend = topology::backend_name(label);
+      if (deployment.needs_server(proxy->name, backend)) continue;
+      std::vector origins = {route.key_span(), route.span(), route.maintenance().enabled().span(),
+                             proxy->span};
+      for (const auto port : topology::ports_of(route)) {
+        origins.push_back(model::as<model::AppView>(model[port->owner]).instances().span());
+      }
+      Resource("idle_route", proxy->name + "/" + backend, origins).move_to(resources);
+    }
+  }
 }
 
 Document describe_service(const backend::Input& input, const Deployment::Service& service,
@@ -188,6 +223,11 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
         .move_to(resources);
   }
   for (const auto& launcher : deployment.launchers) add_launcher(deployment, launcher, resources);
+  add_relocations(model, deployment, resources);
+  add_idle_routes(model, deployment, resources);
+  for (const auto id : model.retired_hosts) {
+    Resource("retired", model.hosts[id].name, {model.hosts[id].span}).move_to(resources);
+  }
   return root;
 }
 

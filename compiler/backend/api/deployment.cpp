@@ -169,7 +169,7 @@ class DeploymentBuilder {
     for (const auto& owner : owners) {
       std::ranges::copy(paths_by_owner_[owner], std::back_inserter(service.files));
     }
-    if (service.is_proxy) service.route_table = route_table_of(service.name);
+    if (service.is_proxy) service.route_table = route_table_of(tree_, service.name);
     service.origins = origins_of(view, service);
     service.secrets = secrets_of(view, service.origins);
     add_passwords(id, service.secrets, service.origins);
@@ -227,16 +227,6 @@ class DeploymentBuilder {
         }
       }
     }
-  }
-
-  std::vector<std::string> route_table_of(const std::string& proxy) const {
-    const auto map = tree_.artifacts.find("haproxy/" + proxy + ".map");
-    if (map == tree_.artifacts.end()) return {};  // `herdc logs` generates no files
-    std::vector<std::string> table;
-    for (const auto& line : split(map->second.bytes, "\n")) {
-      if (line.starts_with(route_table_prefix)) table.push_back(line.substr(route_table_prefix.size()));
-    }
-    return table;
   }
 
   void add_dependencies(Deployment::Service& service) const {
@@ -318,7 +308,7 @@ class DeploymentBuilder {
     std::ranges::copy(input_.graph.order_origins_for(service.id), std::back_inserter(origins));
     for (const auto host : view.on()) origins.push_back(model_.hosts[*host].span);
     for (const auto& [path, mount] : view.mounts()) {
-      origins.insert(origins.end(), {mount.span(), mount.read_only().span()});
+      origins.insert(origins.end(), {mount.span(), mount.read_only().span(), model_[*mount.volume()].span});
     }
     for (const auto& path : service.files) {
       if (const auto& lines = tree_.artifacts.at(path).origins; lines.size() > 0) {
@@ -550,6 +540,16 @@ std::optional<Deployment::Secret> source_of(model::SecretView secret) {
   if (const auto key = secret.vault().key()) source.vault_key = *key;
   if (source.variable.empty() && source.command.empty() && source.vault_file.empty()) return std::nullopt;
   return source;
+}
+
+std::vector<std::string> route_table_of(const artifact::Tree& tree, const std::string& proxy) {
+  const auto map = tree.artifacts.find("haproxy/" + proxy + ".map");
+  if (map == tree.artifacts.end()) return {};
+  std::vector<std::string> table;
+  for (const auto& line : split(map->second.bytes, "\n")) {
+    if (line.starts_with(route_table_prefix)) table.push_back(line.substr(route_table_prefix.size()));
+  }
+  return table;
 }
 
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree) {

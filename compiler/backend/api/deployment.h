@@ -218,6 +218,10 @@ struct Deployment {
 /// Returns the source of a secret, or std::nullopt if it is already on the hosts.
 std::optional<Deployment::Secret> source_of(model::SecretView secret);
 
+/// Returns the lines of a proxy's route table without `route_table_prefix`, or none if `tree` lacks the
+/// proxy.
+std::vector<std::string> route_table_of(const artifact::Tree& tree, const std::string& proxy);
+
 /// Describes the deployment of `tree`, which holds the files that the backends have generated for `input`.
 Deployment describe_deployment(const Input& input, const artifact::Tree& tree);
 

@@ -297,10 +297,8 @@ Result<Record> parse_record(std::string_view text) {
     return Failure{"the deployment record is damaged"};
   }
   std::from_chars(first_line.data(), first_line.data() + first_line.size(), record.serial);
-  if (first_line.find(" stale ") == std::string_view::npos) {
-    for (const auto& version : document->items_at("versions")) {
-      record.versions.push_back({sources_from(version), names_at(version, "names")});
-    }
+  for (const auto& version : document->items_at("versions")) {
+    record.versions.push_back({sources_from(version), names_at(version, "names")});
   }
   for (const auto& entry : document->items_at("data")) {
     record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
@@ -311,9 +309,7 @@ Result<Record> parse_record(std::string_view text) {
 
 Record merge_records(const std::vector<Record>& records) {
   if (records.empty()) return {};
-  // Of two records with the same serial, the one that the playbook has marked as stale is the later one.
-  auto merged = std::ranges::max(
-      records, {}, [](const Record& one) { return std::pair(one.serial, one.versions.empty()); });
+  auto merged = std::ranges::max(records, {}, &Record::serial);
   for (const auto& record : records) {
     for (const auto& [service, by_host] : record.data) {
       for (const auto& [host, volumes] : by_host) {

@@ -101,8 +101,8 @@ struct Record {
 
 /// Serializes a record. Its first line, "SERIAL DIGEST", identifies it.
 std::string write_record(const Record& record);
-/// Parses the result of `write_record`, or "" as an empty record. The playbook changes the first line to
-/// "SERIAL stale DIGEST", which drops the versions.
+/// Parses the result of `write_record`, or "" as an empty record. The playbook writes the same format,
+/// without versions.
 Result<Record> parse_record(std::string_view text);
 /// Combines the records of several hosts: the latest one, with the data locations of all. No host can then
 /// hide where another one keeps data.

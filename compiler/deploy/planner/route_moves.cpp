@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <ranges>
 
-#include "compiler/deploy/planner/route_table.h"
+#include "compiler/diff/route_table.h"
 
 namespace herdc::deploy {
 namespace {
+
+using diff::RouteTable;
 
 /// These limit the work that a forged report can cause.
 constexpr std::size_t max_deleted_routes = 1000, max_deleted_parts = 4000;

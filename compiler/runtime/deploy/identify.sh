@@ -59,21 +59,17 @@ print_record() {
   fi
 }
 
-# Installs the caller's file `record`. If that is empty, as it is from the playbook, marks the present one as stale.
+# Installs the caller's file `record`.
 store_record() {
   local file=$owners/$deployment/record
   if ! owns; then
     find_conflict
     [[ -z $conflict ]] || return 0 # the run has ended before its take-over
   fi
-  if [[ -s $work/record ]]; then
-    claim &&
-      install -m 0600 -- "$work/record" "$file.herd-new" &&
-      sync -- "$file.herd-new" &&
-      mv -T -- "$file.herd-new" "$file"
-  elif [[ -f $file ]]; then
-    sed -i -E '1s/^([0-9]+) (stale )?/\1 stale /' -- "$file"
-  fi
+  claim &&
+    install -m 0600 -- "$work/record" "$file.herd-new" &&
+    sync -- "$file.herd-new" &&
+    mv -T -- "$file.herd-new" "$file"
 }
 
 # find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for

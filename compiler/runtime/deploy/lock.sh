@@ -82,7 +82,7 @@ unlock() {
     [[ ! -s $work/record ]] || die "$could_not_run" "$lost_lock"
     return 0
   fi
-  if [[ -f $work/record ]]; then
+  if [[ -s $work/record ]]; then
     store_record || status=$failed
   fi
   store_builds || status=$failed

@@ -4,7 +4,7 @@ import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/usage
+import deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -31,6 +31,7 @@ declare -gA operations=(
   ['save_image']='none save_image'
   ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
+  ['order']='none print_start_order'
 
   ['run']='release run_script'
   ['run_deployed']='release run_deployed'
@@ -66,6 +67,11 @@ declare -gA operations=(
   ['drain']='admitted drain_servers'
   ['resume']='admitted end_draining'
   ['restore_routes']='admitted restore_routes'
+
+  ['note_failures']='admitted note_failures'
+  ['forget_dead_routes']='admitted forget_dead_routes'
+  ['verify_services']='admitted verify_services'
+  ['verify_routes']='admitted verify_routes'
 
   ['hold']='exclusive hold_routes'
   ['end_holds']='exclusive end_holds'

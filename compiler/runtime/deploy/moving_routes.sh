@@ -38,7 +38,23 @@ report_route_table() {
   report_list routes "${table[@]}"
   report_list changes "${changed[@]}"
   report_list held "${held[@]}"
+  if ((${#held[@]} > 0)); then
+    report_needs_planner 'an unfinished deployment has left routes that answer 503'
+  fi
+  if [[ -z $is_run_by_herdc && -f ${next_config%.cfg}.map ]]; then # the planner compares the tables itself
+    report_changed_targets "${config%.cfg}.map" "${next_config%.cfg}.map"
+  fi
   print_report route_table "$proxy"
+}
+
+# report_changed_targets MAP NEXT_MAP: adds the services and apps that lose requests, and those that gain some.
+report_changed_targets() {
+  local program=${runtime_files['deploy/lost_targets.awk']}
+  local -a losers gainers
+  mapfile -t losers < <(awk "$program" "$1" "$2" | sort)
+  mapfile -t gainers < <(awk "$program" "$2" "$1" | sort)
+  report_list losers "${losers[@]}"
+  report_list gainers "${gainers[@]}"
 }
 
 # print_held_routes PROXY: prints nothing if the proxy has replaced the file with something else.

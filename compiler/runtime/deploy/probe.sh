@@ -217,6 +217,9 @@ report_containers() {
       report_string service "${service_of[$id]}"
       report_records "${service_of[$id]}"
       report_volumes "$id" "${service_of[$id]}"
+      if [[ $state == running && ! -e core/${service_of[$id]}.sh ]] && own_label "$id" gate; then
+        report_needs_planner 'this member leaves, which needs its gate and --prune'
+      fi
     elif can_be_pruned "$id"; then
       print_report adopted "${container[$id.name]}"
       continue

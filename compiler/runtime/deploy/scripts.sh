@@ -2,7 +2,7 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
+import common/entries deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -21,6 +21,19 @@ run_script() {
 }
 
 # --- Services ---
+
+# print_start_order "SERVICE [DEPENDENCY...]"...: prints the names of the services in start order.
+print_start_order() {
+  local entry name dependencies
+  local -a services=()
+  for entry in "$@"; do
+    read -r name dependencies <<<"$entry"
+    services+=("$name")
+    comes_after[$name]=$dependencies
+  done
+  sort_entries services
+  printf '%s\n' "${services[@]}" >&"$report_fd"
+}
 
 # update_service RELEASE SERVICE [OPTION...]: runs the script of a service. If it succeeds, services/SERVICE then links
 # to RELEASE, and former/SERVICE to the release that had deployed the service before.

@@ -6,7 +6,7 @@ import service/containers service/description service/settings service/volumes
 
 # Adds "SERVICE port NUMBER/PROTOCOL" or "SERVICE volume NAME" for each to the report.
 report_blockers() {
-  local id
+  local id giver resource
   local -a blockers=()
   for id in "${!service_of[@]}"; do
     if [[ ${service_of[$id]} != "$service" ]] && is_running_state "${container[$id.state]}"; then
@@ -18,6 +18,10 @@ report_blockers() {
     fi
   done
   report_list blockers "${blockers[@]}"
+  if ((${#blockers[@]} > 0)); then
+    read -r giver resource <<<"${blockers[0]}"
+    report_needs_planner "it takes $resource from $giver; to split this change, first make $giver give that up"
+  fi
 }
 
 # --- Ports ---

@@ -69,6 +69,13 @@ require_declared_data() {
   done
 }
 
+# Fails the probe of a caller without a planner if the update would be refused because of a move or a restore.
+require_no_pending_move() {
+  [[ -z $is_run_by_herdc ]] || return 0
+  require_valid_copies
+  require_declared_data
+}
+
 # die_of_state STORAGE: explains why the service cannot use a volume.
 die_of_state() {
   local storage=$1 name=${state_of[$1.name]}

@@ -117,6 +117,7 @@ run_members() {
   fi
   if ((${#lines[@]} > 0)); then
     report_string action update
+    report_needs_planner 'its members change'
   else
     report_string action keep
   fi

@@ -80,9 +80,10 @@ describe_service() {
   decide
   if is_adopting_project; then
     report_flag adopts
+    report_needs_planner 'it replaces a Compose project'
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
-    require_declared_data
+    require_no_pending_move
     refuse_if_kept_stopped
     require_safe_start
   elif is_kept_stopped; then

@@ -39,9 +39,9 @@ call 0 record
 cmp /tmp/reports "$sent/record"
 expect 0 test "$(stat -c %a "$state/owners/shop-production/record")" = 600
 echo '7 digest' >"$sent/record"
-for _ in store mark; do call 0 lock "$holder" '' && call 0 unlock && : >"$sent/record"; done
+call 0 lock "$holder" '' && call 0 unlock && rm "$sent/record"
 call 0 identify
-reported '.record == "7 stale digest"'
+reported '.record == "7 digest"'
 
 log "a power failure right after the first container was created"
 mkdir /tmp/bin

@@ -39,7 +39,7 @@ herd_secrets:
 END
 cat >"$source/own.yml" <<'END'
 - import_playbook: generated/e2e/ansible/site.yml
-- hosts: ops
+- hosts: herd_ops
   gather_facts: false
   tasks:
     - debug: { msg: "own task on {{ inventory_hostname }}" }

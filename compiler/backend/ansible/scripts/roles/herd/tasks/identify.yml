@@ -6,33 +6,64 @@
     herd_manifest: "{{ (lookup('ansible.builtin.file', herd_tree ~ '/herd.manifest.json') | from_json).files.values() | list | combine }}"
     herd_token: "{{ lookup('ansible.builtin.password', '/dev/null chars=digits,abcdef length=32') }}"
     herd_selected: "{{ ansible_play_hosts }}"
+    herd_accepted: false
     herd_updated: false
+    herd_next_record: { hosts: [] }
   run_once: true
 
-# Sorts the services topologically by `after`, and then by name. Those in a cycle are left out, which is reported below.
-- name: Put the resources in order # noqa: run-once[task]
+- name: Read the resources # noqa: run-once[task]
   ansible.builtin.set_fact:
     herd_cluster: >-
-      {%- set cluster, pending, sorted = lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json, [], [] -%}
+      {%- set cluster, resources, dependencies = lookup('ansible.builtin.file', herd_tree ~ '/ansible/cluster.json') | from_json, [], [] -%}
       {%- for path in herd_manifest | select('match', 'ansible/cluster[.]d/') -%}
-        {%- set _ = pending.append(lookup('ansible.builtin.file', herd_tree ~ '/' ~ path) | from_json) -%}
+        {%- set service = lookup('ansible.builtin.file', herd_tree ~ '/' ~ path) | from_json -%}
+        {%- set _ = resources.extend(service.resources) -%}
+        {%- set _ = dependencies.append(([service.resources[0].name] + service.after) | join(' ')) -%}
       {%- endfor -%}
-      {%- for round in range(pending | length) if pending -%}
-        {%- set waiting = pending | map(attribute='resources.0.name') | list -%}
-        {%- for service in pending | sort(attribute='resources.0.name') if not service.after | intersect(waiting) -%}
-          {%- set _ = [sorted.extend(service.resources), pending.remove(service)] -%}
-        {%- endfor -%}
-      {%- endfor -%}
-      {{ dict(cluster, resources=cluster.resources | selectattr('kind', '==', 'setup') | list + sorted
-                                 + cluster.resources | rejectattr('kind', '==', 'setup') | list) }}
+      {{ dict(cluster, dependencies=dependencies,
+              resources=cluster.resources | selectattr('kind', '==', 'setup') | list + resources
+                        + cluster.resources | rejectattr('kind', '==', 'setup') | list) }}
   run_once: true
 
-- name: Find the lock, the proxies and the members of ensembles on hosts that --limit excludes # noqa: run-once[task]
+# Like herdc, the playbook keeps the deployment record on all machines except the agents.
+- name: Read the inventory # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    herd_inventory: >-
+      {%- set pools = herd_cluster.resources | selectattr('kind', '==', 'agent') | map(attribute='name') | list -%}
+      {%- set found = {'foreign': [], 'record_keepers': []} -%}
+      {%- for name in groups.herd_hosts -%}
+        {%- set host = hostvars[name] -%}
+        {%- if host.herd_deployment | default('') != herd_cluster.name -%}
+          {%- set _ = found.foreign.append(name) -%}
+        {%- elif host.herd_group is defined and host.herd_group not in pools -%}
+          {%- set _ = found.record_keepers.append(name) -%}
+        {%- endif -%}
+      {%- endfor -%}
+      {{ found }}
+  run_once: true
+
+- name: Refuse the hosts of other inventories # noqa: run-once[task]
+  ansible.builtin.fail:
+    msg: >-
+      The group herd_hosts has hosts that are not in the inventory of {{ herd_cluster.name }}: {{ herd_inventory.foreign[:5] | join(', ') }}.
+      Pass only that generated inventory, and add no host to a group whose name starts with herd_.
+  when: herd_inventory.foreign | length > 0
+  run_once: true
+
+# With --connection=local, each task that is delegated to another host would run on this one.
+- name: Refuse ansible-pull
+  ansible.builtin.fail:
+    msg: >-
+      ansible-pull and --connection=local cannot deploy a cluster of several hosts, because an update locks, checks and drains
+      the others. Run ansible-playbook on one machine that reaches all hosts with SSH.
+  when:
+    - ansible_connection | default('') in ['local', 'ansible.builtin.local']
+    - herd_machines | length > 1
+    - hostvars[inventory_hostname].ansible_connection is undefined
+
+- name: Find the deployed machines that --limit excludes # noqa: run-once[task]
   ansible.builtin.raw: test -d /var/lib/herd
-  loop: >-
-    {{ ([herd_lock_host] + herd_cluster.resources | selectattr('proxy', 'defined') | map(attribute='hosts') | flatten
-        + herd_cluster.resources | selectattr('gate', 'defined') | map(attribute='hosts') | flatten)
-       | difference(herd_selected + groups.herd_schedulers | default([])) }}
+  loop: "{{ ([herd_lock_host] + herd_inventory.record_keepers) | unique | select('in', herd_machines) | reject('in', herd_selected) | list }}"
   delegate_to: "{{ item }}"
   run_once: true
   register: herd_excluded
@@ -46,7 +77,10 @@
     herd_resources: "{{ herd_declared | selectattr('active') | list }}"
     herd_connected: "{{ herd_selected + herd_others }}"
     herd_targets: "{{ [inventory_hostname] + (herd_others if herd_is_first else []) }}"
+    herd_unreachable: "{{ herd_excluded.results | selectattr('unreachable', 'defined') | map(attribute='item') | list }}"
+    herd_examined: {}
     herd_steps: []
+    herd_done: []
   vars:
     herd_others: "{{ herd_excluded.results | selectattr('rc', 'defined') | rejectattr('rc') | map(attribute='item') | list }}"
 
@@ -77,22 +111,15 @@
            and lookup('ansible.builtin.file', herd_tree ~ '/' ~ path, rstrip=false) | hash('sha256') != herd_manifest[path].sha256 %}
       {{ path }} differs from the manifest.
       {% endfor %}
-      {% if herd_cluster.resources | selectattr('kind', '==', 'service') | list | length
-            < herd_manifest | select('match', 'ansible/cluster[.]d/') | list | length %}
-      The services depend on each other; run `herdc build`.
-      {% endif %}
       {% for job in herd_cluster.resources if 'before' in job and job.hosts[0] not in herd_selected
            and herd_resources | selectattr('name', 'in', job.before) | list %}
       The job {{ job.name }} must succeed first, but --limit excludes its host {{ job.hosts[0] }}.
       {% endfor %}
       {{ ' ' }}
 
-# Ansible removes its temporary directory when it exits.
 - name: Pack machines/deploy.sh and the runtime into one script # noqa: run-once[task]
   ansible.builtin.set_fact:
-    herd_packed_script: "{{ lookup('ansible.builtin.pipe', herd_pack | map('quote') | join(' ')) }}"
-  vars:
-    herd_pack: [bash, "{{ role_path }}/files/pack.sh", "{{ herd_tree }}", "{{ lookup('ansible.builtin.config', 'DEFAULT_LOCAL_TMP') }}"]
+    herd_packed_script: "{{ lookup('ansible.builtin.pipe', 'bash %s --pack' % (role_path ~ '/files/local.sh') | quote) }}"
   run_once: true
   when: "'machines/deploy.sh' in herd_manifest"
 
@@ -135,3 +162,8 @@
   ansible.builtin.set_fact:
     herd_targets: []
   when: ansible_check_mode and herd_python is changed
+
+- name: Choose the host whose tasks concern the whole cluster # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    herd_coordinator: "{{ herd_selected | map('extract', hostvars) | selectattr('herd_targets') | map(attribute='inventory_hostname') | first | default('') }}"
+  run_once: true

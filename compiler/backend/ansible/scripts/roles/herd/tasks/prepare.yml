@@ -10,6 +10,25 @@
   changed_when: true
   failed_when: herd_result.rc != 0 and item[0] != 'resume'
 
+- name: Note the checks that already fail
+  ansible.builtin.command:
+    argv: "{{ herd_call + ['note_failures'] + herd_changed_services | union(herd_own_proxies) }}"
+  vars:
+    herd_host: "{{ item }}"
+  loop: "{{ herd_targets }}"
+  delegate_to: "{{ item }}"
+  become: true
+  when: (herd_changed_services + herd_own_proxies) | length > 0
+  register: herd_result
+  changed_when: false
+
+- name: Show those checks
+  ansible.builtin.debug:
+    msg: "{{ item.stdout_lines | map('from_json') | map(attribute='summary') | list }}"
+  loop: "{{ herd_result.results | reject('skipped') | selectattr('stdout') | list }}"
+  loop_control:
+    label: "{{ item.item }}"
+
 - name: Set up the host
   ansible.builtin.command:
     argv: "{{ herd_call + ['run', herd_release.stdout, 'machines/' ~ herd_group ~ '/prepare.sh'] }}"

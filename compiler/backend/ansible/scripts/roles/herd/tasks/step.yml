@@ -1,5 +1,5 @@
 # Applies `herd_step` on its host. A script exits with status 3 if it must wait for other hosts or for a manual step.
-- name: Update the host while it receives no requests
+- name: Update and verify the host
   become: "{{ herd_is_machine }}"
   vars:
     herd_host: "{{ item | default(herd_step.host) }}"
@@ -36,34 +36,82 @@
           {{ herd_checked.results | selectattr('stdout', 'search', '"health": ?"(healthy|running)"') | map(attribute='item') | list }}
         herd_down: "{{ herd_members | reject('in', herd_healthy_members) | list }}"
 
-    - name: Drain {{ herd_step.host }}
-      ansible.builtin.command:
-        argv: "{{ herd_call + ['drain', herd_peers] + herd_servers[item] }}"
-      loop: "{{ [] if herd_objection else herd_servers | list }}"
-      delegate_to: "{{ item }}"
-      register: herd_drained
-      changed_when: false
-      failed_when: herd_drained.rc not in [0, 3]
+    - name: Update the host while it receives no requests
+      block:
+        - name: Drain {{ herd_step.host }}
+          ansible.builtin.command:
+            argv: "{{ herd_call + ['drain', herd_peers] + herd_servers[item] }}"
+          loop: "{{ [] if herd_objection else herd_servers | list }}"
+          delegate_to: "{{ item }}"
+          register: herd_drained
+          changed_when: false
+          failed_when: herd_drained.rc not in [0, 3]
 
-    - name: Deploy {{ herd_name }}
+        - name: Deploy {{ herd_name }}
+          ansible.builtin.command:
+            argv: "{{ herd_apply }}"
+          loop: "{{ [] if herd_postponed | bool else [herd_step.host] }}"
+          delegate_to: "{{ herd_delegate }}"
+          register: herd_applied
+          changed_when: herd_applied.rc == 0 or herd_step.kind == 'agent'
+          failed_when: herd_applied.rc not in ([0] if herd_step.kind == 'launcher' else [0, 3])
+
+        - name: Note the deployed service
+          ansible.builtin.set_fact:
+            herd_done: "{{ herd_done + [[herd_step.name, herd_step.host]] }}"
+          when: herd_step.kind == 'service' and 0 in herd_applied.results | map(attribute='rc')
+      always:
+        - name: Resume sending requests to {{ herd_step.host }}
+          ansible.builtin.command:
+            argv: "{{ herd_call + (['resume', '0'] if herd_postponed | bool else ['resume', herd_wait | string, herd_outcome]) }}"
+          vars:
+            herd_outcome: "{{ 'failed' if herd_applied | default({}) is failed else 'updated' }}"
+          loop: "{{ herd_servers | list }}"
+          delegate_to: "{{ item }}"
+          register: herd_resumed
+          failed_when: herd_resumed.rc != 0 and not herd_postponed | bool
+          changed_when: false
+
+    # update.yml checks the services that were not healthy before.
+    - name: Verify the new version
+      when: herd_step.healthy and [herd_step.name, herd_step.host] in herd_done
+      block:
+        - name: Run the checks of {{ herd_name }}
+          ansible.builtin.command:
+            argv: "{{ herd_call + ['verify_services', herd_wait | string, herd_step.name] }}"
+          loop: ["{{ herd_step.host }}"]
+          delegate_to: "{{ item }}"
+          changed_when: false
+
+        - name: Check the routes of {{ herd_name }}
+          ansible.builtin.command:
+            argv: "{{ herd_call + ['verify_routes', herd_wait | string, herd_excused] + herd_backends }}"
+          vars:
+            herd_backends: >-
+              {{ [herd_step.name] if 'proxy' in herd_step else herd_routes | selectattr('name', '==', herd_step.name) | map(attribute='prefix') | list }}
+          loop: "{{ [herd_step.host] if 'proxy' in herd_step else herd_proxies | map(attribute='hosts') | flatten | intersect(herd_connected) }}"
+          delegate_to: "{{ item }}"
+          when: herd_backends | length > 0
+          changed_when: false
+  rescue:
+    - name: Find out what runs on {{ herd_step.host }}
       ansible.builtin.command:
-        argv: "{{ herd_apply }}"
-      loop: "{{ [] if herd_postponed | bool else [herd_step.host] }}"
-      delegate_to: "{{ herd_delegate }}"
-      register: herd_applied
-      changed_when: herd_applied.rc == 0 or herd_step.kind == 'agent'
-      failed_when: herd_applied.rc not in ([0] if herd_step.kind == 'launcher' else [0, 3])
-  always:
-    - name: Resume sending requests to {{ herd_step.host }}
-      ansible.builtin.command:
-        argv: "{{ herd_call + (['resume', '0'] if herd_postponed | bool else ['resume', herd_wait | string, herd_outcome]) }}"
-      vars:
-        herd_outcome: "{{ 'failed' if herd_applied | default({}) is failed else 'updated' }}"
-      loop: "{{ herd_servers | list }}"
+        argv: "{{ herd_call + ['run', herd_step.release] + herd_step.command + herd_step.options + ['--dry-run'] }}"
+      loop: "{{ [herd_step.host] if herd_step.kind == 'service' else [] }}"
       delegate_to: "{{ item }}"
-      register: herd_resumed
-      failed_when: herd_resumed.rc != 0 and not herd_postponed | bool
+      register: herd_state
       changed_when: false
+      failed_when: false
+
+    - name: Stop at {{ herd_step.host }}
+      ansible.builtin.fail:
+        msg: |-
+          {{ herd_failure | trim }}
+          {% for state in herd_state.results | map(attribute='stdout_lines') | flatten | map('from_json') if 'action' in state %}
+          {% set version = {'keep': 'the new', 'restart': 'the new', 'add': 'no'}.get(state.action, 'the previous') %}
+          {{ herd_step.host }} has {{ version }} version of {{ herd_step.name }} ({{ state.health }}, image {{ state.get('image', 'none')[:19] }}).
+          {% endfor %}
+          This run has updated {{ herd_done | map('join', ' on ') | join(', ') or 'no service' }}. To go back, revert the commit and run the playbook.
 
 - name: Handle an unfinished step
   when: herd_waiting | length > 0 or herd_objection | length > 0

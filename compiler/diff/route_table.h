@@ -1,11 +1,12 @@
 #pragma once
 
 #include <map>
-
-#include "compiler/deploy/planner/scope.h"
+#include <set>
+#include <string>
+#include <vector>
 
 /// Compares where two versions of a proxy send each request.
-namespace herdc::deploy {
+namespace herdc::diff {
 
 /// The requests for a host pattern and a path prefix, except those that a more specific pattern matches.
 struct Requests {
@@ -18,8 +19,8 @@ struct Requests {
 
 /// Where a proxy sends some requests.
 struct Destination {
-  std::string backend;  ///< empty if no route matches
-  Names targets;        ///< the declared services and apps behind it
+  std::string backend;            ///< empty if no route matches
+  std::set<std::string> targets;  ///< the declared services and apps behind it
 };
 
 /// The routes of one version of a proxy.
@@ -43,4 +44,4 @@ std::set<Requests> divide_requests(const RouteTable& one, const RouteTable& othe
 /// "HOST[:PORT]/PATH" of a request, or for the ":PORT" of a listener.
 std::string pattern_of(const Requests& part, const std::set<Requests>& all);
 
-}  // namespace herdc::deploy
+}  // namespace herdc::diff

@@ -1,4 +1,4 @@
-#include "compiler/deploy/planner/route_table.h"
+#include "compiler/diff/route_table.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "compiler/model/validation/http_types.h"
 #include "compiler/support/base/text.h"
 
-namespace herdc::deploy {
+namespace herdc::diff {
 namespace {
 
 /// Limits the memory that a forged line can take.
@@ -70,7 +70,7 @@ Destination RouteTable::find(const Requests& requests) const {
 
 std::set<Requests> divide_requests(const RouteTable& one, const RouteTable& other) {
   std::set<Requests> declared;
-  Names hosts;
+  std::set<std::string> hosts;
   for (const auto* table : {&one, &other}) {
     for (const auto& requests : table->routes() | std::views::keys) {
       declared.insert(requests);
@@ -89,7 +89,7 @@ std::set<Requests> divide_requests(const RouteTable& one, const RouteTable& othe
 
 std::string pattern_of(const Requests& part, const std::set<Requests>& all) {
   if (is_listener(part.host)) return fmt::format("^{}$", part.host);
-  Names other_hosts, other_paths;
+  std::set<std::string> other_hosts, other_paths;
   for (const auto& other : all) {
     if (other.host == part.host && other.path.starts_with(part.path + "/")) {
       other_paths.insert(escaped(other.path));
@@ -105,4 +105,4 @@ std::string pattern_of(const Requests& part, const std::set<Requests>& all) {
                      unless(other_paths, "(/|$)"), escaped(part.path));
 }
 
-}  // namespace herdc::deploy
+}  // namespace herdc::diff

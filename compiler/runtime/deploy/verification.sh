@@ -1,0 +1,135 @@
+# shellcheck shell=bash
+# The checks of outcomes for the playbook, which stops at the first failure that its own run has caused.
+#
+# A failure is a report of the kind `check`. The members before `failed` say which check it is.
+import common/capture common/lists common/messages common/report common/waiting docker/containers
+import deploy/outcomes deploy/proxy deploy/releases deploy/routes deploy/scripts deploy/session
+
+new_failures='' # the result of has_no_new_failure
+
+# note_failures SERVICE...: reports the checks of the deployed services and proxies that fail, and remembers them.
+note_failures() {
+  local name
+  for name in "$@"; do
+    [[ -e $releases/services/$name ]] || continue
+    {
+      print_failures check_deployed_service "$name" || true # the update may repair it
+      if is_running_proxy "$name"; then
+        print_failures check_routes "$name"
+      fi
+    } | tee -- "$work/failures.$name" >&"$report_fd"
+  done
+}
+
+# verify_services SECONDS SERVICE...: exits unless their checks pass within SECONDS, or have failed before.
+verify_services() {
+  local seconds=$1 name
+  for name in "${@:2}"; do
+    if is_running_proxy "$name" && [[ -f $work/tree/haproxy/$name.settings ]]; then
+      print_certificate_problems "$name" "$seconds" >/dev/null || true # waits for the first orders
+    fi
+    require_no_new_failure "$seconds" "$name" check_deployed_service "$name"
+  done
+}
+
+# verify_routes SECONDS EXCUSED PROXY[/BACKEND]...: does the same for all routes of a proxy, or for one. EXCUSED is a
+# comma-separated list of the hosts and the PROXY/BACKENDs that may be down.
+verify_routes() {
+  local seconds=$1 excused=$2 entry proxy only
+  local -a backends
+  for entry in "${@:3}"; do
+    IFS=/ read -r proxy only _ <<<"$entry"
+    is_running_proxy "$proxy" || continue
+    # A proxy that this run has started can be judged only once all of its servers have been deployed.
+    [[ -z $only || -e $work/failures.$proxy ]] || continue
+    mapfile -t backends < <(print_expected_backends "$proxy" "$only" "$excused")
+    ((${#backends[@]} > 0)) || continue
+    await_new_checks "$proxy" "$seconds" "${backends[@]}"
+    require_no_new_failure 0 "$proxy" check_backends "$proxy" "$excused" "${backends[@]}"
+  done
+}
+
+# forget_dead_routes PROXY...: lets verify_routes judge the routes that had no healthy server before this run.
+forget_dead_routes() {
+  local proxy
+  for proxy in "$@"; do
+    if [[ -e $work/failures.$proxy ]]; then
+      sed -i '/,"name":"route",/d' -- "$work/failures.$proxy"
+    fi
+  done
+}
+
+# --- Running the checks ---
+
+# is_running_proxy SERVICE
+is_running_proxy() { [[ -f $work/tree/haproxy/$1.cfg ]] && is_running_now "$1"; }
+
+# check_deployed_service SERVICE
+check_deployed_service() {
+  local name=$1
+  run_deployed '' "$name" --status --checks || return
+  if is_running_proxy "$name" && [[ -f $work/tree/haproxy/$name.settings ]]; then
+    check_certificates "$name" 0
+  fi
+}
+
+# print_expected_backends PROXY BACKEND EXCUSED: prints those that must work, among all if BACKEND is empty.
+print_expected_backends() {
+  local proxy=$1 only=$2 excused=$3 backend
+  locate_proxy_config "$proxy"
+  while read -r backend; do
+    [[ ${only:-$backend} == "$backend" && ,$excused, != *",$proxy/$backend,"* ]] || continue
+    if ! has_failed_before "$proxy" "\"name\":\"route\",\"subject\":\"$backend\""; then
+      echo "$backend"
+    fi
+  done < <(awk '$1 == "#" && $2 == "route" && !seen[$4]++ { print $4 }' "${REPLY%.cfg}.map")
+}
+
+# check_backends PROXY EXCUSED BACKEND...: works like check_routes for some backends, without the excused hosts.
+check_backends() {
+  local proxy=$1 excused=$2 line
+  local subject='"subject":"([^"/]*)(/([^"]*:)?([^":]*))?"' # BACKEND, or BACKEND/[TARGET:]HOST
+  while IFS= read -r line; do
+    if [[ $line =~ $subject ]]; then
+      local backend=${BASH_REMATCH[1]} server_host=${BASH_REMATCH[4]}
+      is_listed "$backend" "${@:3}" || continue
+      [[ -z $server_host || ,$excused, != *",$server_host,"* ]] || continue
+    fi
+    printf '%s\n' "$line" >&"$report_fd"
+  done < <(print_failures check_routes "$proxy")
+}
+
+# --- Comparing the results ---
+
+# print_failures COMMAND...: runs a function that reports checks, and prints the failed ones. Returns its status.
+print_failures() {
+  (
+    stop_reports
+    start_reports
+    "$@"
+  ) | sed -n '/^{"kind":"check",.*,"failed":true/p'
+}
+
+# has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.
+has_failed_before() { grep -qsF -- "$2,\"failed\":true" "$work/failures.$1"; }
+
+# has_no_new_failure SERVICE COMMAND...: sets `new_failures`, and tests whether that is empty and the checks could run.
+has_no_new_failure() {
+  local name=$1 failures line
+  new_failures=''
+  failures=$(print_failures "${@:2}") || return 1
+  while IFS= read -r line; do
+    if [[ -n $line ]] && ! has_failed_before "$name" "${line%%,\"failed\":true*}"; then
+      new_failures+=$line$'\n'
+    fi
+  done <<<"$failures"
+  [[ -z $new_failures ]]
+}
+
+# require_no_new_failure SECONDS SERVICE COMMAND...: reports the new failures that remain after SECONDS, and exits.
+require_no_new_failure() {
+  if ! wait_until "$1" has_no_new_failure "${@:2}"; then
+    printf %s "$new_failures" >&"$report_fd"
+    die "$failed" "$2 fails a check"
+  fi
+}

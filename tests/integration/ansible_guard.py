@@ -1,0 +1,166 @@
+#!/usr/bin/env python3
+"""Runs the role's guard.yml, which contacts no host, on the reports of many situations.
+
+Each case is one host of a single run of Ansible. `light/playbook` covers the reports of real hosts.
+"""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def service(name, hosts, **members):
+    return {"kind": "service", "name": name, "hosts": list(hosts), **members}
+
+
+def db(hosts, name="db", **members):
+    return service(name, hosts, volumes=["data"], **(members or {"keeps_data": True}))
+
+
+def previous(action, location):
+    return {"kind": "previous", "name": "data", "at": [location], "data": action, "intent": "the block"}
+
+
+def report(kind, resource="web", **members):
+    return {"kind": kind, "resource": resource, **members}
+
+
+def host(*reports, data_on=None, serial=1, used=()):
+    """A host with a record, unless `data_on` is None."""
+    if data_on is None:
+        return {"reports": reports}
+    data = [{"service": "db", "host": name, "volumes": ["data"]} for name in data_on]
+    return {"reports": reports, "record": {"serial": serial, "data": data, "used_intent": used}}
+
+
+def case(refusal, resources, variables=None, **hosts):
+    """`refusal` is a part of the message, or None if the deployment is accepted."""
+    return {"refusal": refusal, "resources": resources, "hosts": hosts, "variables": variables or {}}
+
+
+RUNS_DB = (report("container", "db", service="db", volumes=["data"]), report("mount", "data", storage="/old"))
+NEW_PATH = report("service", "db", action="replace", abandons=["data"])
+LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
+
+CASES = {
+    "first deployment": case(None, [db("a")], a=host()),
+    "no change": case(None, [db("a")], a=host(*RUNS_DB, data_on="a")),
+    "old host is deleted": case("which is on a", [db("b")], b=host(data_on="a")),
+    "no record": case("which is on a", [db("b")], a=host(*RUNS_DB), b=host()),
+    "renamed too": case("store would run without", [db("b", "store")], b=host(data_on="a")),
+    "in two steps": case("which is on a", [db("b")], b=host(*RUNS_DB, data_on="ab")),
+    "only a client is selected": case("which is on a", [db("b")], c=host(data_on="a")),
+    "a newer record hides it": case("which is on a", [db("b")], b=host(data_on="", serial=9), c=host(data_on="a")),
+    "an outdated record": case(None, [db("b")], b=host(*RUNS_DB, data_on="b", serial=2), c=host(data_on="a")),
+    "reinstalled": case("earlier installation of a", [db("a")], a=host(), b=host(data_on="a")),
+    "unreachable": case("unexamined host a", [db("b")], {"herd_unreachable": ["a"]}, b=host()),
+    "retired": case("unexamined host a", [db("b"), {"kind": "retired", "name": "a"}], b=host()),
+    "renamed host": case(None, [db("b")], {"herd_take_over": "b"}, b=host(*RUNS_DB, data_on="a")),
+    "one replica stays": case(None, [db("bc", replicated=True)], b=host(*RUNS_DB, data_on="ab"), c=host()),
+    "no replica stays": case("which is on b", [db("c", replicated=True)], c=host(data_on="ab")),
+    "allowed": case(None, [db("b")], {"herd_allow_data_change": "data"}, b=host(data_on="a")),
+    "left": case(None, [db("b"), previous("leave", "a:/old")], b=host(data_on="a")),
+    "left before": case("is on a", [db("b"), previous("leave", "a:/old")], b=host(data_on="a", used=["the block"])),
+    "path is left": case(None, [db("a"), previous("leave", "a:/old")], a=host(*RUNS_DB, NEW_PATH)),
+    "other path is left": case("another path", [db("a"), previous("leave", "a:/x")], a=host(*RUNS_DB, NEW_PATH)),
+    "move": case("declares a move", [db("b"), previous("move", "a:/old")], b=host()),
+    "restore": case("declares a restore", [db("a"), previous("restore", "a:/old")], a=host()),
+    "finished move": case(None, [db("b"), previous("move", "a:/old")], b=host(*RUNS_DB, data_on="b")),
+    "lost host returns": case("while a was lost", [], a=host(), b=host(report("volume", state="restored", peers=["a"]))),
+    "the host says so": case("web on a: because", [], a=host(report("service", needs_planner="because"))),
+    "unknown kind": case("`novelty: keep`", [], a=host(report("novelty"))),
+    "unknown action": case("`service: swap`", [], a=host(report("service", action="swap"))),
+    "only a route moves": case(None, [service("media", "a")], a=host(LOSES_ROUTE, report("service", action="keep"))),
+    "loser is updated": case("loses a route", [], a=host(LOSES_ROUTE), b=host(report("app", action="update"))),
+    "gainer is excluded": case("media gains a route", [service("media", "b")], a=host(LOSES_ROUTE)),
+    "drained host": case("drained host a", [service("edge", "a", proxy=True)], a=host(report("files", is_drained=True))),
+}
+
+# What the playbook does about each type of step in compiler/deploy/planner/steps.h.
+SUPPORTED = {"TakeOver", "DeliverFiles", "SetUpHost", "Encrypt", "Decrypt", "DeliverImages", "RestoreServers",
+             "UpdateService", "ProvisionAgent", "Launch", "RemoveOldImages"}
+REFUSED = {  # with the case that shows it
+    "ChangeMembers": "the host says so",
+    "StopService": "the host says so",
+    "HoldRoutes": "loser is updated",
+    "ConfirmRoutes": "loser is updated",
+    "ExcludeHosts": "drained host",
+    "PrepareMove": "move",
+    "SwitchData": "restore",
+    "FenceData": "lost host returns",
+}
+NOT_APPLICABLE = {
+    # The playbook removes nothing, and lists what is left.
+    "RemoveService", "StopWorkloads", "PruneAgent", "RemoveAdopted", "DeleteCopy", "Retire", "RevokeKeys",
+    # These belong to other commands than `herdc deploy`, or to a retirement.
+    "AwaitService", "KeepStopped", "MarkHost", "RestartApp", "MarkAgent", "AwaitApps", "Reboot", "FetchOs", "Reinstall",
+    "Redeploy",
+}
+
+PLAYBOOK = """
+- hosts: cases
+  gather_facts: false
+  tasks:
+    - import_role: { name: herd, tasks_from: guard }
+"""
+
+
+def check_steps():
+    header = (ROOT / "compiler/deploy/planner/steps.h").read_text()
+    steps = set(re.findall(r"\w+", re.search(r"using Work =\s+std::variant<(.*?)>", header, re.DOTALL)[1]))
+    unlisted = steps ^ (SUPPORTED | set(REFUSED) | NOT_APPLICABLE)
+    assert not unlisted, f"decide whether the playbook supports or refuses {unlisted}"
+    assert all(CASES[name]["refusal"] for name in REFUSED.values())
+
+
+def inventory():
+    """The hosts a, b and c are shared, so each case reports for them, as the first host does with --limit."""
+    cases = {}
+    for name, one in CASES.items():
+        key = name.replace(" ", "_")
+        cases[key] = {
+            "herd_cluster": {"resources": one["resources"]},
+            "herd_examined": one["hosts"],
+            "herd_selected": [key, *one["hosts"]],
+            "herd_connected": list(one["hosts"]),
+            "herd_unreachable": [],
+            **one["variables"],
+        }
+    return {"cases": {"hosts": cases}, "shared": {"hosts": {name: {"herd_examined": {}} for name in "abc"}}}
+
+
+def check_cases(program):
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory, "inventory.json").write_text(json.dumps(inventory()))
+        Path(directory, "site.yml").write_text(PLAYBOOK)
+        environment = os.environ | {
+            "HOME": directory,
+            "LC_ALL": "C.UTF-8",
+            "ANSIBLE_ROLES_PATH": str(ROOT / "compiler/backend/ansible/scripts/roles"),
+        }
+        run = subprocess.run([program, "-i", "inventory.json", "site.yml"], cwd=directory, env=environment, text=True,
+                             stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    refusals = dict(re.findall(r"^fatal: \[(\w+)\]: (.*)", run.stdout, re.MULTILINE))
+    assert refusals, run.stdout + run.stderr
+    wrong = []
+    for name, one in CASES.items():
+        found = refusals.get(name.replace(" ", "_"))
+        is_right = found is None if one["refusal"] is None else one["refusal"] in (found or "")
+        if not is_right or "{%" in (found or ""):  # an error in a template quotes all of its messages
+            wrong.append(f"{name}: expected {one['refusal']}, found {found}")
+    assert not wrong, "\n".join(wrong)
+
+
+if __name__ == "__main__":
+    check_steps()
+    ansible = shutil.which("ansible-playbook")
+    if ansible is None:
+        print("SKIP: ansible-playbook is not installed")
+        sys.exit(77)
+    check_cases(ansible)

@@ -1,0 +1,15 @@
+log "a version that fails a declared check reaches only one host"
+change cluster.herd '"v1"' '"stalled"'
+play 2
+assert_output 'web on ops100 fails the check queue: the queue has stalled' 'ops100 has the new version of web'
+assert_equal "the second host" v1 "$(on ops110 docker exec web printenv VERSION)"
+undo_edits
+
+log "the only server of a route fails its check"
+change cluster.herd '"wiki"' '"broken"'
+play 2
+assert_output 'route wiki.test.example.com' 'ops110 has the new version of wiki' 'has updated web on ops100'
+play 2 # nothing changes, but that is no success
+assert_output 'has no healthy server'
+undo_edits
+play 0
