@@ -98,7 +98,7 @@ std::string pattern_of(const Requests& part, const std::set<Requests>& all) {
       other_hosts.insert(host_regex(other.host));
     }
   }
-  const auto unless = [](const Names& choices, std::string_view end) {
+  const auto unless = [](const std::set<std::string>& choices, std::string_view end) {
     return choices.empty() ? "" : fmt::format("(?!({}){})", fmt::join(choices, "|"), end);
   };
   return fmt::format("^{}{}(:[0-9]+)?{}{}(/|$)", unless(other_hosts, "[:/]"), host_regex(part.host),

@@ -2,7 +2,7 @@ log "a version that fails a declared check reaches only one host"
 change cluster.herd '"v1"' '"stalled"'
 play 2
 assert_output 'web on ops100 fails the check queue: the queue has stalled' 'ops100 has the new version of web'
-assert_equal "the second host" v1 "$(on ops110 docker exec web printenv VERSION)"
+assert_equal "the second host" v1 "$(on ops110 docker exec web cat /www/index.html)"
 undo_edits
 
 log "the only server of a route fails its check"

@@ -34,7 +34,7 @@
       {%- set is_needed = herd_updated or keepers | reject('in', herd_survey.records) | list or latest.data | reject('in', data) | list
                           or used_intent | symmetric_difference(latest.used_intent) -%}
       {%- set body = {'versions': [], 'data': data, 'used_intent': used_intent} | to_json -%}
-      {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body | b64encode} }}
+      {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}
   when: herd_accepted and not ansible_check_mode
 
 # The first host also cleans up those that are not in the play.
@@ -44,7 +44,7 @@
     trap "rm -rf {{ herd_directory | quote }}" EXIT
     {% set record = hostvars[herd_selected[0]].herd_next_record %}
     {% if herd_host in record.hosts %}
-    { echo {{ record.first_line | quote }} && echo {{ record.body | quote }} | base64 --decode; } >{{ herd_directory | quote }}/record
+    printf '%s\n%s' {{ record.first_line | quote }} {{ record.body | quote }} >{{ herd_directory | quote }}/record
     {% endif %}
     {% if herd_is_machine and not ansible_check_mode %}
     {{ herd_call | map('quote') | join(' ') }} unlock
