@@ -327,7 +327,7 @@ class Renamed(Plan):
 
 class NeedsPlanner(Plan):
     def source(self):
-        site = "image = std.debian.image, on = ops, memory = 64MiB, cpus = 0.1"
+        site = 'image = std.debian.image, on = "ops1", memory = 64MiB, cpus = 0.1'
         return CLUSTER + f"""
 volume uploads {{ host_path = "/srv/uploads" }}
 service shop {{ {site}, ports {{ http = 8001 }}, env {{ V = "1" }}, mounts {{ "/media" = uploads }} }}

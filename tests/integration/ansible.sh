@@ -46,7 +46,7 @@ play() {
 }
 ours=(--inventory generated/sites/ansible/inventory.yml)
 printf '%s\n' '[east]' stranger >own.ini
-expect 4 play "${ours[@]}" --inventory own.ini
+expect "2 4" play "${ours[@]}" --inventory own.ini
 [[ $(<contacted) == *10.0.0.1* && $(<contacted) != *stranger* ]] || fail "$(<contacted)"
 printf '%s\n' '[herd_east]' stranger >own.ini
 expect 2 play "${ours[@]}" --inventory own.ini
@@ -54,7 +54,7 @@ assert_output 'not in the inventory of sites: stranger'
 assert_empty "the connections" cat contacted
 
 log "a run without hosts is no success"
-expect 2 play --inventory own.ini
+expect 2 play --inventory own.ini --limit stranger
 assert_output 'No host of the cluster is selected'
 expect 2 play "${ours[@]}" --limit localhost,elsewhere
 assert_output 'No host of the cluster is selected'

@@ -44,7 +44,8 @@ def case(refusal, resources, variables=None, **hosts):
     return {"refusal": refusal, "resources": resources, "hosts": hosts, "variables": variables or {}}
 
 
-RUNS_DB = (report("container", "db", service="db", volumes=["data"]), report("mount", "data", storage="/old"))
+RUNS_DB = (report("container", "db", service="db", volumes=["data"]),
+           report("mount", "data", service="db", storage="/old"))
 NEW_PATH = report("service", "db", action="replace", abandons=["data"])
 LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
 
@@ -54,12 +55,15 @@ CASES = {
     "old host is deleted": case("which is on a", [db("b")], b=host(data_on="a")),
     "no record": case("which is on a", [db("b")], a=host(*RUNS_DB), b=host()),
     "renamed too": case("store would run without", [db("b", "store")], b=host(data_on="a")),
+    "renamed in place": case("belongs to db on a", [db("a", "store")], a=host(*RUNS_DB, data_on="a")),
+    "successor": case("belongs to db on a", [db("b", "web")], b=host(report("container", service="web"), data_on="a")),
+    "outdated replica": case("which is on b", [db("a", replicated=True)], a=host(*RUNS_DB, data_on="b")),
     "in two steps": case("which is on a", [db("b")], b=host(*RUNS_DB, data_on="ab")),
     "only a client is selected": case("which is on a", [db("b")], c=host(data_on="a")),
     "a newer record hides it": case("which is on a", [db("b")], b=host(data_on="", serial=9), c=host(data_on="a")),
     "an outdated record": case(None, [db("b")], b=host(*RUNS_DB, data_on="b", serial=2), c=host(data_on="a")),
     "reinstalled": case("earlier installation of a", [db("a")], a=host(), b=host(data_on="a")),
-    "unreachable": case("unexamined host a", [db("b")], {"herd_unreachable": ["a"]}, b=host()),
+    "unreachable": case("unexamined host a", [db("b")], {"herd_unreachable": ["a"]}, b=host(data_on="")),
     "retired": case("unexamined host a", [db("b"), {"kind": "retired", "name": "a"}], b=host()),
     "renamed host": case(None, [db("b")], {"herd_take_over": "b"}, b=host(*RUNS_DB, data_on="a")),
     "one replica stays": case(None, [db("bc", replicated=True)], b=host(*RUNS_DB, data_on="ab"), c=host()),
@@ -72,14 +76,14 @@ CASES = {
     "move": case("declares a move", [db("b"), previous("move", "a:/old")], b=host()),
     "restore": case("declares a restore", [db("a"), previous("restore", "a:/old")], a=host()),
     "finished move": case(None, [db("b"), previous("move", "a:/old")], b=host(*RUNS_DB, data_on="b")),
-    "lost host returns": case("while a was lost", [], a=host(), b=host(report("volume", state="restored", peers=["a"]))),
+    "lost host returns": case("a was lost", [], a=host(), b=host(report("volume", state="restored", peers=["a"]))),
     "the host says so": case("web on a: because", [], a=host(report("service", needs_planner="because"))),
     "unknown kind": case("`novelty: keep`", [], a=host(report("novelty"))),
     "unknown action": case("`service: swap`", [], a=host(report("service", action="swap"))),
     "only a route moves": case(None, [service("media", "a")], a=host(LOSES_ROUTE, report("service", action="keep"))),
     "loser is updated": case("loses a route", [], a=host(LOSES_ROUTE), b=host(report("app", action="update"))),
     "gainer is excluded": case("media gains a route", [service("media", "b")], a=host(LOSES_ROUTE)),
-    "drained host": case("drained host a", [service("edge", "a", proxy=True)], a=host(report("files", is_drained=True))),
+    "drained host": case("host a", [service("edge", "a", proxy=True)], a=host(report("files", is_drained=True))),
 }
 
 # What the playbook does about each type of step in compiler/deploy/planner/steps.h.

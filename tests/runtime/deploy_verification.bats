@@ -41,6 +41,12 @@ fail_check() {
   deploy verify_services 5 web
   assert_status 1
   assert_equal "$stdout" "$(tail -n 1 "$FAKE/web.checks")"
+  deploy note_failures web # the run is repeated
+  deploy verify_services 0 web
+  assert_status 1
+  sed -i /queue/d "$FAKE/web.checks"
+  deploy verify_services 0 web
+  refute_file "$RELEASES/unverified-web"
 
   rm "$FAKE/web.checks" # the script fails
   deploy verify_services 0 web
@@ -55,7 +61,8 @@ check_routes() { # ENTRY EXCUSED STATUS
 @test "only a new failure of an expected route or server counts" {
   write_file "$GENERATED/haproxy/lb.cfg"
   write_file "$STATE/config/lb/lb.map" '# route a.test dead' '# route b.test dies' '# route c.test half'
-  write_file "$STATE/config/lb/lb.cfg" 'backend half' '  server ops1 10.0.0.1:80 check' '  server ops2 10.0.0.2:80 check'
+  write_file "$STATE/config/lb/lb.cfg" 'backend half' '  server ops1 10.0.0.1:80 check' \
+    '  server ops2 10.0.0.2:80 check'
   use_fake_haproxy
   set_haproxy 'servers=dead/ops1 dies/ops1 half/ops1 half/ops2' dead/ops1.health=DOWN
   deploy note_failures lb

@@ -27,6 +27,9 @@ source_entries() {
   done
 }
 
+# set_dependencies NAME DEPENDENCIES: for an entry that has no file.
+set_dependencies() { comes_after[$1]=$2; }
+
 # sort_entries ARRAY_NAME: sorts an array of entries of the form "NAME ..." by their depth in the dependency graph, and
 # then by name.
 sort_entries() {

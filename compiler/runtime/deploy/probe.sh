@@ -174,7 +174,7 @@ print_examined() {
 
 report_files() {
   local link file=$run_root/$present_name.drained
-  local -a linked=() drained_servers=()
+  local -a linked=() unverified=() drained_servers=()
   if [[ $current -ef $HERD_RELEASE ]] && is_intact "$HERD_RELEASE"; then
     report_string action keep
   else
@@ -184,12 +184,16 @@ report_files() {
     if [[ $link -ef $HERD_RELEASE ]]; then
       linked+=("${link##*/}")
     fi
+    if [[ -e $releases/unverified-${link##*/} ]]; then
+      unverified+=("${link##*/}")
+    fi
   done
   if [[ -f $file ]]; then
     mapfile -t drained_servers <"$file"
   fi
 
   report_list linked "${linked[@]}"
+  report_list unverified "${unverified[@]}"
   report_list drained "${drained_servers[@]}"
   if [[ -e $drained_marker ]]; then
     report_flag is_drained

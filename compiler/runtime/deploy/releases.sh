@@ -6,6 +6,7 @@
 #   services/NAME  a link to the release that last deployed a service, so that a reboot starts that version
 #   former/NAME    a link to the release of the version before that
 #   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
+#   unverified-NAME  see verification.sh
 import common/files common/messages common/paths common/project deploy/session host/ownership
 
 releases='' # that directory

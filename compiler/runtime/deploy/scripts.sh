@@ -29,7 +29,7 @@ print_start_order() {
   for entry in "$@"; do
     read -r name dependencies <<<"$entry"
     services+=("$name")
-    comes_after[$name]=$dependencies
+    set_dependencies "$name" "$dependencies"
   done
   sort_entries services
   printf '%s\n' "${services[@]}" >&"$report_fd"
@@ -160,7 +160,7 @@ remove_service() {
     script=core/herd.retire.sh
   fi
   run_script "$release" "$script" --remove "$name" "${@:4}"
-  rm -f -- "$releases"/{services,former}/"$name"
+  rm -f -- "$releases"/{services/,former/,unverified-}"$name"
 }
 
 # pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # The checks of outcomes for the playbook, which stops at the first failure that its own run has caused.
 #
-# A failure is a report of the kind `check`. The members before `failed` say which check it is.
+# A failure is a report of the kind `check`. The members before `failed` say which check it is. The new failures of a
+# service stay in the file unverified-SERVICE among the releases, so that a repeated run does not excuse them.
 import common/capture common/lists common/messages common/report common/waiting docker/containers
 import deploy/outcomes deploy/proxy deploy/releases deploy/routes deploy/scripts deploy/session
 
@@ -28,7 +29,11 @@ verify_services() {
     if is_running_proxy "$name" && [[ -f $work/tree/haproxy/$name.settings ]]; then
       print_certificate_problems "$name" "$seconds" >/dev/null || true # waits for the first orders
     fi
-    require_no_new_failure "$seconds" "$name" check_deployed_service "$name"
+    if ! wait_until "$seconds" has_no_new_failure "$name" check_deployed_service "$name"; then
+      printf %s "$new_failures" >>"$releases/unverified-$name"
+      die_of_new_failures "$name"
+    fi
+    rm -f -- "$releases/unverified-$name"
   done
 }
 
@@ -45,7 +50,7 @@ verify_routes() {
     mapfile -t backends < <(print_expected_backends "$proxy" "$only" "$excused")
     ((${#backends[@]} > 0)) || continue
     await_new_checks "$proxy" "$seconds" "${backends[@]}"
-    require_no_new_failure 0 "$proxy" check_backends "$proxy" "$excused" "${backends[@]}"
+    has_no_new_failure "$proxy" check_backends "$proxy" "$excused" "${backends[@]}" || die_of_new_failures "$proxy"
   done
 }
 
@@ -111,7 +116,10 @@ print_failures() {
 }
 
 # has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.
-has_failed_before() { grep -qsF -- "$2,\"failed\":true" "$work/failures.$1"; }
+has_failed_before() {
+  local name=$1 check=$2,\"failed\":true
+  grep -qsF -- "$check" "$work/failures.$name" && ! grep -qsF -- "$check" "$releases/unverified-$name"
+}
 
 # has_no_new_failure SERVICE COMMAND...: sets `new_failures`, and tests whether that is empty and the checks could run.
 has_no_new_failure() {
@@ -126,10 +134,8 @@ has_no_new_failure() {
   [[ -z $new_failures ]]
 }
 
-# require_no_new_failure SECONDS SERVICE COMMAND...: reports the new failures that remain after SECONDS, and exits.
-require_no_new_failure() {
-  if ! wait_until "$1" has_no_new_failure "${@:2}"; then
-    printf %s "$new_failures" >&"$report_fd"
-    die "$failed" "$2 fails a check"
-  fi
+# die_of_new_failures SERVICE
+die_of_new_failures() {
+  printf %s "$new_failures" >&"$report_fd"
+  die "$failed" "$1 fails a check"
 }

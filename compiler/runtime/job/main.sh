@@ -243,7 +243,7 @@ describe_job_state() {
   look_at_containers
   check_job_volumes
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
-    require_no_pending_move
+    require_data_in_place
     require_usable_external_data
     require_identity_support
   fi

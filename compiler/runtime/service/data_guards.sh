@@ -69,11 +69,13 @@ require_declared_data() {
   done
 }
 
-# Fails the probe of a caller without a planner if the update would be refused because of a move or a restore.
-require_no_pending_move() {
+# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
+# `abandoned` itself.
+require_data_in_place() {
   [[ -z $is_run_by_herdc ]] || return 0
   require_valid_copies
   require_declared_data
+  [[ -n $job ]] || require_filled_volumes
 }
 
 # die_of_state STORAGE: explains why the service cannot use a volume.

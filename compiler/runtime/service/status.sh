@@ -83,7 +83,7 @@ describe_service() {
     report_needs_planner 'it replaces a Compose project'
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
-    require_no_pending_move
+    require_data_in_place
     refuse_if_kept_stopped
     require_safe_start
   elif is_kept_stopped; then

@@ -1,7 +1,7 @@
 # Deploys the cluster. Run `ansible-playbook site.yml` in this directory, or use `import_playbook`.
 # roles/herd/defaults/main.yml describes the variables.
 - name: Find the hosts
-  hosts: localhost
+  hosts: "{{ 'localhost' if 'herd_hosts' in groups else 'localhost,all' }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

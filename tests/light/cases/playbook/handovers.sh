@@ -8,5 +8,5 @@ undo_edits
 log "a service is replaced while it loses a route, on a host without a proxy"
 change cluster.herd '  route "www' $'  route "www.test.example.com/media" { to = wiki.ports.http }\n  route "www'
 change cluster.herd '"v1"' '"v2"'
-is_refused 'web is updated while it loses a route' --limit ops100
+is_refused 'web is updated while it loses a route' --limit ops100 --check
 undo_edits

@@ -2,6 +2,7 @@ log "a version that fails a declared check reaches only one host"
 change cluster.herd '"v1"' '"stalled"'
 play 2
 assert_output 'web on ops100 fails the check queue: the queue has stalled' 'ops100 has the new version of web'
+play 2 # a retry does not spread it
 assert_equal "the second host" v1 "$(on ops110 docker exec web cat /www/index.html)"
 undo_edits
 

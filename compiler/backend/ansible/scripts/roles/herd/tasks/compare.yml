@@ -178,8 +178,9 @@
   ansible.builtin.set_fact:
     herd_steps: >-
       {{ herd_steps + [dict(item, host=inventory_hostname, release=herd_release.stdout, report=herd_report, healthy=herd_healthy,
-                            is_leader='leader' in herd_report)] }}
+                            is_leader='leader' in herd_report, is_verified=herd_verified)] }}
   vars:
+    herd_verified: "{{ item.kind != 'service' or item.name not in herd_reports | map(attribute='unverified', default=[]) | flatten }}"
     herd_report: >-
       {{ herd_reports | selectattr('kind', '==', item.kind) | selectattr('resource', '==', item.name)
          | first | default({'action': 'add', 'needs_image': item.kind == 'service'}) }}
@@ -194,7 +195,7 @@
   loop: "{{ herd_resources | selectattr('kind', 'in', ['setup', 'service', 'agent', 'launcher']) | list }}"
   loop_control:
     label: "{{ item.kind }} {{ item.name }}: {{ ([herd_report.get('action', 'launch')] + herd_report.get('changes', []) + herd_launches) | join(', ') }}"
-  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or (herd_launches + herd_report.get('restarts', [])) | length > 0
+  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or not herd_verified or (herd_launches + herd_report.get('restarts', [])) | length > 0
   changed_when: ansible_check_mode
 
 - name: List the changes of the host's records

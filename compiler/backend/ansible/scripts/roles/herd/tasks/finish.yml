@@ -29,9 +29,15 @@
             latest.used_intent | reject('match', 'previous ') | list + herd_relocations | map(attribute='intent') | list -%}
 
       {#- A missing record shows that a host has lost its data, so it gets none until its services have been deployed. -#}
-      {%- set awaiting = latest.data | rejectattr('service', 'in', completed) | map(attribute='host') | reject('in', herd_survey.records) | list -%}
-      {%- set keepers = herd_inventory.record_keepers | intersect(herd_connected) | difference(awaiting if herd_has_failed or herd_unselected else []) -%}
-      {%- set is_needed = herd_updated or keepers | reject('in', herd_survey.records) | list or latest.data | reject('in', data) | list
+      {%- set declared = herd_cluster.resources | selectattr('kind', '==', 'service') | map(attribute='name') | list -%}
+      {%- set awaiting = latest.data | selectattr('service', 'in', declared | difference(completed)) | map(attribute='host')
+                         | reject('in', herd_survey.records) | list -%}
+      {%- set keepers = herd_inventory.record_keepers | intersect(herd_connected) | difference(awaiting) -%}
+
+      {#- herdc records no replicas, so those are no reason. -#}
+      {%- set sole_copies = locations | selectattr('service', 'in', herd_services | selectattr('keeps_data', 'defined') | map(attribute='name') | list) -%}
+      {%- set has_other_data = sole_copies | reject('in', latest.data) | list or latest.data | reject('in', data) | list -%}
+      {%- set is_needed = herd_updated or has_other_data or keepers | reject('in', herd_survey.records) | list
                           or used_intent | symmetric_difference(latest.used_intent) -%}
       {%- set body = {'versions': [], 'data': data, 'used_intent': used_intent} | to_json -%}
       {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}

@@ -15,14 +15,15 @@
       {%- set no_record = {'serial': 0, 'data': [], 'used_intent': []} -%}
       {{ dict(survey, latest=([no_record] + survey.records.values() | list) | sort(attribute='serial') | last) }}
 
-# A location is {service, host, volumes}. The records also cover the hosts that have left the source. Without any record,
-# the data may be on each host that could not be asked.
+# A location is {service, host, volumes}. The records also cover the hosts that have left the source. Data that they do not
+# mention may be on each host that could not be asked.
 - name: Find the data that a service would no longer have
   ansible.builtin.set_fact:
     herd_losses: >-
       {%- set losses, declared = [], herd_services | map(attribute='name') | list -%}
       {%- set recorded = herd_survey.records.values() | map(attribute='data') | flatten(1) -%}
       {%- set in_use = herd_survey.reports | selectattr('kind', '==', 'container') | selectattr('volumes', 'defined') | list -%}
+      {%- set mounts = herd_survey.reports | selectattr('kind', '==', 'mount') | list -%}
       {%- set retired = herd_cluster.resources | selectattr('kind', '==', 'retired') | map(attribute='name') | list -%}
 
       {%- macro lose(service, host, volumes, place) -%}
@@ -38,19 +39,30 @@
       {%- for service in herd_services -%}
         {%- set kept_hosts = herd_survey.deployed | selectattr('0', '==', service.name) | map('last') | intersect(service.hosts) -%}
         {%- set new_hosts = service.hosts | intersect(herd_selected) | difference(kept_hosts) -%}
-        {%- set has_copy = 'replicated' in service and kept_hosts -%}
+        {%- set current_hosts = herd_survey.latest.data | selectattr('service', '==', service.name) | map(attribute='host') | list -%}
+        {%- set has_copy = 'replicated' in service and kept_hosts | intersect(current_hosts or kept_hosts) -%}
         {%- set has_renamed_host = not new_hosts and kept_hosts | intersect([herd_take_over] | flatten) -%}
-        {%- for location in (recorded + in_use if new_hosts else herd_survey.latest.data) if not has_copy and not has_renamed_host -%}
-          {%- set may_be_old_name = new_hosts and location.service not in declared -%}
-          {%- set volumes = location.volumes if location.service == service.name
-                            else location.volumes | intersect(service.get('volumes', []) if may_be_old_name else []) -%}
+        {%- set known = recorded + in_use if new_hosts else herd_survey.latest.data -%}
+        {%- for location in known if location.service == service.name and not has_copy and not has_renamed_host -%}
           {%- if location.host not in service.hosts -%}
-            {%- set _ = lose(service.name, location.host, volumes, 'is on') -%}
+            {%- set _ = lose(service.name, location.host, location.volumes, 'is on') -%}
           {%- elif location.host in new_hosts and location.host not in herd_survey.records -%}
-            {%- set _ = lose(service.name, location.host, volumes, 'was on an earlier installation of') -%}
+            {%- set _ = lose(service.name, location.host, location.volumes, 'was on an earlier installation of') -%}
           {%- endif -%}
         {%- endfor -%}
-        {%- for host in (herd_unreachable + retired) | difference(service.hosts) if new_hosts and 'keeps_data' in service and not herd_survey.records -%}
+
+        {#- It may be the successor of a service that has left the source. A job has a container only after a run. -#}
+        {%- set mounted = mounts | selectattr('service', '==', service.name) | map(attribute='resource') | list -%}
+        {%- set may_gain = new_hosts or 'job' not in service and kept_hosts -%}
+        {%- for location in recorded + in_use if may_gain and location.service not in declared -%}
+          {%- set gained = location.volumes | intersect(service.get('volumes', [])) | difference(mounted) -%}
+          {%- if 'job' not in service or location.host not in service.hosts -%}
+            {%- set _ = lose(service.name, location.host, gained, 'belongs to ' ~ location.service ~ ' on') -%}
+          {%- endif -%}
+        {%- endfor -%}
+
+        {%- set is_unrecorded = new_hosts and 'keeps_data' in service and not current_hosts -%}
+        {%- for host in (herd_unreachable + ([] if herd_survey.records else retired)) | difference(service.hosts) if is_unrecorded -%}
           {%- set _ = lose(service.name, host, service.volumes, 'may be on the unexamined host') -%}
         {%- endfor -%}
       {%- endfor -%}

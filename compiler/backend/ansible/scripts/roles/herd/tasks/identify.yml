@@ -67,6 +67,7 @@
   delegate_to: "{{ item }}"
   run_once: true
   register: herd_excluded
+  check_mode: false
   ignore_unreachable: true
   ignore_errors: true # otherwise an unreachable host would still end the play
   failed_when: false

@@ -22,12 +22,12 @@
           {%- for own in host.herd_resources if own.kind == entry.kind and own.name == entry.name -%}
             {%- set _ = steps.clear() -%}
             {%- set _ = steps.append(dict(own, host=host.inventory_hostname, release=host.herd_release.stdout, report={}, healthy=true, is_leader=false,
-                                          options=own.options + apps | map('regex_replace', '^', '--restart=') | list)) -%}
+                                          is_verified=true, options=own.options + apps | map('regex_replace', '^', '--restart=') | list)) -%}
           {%- endfor -%}
         {%- endfor -%}
         {%- set stage = {'name': entry.name, 'peers': entry.hosts | intersect(herd_selected) | join(',')} -%}
         {%- set postponed = steps | selectattr('proxy', 'defined') | selectattr('healthy') | list -%}
-        {%- set _ = early.append(dict(stage, steps=steps | reject('in', postponed) | sort(attribute='is_leader') | sort(attribute='healthy'))) -%}
+        {%- set _ = early.append(dict(stage, steps=steps | reject('in', postponed) | sort(attribute='healthy,is_verified,is_leader'))) -%}
         {%- set _ = late.append(dict(stage, steps=postponed)) -%}
       {%- endfor -%}
       {{ (early + late) | selectattr('steps') | list }}
