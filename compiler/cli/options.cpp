@@ -566,7 +566,7 @@ void add_data_changes(CLI::App& app, Options& options) {
       "Take the data of these volumes to their new hosts or paths, with the other volumes of their users");
   add_names(
       app, "--restore", "VOLUME", options.restored_volumes,
-      "Fill these volumes from their latest backups, and continue without the hosts that cannot be reached");
+      "Fill these volumes from their latest backups, and continue without their old hosts if those are down");
   add_names(app, "--allow-data-change", "VOLUME", options.changeable_volumes,
             "Let the users of these volumes continue with other data, or with none");
 }

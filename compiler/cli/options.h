@@ -54,13 +54,13 @@ struct RemoteOptions {
   std::optional<int> wait, timeout;  ///< in seconds
   bool yes = false;
   bool prune = false;
-  bool break_lock = false;
-  bool adopt = false;
-  std::vector<std::string> deleted_copies;  ///< --delete-old-copy
-  std::string service;                      ///< logs, run, exec, restart
-  std::string host;                         ///< logs, exec
-  std::vector<std::string> arguments;       ///< the words after `--`
-  std::vector<std::string> reinstalled;     ///< the HOSTs of `herdc reinstall`
+  std::vector<std::string> broken_locks;       ///< --break-lock
+  std::vector<std::string> adopting_services;  ///< --adopt; "true" if the flag has no value
+  std::vector<std::string> deleted_copies;     ///< --delete-old-copy
+  std::string service;                         ///< logs, run, exec, restart
+  std::string host;                            ///< logs, exec
+  std::vector<std::string> arguments;          ///< the words after `--`
+  std::vector<std::string> reinstalled;        ///< the HOSTs of `herdc reinstall`
   bool only_outdated = false;
   std::vector<std::string> tolerated;  ///< --allow-downtime
   std::string entry;                   ///< rollback: --to; history: --diff

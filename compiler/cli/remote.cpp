@@ -26,14 +26,48 @@ std::pair<std::string, std::string> split_assignment(const std::string& word) {
 deploy::Overrides overrides_of(const Options& options) {
   const auto names = [](const deploy::Words& words) { return deploy::Names(words.begin(), words.end()); };
   const auto& given = options.remote;
-  deploy::Overrides overrides{.empty_volumes = names(given.empty_volumes),
-                              .changeable_volumes = names(options.changeable_volumes),
+  deploy::Overrides overrides{.changeable_volumes = names(options.changeable_volumes),
                               .skipped_gates = names(given.skipped_gates),
                               .skipped_route_checks = names(given.skipped_route_checks),
                               .started_services = names(given.started_services),
-                              .discarded_containers = names(given.discarded_containers)};
+                              .discarded_containers = names(given.discarded_containers),
+                              .broken_locks = names(given.broken_locks)};
   for (const auto& word : given.skipped_checks) overrides.skipped_checks.insert(split_assignment(word));
   return overrides;
+}
+
+/// Returns the services that the values of --adopt select. Fails for an unknown name.
+Result<deploy::Names> find_adopting_services(const deploy::Deployment& cluster, const deploy::Words& values) {
+  deploy::Names names;
+  for (const auto& value : values) {
+    if (value == "true") {
+      for (const auto& service : cluster.services) {
+        if (service.adopts) names.insert(service.name);
+      }
+    } else if (cluster.find_service(value) != nullptr) {
+      names.insert(value);
+    } else {
+      return Failure{fmt::format("`--adopt`: unknown service or proxy `{}`", value)};
+    }
+  }
+  return names;
+}
+
+/// Returns the only selected host that mounts a volume, for an --init-volume that names no host.
+Result<deploy::Names> find_only_host(const deploy::Scope& scope, const std::string& volume) {
+  deploy::Names hosts;
+  for (const auto& host : scope.hosts) {
+    for (const auto* service : scope.services_on(host)) {
+      for (const auto& mount : deploy::mounts_on(*service, host)) {
+        if (mount.volume == volume || mount.storage == volume) hosts.insert(host);
+      }
+    }
+  }
+  if (hosts.size() == 1) return hosts;
+  return Failure{
+      fmt::format("`--init-volume`: {0} `{1}`; name the host that has lost it, as in `--init-volume {2}:{1}`",
+                  hosts.empty() ? "no selected host mounts a volume" : "several hosts have a volume", volume,
+                  hosts.empty() ? "HOST" : *hosts.begin())};
 }
 
 deploy::Renderer::Style output_style(const Options& options, const Environment& environment) {
@@ -87,8 +121,6 @@ Remote::Remote(const Options& options, Environment& environment)
       environment_(environment),
       settings_{.parallel = options_.parallel,
                 .wait_seconds = options_.wait.value_or(deploy::Settings{}.wait_seconds),
-                .break_lock = options_.break_lock,
-                .adopts = options_.adopt,
                 .restart_id = options_.restart_id},
       ssh_{options_.ssh_options} {
   ssh_.on_wait = [this](const std::string& host, bool is_waiting) { output.note_wait(host, is_waiting); };
@@ -158,7 +190,24 @@ Status Remote::select(const pipeline::Compilation& compilation, const pipeline::
       if (schema::traits_of(launcher.engine).uses_mesos) launcher.hosts.assign(hosts.begin(), hosts.end());
     }
   }
-  return status;
+  return status ? resolve_overrides() : status;
+}
+
+Status Remote::resolve_overrides() {
+  const auto adopting = find_adopting_services(cluster_, options_.adopting_services);
+  if (!adopting) return adopting.failure();
+  scope_.overrides.adopting_services = *adopting;
+
+  for (const auto& word : options_.empty_volumes) {
+    const auto colon = word.find(':');
+    const bool has_host = colon != std::string::npos && !word.starts_with('/');
+    const auto volume = has_host ? word.substr(colon + 1) : word;
+    const auto hosts =
+        has_host ? find_hosts({word.substr(0, colon)}, "--init-volume") : find_only_host(scope_, volume);
+    if (!hosts) return hosts.failure();
+    for (const auto& host : *hosts) scope_.overrides.empty_volumes.emplace(host, volume);
+  }
+  return success();
 }
 
 std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option,

@@ -59,6 +59,9 @@ class Remote {
   const deploy::EventSink emit = [this](const Event& event) { output.print(event); };
 
  private:
+  /// Sets the overrides whose meaning depends on the cluster and on the selected hosts.
+  Status resolve_overrides();
+
   const RemoteOptions& options_;
   Environment& environment_;
   const artifact::Tree* tree_ = nullptr;

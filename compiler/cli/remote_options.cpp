@@ -149,15 +149,16 @@ void add_change(CLI::App& app, Options& options) {
   auto& remote = options.remote;
   add_remote(app, options);
   add_dry_run(app, options);
-  app.add_flag("--break-lock", remote.break_lock, "Take over the hosts' lock from another deployment");
+  add_names(app, "--break-lock", "ID", remote.broken_locks,
+            "Take over the lock with this ID from a deployment that is no longer running");
   app.add_option("--wait", remote.wait,
                  "Time limit for an instance to become healthy [default: 120 for services, 600 for apps]")
       ->check(CLI::Range(1, 86400).description(""))
       ->type_name("SECONDS");
   app.add_flag("-v,--verbose", options.verbose, "Show the logs of the builds and the scripts");
   add_format(app, options, "Output format; json prints one event per line");
-  add_names(app, "--init-volume", "VOLUME", remote.empty_volumes,
-            "Accept that these volumes have lost their data, and start with empty ones");
+  add_names(app, "--init-volume", "[HOST:]VOLUME", remote.empty_volumes,
+            "Accept that these volumes have lost their data on these hosts, and start with empty ones");
   add_names(app, "--skip-gate", "SERVICE", remote.skipped_gates,
             "Bypass the rolling-update gates of these services");
   add_names(app, "--skip-route-check", "PROXY", remote.skipped_route_checks,
@@ -219,9 +220,10 @@ void add_deploy(CLI::App& app, Options& options) {
   auto* locked =
       app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock or the generated files");
   auto* adopt =
-      app.add_flag("--adopt", remote.adopt,
+      app.add_flag("--adopt", remote.adopting_services,
                    "Replace the unmanaged containers that services name in `adopts`, and restore them "
-                   "all after a failure")
+                   "all after a failure; --adopt=SERVICE selects one service, which needs no `adopts`")
+          ->delimiter(',')
           ->excludes("--only", "--prune");
   add_names(app, "--discard-changes", "CONTAINER", remote.discarded_containers,
             "Adopt these containers even if they have changed files outside their mounts")

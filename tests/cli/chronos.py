@@ -303,7 +303,7 @@ class Launcher(Compiled):
         self.happened("POST export", "POST restore")
         self.build(RESTORE)
         self.assertIn("belongs to cluster demo, environment staging", self.launch("--prune", code=2))
-        self.launch("--prune", "--take-over")
+        self.launch("--prune", "--take-over=demo/staging/")
         self.happened("POST restore")
 
     def test_chronos_is_found_through_marathon(self):

@@ -164,11 +164,10 @@ class History(Remote):
 
 class Arguments(Remote):
     def test_options(self):
-        self.deploy("--only", "site", "--break-lock", "--wait", "7", "--limit", "ops,edge1,!ops2", "cluster.herd",
+        self.deploy("--only", "site", "--wait", "7", "--limit", "ops,edge1,!ops2", "cluster.herd",
                     "--service-option=site=--adopt", "--ssh-option", "User=me", "-i", "key",
                     "--allow-data-change", "notes")
         self.assertEqual(set(self.hosts("probe")), {"edge1.example.org", "ops1"})
-        self.assertEqual(self.calls("lock")[0]["arguments"][1], "any")
         [update] = self.calls("update")
         self.assertEqual(update["arguments"][1:],
                          ["site", "--wait=7", "--gate-wait=2", "--adopt", "--allow-data-change=notes"])
@@ -180,6 +179,35 @@ class Arguments(Remote):
         options = {call["arguments"][1]: call["arguments"][4:] for call in self.calls("update")}
         self.assertEqual(options["db"], ["--skip-gate=db", "--skip-test", "--start", "--allow-init-change"])
         self.assertEqual(options["site"], [])
+
+    def updates_with(self, option):
+        """Returns the host and the service of each update that has received an option."""
+        return {(call["host"], call["arguments"][1]) for call in self.calls("update") if option in call["arguments"]}
+
+    def test_an_empty_volume_is_accepted_on_one_host(self):
+        self.source(more='volume rows { host_path = "/srv/rows" }\n')
+        self.replace("on = ops", 'on = ops, mounts { "/data" = rows }')
+        self.assert_refused("as in `--init-volume ops1:rows`", "deploy", "--yes", "--init-volume=rows")
+        self.assert_refused("no selected host mounts", "deploy", "--yes", "--init-volume=cows")
+        self.deploy("--dry-run", "--init-volume=rows", "--limit=ops1")
+        self.deploy("--init-volume=ops2:rows")
+        for option in "--init-volume=rows", "--init-volume=/srv/rows":
+            self.assertEqual(self.updates_with(option), {("ops2", "site")})
+
+    def test_only_named_containers_are_adopted(self):
+        self.source(more='service db { image = debian, on = "ops1", memory = 64MiB, cpus = 0.1, adopts = "pg" }\n')
+        self.assert_refused("unknown service or proxy `sight`", "deploy", "--yes", "--adopt=db,sight")
+        self.deploy("--adopt", "cluster.herd")
+        self.assertEqual(self.updates_with("--adopt=any"), {("ops1", "db")})
+        self.replace("64MiB", "96MiB")
+        self.deploy("--adopt=site")
+        self.assertEqual(self.updates_with("--adopt=any"), {("ops1", "site"), ("ops2", "site")})
+
+    def test_only_the_named_lock_is_broken(self):
+        self.answer("probe", {"kind": "lock", "machine": "elsewhere", "token": "abc"}, status=4)
+        for given, broken in ("def", {""}), ("abc", {"", "abc"}):
+            self.assertIn("`--break-lock abc`", self.deploy("--break-lock", given, code=1).err)
+            self.assertEqual({call["arguments"][1] for call in self.calls("lock", "probe")}, broken)
 
     def test_an_override_needs_a_name(self):
         for word in "--service-option=--skip-test", "--provision-option=--drained", "--skip-check=HERD7053":
@@ -491,6 +519,18 @@ class Record(Remote):
         self.replace("/srv/new", "/srv/newer")
         self.assert_guarded("HERD7036")
         self.assertNotIn("--abandon", str(self.calls("probe")))
+
+    def test_first_deployment_with_a_move_from_an_unknown_host(self):
+        self.source(more='volume rows { host_path = "/srv/a", previous { at = ["gone:/srv/a"], data = "move" } }\n')
+        self.replace("on = ops", 'on = "ops1", mounts { "/data" = rows }')
+        self.assertIn("pass `--allow-data-change rows` once", self.deploy(code=1).err)
+        self.assertEqual(self.calls("update"), [])
+        self.deploy("--allow-data-change", "rows")
+        self.assertIn("No changes.", self.deploy().out)
+
+        shutil.rmtree(self.state / "hosts")
+        self.replace("previous {", 'previous if environment.name == "production" {')
+        self.deploy()
 
     def test_suppression_reaches_its_script_once(self):
         self.database('on = "ops1"')

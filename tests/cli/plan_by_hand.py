@@ -156,7 +156,7 @@ class Members(Plan):
             PREPARE, "then core/zookeeper.sh on core3",
             "then core/zookeeper-members.sh on ops1 or ops2",
             "then core/zookeeper.sh on ops1 and ops2, one at a time"])
-        self.assertIn("--only zookeeper --init-volume VOLUME`", " ".join(self.herdc("plan").err.split()))
+        self.assertIn("--only zookeeper --init-volume HOST:VOLUME`", " ".join(self.herdc("plan").err.split()))
 
     def test_other_machines_in_another_order(self):
         self.edit(('"ops[1..3]"', '["ops3", "ops1", "ops2"]'))

@@ -90,8 +90,9 @@ check_lock() { # HOLDER IDENTITY IDLE_MINUTES ARGUMENTS STATUS NEW_HOLDER
     other | shop::ID    | 32 | {} ''              | 0 | mine
     other | shop::ID    | 0  | {} third           | 4 | other
     other | shop::ID    | 0  | {} other           | 0 | mine
-    other | shop::OTHER | 0  | {} any             | 5 | other
-    other | shop::OTHER | 0  | --take-over {} any | 0 | mine
+    other | shop::ID    | 0  | {} any             | 4 | other
+    other | shop::OTHER | 0  | {} other           | 5 | other
+    other | shop::OTHER | 0  | --take-over {} other | 0 | mine
 END
 
   rm "$LOCK"

@@ -49,6 +49,9 @@ check_launch() { # HEALTH MEMBERS INSTANCES OPTIONS STATUS CHANGES TEXT
   each_row check_launch <<'END'
     healthy | "live_count": 5, "recorded_digest": "old" | | | 0 | replace db 5 | instances: 5 live, 2 declared
     healthy | "owner": "shop/staging/ID" | | | 2 | | belongs to cluster shop, environment staging, project ID
+    healthy | "owner": "shop/staging/ID" | | --take-over=shop | 2 | | use --take-over=shop/staging/ID to claim it
+    healthy | "owner": "shop/staging/ID" | | --take-over=shop/staging/ID | 0 | update in place db 2 | owner:
+    healthy | "marker": "bank", "owner": "shop/staging/ID" | | --take-over=shop/staging/ID | 2 | | use --take-over=bank
     healthy | "live_count": "status[$(log_call scheduler hacked)]" | | | 1 | | has an invalid count
     healthy | "marker": "" | | | 2 | | use --adopt=db
     healthy | "marker": "" | | --adopt=other | 2 | | use --adopt=db

@@ -193,7 +193,9 @@ END
   each_row check_guard <<'END'
     rm -r "$HERD_ROOT/srv"              | |               | the disk is not mounted or is a different one
     rm -r "$HERD_ROOT/srv"              | | --init-volume=pg
-    rm -r "$HERD_ROOT/srv"              | | --init-volume=other | use --init-volume=pg to start db
+    rm -r "$HERD_ROOT/srv"              | | --init-volume=other | use --init-volume=ops1:pg to start db
+    rm -r "$HERD_ROOT/srv"              | | --init-volume=ops1:pg
+    rm -r "$HERD_ROOT/srv"              | | --init-volume=ops2:pg | use --init-volume=ops1:pg to start db
     rm -r "$data"                       | |               | of db no longer exists
     : >"$marker"                        | | --init-volume=pg | is empty or damaged, possibly after a power failure
     echo shop db ops2 >"$marker"        | | --init-volume=pg | contains data of service db on ops2 in cluster shop

@@ -90,6 +90,18 @@ TEST_CASE("a move precedes its clients, and removes the old container last") {
         "copy db@h2; switch over db@h2; add db@h2; update in place web@h3; add fill@h2; remove db@h1");
 }
 
+TEST_CASE("a move relaxes the dry run only for its own services") {
+  MovingShop shop;
+  shop.scope.moved_volumes = {"rows"};
+  shop.report("h2", "db", Action::add).needs_image = true;
+  shop.report("h2", "web", Action::replace).needs_image = true;
+  const auto plan = shop.plan(shop.record);
+  const auto* delivery = plan.stages.front().front().as<DeliverImages>();
+  REQUIRE(delivery != nullptr);
+  CHECK(delivery->services.size() == 2);
+  CHECK(delivery->awaiting_data == Names{"db"});
+}
+
 TEST_CASE("a move that is ambiguous or incomplete is refused") {
   MovingShop shop;
   shop.scope.moved_volumes = {"rows"};
@@ -166,6 +178,13 @@ TEST_CASE("a restore replaces only what is lost") {
   SECTION("the volume is new") {
     CHECK(shop.steps() == "restore db@h2; switch over db@h2; add db@h2; add fill@h2");
   }
+  SECTION("only its old host may be down") {
+    shop.scope.absent = {"h1"};
+    CHECK(shop.refusals() == "");
+    shop.lose("h3");
+    shop.scope.absent.insert("h3");
+    CHECK(shop.refusals() == "h3 cannot be reached; list it in `retired`, or pass `--limit '!h3'`");
+  }
   SECTION("a move has completed it") {
     shop.report_state("h2", "complete", {"h1"});
     shop.scope.deleted_copies = {"rows"};
@@ -207,6 +226,8 @@ TEST_CASE("a declared move never leads to an empty volume") {
     CHECK_THAT(shop.refusals(), ContainsSubstring("h1 is not selected"));
     shop.declare_previous(move, "gone");
     CHECK_THAT(shop.refusals(), ContainsSubstring("gone is not a host of the cluster"));
+    shop.record.versions.emplace_back();  // it shows that the volume was never deployed
+    CHECK(shop.steps() == "add db@h2; add fill@h2");
   }
 }
 

@@ -356,7 +356,7 @@ void report_takeovers(const AddressTakeovers& hosts, bool are_renamed, Diagnosti
   for (const auto& service : hosts.ensembles) {
     warning.with_hint(fmt::format(
         "on the same host, `{0}` also finds the old member ID on disk: remove its container, directories and "
-        "marker files there, then run `herdc deploy --only {0} --init-volume VOLUME`; the other "
+        "marker files there, then run `herdc deploy --only {0} --init-volume HOST:VOLUME`; the other "
         "members restore the data",
         service));
   }

@@ -182,7 +182,8 @@ class DeployCommand {
     if (!secrets) return fail(secrets.failure().message);
     secrets_ = std::move(*secrets);
     if (!check(logins_.verify(secrets_)) || !check(remote_.accept_host_keys())) return false;
-    // Which host has lost the data is known only from the record on the others.
+    // Which host has lost the data is known only from the record on the others. The planner then
+    // refuses to continue without any other host.
     auto identities =
         remote_.identify(options_.restored_volumes.empty() ? deploy::Names{} : remote_.scope().hosts, true,
                          deploy::presumably_lost_hosts(remote_.scope().cluster.intent));

@@ -12,16 +12,18 @@ bool is_stale(const LockReport& holder) {
          !platform::is_running(parse_integer(holder.pid).value_or(0));
 }
 
-/// Runs an operation that takes the lock. Takes over the lock of a dead process on this machine, repeatedly,
-/// because several that lost their connection may have been waiting for it.
+/// Runs an operation that takes the lock. Takes over the lock of a dead process on this machine, or one that
+/// --break-lock names. Does so repeatedly, because several that lost their connection may have been waiting
+/// for it.
 template <class Operation>
-auto with_lock(const Settings& settings, const Operation& operation) {
-  HostClient::Locking locking{.breakable = settings.break_lock ? "any" : ""};
+auto with_lock(const Overrides& overrides, const Operation& operation) {
+  HostClient::Locking locking{};
   Names tried;
   while (true) {
     auto answer = operation(locking);
     const auto& holder = answer.lock_holder;
-    if (!holder || !is_stale(*holder) || !tried.insert(holder->token).second) return answer;
+    const bool may_break = holder && (overrides.broken_locks.contains(holder->token) || is_stale(*holder));
+    if (!may_break || !tried.insert(holder->token).second) return answer;
     locking.breakable = holder->token;
   }
 }
@@ -38,7 +40,8 @@ bool ClusterLock::lock_first_host(KnownHosts& known, const EventSink& emit) {
   first_host_ = host.name();
   if (is_dry_run_) return true;
   locked_.insert(first_host_);
-  const auto answer = with_lock(hosts_.settings, [&](const auto& locking) { return host.lock(locking); });
+  const auto answer =
+      with_lock(hosts_.scope.overrides, [&](const auto& locking) { return host.lock(locking); });
   return require(first_host_, answer, emit);
 }
 
@@ -49,7 +52,7 @@ std::map<std::string, ReportAnswer> ClusterLock::lock_and_probe(const Hosts& hos
   }
   return on_each(hosts, hosts.scope.hosts, [&](const HostClient& host) {
     if (is_dry_run_) return host.probe(mode);
-    return with_lock(hosts.settings, [&](const auto& locking) { return host.probe(mode, locking); });
+    return with_lock(hosts.scope.overrides, [&](const auto& locking) { return host.probe(mode, locking); });
   });
 }
 

@@ -290,7 +290,7 @@ Words HostClient::probe_entries(ProbeMode mode) const {
     entries.push_back(probe_entry("service", service->name,
                                   concat({{script_path(*service), option},
                                           hosts_.service_options(service->name, name()),
-                                          hosts_.moving_options(name())})));
+                                          hosts_.restoring_options(name())})));
     if (mode == ProbeMode::plan && std::ranges::count(service->files, members_path(*service)) > 0) {
       entries.push_back(probe_entry("members", service->name, {members_path(*service), option}));
     }
@@ -409,14 +409,15 @@ Answer HostClient::retire() const {
 
 // --- Images ---
 
-PullAnswer HostClient::pull(const std::vector<const Service*>& services) const {
+PullAnswer HostClient::pull(const DeliverImages& delivery) const {
   Words words;
   Names secrets;
-  for (const auto* service : services) {
+  for (const auto* service : delivery.services) {
+    const bool awaits_data = delivery.awaiting_data.contains(service->name);
     words = concat({words,
                     {service->name},
                     hosts_.service_options(service->name, name()),
-                    hosts_.moving_options(name())});
+                    awaits_data ? hosts_.moving_options(name()) : Words{}});
     secrets.insert(service->secrets.begin(), service->secrets.end());
   }
   const auto answer = in_release("pull", words, hosts_.secret_files(secrets));

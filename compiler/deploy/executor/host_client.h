@@ -33,7 +33,7 @@ class HostClient {
   Answer take_over() const;
 
   struct Locking {
-    std::string breakable = {};  ///< "any", or the token of a lock that may be taken over
+    std::string breakable = {};  ///< the token of a lock that may be taken over
   };
   Answer lock(const Locking& locking) const;
   /// Keeps the lock from expiring, without waiting for a running step.
@@ -109,7 +109,7 @@ class HostClient {
 
   // --- Images ---
 
-  PullAnswer pull(const std::vector<const Service*>& services) const;
+  PullAnswer pull(const DeliverImages& delivery) const;
   /// Counts how many of `layers`, from the bottom up, an image on the host starts with.
   LayersAnswer count_layers(const Words& layers) const;
   Answer load_image(ByteStream archive) const;

@@ -169,13 +169,15 @@ Words Hosts::service_options(const std::string& service, const std::string& host
   }
   if (scope.is_among(service, overrides.started_services)) options.emplace_back("--start");
   if (overrides.skipped_route_checks.contains(service)) options.push_back("--skip-route-check=" + service);
-  if (settings.adopts) options.emplace_back("--adopt=any");
+  if (overrides.adopting_services.contains(service)) options.emplace_back("--adopt=any");
 
   // A script ignores the volumes and the containers of others. Only it knows its anonymous and former
   // volumes.
   for (const auto& name : overrides.discarded_containers) options.push_back("--discard-changes=" + name);
   for (const auto& volume : overrides.changeable_volumes) options.push_back("--allow-data-change=" + volume);
-  for (const auto& volume : overrides.empty_volumes) options.push_back("--init-volume=" + volume);
+  for (const auto& [its_host, volume] : overrides.empty_volumes) {
+    if (its_host == host) options.push_back("--init-volume=" + volume);
+  }
   for (const auto& location : scope.previous_locations(model::Relocation::Action::leave)) {
     if (location.host == host) options.push_back("--abandon=" + location.storage);
   }
@@ -184,7 +186,9 @@ Words Hosts::service_options(const std::string& service, const std::string& host
   if (declared == nullptr) return options;
   // A script has no name for a volume that it only reads.
   for (const auto& mount : mounts_on(*declared, host)) {
-    if (overrides.empty_volumes.contains(mount.volume)) options.push_back("--init-volume=" + mount.storage);
+    if (overrides.empty_volumes.contains({host, mount.volume})) {
+      options.push_back("--init-volume=" + mount.storage);
+    }
   }
   // The scripts repeat this check, because only they can compare the values of secrets.
   if (scope.waives(catalog::init_variable_changed.code, declared->subjects)) {
@@ -194,16 +198,8 @@ Words Hosts::service_options(const std::string& service, const std::string& host
   return options;
 }
 
-Words Hosts::moving_options(const std::string& host) const {
-  const auto involves_host = [&](const model::Relocation& relocation) {
-    return std::ranges::count(relocation.from, host, &model::DataLocation::host) > 0 ||
-           std::ranges::count(relocation.to, host, &model::DataLocation::host) > 0;
-  };
-  if (scope.moved_volumes.empty() && scope.restored_volumes.empty() && scope.deleted_copies.empty() &&
-      std::ranges::none_of(scope.intent.relocations, involves_host)) {
-    return {};
-  }
-  Words options = {"--moving"};
+Words Hosts::restoring_options(const std::string& host) const {
+  Words options;
   for (const auto* job : scope.services_on(host)) {
     for (const auto& mount : mounts_on(*job, host)) {
       if (job->restores.contains(mount.volume) && scope.may_restore(mount.volume)) {
@@ -212,6 +208,10 @@ Words Hosts::moving_options(const std::string& host) const {
     }
   }
   return options;
+}
+
+Words Hosts::moving_options(const std::string& host) const {
+  return concat({{"--moving"}, restoring_options(host)});
 }
 
 Words Hosts::provision_command(const std::string& name) const {
@@ -239,7 +239,7 @@ Words Hosts::launch_command(const Deployment::Launcher& launcher, const Words& a
   for (const auto& volume : scope.overrides.changeable_volumes) {
     options.push_back("--allow-data-change=" + volume);
   }
-  return concat({launcher_words(launcher), options, take_over_option(scope.host_of(launcher)), arguments,
+  return concat({launcher_words(launcher), options, arguments,
                  scope.includes_all(launcher) ? Words{} : scope.workloads_of(launcher)});
 }
 

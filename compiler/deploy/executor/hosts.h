@@ -15,8 +15,6 @@ Words concat(std::initializer_list<Words> lists);
 struct Settings {
   std::size_t parallel = 32;  ///< the number of hosts that are contacted at once
   int wait_seconds = 120;     ///< the time that a service may take to become healthy
-  bool break_lock = false;
-  bool adopts = false;  ///< whether services replace the unmanaged containers that they name
   std::string restart_id =
       {};  ///< of `herdc restart`; with it, a repeated step restarts its container only once
   std::map<std::string, Words> service_options = {};    ///< by service
@@ -92,7 +90,9 @@ class Hosts {
   Words gate_option(const std::string& service) const;
   /// Returns the options of core/SERVICE.sh for the overrides that apply to it. It need not be declared.
   Words service_options(const std::string& service, const std::string& host) const;
-  /// Returns the options with which those scripts accept the volumes that the scope moves or restores.
+  /// Returns the options with which those scripts accept the loss of the volumes that the scope restores.
+  Words restoring_options(const std::string& host) const;
+  /// Returns those options, and the one for a service or a job that takes part in a planned move or restore.
   Words moving_options(const std::string& host) const;
   /// Returns the call of provision.sh, or nothing if the scope has no work for it on this host.
   Words provision_command(const std::string& host) const;

@@ -12,8 +12,8 @@ std::string explain_failure(const std::string& host, const Answer& answer) {
   if (const auto& lock = answer.lock_holder) {
     return fmt::format(
         "another deployment is in progress: {}@{} (process {}) since {}; if it is no longer running, pass "
-        "--break-lock",
-        lock->user, lock->machine, lock->pid, lock->since);
+        "`--break-lock {}`",
+        lock->user, lock->machine, lock->pid, lock->since, lock->token);
   }
   if (answer.is_claimable) {
     return fmt::format("{}\nIf it is the right machine, `--take-over {}` claims it, and restarts nothing.",
@@ -50,13 +50,13 @@ std::optional<Identities> identify_hosts(const Hosts& hosts, const EventSink& em
   bool is_valid = true;
   for (const auto& [host, answer] : on_each(hosts, machines, &HostClient::identify)) {
     const bool is_retired = hosts[host].is_retired;
-    const bool may_fail =
-        lost.contains(host) ? answer.reason().starts_with(remote::unreachable_prefix) : is_retired;
+    const bool may_fail = lost.contains(host) ? answer.reason().starts_with(remote::unreachable_prefix)
+                                              : is_retired || dispensable.contains(host);
     if (is_retired && answer.ok() && answer.identity.is_new) {
       const auto note =
           fmt::format("note: {} is retired; you can delete it from `hosts` and `retired`", host);
       emit(Event::finding(note).on(host));
-    } else if (!answer.ok() && !was_interrupted() && (may_fail || dispensable.contains(host))) {
+    } else if (!answer.ok() && !was_interrupted() && may_fail) {
       const auto warning = fmt::format("warning: continuing without {}{}: {}", host,
                                        is_retired ? ", so nothing is removed from it" : "", answer.reason());
       emit(Event::finding(warning).on(host));

@@ -224,17 +224,16 @@ bool require_sendable_images(const Plan& plan, const Hosts& hosts, ImageArchives
   return true;
 }
 
-Answer deliver_images(const Hosts& hosts, const std::string& host,
-                      const std::vector<const Deployment::Service*>& services, ImageArchives& archives,
-                      const EventSink& emit) {
-  const auto own = own_images(services, hosts[host]);
+Answer deliver_images(const Hosts& hosts, const std::string& host, const DeliverImages& delivery,
+                      ImageArchives& archives, const EventSink& emit) {
+  const auto own = own_images(delivery.services, hosts[host]);
   const auto announce = [&](const std::string& name, const std::string& reason) {
     emit(Event::finding(fmt::format("warning: {}: sending {}", host, name + reason)).on(host));
   };
 
   const HostClient client(hosts, host);
   const ImageSender sender(client, archives, emit);
-  auto pulled = client.pull(services);
+  auto pulled = client.pull(delivery);
   // The first pass omits the layers that the host has. The second sends the rejected images in full,
   // because the containerd image store cannot reuse a layer that it has in another compression.
   for (const bool is_complete : {false, true}) {
@@ -253,7 +252,7 @@ Answer deliver_images(const Hosts& hosts, const std::string& host,
       }
       has_sent = true;
     }
-    if (has_sent) pulled = client.pull(services);
+    if (has_sent) pulled = client.pull(delivery);
   }
   return pulled;
 }

@@ -32,9 +32,8 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
 bool require_sendable_images(const Plan& plan, const Hosts& hosts, ImageArchives& archives,
                              const EventSink& emit);
 
-/// Lets a host pull the images of `services`, and sends the missing layers of those that it cannot pull.
-Answer deliver_images(const Hosts& hosts, const std::string& host,
-                      const std::vector<const Deployment::Service*>& services, ImageArchives& archives,
-                      const EventSink& emit);
+/// Lets a host pull the images of a step, and sends the missing layers of those that it cannot pull.
+Answer deliver_images(const Hosts& hosts, const std::string& host, const DeliverImages& delivery,
+                      ImageArchives& archives, const EventSink& emit);
 
 }  // namespace herdc::deploy

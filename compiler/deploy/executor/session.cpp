@@ -30,7 +30,7 @@ bool present(Plan& plan, const EventSink& emit) {
 /// Ends the adoptions on each host in the scope that is neither an agent nor retired, even after an
 /// interrupt. Returns false after an error event.
 bool end_adoptions(const Hosts& hosts, HostClient::AdoptionEnd end, const EventSink& emit) {
-  if (!hosts.settings.adopts) return true;
+  if (hosts.scope.overrides.adopting_services.empty()) return true;
   auto machines = hosts.scope.hosts;
   std::erase_if(machines, [&](const auto& host) { return !hosts.keeps_records(host); });
   const int interrupts = platform::InterruptCounter::count();
@@ -59,7 +59,7 @@ RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& a
 
   auto result = execute(plan, hosts, archives, emit, hooks);
   if (!result.has_succeeded) {
-    if (hosts.settings.adopts) restore_adopted(plan, hosts, emit);
+    if (!hosts.scope.overrides.adopting_services.empty()) restore_adopted(plan, hosts, emit);
     return result;
   }
 

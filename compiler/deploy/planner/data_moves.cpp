@@ -359,6 +359,19 @@ class MoveFinder {
     return may_have_data ? old.host + " is not a host of the cluster" : "";
   }
 
+  /// A first deployment looks exactly like one in which blank hosts replace all earlier ones. Neither git nor
+  /// the other environments can tell them apart: a clone may be shallow, and environments may share a host.
+  void refuse_unverifiable_move(const std::string& volume, const model::DataLocation& old) {
+    refuse(fmt::format(
+        "volume {0} may have data in {1}: {2} is not a host of the cluster, and no deployment record shows "
+        "whether it was one\n"
+        "If {3} has never had that volume, as in a new environment, pass `--allow-data-change {0}` once, or "
+        "limit the block to the environment that has: `previous if environment.name == \"NAME\" {{ ... }}`.\n"
+        "If {2} has the data, list it in `hosts` and `retired` until the data has moved.\n"
+        "If that data is lost, write `data = \"restore\"` or `data = \"leave\"` in the block.",
+        volume, old.text(), old.host, cluster_.name));
+  }
+
   void add_declared_move(const model::Relocation& relocation) {
     const auto& name = relocation.volume;
     if (std::ranges::all_of(relocation.to, [&](const auto& to) { return is_in_service(to); })) return;
@@ -377,6 +390,7 @@ class MoveFinder {
       // Any deployment writes a record, from which the next one would conclude that an unknown host has no
       // data.
       const bool is_unknown = !is_declared_host(old.host) && draft_.record.versions.empty();
+      if (is_unknown && recorded_hosts(name).empty()) return refuse_unverifiable_move(name, old);
       if (has_departed(old) || (!is_deployed && !is_unknown)) continue;
       if (const auto blocker = find_blocker(name, old); !blocker.empty()) refuse_move(old, blocker);
     }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "compiler/deploy/planner/draft.h"
+#include "compiler/deploy/planner/data_moves.h"
 #include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/deploy/planner/route_names.h"
 #include "compiler/model/topology/ports.h"
@@ -38,7 +38,8 @@ class HostPlanner {
     if (!need_images_.empty()) {
       std::vector<std::string> names;
       for (const auto* service : need_images_) names.push_back(service->name);
-      add(DeliverImages{need_images_, missing_images_}, "deliver", {"for " + join(names, ", ")});
+      add(DeliverImages{need_images_, missing_images_, awaiting_data_}, "deliver",
+          {"for " + join(names, ", ")});
     }
     if (!files->drained.empty()) {
       std::vector<std::string> servers;
@@ -103,6 +104,19 @@ class HostPlanner {
     for (const auto& text : line.notes) step.details.push_back("manual step: " + text);
   }
 
+  /// Returns whether data moves to a service or away from it, or an old copy has to make room first.
+  bool awaits_data(const Deployment::Service& service, const ServiceReport& line) const {
+    const auto is_destination = [&](const DataMove& move) {
+      return move.to == host_.name && std::ranges::count(move.services, &service) > 0;
+    };
+    const auto has_invalid_copy = [&](const Deployment::Mount& mount) {
+      const auto* copy = state_of(draft_, host_.name, mount.storage);
+      return copy != nullptr && copy->state != "restored";
+    };
+    return !line.abandons.empty() || std::ranges::any_of(draft_.moves, is_destination) ||
+           std::ranges::any_of(mounts_on(service, host_.name), has_invalid_copy);
+  }
+
   void plan_service(const Deployment::Service& service, bool needs_docker) {
     const auto& name = service.name;
     // A host without Docker reports no services, so each one is planned as new.
@@ -115,6 +129,7 @@ class HostPlanner {
     draft_.guard_data(host_.name, {line->abandons.begin(), line->abandons.end()},
                       name + " would no longer have the data that it has now", remedy_for(service));
     if (line->needs_image) need_images_.push_back(&service);
+    if (line->needs_image && awaits_data(service, *line)) awaiting_data_.insert(name);
     missing_images_.insert(line->missing_images.begin(), line->missing_images.end());
     const auto action = line->action;
     replaces_container_ |= !line->image.empty() &&
@@ -258,8 +273,9 @@ class HostPlanner {
   const HostReport& report_;
   std::vector<std::string> in_sync_;                     ///< the healthy services that match the new release
   std::vector<const Deployment::Service*> need_images_;  ///< those whose image the host lacks
-  Names missing_images_;                                 ///< the references of those images
-  bool replaces_container_ = false;                      ///< if so, an old image may become unused
+  Names awaiting_data_;
+  Names missing_images_;             ///< the references of those images
+  bool replaces_container_ = false;  ///< if so, an old image may become unused
 };
 
 }  // namespace

@@ -332,13 +332,14 @@ void guard_excluded_jobs(Draft& draft) {
   }
 }
 
-/// Refuses to continue without a host only because of a declared restore that has already happened.
+/// Refuses to continue without a host, unless it is retired or a restore replaces its data.
 void guard_lost_hosts(Draft& draft) {
   const auto& scope = draft.scope;
-  if (!scope.restored_volumes.empty()) return;
   const auto excused = presumably_lost_hosts(scope.intent);
-  for (const auto& host : presumably_lost_hosts(scope.cluster.intent)) {
-    if (scope.absent.contains(host) && !excused.contains(host) && !scope.cluster.is_retired(host)) {
+  for (const auto& host : scope.absent) {
+    const auto was_there = [&](const std::string& volume) { return draft.moved[host].contains(volume); };
+    if (std::ranges::none_of(scope.restored_volumes, was_there) && !excused.contains(host) &&
+        !scope.cluster.is_retired(host)) {
       draft.refuse(
           fmt::format("{0} cannot be reached; list it in `retired`, or pass `--limit '!{0}'`", host));
     }

@@ -12,12 +12,14 @@ using Names = Deployment::Names;
 
 /// The safeguards that the user has turned off. Each member names what it applies to.
 struct Overrides {
-  Names empty_volumes = {};                                           ///< --init-volume
+  std::set<std::pair<std::string, std::string>> empty_volumes = {};   ///< --init-volume: hosts and volumes
   Names changeable_volumes = {};                                      ///< --allow-data-change
   Names skipped_gates = {};                                           ///< --skip-gate
   Names skipped_route_checks = {};                                    ///< --skip-route-check
   Names started_services = {};                                        ///< --start
   Names discarded_containers = {};                                    ///< --discard-changes
+  Names adopting_services = {};                                       ///< --adopt
+  Names broken_locks = {};                                            ///< --break-lock
   std::set<std::pair<std::string, std::string>> skipped_checks = {};  ///< --skip-check: names and codes
 
   /// Returns whether a check of `herdc plan` is skipped for one of `subjects`; see `model::subjects_of`.

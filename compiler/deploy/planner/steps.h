@@ -34,6 +34,7 @@ struct RevokeKeys {};
 struct DeliverImages {
   std::vector<const Deployment::Service*> services;  ///< those whose image the host lacks
   Names references = {};                             ///< of the images that it lacks
+  Names awaiting_data = {};  ///< those of `services` whose volumes are in place only after later steps
 };
 
 struct RemoveOldImages {};

@@ -32,14 +32,14 @@ holds_lock() {
 }
 
 # require_free_lock BREAK: reports the holder and exits, unless the lock is free, has been idle for too long, or is held
-# by BREAK, which is a token or `any`.
+# by BREAK, which is a token.
 require_free_lock() {
   local breakable=$1 member
   if holds_lock || ! is_lock_active "$run_root/$deployment.deployment"; then
     return 0
   elif [[ ${holder_identity:-$identity} != "$identity" && -z $taking_over ]]; then
     refuse "this host is locked by $(describe_identity "$holder_identity")"
-  elif [[ $breakable == "$holder_token" || $breakable == any ]]; then
+  elif [[ $breakable == "$holder_token" ]]; then
     return 0
   fi
 
@@ -48,7 +48,7 @@ require_free_lock() {
   done
   report_string token "$holder_token"
   print_report lock "$host"
-  die "$locked" "another deployment holds the lock: $holder"
+  die "$locked" "another deployment holds the lock with the ID $holder_token: $holder"
 }
 
 # take_lock OWNER BREAK: takes the deployment lock, or exits like require_free_lock.

@@ -25,7 +25,7 @@ Options:
   --checks        With --status --json, run the checks too
   --images        List the job's image
   --pull          Only fetch that image
-  --init-volume=VOLUME
+  --init-volume=[HOST:]VOLUME
                   Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now

@@ -30,7 +30,7 @@ options=(
   'no-rollback=APP Leave a failed version of APP in place'
   'force=APP Override a deployment of APP that is in progress'
   'adopt=NAME Claim a declared app or job that was created manually'
-  'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
+  'take-over=OWNER Claim the declared apps and jobs of OWNER, which is another cluster, environment or project'
   'scheduler=NAME Act only on this scheduler'
   'help Show this help and exit'
 )
@@ -41,12 +41,13 @@ default_wait=600
 mode=launch # or the name of the option that selects another command
 
 # The options without a value.
-dry_run='' json='' follow='' timestamps='' prune='' take_over='' tty=''
+dry_run='' json='' follow='' timestamps='' prune='' tty=''
 
 arguments=()                                     # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
 forced=() adopted=() without_rollback=()         # likewise
 changeable_volumes=()
+former_owners=()                                  # from --take-over
 declare -gA given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                  # overrides the addresses of one scheduler
 
@@ -109,6 +110,7 @@ set_option() {
     restart) restarted+=("$value") ;;
     force) forced+=("$value") ;;
     adopt) adopted+=("$value") ;;
+    take-over) former_owners+=("$value") ;;
     no-rollback) without_rollback+=("$value") ;;
     destroy) destroyed+=("$value") ;;
     allow-data-change) changeable_volumes+=("$value") ;;

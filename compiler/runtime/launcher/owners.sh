@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Whether an app or a job belongs to this deployment.
-import common/messages launcher/current launcher/engine launcher/options launcher/process launcher/report
+import common/lists common/messages launcher/current launcher/engine launcher/options launcher/process launcher/report
 import launcher/state launcher/tables
 
 # describe_owner IDENTITY
@@ -23,21 +23,25 @@ is_ours() {
 
 # Exits unless this deployment may change the app or job. A read-only run sets `error` instead.
 check_owner() {
-  local problem=''
+  local problem='' present_owner=$marker
+  if [[ $marker == "$cluster" && -n $owner ]]; then
+    present_owner=$owner
+  fi
+
   if is_ours; then
     return 0
   elif [[ -z $marker ]] && ! is_among "${adopted[@]}"; then
     problem="${marked:+$marked is }not managed by $(advice 'this script' herdc)"
     problem+="; use $(launch_option "--adopt=$name") to take it over"
-  elif [[ -n $marker && -z $take_over ]]; then
+  elif [[ -n $marker ]] && ! is_listed "$present_owner" "${former_owners[@]}"; then
     if [[ $marker != "$cluster" ]]; then
       forget_owner # the record may describe another object or an earlier app
     fi
-    problem="${marked:+$marked }belongs to $(describe_owner "${owner:-$marker}")"
+    problem="${marked:+$marked }belongs to $(describe_owner "$present_owner")"
     if [[ -z $owner && $marker == "$cluster" ]]; then
       problem+=', but its environment is not recorded'
     fi
-    problem+="; use $(advice --take-over "--take-over ${HERD_HOST:-$scheduler}") to claim it"
+    problem+="; use $(launch_option "--take-over=$(printf %q "$present_owner")") to claim it"
     mark_claimable
   fi
   set_error "$problem"

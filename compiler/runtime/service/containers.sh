@@ -83,7 +83,7 @@ require_managed() {
   inspect_role "$1"
   is_managed "$REPLY" ||
     die "$could_not_run" "container ${renamed:-$1} is not managed by service $service of cluster $cluster;" \
-      "rename or remove it, or use --adopt"
+      "rename or remove it, or use $(adopt_option)"
 }
 
 # --- States ---
@@ -109,6 +109,13 @@ describe_state() {
 }
 
 # --- Containers to adopt ---
+
+# Prints the option that adopts the container of this service, together with the rest of its Compose project.
+adopt_option() {
+  local IFS=,
+  local -a services=("${adopts[@]##* }")
+  advice --adopt "--adopt=${services[*]:-$service}"
+}
 
 # find_unmanaged NAME|PROJECT/[SERVICE]: prints the IDs of those containers that no deployment owns.
 find_unmanaged() {

@@ -231,7 +231,7 @@ require_unshared_mount() {
     if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
       die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
         "$ours; nothing was changed. Stop that container, or replace it: run \`docker rename $name $service\` and" \
-        "use --adopt. If both may write there, set \`shared = true\` in the volume"
+        "use $(adopt_option). If both may write there, set \`shared = true\` in the volume"
     fi
   done
 }

@@ -18,7 +18,7 @@
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
 #   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
-import common/lists common/messages common/report
+import common/lists common/messages common/report common/this_host
 
 declare -gA options=(
   # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave,
@@ -154,11 +154,14 @@ name_storage() {
   fi
 }
 
-# init_option STORAGE: prints the option that accepts the loss of this volume, and of no other.
-init_option() { printf -- '--init-volume=%q' "${storage_names[$1]-$1}"; }
+# init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
+init_option() { printf -- '--init-volume=%q' "$host:${storage_names[$1]-$1}"; }
 
-# is_given_up STORAGE: tests whether --init-volume names a volume.
-is_given_up() { is_listed "$1" "${empty_volumes[@]}" || is_listed "${storage_names[$1]-$1}" "${empty_volumes[@]}"; }
+# is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
+is_given_up() {
+  local -a names=("${empty_volumes[@]#"$host:"}")
+  is_listed "$1" "${names[@]}" || is_listed "${storage_names[$1]-$1}" "${names[@]}"
+}
 
 # may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
 may_be_empty() {

@@ -41,7 +41,7 @@ before=$(kube get replicasets --output name | wc -l)
 kube annotate --overwrite deployments web lab-echo-v1 'herdc/record={"owner": "demo//other"}' >/dev/null
 launch 2
 assert_output 'belongs to cluster demo, project other'
-launch 0 --take-over --prune
+launch 0 --take-over=demo//other --prune
 same "$(kube get replicasets --output name | wc -l)" "$before" "the number of ReplicaSets"
 kube annotate deployment lab-echo-v1 herdc/record- >/dev/null
 

@@ -93,7 +93,7 @@ assert_output 'nomad/web: update in place'
 describe_web 'herdc: {"owner": "demo//other"}'
 launch 2
 assert_output 'belongs to cluster demo, project other'
-launch 0 --take-over --force=web
+launch 0 --take-over=demo//other --force=web
 same "$(tasks web)" "$before" "the tasks"
 
 log "a new spread is noticed, although Nomad's plan omits it"

@@ -112,7 +112,7 @@ assert_equal "a remaining member" "$others" "$(container ops100 etcd)"
 log "a member of etcd loses its data, and all are updated"
 on ops110 sh -c 'docker stop etcd && rm -r /srv/shop/etcd/etcd'
 change cluster.herd '  ca_key = key["ca"]' '  ca_key = key["ca"], settings { snapshot-count = 5000 }'
-deploy --init-volume data-etcd "${slow[@]}"
+deploy --init-volume ops110:data-etcd "${slow[@]}"
 assert_equal "the members" "ops100 ops110 ops130" "$(voters)"
 assert_equal "the key" yes "$(on ops110 docker exec etcd etcdctl get kept --print-value-only)"
 end_event "the changes of etcd"

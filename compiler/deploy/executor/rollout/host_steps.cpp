@@ -19,7 +19,7 @@ Outcome run(const SetUpHost&, const Attempt& attempt) {
 Outcome run(const DeliverImages& images, const Attempt& attempt) {
   const auto& rollout = attempt.rollout;
   return Outcome::of(
-      deliver_images(rollout.hosts, attempt.step.host, images.services, rollout.archives, rollout.emit));
+      deliver_images(rollout.hosts, attempt.step.host, images, rollout.archives, rollout.emit));
 }
 
 Outcome run(const RemoveAdopted& removal, const Attempt& attempt) {

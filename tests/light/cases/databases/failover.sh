@@ -30,7 +30,7 @@ chmod -R u+w "$backups"
 add_segments "$(primary)" db 9
 after=$(on_primary 'SELECT now()')
 add_segments "$(primary)" db 10
-deploy --init-volume data-db "${slow[@]}"
+deploy --init-volume "$lost:data-db" "${slow[@]}"
 await_status 0
 add_segments "$(primary)" db 11
 for host in "${machines[@]}"; do
@@ -42,7 +42,7 @@ expect 0 workstation herdc run db-test-restore
 restore_to() {
   for host in "${machines[@]}"; do lose_data "$host"; done
   sed -i "s/= offsite.*/= offsite, restore = \"$1\"/" "$source/cluster.herd"
-  deploy --init-volume data-db "${slow[@]}"
+  deploy --init-volume all:data-db "${slow[@]}"
   assert_equal "the rows" "$2" "$(rows "$(primary)" db)"
 }
 log "a restore to a time after that, and to one at which the destination refused the history of the timelines"

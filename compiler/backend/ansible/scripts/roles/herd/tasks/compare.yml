@@ -21,9 +21,9 @@
   changed_when: false
   no_log: true # the archive would fill the journal
 
-- name: Take the deployment lock, by force with herd_break_lock
+- name: Take the deployment lock, or break the one whose ID is in herd_break_lock
   ansible.builtin.command:
-    argv: "{{ herd_call + ['lock'] + herd_claim + [herd_owner | to_json, 'any' if herd_break_lock | bool else ''] }}"
+    argv: "{{ herd_call + ['lock'] + herd_claim + [herd_owner | to_json, herd_break_lock | string] }}"
   vars:
     herd_host: "{{ item }}"
     herd_owner:

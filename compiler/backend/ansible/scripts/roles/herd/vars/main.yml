@@ -26,7 +26,7 @@ herd_declared: >-
       {%- set _ = found.append(dict(entry, hosts=[],
             active='unpinned' not in entry and (entry.kind != 'launcher' or (hosts | select('in', herd_selected) | list)[:1] == [herd_host]),
             options=[{'service': herd_service_options.get(entry.name, []), 'agent': herd_provision_options.get(herd_host, []),
-                      'launcher': [herd_claim, herd_launch_options.get(entry.get('engine'), [])]}.get(entry.kind, [])] | flatten)) -%}
+                      'launcher': herd_launch_options.get(entry.get('engine'), [])}.get(entry.kind, [])] | flatten)) -%}
     {%- endif -%}
   {%- endfor -%}
   {{ found }}
