@@ -9,6 +9,20 @@
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
+namespace {
+
+/// Returns a line such as "web: done on ops1; not done on ops2", for the steps that have `subject`.
+std::string describe_completion(const Stage& stage, const std::string& subject) {
+  Words done, pending, parts;
+  for (const auto& step : stage) {
+    if (subject_of(step) == subject) (step.is_done ? done : pending).push_back(place_of(step));
+  }
+  if (!done.empty()) parts.push_back("done on " + list_hosts(done));
+  if (!pending.empty()) parts.push_back("not done on " + list_hosts(pending));
+  return fmt::format("{}: {}", subject, fmt::join(parts, "; "));
+}
+
+}  // namespace
 
 void Summary::show() const {
   for (const auto& note : std::set<std::string, NaturalLess>(plan_.notes.begin(), plan_.notes.end())) {
@@ -75,11 +89,11 @@ Words Summary::describe_state() const {
   Words lines;
   for (const auto& stage : plan_.stages) {
     if (stage.front().is_implied || (stage.front().name().empty() && !plan_.is_maintenance)) continue;
-    Words done, pending, parts;
-    for (const auto& step : stage) (step.is_done ? done : pending).push_back(place_of(step));
-    if (!done.empty()) parts.push_back("done on " + list_hosts(done));
-    if (!pending.empty()) parts.push_back("not done on " + list_hosts(pending));
-    lines.push_back(fmt::format("{}: {}", subject_of(stage.front()), fmt::join(parts, "; ")));
+    Names described;  // a stage may start several services
+    for (const auto& step : stage) {
+      const auto subject = subject_of(step);
+      if (described.insert(subject).second) lines.push_back(describe_completion(stage, subject));
+    }
   }
   if (const auto& hosts = ending_.abandoned; !hosts.empty()) {
     lines.push_back(

@@ -7,7 +7,8 @@ expect 1 ops100 test -e /srv/rows
 log "neither does a restore that fails"
 declare_previous 'previous { at = ["ops90:/srv/rows"], data = "restore" }'
 change cluster.herd 'echo backup >/data/note' 'touch /data/part; exit 7'
-refused 'fill' herdc deploy --yes
+refused 'restoring the backup with job fill' herdc deploy --yes
+assert_output 'store: not done on ops100'
 expect 1 ops100 docker container inspect db
 
 log "the next attempt restores the backup"
