@@ -157,6 +157,26 @@ external = { provider = "dvdi", name = "data", size = 2, shared = true
         self.compile('secrets = [token], constraints = [["fast", "UNLIKE", "yes"]]', more=more)
         self.assertEqual(self.receivers(), [("cattle", None)])
 
+    def test_apps_with_secrets_require_a_deployed_agent(self):
+        for use in ("secrets = [token]", "env { A = token }"):
+            self.assertEqual(self.compile(use, more=TOKEN)["constraints"], [["herd_deployed", "LIKE", "true"]])
+        self.assertNotIn("constraints", self.compile(""))
+        self.assert_refused(6204, "reserved", "", pool="attributes { herd_deployed = true }")
+
+    def test_apps_do_not_require_an_attribute_that_an_agent_cannot_gain(self):
+        for flag in ('reconfiguration_policy = if host.number == 2 then "equal" else none',
+                     'attributes = "file:///etc/attributes"'):
+            app = self.compile("secrets = [token]", pool=f"flags {{ {flag} }}", more=f"{TOKEN}\n{GPU_POOL}")
+            self.assertNotIn("constraints", app)
+            self.assertIn("deployed_attribute=''", self.generated("slaves/cattle/provision.sh"))
+            self.assertIn("apps_require_attribute=''", self.generated("slaves/gpu/provision.sh"))
+
+        source = CLUSTER % {"app": "secrets = [token]", "pool": "", "marathon": "", "more": TOKEN}
+        for version, is_required in (("1.4", False), ("1.5", True)):
+            self.write("cluster.herd", source.replace("demo {", f'demo {{ targets {{ mesos = "{version}" }},'))
+            self.assert_code(self.herdc("build"), 0)
+            self.assertEqual("herd_deployed" in self.generated("marathon/web.json"), is_required)
+
     def test_unusable_secrets(self):
         self.assert_refused(6374, "/run/secrets/token", MESOS + ", env { A = token }", more=TOKEN)
         self.assertIn("secrets = [token]", self.build('env { A = "/run/secrets/token" }', more=TOKEN).err)

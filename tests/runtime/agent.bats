@@ -77,6 +77,20 @@ check_refusal() { # VALUE ENTRY TEXT
 END
 }
 
+@test "a joining agent waits for each secret that it does not leave out" {
+  provision "web '' other '' ''" enable_join
+  assert_status 3
+  assert_output '"waiting":"web needs the secret other"'
+
+  provision "'' '' other '' ''" 'enable_join; leave_out_apps'
+  assert_status 3
+  assert_output '"waiting":"the agent needs the secret other"'
+
+  provision "web '' other '' ''" 'enable_join; leave_out_apps'
+  assert_status 0
+  refute_file "$private"
+}
+
 @test "an app is restarted for a new secret, and keeps an unused one until --prune" {
   provision "web KEY key '' ''  far '' key '' ops2"
   assert_file "$private/apps/web/environment" KEY=one

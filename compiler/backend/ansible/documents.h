@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/backend/api/backend.h"
+#include "compiler/backend/api/deployment.h"
 #include "compiler/formats/artifact/document.h"
 
 namespace herdc::ansible {
@@ -16,5 +17,10 @@ artifact::Document inventory(const backend::Input& input);
 /// and the first boot deploy. `tree` holds the files of the other backends. docs/reference/ansible.md
 /// describes the format.
 void add_resources(const backend::Input& input, artifact::Tree& tree);
+
+/// Adds `awaits_data` or `peer_ports` to `root`, the file of `service` in `ansible/cluster.d`, if a first
+/// boot could otherwise start it without its data.
+void add_first_boot_conditions(const model::Model& model, const backend::Deployment& deployment,
+                               const backend::Deployment::Service& service, artifact::Document& root);
 
 }  // namespace herdc::ansible

@@ -199,7 +199,8 @@ void add_resources(const backend::Input& input, artifact::Tree& tree) {
   tree.add(artifact::print_json(describe_cluster(model, deployment))
                .finish("ansible/cluster.json", "cluster " + model[model.cluster].name, false));
   for (const auto& service : deployment.services) {
-    const auto document = describe_service(input, service, missing_pins(deployment, service.name));
+    auto document = describe_service(input, service, missing_pins(deployment, service.name));
+    add_first_boot_conditions(model, deployment, service, document);
     const auto& owner = tree.artifacts.at("core/" + service.name + ".sh").owner;
     tree.add(
         artifact::print_json(document).finish("ansible/cluster.d/" + service.name + ".json", owner, false));

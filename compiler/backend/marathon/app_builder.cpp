@@ -14,6 +14,7 @@
 #include "compiler/images/run_options.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/apps.h"
+#include "compiler/model/topology/engines/agent_secrets.h"
 #include "compiler/model/topology/placement.h"
 #include "compiler/support/base/text.h"
 
@@ -303,6 +304,20 @@ Document constraint(const AppBuilder& builder, const topology::Constraint& rule)
   return entry;
 }
 
+/// Returns the constraint that keeps an app off the agents to which no deployment has delivered its files, if
+/// it needs one. Unlike `CLUSTER`, `LIKE` ignores the agents of the app's other tasks.
+std::optional<Document> deployed_constraint(const AppBuilder& builder) {
+  const auto& support = builder.cluster().deployed_attribute;
+  const auto uses = topology::secret_uses(builder.model(), builder.app());
+  if (uses.empty() || !support.is_supported) return std::nullopt;
+  auto entry = Document::array(uses.front().span);
+  entry.extra_origins = support.origins;
+  for (const auto* word : {backend::deployed_attribute, "LIKE", backend::deployed_value}) {
+    entry.add(Document::string(word, entry.span));
+  }
+  return entry;
+}
+
 void put_constraints(AppBuilder& builder) {
   const auto app = builder.app();
   std::map<std::string, Document> sorted;  // Marathon treats constraints as a set
@@ -313,10 +328,17 @@ void put_constraints(AppBuilder& builder) {
   };
   for (const auto& value : app.constraints()) add(constraint(builder, value));
   for (const auto& rule : topology::placement_constraints(*app)) add(constraint(builder, rule));
+  auto list = Document::array(app.constraints() ? app.constraints().span() : app.placement().span());
+  if (auto entry = deployed_constraint(builder)) {
+    if (sorted.empty()) {
+      list.span = entry->span;
+      list.extra_origins = entry->extra_origins;
+    }
+    add(std::move(*entry));
+  }
   if (sorted.empty()) return;
-  auto& list = builder.document.put(
-      "constraints", Document::array(app.constraints() ? app.constraints().span() : app.placement().span()));
   for (auto& [words, entry] : sorted) list.add(std::move(entry));
+  builder.document.put("constraints", std::move(list));
 }
 
 void build_command(AppBuilder& builder) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "compiler/backend/api/deployed_agents.h"
 #include "compiler/backend/marathon/api_schema.h"
 #include "compiler/formats/artifact/document.h"
 #include "compiler/images/contexts.h"
@@ -49,6 +50,7 @@ struct ClusterContext {
   /// For each attribute in the `placement.spread` of an app, the number of values that its agents have.
   std::map<std::pair<model::DeclId, std::string>, std::size_t> spread_values = {};
   std::vector<Span> attribute_origins = {};  ///< the expressions that determine the attributes of agents
+  backend::AttributeSupport deployed_attribute = backend::deployed_attribute_support(model);
 };
 
 using model::app_id;

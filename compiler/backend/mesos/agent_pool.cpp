@@ -144,6 +144,8 @@ class PoolBuilder {
     check_variables();
     result_.private_entries = backend::private_entries(model_, model_.id_of(*pool_), sink_);
     add_logins();
+    result_.pool_support = backend::deployed_attribute_support(model_, pool_);
+    result_.cluster_support = backend::deployed_attribute_support(model_);
     return std::move(result_);
   }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "compiler/backend/api/agent_files.h"
+#include "compiler/backend/api/deployed_agents.h"
 #include "compiler/backend/mesos/flag_table.h"
 #include "compiler/formats/artifact/lines.h"
 #include "compiler/model/views.h"
@@ -66,7 +67,9 @@ struct AgentPool {
   std::vector<AgentHost> hosts;
   std::optional<Package> package;
   std::vector<backend::PrivateEntry> private_entries;
-  artifact::Lines logins{{}};  ///< see `runtime::login_table`
+  backend::AttributeSupport pool_support;     ///< whether its agents get `backend::deployed_attribute`
+  backend::AttributeSupport cluster_support;  ///< whether apps require it
+  artifact::Lines logins{{}};                 ///< see `runtime::login_table`
 };
 
 /// Returns whether the agents of `pool` run ClusterD, according to `targets.layout` or else to their package.

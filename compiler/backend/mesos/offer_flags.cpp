@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "compiler/backend/api/deployed_agents.h"
 #include "compiler/backend/mesos/flag_formatter.h"
 #include "compiler/backend/mesos/flag_syntax.h"
 #include "compiler/model/topology/engines/agents.h"
@@ -28,6 +29,7 @@ bool brackets_match(std::string_view text) {
 
 std::string validate_attribute_name(std::string_view name) {
   if (name.empty()) return "an attribute has no name";
+  if (name == backend::deployed_attribute) return fmt::format("the name `{}` is reserved for herdc", name);
   if (name.find_first_of(":; \t\n") != std::string_view::npos) {
     return fmt::format("the name `{}` contains a space, `:` or `;`", name);
   }

@@ -61,6 +61,11 @@ std::vector<Property> properties_of(const AgentPool& agents, const AgentHost& ho
   }
   add_flag_properties(agents.settings, properties);
   add_flag_properties(host.own, properties);
+  if (agents.pool_support.is_supported) {
+    properties.push_back(backend::property(fmt::format("attribute {}", backend::deployed_attribute),
+                                           backend::deployed_value, effect_of("attributes"),
+                                           agents.pool_support.origins));
+  }
   backend::add_private_properties(agents.private_entries, host.name, properties);
   return properties;
 }

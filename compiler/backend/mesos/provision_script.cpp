@@ -42,6 +42,17 @@ void add_flags(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("draining=(").add("  " + join(drain_flag_names(), "\n  ")).add(")");
 }
 
+void add_deployed_attribute(artifact::Lines& lines, const AgentPool& agents) {
+  const auto attribute = fmt::format("{}:{}", backend::deployed_attribute, backend::deployed_value);
+  lines.add("").add(
+      "# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with "
+      "secrets need it.");
+  lines.add("deployed_attribute=" + literal(agents.pool_support.is_supported ? attribute : ""),
+            agents.pool_support.origins);
+  lines.add("apps_require_attribute=" + literal(agents.cluster_support.is_supported ? "yes" : ""),
+            agents.cluster_support.origins);
+}
+
 void add_package(artifact::Lines& lines, const AgentPool& agents) {
   lines.add("").add("# The Mesos package. If the name is empty, Mesos must already be installed.");
   const auto package = agents.package.value_or(Package{});
@@ -96,6 +107,7 @@ artifact::Lines provision_script(const AgentPool& agents) {
   add_names(lines, agents);
   add_masters(lines, agents);
   add_flags(lines, agents);
+  add_deployed_attribute(lines, agents);
   add_package(lines, agents);
   backend::add_private_entries(lines, agents.private_entries);
   lines.append(agents.logins);

@@ -125,7 +125,7 @@ def compare(what, model, host, args, address=None):
         # Only provision.sh creates the files of boolean flags, so `all` checks those.
         wanted = {key: value for key, value in own.items() if key in same and not isinstance(value, bool)}
     else:
-        wanted = own
+        wanted = own | {"attributes": own["attributes"] | {"herd_deployed": True}}
         for name, value in (("master", zk), ("ip", address), ("log_dir", "/var/log/mesos")):
             if found.pop(name, None) != value:
                 return [f"{host}: --{name} is not {value}"], ""

@@ -55,22 +55,31 @@ deploy --limit ops100 "${slow[@]}"
 tar -C "$tree" -c . | on ops100 tar -C /srv/generated -x
 
 on ops100 apt-get install --yes --no-install-recommends curl >/dev/null
-has_agent() {
-  on ops100 curl --silent "http://$(address_of ops100):5050/master/slaves" | jq -e 'any(.slaves[]; .active)'
+active_agent() { # FILTER
+  on ops100 curl --silent "http://$(address_of ops100):5050/master/slaves" | jq -er ".slaves[] | select(.active) | $1"
+}
+
+# Asserts that the agent has gained the attribute without registering as another agent, which would lose its tasks.
+assert_deployed() {
+  assert_equal "the agent and its attribute" "$agent_id true" "$(active_agent '"\(.id) \(.attributes.herd_deployed)"')"
 }
 
 log "the installation"
 blank_disks "$agent" 8G
 switch_on "$agent" bios disk
 await_console "$agent" 'first boot has finished'
-wait_for 600 "the agent to register" has_agent
+wait_for 600 "the agent to register" active_agent .id
+agent_id=$(active_agent .id)
+assert_equal "the attributes before a deployment" '{}' "$(active_agent .attributes)"
 deploy --accept-new-host "$agent=$(grep -aom 1 'SHA256:.\{43\}' "$WORK/$agent.log")" "${slow[@]}"
+assert_deployed
 assert_equal "the version of cgroups" cgroup2fs "$(over_ssh "$agent" 'stat --file-system --format %T /sys/fs/cgroup')"
 add_task_image "$agent"
 assert_tasks
 
 expect 0 workstation herdc reboot --limit "$agent" --yes --wait 900
 wait_for 600 "the agent to register" on workstation herdc status
+assert_deployed
 assert_tasks
 
 expect 0 workstation herdc reinstall "$agent" --yes "${slow[@]}"

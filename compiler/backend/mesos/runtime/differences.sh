@@ -52,6 +52,12 @@ read_desired() {
   desired['package-version']=$package_version
 }
 
+# set_desired FLAG VALUE
+set_desired() { desired[$1]=$2; }
+
+# with_deployed_attribute ATTRIBUTES: prints them, followed by the one that deployed.sh describes.
+with_deployed_attribute() { printf '%s\n' "${1:+$1;}$deployed_attribute"; }
+
 # Joins a directory of attributes or resources into one value, as the init wrapper does.
 joined() {
   local file text='' separator=''
@@ -167,11 +173,18 @@ report_differences() {
   done
 }
 
+gains_only_deployed_attribute() {
+  [[ -n $deployed_attribute && ${desired[attributes]-} == "$(with_deployed_attribute "${baseline[attributes]-}")" ]]
+}
+
 # Prints the changed flags that require draining the agent.
 draining_differences() {
   local name plain flag
-  find_differences "$1" || return 0
+  find_differences baseline || return 0
   for name in "${different[@]}"; do
+    if [[ $name == attributes ]] && gains_only_deployed_attribute; then
+      continue
+    fi
     plain=${name#\?}
     plain=${plain#no-}
     for flag in "${draining[@]}"; do

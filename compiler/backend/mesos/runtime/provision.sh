@@ -1,15 +1,15 @@
 # shellcheck shell=bash
 # The code of slaves/POOL/provision.sh for a Mesos agent.
 import agent/address agent/log agent/private_files agent/services agent/values common/files common/messages
-import common/project common/report common/this_host mesos/defaults mesos/differences mesos/init mesos/package
-import mesos/registration mesos/values mesos/versions
+import common/project common/report common/this_host mesos/defaults mesos/deployed mesos/differences mesos/init
+import mesos/package mesos/registration mesos/values mesos/versions
 
 spread=0                 # the value of --spread, until this run has waited
 drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS]
+Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--join] [--wait SECONDS]
        [--monitor SECONDS] [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
@@ -26,6 +26,8 @@ Options:
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
+  --join            Start a new agent without the secrets of apps, which avoid it until a run without this option;
+                    exit with 3 if the agent must wait for a secret
   --wait SECONDS    Timeout for the agent to register with the masters; 0 skips that check
                     (default: $registration_seconds)
   --monitor SECONDS Time for which the agent must stay up after a restart (default: $settle_seconds)
@@ -49,6 +51,7 @@ read_options() {
       --json) start_reports ;;
       --drained) drained=yes ;;
       --prune) enable_prune ;;
+      --join) enable_join ;;
       --app)
         [[ -n ${2-} ]] || abort "$could_not_run" "--app requires the name of an app"
         select_app "$2"
@@ -95,7 +98,7 @@ executors() {
 # Fails if the changes require a drained agent and this one is not drained.
 may_change() {
   local names count
-  names=$(draining_differences baseline)
+  names=$(draining_differences)
   [[ -n $names ]] || return 0
   if [[ ! -e $(checkpoint) ]] && { [[ -z $has_running ]] || ! is_active "$program"; }; then
     return 0
@@ -295,9 +298,11 @@ provision_main() {
   read_present
   read_running
   choose_baseline
+  choose_deployed_attribute
   if [[ $mode == status ]]; then
     status_of_stopped
   fi
+  report_if_avoided
   read_private_entries
   install_app_secrets
   if ((${#only_apps[@]} == 0)); then

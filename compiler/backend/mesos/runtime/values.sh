@@ -5,5 +5,6 @@
 master_endpoints=()
 flags=()
 draining=()
+deployed_attribute='' apps_require_attribute=''
 package_source='' package_key=''
 host_count=0 host_index=0 host_flags=()

@@ -14,7 +14,7 @@ wait_seconds=60
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--dry-run | --status] [--json] [--prune] [--wait SECONDS]
+Usage: ${0##*/} [--dry-run | --status] [--json] [--prune] [--join] [--wait SECONDS]
 
 Provision this host as a Nomad client of cluster $cluster. The script is idempotent.
 
@@ -26,6 +26,7 @@ Options:
   --status        Print the client's status and exit with 0 (up to date), 3 (out of date) or 1 (not running)
   --json          Print a JSON report, and the log on standard error; --status then exits with 0
   --prune         Remove the permissions that no app needs any more, such as capabilities and host mounts
+  --join          Start a new client, or exit with 3 if it must wait for a secret
   --wait SECONDS  Timeout for the client to register with the servers (default: $wait_seconds)
   --help          Show this help and exit
 
@@ -45,6 +46,7 @@ read_options() {
       --status) set_mode status ;;
       --json) start_reports ;;
       --prune) enable_prune ;;
+      --join) enable_join ;;
       --wait)
         [[ ${2-} =~ ^[0-9]{1,6}$ ]] || abort "$could_not_run" "--wait requires a number of seconds"
         wait_seconds=$((10#$2))
