@@ -161,6 +161,7 @@ external = { provider = "dvdi", name = "data", size = 2, shared = true
         for use in ("secrets = [token]", "env { A = token }"):
             self.assertEqual(self.compile(use, more=TOKEN)["constraints"], [["herd_deployed", "LIKE", "true"]])
         self.assertNotIn("constraints", self.compile(""))
+        self.assert_refused(6331, "herd_deployed", 'constraints = [["herd_deployed", "LIKE", "true"]]')
         self.assert_refused(6204, "reserved", "", pool="attributes { herd_deployed = true }")
 
     def test_apps_do_not_require_an_attribute_that_an_agent_cannot_gain(self):

@@ -33,8 +33,10 @@ AttributeSupport deployed_attribute_support(const model::Model& model, model::Sl
 
 AttributeSupport deployed_attribute_support(const model::Model& model) {
   AttributeSupport all;
-  for (const auto pool : model::all_on<model::SlavesView>(model, "marathon")) {
-    if (!pool->valid) continue;
+  for (const auto pool : model::all<model::SlavesView>(model)) {
+    if (!pool->valid || model::engine_with(model, *pool, &schema::EngineTraits::uses_mesos) == nullptr) {
+      continue;
+    }
     const auto own = deployed_attribute_support(model, pool);
     all.is_supported &= own.is_supported;
     std::ranges::copy(own.origins, std::back_inserter(all.origins));

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "compiler/backend/marathon/validate.h"
+#include "compiler/model/topology/placement.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/base/text.h"
@@ -208,6 +209,13 @@ diagnostics::Fix complete_prefix(std::string_view word, const std::vector<std::s
              : diagnostics::replacement_fix(span, fmt::format("\"{}\"", *found));
 }
 
+/// Returns whether the source constrains `attribute`. herdc adds a constraint on
+/// `backend::deployed_attribute`.
+bool is_constrained_in_source(const AppBuilder& builder, const std::string& attribute) {
+  const auto constraints = topology::constraints_of(*builder.app());
+  return std::ranges::count(constraints, attribute, &topology::Constraint::field) > 0;
+}
+
 void check_constraint(const AppBuilder& builder, const Document& constraint) {
   const auto& words = *constraint.as_array();
   const auto& name = *words[1].as_string();
@@ -265,6 +273,8 @@ bool has_nested_repetition(std::string_view expression) {
 
 void check_constraints(const AppBuilder& builder) {
   for (const auto& constraint : builder.document.array_at("constraints")) {
+    const auto& attribute = *constraint.as_array()->front().as_string();
+    if (attribute == backend::deployed_attribute && !is_constrained_in_source(builder, attribute)) continue;
     check_constraint(builder, constraint);
   }
 }

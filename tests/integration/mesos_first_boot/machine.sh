@@ -73,10 +73,12 @@ joins() {
   exits 2 provision --app web
   shows "$avoided"
 
-  log "a deployment adds it without a drain"
+  log "a run with those secrets adds it without a drain"
   mkdir -p "$work_dir/meta/slaves/S0"
   ln -s S0 "$work_dir/meta/slaves/latest"
-  DEPLOY_KEY=key POSTGIS_PASSWORD=word exits 0 herdc deploy --yes --limit cow00001 --only cattle
+  mkdir /tmp/secrets
+  echo key | tee /tmp/secrets/deploy-key >/tmp/secrets/postgis-password
+  HERD_SECRETS=/tmp/secrets exits 0 provision
   assert_equal "the flags" 'herd_deployed:true additive' "$(flag attributes) $(flag reconfiguration_policy)"
   assert_equal "the secret" key "$(</var/lib/herd/agent/apps/web/secrets/deploy-key)"
   assert_equal "the checkpoint" S0 "$(readlink "$work_dir/meta/slaves/latest")"

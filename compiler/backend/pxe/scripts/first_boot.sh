@@ -5,7 +5,7 @@
 #   bash first_boot.sh deploy HOST GROUP        Deploy those files; the installed system downloads none
 #
 # `deploy` runs the steps of `herdc deploy` that concern only this host and need no secret, through machines/deploy.sh.
-# It overrides no safeguard and never changes the members of an ensemble, so the gates decide whether a member may start.
+# It overrides no safeguard and never changes the members of an ensemble, so the gates decide whether one may start.
 #
 # Exit status: 0 if it has finished, or 1 if it should run again.
 # shellcheck disable=SC2016 # jq expands these variables
