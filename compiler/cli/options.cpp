@@ -122,7 +122,8 @@ void add_compile_options(CLI::App& app, Options& options, bool several) {
 void add_audit(CLI::App& app, Options& options) {
   auto& audit = options.audit;
   app.add_option("PATH", audit.inputs,
-                 "`docker save` archives, OCI layouts, or `-` for standard input; with --docker, image names")
+                 "`docker save` archives, OCI layouts, or `-` for standard input; with --docker, image names "
+                 "[default: all builds in herd.lock]")
       ->type_name("");
   auto* docker =
       app.add_flag("--docker", audit.docker,
@@ -135,9 +136,6 @@ void add_audit(CLI::App& app, Options& options) {
       ->needs(rebuild)
       ->type_name("MODE");
   app.parse_complete_callback([&audit] {
-    if (audit.inputs.empty() && !audit.docker) {
-      throw CLI::ValidationError("PATH", "expected an image archive, an OCI layout or `--docker`");
-    }
     if (!audit.inputs.empty() && audit.running) {
       throw CLI::ValidationError("--running", "cannot be used with image names");
     }

@@ -14,7 +14,7 @@ endfunction()
 herdc_cli_tests(default commands every_command init linked_runtime)
 # The promises of SECURITY.md.
 herdc_cli_tests(default package_review sessions)
-herdc_cli_tests(extended hostile_host import_hostile untrusted_repository)
+herdc_cli_tests(extended hostile_host image_gate import_hostile untrusted_repository)
 
 herdc_cli_tests(
   extended

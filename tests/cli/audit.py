@@ -44,6 +44,7 @@ class Formats(Audit):
         for files in docker_files(HONEST, "app:1"), docker25_files(HONEST, "app:1"):
             self.assertEqual(self.assert_read(tar(files))["names"], ["app:1"])
             self.assert_read(gzipped(tar(files)))
+            self.assert_read(tar(files, tarfile.GNU_FORMAT))
 
     def test_oci_archive_and_directory(self):
         files = oci_files(HONEST, "app")

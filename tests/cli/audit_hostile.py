@@ -1,4 +1,5 @@
 """Tests that `herdc audit` reports hostile archives within 10 s and 256 MiB, and writes nothing."""
+import base64
 import json
 import lzma
 import os
@@ -15,6 +16,7 @@ FILES = docker_files(BASE)
 LAYER = f"{0:064x}/layer.tar"
 CONFIG = BASE.id[7:] + ".json"
 EVIL = tar({"evil": b"evil"})
+OTHER = BASE.build("RUN evil")
 SANITIZED = b"__asan_init" in Path(HERDC).read_bytes()  # its shadow memory counts as resident
 
 
@@ -133,8 +135,49 @@ class Ambiguities(Hostile):
         self.invalid(with_manifest(**{"Layer\u017f": ["evil.tar"]}), "not ASCII")
 
     def test_index_and_manifest_list_different_images(self):
-        other = BASE.build("RUN evil")
-        self.invalid(tar({**docker25_files(other, "app:1"), **oci_files(BASE, "app:1")}), "disagree")
+        self.invalid(tar({**docker25_files(OTHER, "app:1"), **oci_files(BASE, "app:1")}), "disagree")
+
+    def test_an_image_that_only_the_index_lists(self):
+        self.invalid(tar({**oci_files(OTHER, "app:1"), **FILES}), "disagree")
+
+    def test_one_tag_for_two_images(self):
+        layout = Layout()
+        named = {**layout.manifest(OTHER), "annotations": {"io.containerd.image.name": "docker.io/library/app:1"}}
+        parts = docker_files(BASE, "app:1"), docker_files(OTHER)
+        entries = [json.loads(part["manifest.json"])[0] for part in parts]
+        files = layout.finish(named, layout.manifest(BASE))
+        self.invalid(tar({**files, **parts[0], **parts[1], "manifest.json": encoded(entries)}), "disagree")
+
+    def test_a_member_with_two_names(self):
+        header = tarfile.TarInfo("manifest.json")
+        header.pax_headers = {"GNU.sparse.name": "unused"}  # Go ignores this key without a sparse map
+        self.invalid(tar(FILES)[:-1024] + header.tobuf() + bytes(1024), "read differently")
+
+    def test_a_tar_header_that_docker_takes_for_compressed_data(self):
+        for name in "P*M\x18", "BZh":
+            self.invalid(tar({name: b"", **FILES}), "only gzip and zstd")
+
+    def test_a_legacy_image_beside_an_oci_layout(self):
+        self.invalid(tar({**oci_files(BASE), LAYER: EVIL, LAYER[:64] + "/json": b"{}"}), "before 1.10")
+
+    def test_a_manifest_that_only_seems_to_be_missing(self):
+        layout = Layout()
+        hidden = layout.manifest(OTHER)
+        manifest = layout.files.pop("blobs/sha256/" + hidden["digest"][7:])
+        files = layout.finish(layout.index(hidden, layout.manifest(BASE)))
+        self.invalid(tar({**files, "unused": manifest}), "under another name")
+        embedded = {**hidden, "data": base64.b64encode(manifest).decode()}
+        self.invalid(tar(layout.finish(layout.index(embedded, layout.manifest(BASE)))), "is missing")
+
+    def test_an_image_that_poses_as_an_attestation(self):
+        layout, pet = Layout(), BASE.commit({"evil": b""})
+        disguised = layout.manifest(pet, layers=[layout.blob("layer.v1.tar+json", layer) for layer in pet.layers])
+        self.refused(tar(layout.finish(layout.index(disguised, layout.manifest(BASE)))), "HERD8003", "handcrafted")
+
+    def test_a_configuration_that_is_also_an_index(self):
+        image = Image(BASE.layers, BASE.history)
+        image.config = encoded({**json.loads(BASE.config), "manifests": [Layout().manifest(OTHER)]})
+        self.inconsistent(tar(oci_files(image)), "also a manifest")
 
 
 class Digests(Hostile):

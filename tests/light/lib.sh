@@ -17,7 +17,9 @@ use_library() {
 use_cached_project() {
   compile
   cached_images "$source"
-  # The first deployment would otherwise audit each image, which takes minutes.
+  # Auditing the images takes minutes, so the tests that share them also share the passed audits.
+  mkdir -p "$images/audits" "$home/.local/state/herdc"
+  ln -sfn "$images/audits" "$home/.local/state/herdc/audits"
   jq --slurpfile built "$images/built.json" '.images.e2e = $built[0].images' "$source/herd.lock" >"$WORK/herd.lock"
   mv "$WORK/herd.lock" "$source/"
 }

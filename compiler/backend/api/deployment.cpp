@@ -177,6 +177,7 @@ class DeploymentBuilder {
       if (!image) continue;
       const auto built = model::as<model::ImageView>(model_[*image]);
       if (const auto found = input_.images.contexts.find(*image); found != input_.images.contexts.end()) {
+        if (*image == *view.image()) service.image = built->name;
         for (const auto& architecture : topology::host_architectures(model_, id)) {
           service.images.push_back(describe_image(built->name, found->second, architecture));
         }
@@ -369,6 +370,7 @@ class DeploymentBuilder {
                                             ? Deployment::Names{}
                                             : secrets_of(view, launcher.origins)};
       launcher.workloads[view->name].subjects = model::subjects_of(model_, *view);
+      for (const auto& field : view->fields) add_named_images(field.value, launcher.workloads[view->name]);
       if (schema::traits_of(source.engine).has_own_nodes) {  // other schedulers pull through their agents
         add_passwords(model_.id_of(*view), launcher.workloads[view->name].secrets, launcher.origins);
       }
@@ -390,6 +392,20 @@ class DeploymentBuilder {
       if (edge.kind == model::EdgeKind::starts && own.contains(edge.from)) {
         launcher.workloads[model_[edge.from].name].after.insert(model_[edge.to].name);
       }
+    }
+  }
+
+  /// Adds the project's images that a field of an app or a job names at any depth, as a raw block can.
+  void add_named_images(const model::Value& value, Deployment::Workload& workload) const {
+    if (const auto* id = value.get<DeclId>(); id != nullptr && input_.images.contexts.contains(*id)) {
+      const auto& context = input_.images.contexts.at(*id);
+      workload.images.push_back(describe_image(model_[*id].name, context, context.architectures.front()));
+    } else if (const auto* list = value.get<model::List>()) {
+      for (const auto& item : *list) add_named_images(item, workload);
+    } else if (const auto* map = value.get<model::Map>()) {
+      for (const auto& [key, member] : *map) add_named_images(member, workload);
+    } else if (const auto* record = value.get<model::Record>()) {
+      for (const auto& [field, member] : record->fields) add_named_images(member, workload);
     }
   }
 

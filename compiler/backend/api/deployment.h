@@ -119,6 +119,7 @@ struct Deployment {
     std::map<std::string, std::vector<Mount>> mounts = {};  ///< by host
     Names restores = {};                                    ///< the volumes that this job fills from a backup
     std::vector<std::string> subjects = {};                 ///< see `model::subjects_of`
+    std::string image = {};  ///< the name of the image of its own container, if herdc builds that
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }
@@ -131,6 +132,7 @@ struct Deployment {
     Names secrets = {};                      ///< those that its launcher needs
     Names after = {};                        ///< the names of everything that it waits for
     std::vector<std::string> subjects = {};  ///< see `model::subjects_of`
+    std::vector<Image> images = {};          ///< including those of sidecars
   };
 
   /// The call of ENGINE/launch.sh for one scheduler. See `topology::Launcher`.

@@ -1,12 +1,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <ostream>
 
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
 #include "compiler/tools/audit/image_sources.h"
 #include "compiler/tools/audit/rebuild.h"
+#include "compiler/tools/pin/build_reader.h"
+#include "compiler/tools/pin/pin_images.h"
 
 namespace herdc::cli {
 namespace {
@@ -16,19 +19,16 @@ constexpr std::size_t images_per_save = 32;
 
 class Audit {
  public:
-  Audit(const CompiledProject& project, tools::Expectations expectations, const Options& options,
-        Environment& environment)
-      : project_(project),
-        expectations_(std::move(expectations)),
-        options_(options),
-        environment_(environment) {
+  Audit(const Options& options, Environment& environment) : options_(options), environment_(environment) {
     const auto* name = std::ranges::find(tools::level_names, options.audit.require);
     if (name != tools::level_names.end()) {
       required_ = static_cast<tools::Level>(name - tools::level_names.begin());
     }
   }
 
-  int run() {
+  /// Audits the archives or the engine that the options name.
+  int run(const CompiledProject& project, tools::Expectations expectations) {
+    select(project, std::move(expectations));
     if (!options_.audit.docker) {
       for (const auto& path : options_.audit.inputs) audit_path(path);
     } else if (const auto status = audit_engine(); !status) {
@@ -38,8 +38,65 @@ class Audit {
     return status_;
   }
 
+  /// Audits the builds that herd.lock records, in each environment of `check`.
+  int run_on_lock(const Project& project, const ProjectCheck& check) {
+    for (const auto& run : check.runs) {
+      select(*run, tools::expectations_of(run->compilation));
+      RegistryLogins logins(secret_settings(project, options_), environment_);
+      for (const auto& cluster : run->compilation.clusters) logins.add(cluster.model);
+      pin::BuildReader reader(output_directory(project, options_), logins, read_settings(options_),
+                              environment_);
+      for (const auto& expected : expectations().builds) {
+        audit_build(expected, reader, logins, path_in(project, pipeline::lock_file));
+      }
+    }
+    print_results();
+    return status_;
+  }
+
  private:
+  void select(const CompiledProject& project, tools::Expectations expectations) {
+    project_ = &project;
+    expectations_.push_back(std::move(expectations));
+  }
+  const tools::Expectations& expectations() const { return expectations_.back(); }
+
   bool is_text() const { return options_.format == "text"; }
+
+  void audit_build(const tools::ExpectedBuild& expected, pin::BuildReader& reader, RegistryLogins& logins,
+                   const std::string& source) {
+    const auto* build = expected.context->build_for(expected.architecture);
+    if (build == nullptr) {
+      environment_.err << fmt::format("warning: herd.lock records no build of {} for {}\n",
+                                      image::build_key(expected.name, expected.architecture),
+                                      expected.cluster);
+    }
+    DiagnosticSink sink;
+    std::optional<oci::Image> image;
+    if (reader.has_bundle(expected)) {  // the playbook would load it, whatever it contains
+      image = reader.read_bundle(expected, build == nullptr ? "" : build->id, sink);
+    } else if (build != nullptr) {
+      image = reader.read(expected, *build, sink);
+    }
+    if (image && build != nullptr && !build->digest.empty()) {
+      if (const auto verified = pin::verify_pushed_build(*build, logins, environment_); !verified) {
+        sink.report(catalog::inconsistent_image, expected.span, expected.name, verified.failure().message)
+            .with_hint("check that skopeo can read the registry, and review the entry in herd.lock");
+      }
+    }
+    for (const auto& diagnostic : sink.take_since(0)) report(diagnostic, source);
+    if (!image) return;
+
+    // `tools::assess` would accept the ID of any other image of the project, or of a pinned one.
+    image->names = {expected.context->reference};
+    auto assessment = tools::assess_new_build(*image, expected, expectations());
+    if (assessment.level == tools::Level::matches && build != nullptr) {
+      assessment.level = tools::Level::recorded;
+    } else if (assessment.level == tools::Level::matches) {
+      assessment.reason = "herd.lock does not record it";
+    }
+    add(*image, std::move(assessment), source);
+  }
 
   void audit_path(const std::string& path) {
     const auto images = tools::read_images_at(path, read_settings(options_), environment_);
@@ -64,7 +121,7 @@ class Audit {
     for (std::size_t i = 0; i < images->size(); i += images_per_save) {
       audit_saved(std::span(*images).subspan(i, std::min(images_per_save, images->size() - i)), source);
     }
-    if (expectations_.has_project) report_containers(source);
+    if (expectations().has_project) report_containers(source);
     return success();
   }
 
@@ -104,7 +161,7 @@ class Audit {
       environment_.err << fmt::format("rebuilding {}\n", build.name);
     }
     const tools::RebuildSettings settings{
-        .project = project_.root + ".",
+        .project = project_->root + ".",
         .network = options_.remote.build_network,
         // A host must not supply the build that it is compared with.
         .uses_default_engine = options_.audit.docker && !tools::is_engine_local(environment_),
@@ -113,10 +170,13 @@ class Audit {
   }
 
   void add(const oci::Image& image, const std::string& source) {
-    auto assessment = tools::assess(image, expectations_);
+    add(image, tools::assess(image, expectations()), source);
+  }
+
+  void add(const oci::Image& image, tools::Assessment assessment, const std::string& source) {
     assessment.source = source;
     if (options_.audit.rebuild && assessment.build != nullptr) {
-      tools::assess_rebuild(assessment, image, rebuild_of(*assessment.build), expectations_);
+      tools::assess_rebuild(assessment, image, rebuild_of(*assessment.build), expectations());
     }
     if (required_) tools::require_level(assessment, *required_);
     if (is_text() && !options_.quiet) {
@@ -154,11 +214,11 @@ class Audit {
     if (fails) status_ = std::max(status_, exit_findings);
     reported_.push_back(diagnostic);
     if (is_text()) {
-      environment_.err << diagnostics::render_text(diagnostic, project_.compilation.sources,
-                                                   text_style(options_, environment_, project_.root))
+      environment_.err << diagnostics::render_text(diagnostic, project_->compilation.sources,
+                                                   text_style(options_, environment_, project_->root))
                        << "\n";
     } else {
-      results_.findings.push_back(finding_of(project_, diagnostic, fails, source));
+      results_.findings.push_back(finding_of(*project_, diagnostic, fails, source));
     }
   }
 
@@ -170,7 +230,7 @@ class Audit {
       environment_.err << diagnostics::render_summary(reported_);
       return;
     }
-    if (expectations_.has_project) {
+    if (expectations().has_project) {
       results_.projects = {options_.audit.project.empty() ? default_entry : options_.audit.project};
     }
     results_.properties = tools::audit_properties(images_, containers_);
@@ -178,8 +238,9 @@ class Audit {
                                                    : tools::render_sarif(results_));
   }
 
-  const CompiledProject& project_;
-  tools::Expectations expectations_;
+  const CompiledProject* project_ = nullptr;
+  /// The last are those of `project_`. Assessments point into the earlier ones.
+  std::deque<tools::Expectations> expectations_;
   const Options& options_;
   Environment& environment_;
   std::optional<tools::Level> required_;
@@ -196,27 +257,43 @@ bool has_default_project(Environment& environment) {
   return files && (*files)->status(default_entry).kind != FileKind::missing;
 }
 
+int refuse_invalid_project(const CompiledProject& run, const Options& options, Environment& environment) {
+  show_diagnostics(run, options, environment);
+  return report_fatal("cannot audit images against a project that has errors", environment);
+}
+
+/// Ignores signed builds, as the playbook and a first boot do.
+int audit_lock(const Project& project, const Options& options, Environment& environment) {
+  const auto check = check_project(project, options, environment);
+  for (const auto& run : check.runs) {
+    if (run->sink.has_errors()) return refuse_invalid_project(*run, options, environment);
+  }
+  return Audit(options, environment).run_on_lock(project, check);
+}
+
 }  // namespace
 
 int run_audit(const Options& options, Environment& environment) {
   const auto& file = options.audit.project;
+  const bool has_inputs = !options.audit.inputs.empty() || options.audit.docker;
   if (file.empty() && !has_default_project(environment)) {
+    if (!has_inputs) {
+      return report_fatal("expected a project, an image archive, an OCI layout or `--docker`", environment);
+    }
     if (options.audit.rebuild) {
       return report_fatal("`--rebuild` needs a project; pass `--project`", environment);
     }
-    return Audit({}, {}, options, environment).run();
+    return Audit(options, environment).run({}, {});
   }
   auto project = open_project(file.empty() ? default_entry : file, environment);
   if (!project) return exit_fatal;
+  if (!has_inputs) return audit_lock(*project, options, environment);
   auto run = compile_project(*project, options, environment);
-  if (run->sink.has_errors()) {
-    show_diagnostics(*run, options, environment);
-    return report_fatal("cannot audit images against a project that has errors", environment);
-  }
+  if (run->sink.has_errors()) return refuse_invalid_project(*run, options, environment);
   if (const auto added = add_signed_builds(*project, run, options, environment); !added) {
     return report_fatal(added.failure().message, environment);
   }
-  return Audit(*run, tools::expectations_of(run->compilation), options, environment).run();
+  return Audit(options, environment).run(*run, tools::expectations_of(run->compilation));
 }
 
 }  // namespace herdc::cli

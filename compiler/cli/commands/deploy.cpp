@@ -262,6 +262,7 @@ class DeployCommand {
             [this] { return confirm("Apply these changes to " + checkout_.cluster().tree.name + "?"); },
         .ask = [this](const std::string& question) { return confirm(question); },
         .suppliers = builds_.suppliers(),
+        .admit = builds_.gate(),
         .builds = builds_.signed_lines(),
         .private_files = private_files};
     return Remote::exit_status(
@@ -276,6 +277,7 @@ class DeployCommand {
         .identities = std::move(*identities),
         .directory = checkout_.build_directory(),
         .suppliers = builds_.suppliers(),
+        .admit = builds_.gate(),
         .is_dry_run = options_.dry_run,
         .confirm = [this] { return confirm("Reinstall these hosts, one at a time?"); },
         .entry = history_entry(checkout_.project(), options_, environment_),

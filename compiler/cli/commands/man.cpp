@@ -54,7 +54,8 @@ The generated files of a cluster.
 The build cache. Safe to delete.
 .TP
 .I $XDG_STATE_HOME/herdc, ~/.local/state/herdc
-The sources of your last deployments, for \fBherdc rollback\fR, and the Compose projects of \fBherdc up\fR.
+The sources of your last deployments, for \fBherdc rollback\fR, the audits that images have passed,
+and the Compose projects of \fBherdc up\fR.
 .SH EXAMPLES
 .EX
 herdc init shop && cd shop

@@ -11,6 +11,8 @@
 namespace herdc::deploy {
 namespace {
 
+constexpr const char* lost_build_reason = "no reachable machine has it";
+
 /// Returns the host that builds for an architecture, or "" for the local Docker engine.
 Result<std::string> choose_builder(const Scope& scope, const std::string& architecture,
                                    const Names& preferred, Environment& environment) {
@@ -135,6 +137,17 @@ Names ImageBuilds::find_lost(std::vector<Deployment::Image> images) const {
   return lost;
 }
 
+std::map<std::string, std::string> ImageBuilds::find_unusable_parents() {
+  const auto parents = parents_of(checkout_.outdated_images());
+  std::map<std::string, std::string> reasons;
+  for (const auto& key : find_lost(parents)) reasons[key] = lost_build_reason;
+  // The signature of the new build would vouch for the layers of its parent.
+  for (const auto& key : parents | std::views::transform(key_of)) {
+    if (!signed_->is_signed(key, cluster().model.builds.at(key))) reasons[key] = "its build is not signed";
+  }
+  return reasons;
+}
+
 bool ImageBuilds::forget_lost_builds() {
   if (!signed_) return true;
   auto deployed = images_to_deploy(hosts_());
@@ -142,16 +155,16 @@ bool ImageBuilds::forget_lost_builds() {
   std::erase_if(deployed, [&](const auto& image) { return std::ranges::count(outdated, key_of(image)) > 0; });
 
   // An image that no service runs is on no host. It is needed only to build another one.
-  auto lost = find_lost(deployed);
-  lost.merge(find_lost(parents_of(checkout_.outdated_images())));
+  auto lost = find_unusable_parents();
+  for (const auto& key : find_lost(deployed)) lost[key] = lost_build_reason;
   while (!lost.empty()) {  // each image that becomes outdated needs its own parents
     auto builds = cluster().model.builds;
-    for (const auto& key : lost) {
-      emit_(Event::finding(fmt::format("note: {} is built again, because no reachable machine has it", key)));
+    for (const auto& [key, reason] : lost) {
+      emit_(Event::finding(fmt::format("note: {} is built again, because {}", key, reason)));
       builds.erase(key);
     }
     if (!checkout_.use_builds(builds)) return false;
-    lost = find_lost(parents_of(checkout_.outdated_images()));
+    lost = find_unusable_parents();
   }
   return true;
 }
@@ -171,6 +184,19 @@ std::vector<Deployment::Image> ImageBuilds::parents_of(const std::vector<pin::Ou
   return parents;
 }
 
+bool ImageBuilds::admit_parents(const std::vector<pin::OutdatedBuild>& builds, const Hosts& hosts) {
+  NewImages parents;
+  for (const auto& build : builds) {
+    for (const auto& parent : parents_of({build})) {
+      auto& entry = parents[key_of(parent)];
+      entry.image = parent;
+      entry.users.insert("the build of " + build.key);
+    }
+  }
+  ImageArchives archives(checkout_.build_directory(), hosts, suppliers_);
+  return gate_.admit(parents, archives);
+}
+
 bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest& request) {
   auto builds = checkout_.outdated_images();
   std::erase_if(builds, [&](const auto& build) { return build.architecture != architecture; });
@@ -184,6 +210,8 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
   if (!host->empty() && !request.ask(title + ", and install Docker there if it is missing?")) {
     return false;
   }
+
+  if (!admit_parents(builds, hosts)) return false;
 
   emit_(Event::phase(title));
   const ImageBuild build{.directory = checkout_.build_directory(),
@@ -211,6 +239,7 @@ bool ImageBuilds::build_outdated(const BuildRequest& request) {
     if (!build_for(architecture, request)) return false;
   }
   if (!checkout_.record_builds(logins_)) return false;
+  for (const auto& key : keys) gate_.trust_push(cluster().model.builds.at(key));
   if (!signed_) return true;
 
   for (const auto& key : keys) {

@@ -1,8 +1,9 @@
 #pragma once
 
 #include "compiler/deploy/checkout/checkout.h"
+#include "compiler/deploy/checkout/image_gate.h"
 #include "compiler/deploy/checkout/signed_builds.h"
-#include "compiler/deploy/executor/image_archives.h"
+#include "compiler/deploy/executor/session.h"
 
 namespace herdc::deploy {
 
@@ -31,7 +32,7 @@ class ImageBuilds {
   /// Makes the checkout use the signed builds of its present files.
   bool use_signed_builds();
   /// If the project signs its builds, counts one as outdated if its image is needed, but is not available
-  /// anywhere.
+  /// anywhere, or if it is the unsigned parent of a new build.
   bool forget_lost_builds();
   /// Builds and audits the outdated images, on one Docker engine for each architecture, and records them.
   bool build_outdated(const BuildRequest& request);
@@ -41,6 +42,8 @@ class ImageBuilds {
   /// signs its builds, such a build must be signed instead, or this returns false.
   bool distrust_unsigned_builds(const Builds& known);
 
+  /// Returns the check for `Request::admit`, which refers to this object.
+  ImageCheck gate() { return std::bind_front(&ImageGate::admit, &gate_); }
   const ImageSuppliers& suppliers() const { return suppliers_; }
   /// Returns the lines of the signed builds that the checkout uses.
   std::string signed_lines();
@@ -52,6 +55,11 @@ class ImageBuilds {
   std::vector<Deployment::Image> parents_of(const std::vector<pin::OutdatedBuild>& builds) const;
   /// Returns the keys of those of `images` that neither this machine, nor the registry, nor a host has.
   Names find_lost(std::vector<Deployment::Image> images) const;
+  /// Returns the keys of the parents of outdated images that must be built again, each with the reason.
+  std::map<std::string, std::string> find_unusable_parents();
+  /// Passes the recorded parents through the gate. The audit of a new build misses one that it only copies
+  /// from.
+  bool admit_parents(const std::vector<pin::OutdatedBuild>& builds, const Hosts& hosts);
   bool build_for(const std::string& architecture, const BuildRequest& request);
 
   Checkout& checkout_;
@@ -62,6 +70,7 @@ class ImageBuilds {
   ImageSuppliers suppliers_;
   std::optional<SignedBuilds> signed_;
   Builds locked_;  ///< the builds in the file herd.lock
+  ImageGate gate_{checkout_, signed_, logins_, emit_, environment_};
 };
 
 }  // namespace herdc::deploy

@@ -254,6 +254,7 @@ bool Checkout::preview_builds() {
   auto lock = compiled().compilation.lowered.lock;
   for (const auto& [id, architecture, key] : outdated_) {
     observer_.emit(Event::output("would build image " + key).about(key));
+    previewed_.insert(key);
     const auto& context = cluster().images.contexts.at(id);
     lock.builds[cluster().tree.name][key] = {context.reference, "sha256:" + std::string(64, '0'), "",
                                              context.checkout_digest};

@@ -74,6 +74,7 @@ class Checkout {
   bool use_builds(const std::map<std::string, model::Build>& builds);
   /// Gives each outdated image a placeholder ID, so that its users count as changed in a dry run.
   bool preview_builds();
+  bool is_previewed(const std::string& key) const { return previewed_.contains(key); }
   /// Audits the images that have just been built, records them in herd.lock, and generates the files again.
   bool record_builds(pin::RegistryLogins& logins);
 
@@ -103,6 +104,7 @@ class Checkout {
   std::unique_ptr<tools::CompiledProject> run_;
   pipeline::Cluster* cluster_ = nullptr;  ///< owned by `run_`
   std::vector<pin::OutdatedBuild> outdated_;
+  std::set<std::string> previewed_;  ///< the keys of the builds with a placeholder ID
 };
 
 /// Makes `project` read `lock` instead of its file herd.lock.

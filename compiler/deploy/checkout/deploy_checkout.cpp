@@ -30,6 +30,7 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                         .target = &target,
                         .directory = checkout.build_directory(),
                         .suppliers = given.suppliers,
+                        .admit = given.admit,
                         .is_dry_run = settings.is_dry_run,
                         .confirm = given.confirm,
                         .ask = given.ask,

@@ -11,6 +11,7 @@ struct CheckoutRequest {
   std::function<bool()> confirm;                         ///< see `Request`
   std::function<bool(const std::string& question)> ask;  ///< see `Request`
   ImageSuppliers suppliers;
+  ImageCheck admit;
   std::string builds;        ///< see `Request`
   Names private_files = {};  ///< further files that count as private, although git does not ignore them
 };

@@ -194,6 +194,21 @@ Status ImageArchives::write_metadata(const std::string& directory, const std::st
   return success();
 }
 
+Result<oci::Image> ImageArchives::read(const Deployment::Image& image, std::uint64_t unpack_allowance) {
+  const auto layers = unpack(image);
+  if (!layers) return layers.failure();
+
+  // With this metadata, the store is an OCI layout of only this image.
+  const std::lock_guard lock(mutex_);
+  if (auto written = write_metadata(store_.path(), image.id, *layers); !written) return written.failure();
+  const auto open = [&](const std::string& path) {
+    return platform::open_stream(join_path(store_.path(), path));
+  };
+  auto images = oci::read_layout(open, unpack_allowance, oci::Detail::summary);
+  if (!images) return images.failure();
+  return std::move(images->front());
+}
+
 Result<std::string> ImageArchives::archive(const Deployment::Image& image, std::size_t omitted) {
   const std::lock_guard lock(mutex_);
   const auto directory = fmt::format("{}/{}-{}", store_.path(), image.id.substr(7), omitted);

@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "compiler/deploy/executor/hosts.h"
+#include "compiler/formats/oci/archive.h"
 
 namespace herdc::deploy {
 
@@ -28,6 +29,9 @@ class ImageArchives {
   /// done. Accepts only files with the digests that its ID implies, so no source needs to be trusted. Returns
   /// the digests of its layers, from the bottom up.
   Result<Words> unpack(const Deployment::Image& image);
+
+  /// Unpacks an image, and reads the files that `archive` would send. See `oci::Budget` for the allowance.
+  Result<oci::Image> read(const Deployment::Image& image, std::uint64_t unpack_allowance);
 
   /// Returns the path of an archive of an unpacked image that lacks its first `omitted` layers.
   Result<std::string> archive(const Deployment::Image& image, std::size_t omitted);

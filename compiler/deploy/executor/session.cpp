@@ -10,6 +10,7 @@
 #include "compiler/deploy/executor/record_store.h"
 #include "compiler/deploy/executor/survey.h"
 #include "compiler/deploy/planner/intent.h"
+#include "compiler/support/base/assert.h"
 #include "compiler/support/base/hash.h"
 
 namespace herdc::deploy {
@@ -74,8 +75,8 @@ class Session {
 
   bool run() {
     emit_(Event::phase(request_.maintenance ? "Examine the hosts" : "Compare the hosts with the source"));
-    ending_.has_succeeded =
-        lock_.lock_first_host(known_, emit_) && make_plan() && present(plan_, emit_) && apply();
+    ending_.has_succeeded = lock_.lock_first_host(known_, emit_) && make_plan() && present(plan_, emit_) &&
+                            admit_images() && apply();
     if (ending_.has_succeeded && ending_.has_applied && !request_.maintenance) {
       ending_.has_failed_checks = !check_outcomes(plan_, hosts_, emit_with_cause_);
     }
@@ -122,6 +123,16 @@ class Session {
     }
     plan_ = plan_maintenance(hosts_.scope, survey_.reports(), change);
     return true;
+  }
+
+  /// Also covers `redeploy`, because a refusal must come before the host is erased.
+  bool admit_images() {
+    const auto images = request_.maintenance ? new_images_of_maintenance(plan_, scope_)
+                                             : new_images_of_deployment(plan_, scope_, survey_.reports());
+    if (images.empty()) return true;
+    HERDC_ASSERT(request_.admit != nullptr, "a command that starts new images must check them");
+    const auto renewals = request_.is_dry_run ? std::jthread() : lock_.keep_renewing();
+    return request_.admit(images, archives_);
   }
 
   bool apply() {

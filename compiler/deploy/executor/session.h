@@ -3,14 +3,19 @@
 #include "compiler/deploy/executor/host_history.h"
 #include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/executor/image_archives.h"
+#include "compiler/deploy/planner/new_images.h"
 
 namespace herdc::deploy {
+
+/// Decides whether images may be put into service. Returns false after an error event.
+using ImageCheck = std::function<bool(const NewImages&, ImageArchives&)>;
 
 struct Request {
   Identities identities;           ///< the result of `identify_hosts`
   const Target* target = nullptr;  ///< if null, the sources are neither checked nor recorded
   std::string directory = {};      ///< see `ImageArchives`
   ImageSuppliers suppliers = {};
+  ImageCheck admit = {};  ///< required if the command can start a new image
   bool is_dry_run = false;
   /// Is called after the planned changes have been reported, and before the first is made.
   std::function<bool()> confirm = [] { return true; };

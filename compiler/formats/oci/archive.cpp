@@ -9,6 +9,7 @@
 #include "compiler/formats/oci/manifests.h"
 #include "compiler/formats/oci/tar.h"
 #include "compiler/support/base/file_system.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::oci {
 namespace {
@@ -39,17 +40,23 @@ class Members {
 
   Status add(const TarEntry& entry, const ByteStream& contents) {
     using enum TarEntry::Kind;
-    if (entry.kind == directory) return success();
-    if (entry.is_absolute) return Failure{fmt::format("member `/{}` is outside the archive", entry.path)};
     if (entry.kind == sparse || entry.kind == other) {
       return Failure{fmt::format("member `{}` is a sparse file, a device or a FIFO", entry.path)};
     }
+    if (!entry.is_portable) {
+      return Failure{
+          fmt::format("member `{}` has a tar header that Docker may read differently", entry.path)};
+    }
+    if (entry.kind == directory) return success();
+    if (entry.is_absolute) return Failure{fmt::format("member `/{}` is outside the archive", entry.path)};
+    has_legacy_image_ |= base_name(entry.path) == "json";
     if (auto kept = budget_.count_kept(sizeof entry + 2 * entry.path.size() + entry.target.size()); !kept) {
       return kept;
     }
     if (entry.kind != regular) return add_link(entry);
     auto blob = read_blob(contents, budget_);
     if (!blob) return blob.failure();
+    layout_paths_.insert("blobs/" + replace_all(blob->digest, ":", "/"));
     blobs_.emplace(entry.path, std::move(*blob));
     return success();
   }
@@ -64,10 +71,20 @@ class Members {
     return success();
   }
 
-  const Blob* find(const std::string& path) const {
+  /// Without `manifest.json`, the classic image store ignores `index.json` and loads each `DIRECTORY/json`.
+  /// Source: Moby 26, `legacyLoad` in `image/tarexport/load.go`.
+  Status check_format() const {
+    if (!has_legacy_image_ || blobs_.contains("manifest.json")) return success();
+    return Failure{"it has an image in the format of Docker before 1.10"};
+  }
+
+  Result<const Blob*> find(const std::string& path) const {
     const auto link = links_.find(path);
     const auto blob = blobs_.find(link == links_.end() ? path : link->second);
-    return blob == blobs_.end() ? nullptr : &blob->second;
+    if (blob != blobs_.end()) return &blob->second;
+    // containerd finds a blob by its contents, so it would not treat this one as missing.
+    if (layout_paths_.contains(path)) return Failure{fmt::format("`{}` is stored under another name", path)};
+    return nullptr;
   }
 
  private:
@@ -84,6 +101,8 @@ class Members {
   Budget& budget_;
   std::map<std::string, Blob> blobs_;
   std::map<std::string, std::string> links_;
+  std::set<std::string> layout_paths_;  ///< the path that each file would have in an OCI layout
+  bool has_legacy_image_ = false;
 };
 
 }  // namespace
@@ -99,6 +118,7 @@ Result<std::vector<Image>> read_archive(const ByteStream& input, std::uint64_t u
                [&](const auto& entry, const auto& contents) { return members.add(entry, contents); });
   if (!read) return read.failure();
   if (const auto links = members.check_links(); !links) return links.failure();
+  if (const auto format = members.check_format(); !format) return format.failure();
   return collect_images([&](const std::string& path) { return members.find(path); }, budget);
 }
 

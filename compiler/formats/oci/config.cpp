@@ -87,6 +87,10 @@ Result<ImageConfig> parse_config(std::string_view json) {
   std::string problem;
   const ConfigFields fields(*document->object(), problem);
   if (fields.get<json::Value::Object>("rootfs").empty()) problem = "`rootfs` is missing";
+  // The containerd image store would give the same ID to the image that such a document lists.
+  for (const auto* key : {"manifests", "layers"}) {
+    if (!fields.get<json::Value::Array>(key).empty()) problem = "it is also a manifest or an index";
+  }
 
   ImageConfig config;
   config.os = fields.string("os");

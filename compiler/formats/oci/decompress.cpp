@@ -16,8 +16,14 @@ constexpr std::string_view zstd_magic = "\x28\xb5\x2f\xfd";
 constexpr std::size_t head_size = 512;
 constexpr std::size_t output_size = 128u << 10;
 
+/// Docker takes such a frame for the start of zstd data, even if it is also a tar header. Source: RFC 8878,
+/// section 3.1.2, and Moby 26, `DetectCompression` in `pkg/archive/archive.go`.
+bool is_skippable_frame(std::string_view head) {
+  return !head.empty() && (head.front() & 0xf0) == 0x50 && head.substr(1).starts_with("\x2a\x4d\x18");
+}
+
 bool is_unsupported(std::string_view head) {
-  return head.starts_with("\xfd\x37zXZ") || (head.starts_with("BZh") && head.find("1AY&SY") == 4);
+  return head.starts_with("\xfd\x37zXZ") || head.starts_with("BZh") || is_skippable_frame(head);
 }
 
 class GzipDecoder {
@@ -144,7 +150,7 @@ ByteStream decompress(PeekedStream input, Budget& budget) {
   if (input.head.starts_with(zstd_magic)) return decoded<ZstdDecoder>(std::move(input.stream), budget);
   if (!is_unsupported(input.head)) return std::move(input.stream);
   return []() -> Result<std::string_view> {
-    return Failure{"it is compressed with xz or bzip2, but only gzip and zstd are supported"};
+    return Failure{"it starts like xz, bzip2 or a skippable frame, but only gzip and zstd are supported"};
   };
 }
 

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <map>
 
+#include "compiler/formats/dockerfile/image_name.h"
 #include "compiler/formats/oci/tar.h"
 #include "compiler/support/base/file_system.h"
+#include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
 #include "compiler/support/base/text.h"
 
@@ -66,10 +68,18 @@ bool is_index_type(std::string_view type) {
          type == "application/vnd.docker.distribution.manifest.list.v2+json";
 }
 
+/// Ignores suffixes such as "+json". Source: containerd 1.7, `IsLayerType` in `images/mediatypes.go`.
+bool is_file_system_layer(const json::Value& descriptor) {
+  const auto type = media_type(descriptor);
+  return type.starts_with("application/vnd.oci.image.layer.") ||
+         type.starts_with("application/vnd.docker.image.rootfs.");
+}
+
 /// Returns whether a manifest describes something that cannot run, such as an attestation or a Helm chart.
 bool is_artifact(const json::Value& manifest) {
   const auto type = media_type(field(manifest, "config"));
   const auto& layers = items_of(field(manifest, "layers"));
+  if (std::ranges::any_of(layers, is_file_system_layer)) return false;
   const auto is_json = [](const json::Value& layer) { return media_type(layer).ends_with("+json"); };
   return (type.starts_with("application/vnd.") && type != "application/vnd.oci.image.config.v1+json" &&
           type != "application/vnd.docker.container.image.v1+json") ||
@@ -81,6 +91,24 @@ std::string digest_in_name(const std::string& path) {
   auto name = replace_all(base_name(path), "sha256:", "");
   if (name.ends_with(".json")) name.resize(name.size() - 5);
   return is_sha256_hex(name) ? "sha256:" + name : "";
+}
+
+std::string normalized_name(const std::string& name) {
+  const auto parsed = dockerfile::parse_image_name(name);
+  return parsed ? parsed->text() : name;
+}
+
+Result<json::Value> fetch_manifest(const std::string& digest, const ManifestFetcher& fetch) {
+  const auto text = fetch(digest);
+  if (!text) return text.failure();
+  if ("sha256:" + sha256(*text) != digest) return Failure{"a manifest does not match its digest"};
+  auto document = json::parse(*text);
+  if (!document) return document;
+  if (!fold_keys(*document) || document->member("fslayers") ||
+      (document->member("manifests") && document->member("config"))) {
+    return Failure{"a manifest is ambiguous"};
+  }
+  return document;
 }
 
 class ImageCollector {
@@ -159,20 +187,39 @@ class ImageCollector {
     const auto list = parse(blob, "manifest.json");
     if (!list) return list.failure();
     if (list->array() == nullptr) return Failure{"`manifest.json` is not a list of images"};
-    const bool has_index = !images_.empty();
+    Ids listed;
     for (const auto& entry : *list->array()) {
       const auto config = file(string_of(field(entry, "config")));
       if (!config) return config.failure();
       const auto& tags = items_of(field(entry, "repotags"));
-      if (has_index && !tags.empty() && !images_.contains((*config)->digest)) {
-        return Failure{fmt::format("`manifest.json` and `index.json` disagree about image `{:.200}`",
-                                   string_of(tags[0]))};
+      for (const auto& tag : tags) {
+        if (!agrees_with_index(string_of(tag), (*config)->digest)) return disagreement(string_of(tag));
       }
+      listed.insert((*config)->digest);
       auto& image = add_image(**config, items_of(field(entry, "layers")),
                               [&](const json::Value& path) { return file(string_of(path)); });
       for (const auto& tag : tags) image.names.insert(string_of(tag));
     }
+
+    // `manifest.json` has only one platform of each image.
+    const auto is_listed = [&](const std::string& id) { return listed.contains(id); };
+    for (const auto& [name, ids] : indexed_) {
+      if (!ids.empty() && std::ranges::none_of(ids, is_listed)) return disagreement(*ids.begin());
+    }
     return success();
+  }
+
+  /// Returns whether the index, if there is one, has the image `id` and gives its tag to no other.
+  bool agrees_with_index(const std::string& tag, const std::string& id) const {
+    if (indexed_.empty()) return true;
+    const auto [first, last] = indexed_.equal_range(normalized_name(tag));
+    const bool is_indexed = images_.contains(id) && !images_.at(id).digests.empty();
+    return is_indexed &&
+           std::all_of(first, last, [&](const auto& entry) { return entry.second.contains(id); });
+  }
+
+  static Failure disagreement(const std::string& image) {
+    return {fmt::format("`manifest.json` and `index.json` disagree about image `{:.200}`", image)};
   }
 
   Status add_layout(const Blob& blob) {
@@ -189,6 +236,7 @@ class ImageCollector {
       for (const auto& id : *ids) {
         if (!name.empty()) images_[id].names.insert(name);
       }
+      indexed_.emplace(normalized_name(name), *ids);
     }
     return success();
   }
@@ -226,7 +274,9 @@ class ImageCollector {
     bool any = false;
     for (const auto& descriptor : items_of(field(index, "manifests"))) {
       const auto child = normalize_member(blob_path(descriptor));
-      if (const auto blob = child ? find_(*child) : Failure{}; blob && *blob == nullptr) continue;
+      const auto blob = child ? find_(*child) : Failure{};
+      const bool is_embedded = descriptor.member("data") != nullptr;
+      if (blob && *blob == nullptr && !is_embedded) continue;
       auto ids = follow(descriptor, depth + 1);
       if (!ids) return ids;
       all.merge(*ids);
@@ -298,12 +348,31 @@ class ImageCollector {
   const BlobFinder& find_;
   Budget& budget_;
   std::map<std::string, Image> images_;
+  std::multimap<std::string, Ids> indexed_;  ///< the images of each entry of `index.json`, by its name
 };
 
 }  // namespace
 
 Result<std::vector<Image>> collect_images(const BlobFinder& find, Budget& budget) {
   return ImageCollector(find, budget).collect();
+}
+
+Result<std::set<std::string>> resolve_image_ids(const std::string& digest, const ManifestFetcher& fetch) {
+  const auto id_of = [](const json::Value& manifest) { return field(manifest, "config").text_at("digest"); };
+  const auto top = fetch_manifest(digest, fetch);
+  if (!top) return top.failure();
+  if (!top->member("manifests")) return std::set{id_of(*top)};
+
+  std::set<std::string> ids;
+  for (const auto& descriptor : top->items_at("manifests")) {
+    // BuildKit gives its attestations this platform, which no engine selects.
+    if (field(descriptor, "platform").text_at("os") == "unknown") continue;
+    const auto manifest = fetch_manifest(descriptor.text_at("digest"), fetch);
+    if (!manifest) return manifest.failure();
+    if (manifest->member("manifests")) return Failure{"its indexes are nested"};
+    ids.insert(id_of(*manifest));
+  }
+  return ids;
 }
 
 }  // namespace herdc::oci

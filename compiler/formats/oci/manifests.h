@@ -15,4 +15,11 @@ using BlobFinder = std::function<Result<const Blob*>(const std::string& path)>;
 /// Image Specification 1.3, "Combined Image JSON + Filesystem Changeset Format".
 Result<std::vector<Image>> collect_images(const BlobFinder& find, Budget& budget);
 
+/// Returns the manifest or index that a registry has under a digest.
+using ManifestFetcher = std::function<Result<std::string>(const std::string& digest)>;
+
+/// Returns the IDs of the images that a pull of `digest` can yield on any platform. Verifies each document's
+/// digest, and fails if one is ambiguous or if an index lists another index.
+Result<std::set<std::string>> resolve_image_ids(const std::string& digest, const ManifestFetcher& fetch);
+
 }  // namespace herdc::oci

@@ -15,6 +15,7 @@ constexpr std::size_t block_bytes = 512;
 constexpr auto ustar_magic =
     "ustar\0"
     "00"sv;  ///< with the version
+constexpr auto gnu_magic = "ustar  \0"sv;
 
 struct HeaderField {
   std::size_t offset, length;
@@ -23,7 +24,8 @@ struct HeaderField {
 };
 
 constexpr HeaderField mode_field{100, 8}, uid_field{108, 8}, gid_field{116, 8}, size_field{124, 12},
-    type_field{156, 1}, magic_field{257, 8}, major_field{329, 8}, minor_field{337, 8}, padding_field{500, 12};
+    type_field{156, 1}, magic_field{257, 8}, major_field{329, 8}, minor_field{337, 8}, padding_field{500, 12},
+    gnu_fields{345, 167};
 
 /// Parses octal digits that only spaces and zero bytes follow. Readers differ in what else they skip.
 std::optional<std::size_t> parse_plain_octal(std::string_view field) {
@@ -40,9 +42,12 @@ struct UstarHeader {
 
 /// Returns std::nullopt for another format, such as that of star, which uses the padding.
 std::optional<UstarHeader> parse_ustar(std::string_view block) {
-  if (magic_field.of(block) != ustar_magic || padding_field.of(block).find_first_not_of('\0') != block.npos) {
-    return std::nullopt;
-  }
+  const auto is_unused = [&](HeaderField field) {
+    return field.of(block).find_first_not_of('\0') == block.npos;
+  };
+  const bool is_ustar = magic_field.of(block) == ustar_magic && is_unused(padding_field);
+  const bool is_plain_gnu = magic_field.of(block) == gnu_magic && is_unused(gnu_fields);
+  if (!is_ustar && !is_plain_gnu) return std::nullopt;
   for (const auto field : {mode_field, uid_field, gid_field, size_field, major_field, minor_field}) {
     if (!parse_plain_octal(field.of(block))) return std::nullopt;
   }

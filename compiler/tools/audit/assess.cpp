@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::tools {
@@ -89,7 +90,7 @@ class Assessor {
           .with_hint("save or pull the image again; if the error persists, the image was altered");
     } else {
       result_.level = Level::consistent;
-      new_build != nullptr ? compare_with(*new_build, true) : identify();
+      new_build != nullptr ? check_new_build(*new_build) : identify();
       if (result_.level != Level::recorded && !sink_.has_errors()) warn_about_sessions();
     }
     result_.diagnostics = sink_.take_since(0);
@@ -97,6 +98,15 @@ class Assessor {
   }
 
  private:
+  void check_new_build(const ExpectedBuild& build) {
+    const auto wanted = topology::platform_architecture(build.options.platform);
+    const auto& actual = image_.config.architecture;
+    if (actual.empty() || actual == wanted) return compare_with(build, true);
+    result_.reason = fmt::format("its build is for {:.20}", printable(actual));
+    sink_.report(catalog::wrong_architecture, build.span, build.name, wanted, result_.reason)
+        .with_hint("build it with a Docker engine of that architecture, on a base that exists for it");
+  }
+
   void identify() {
     for (const auto& pin : expectations_.pins) {
       if (image_.id == pin.id || has_digest(image_, pin.digest)) return accept_pin(pin);

@@ -6,9 +6,9 @@
 #include <ostream>
 
 #include "compiler/images/source_context.h"
-#include "compiler/model/topology/architectures.h"
 #include "compiler/output/paths.h"
-#include "compiler/support/base/text.h"
+#include "compiler/tools/audit/passed_audits.h"
+#include "compiler/tools/pin/build_reader.h"
 
 namespace herdc::pin {
 namespace {
@@ -84,8 +84,8 @@ class BuildAuditor {
                const tools::ReadSettings& settings, Environment& environment)
       : expectations_(tools::expectations_of(run.compilation)),
         sink_(run.sink),
-        directory_(directory),
-        logins_(logins),
+        reader_(directory, logins, settings, environment),
+        passed_(environment),
         settings_(settings),
         environment_(environment) {}
 
@@ -104,75 +104,22 @@ class BuildAuditor {
   }
 
  private:
-  tools::Images from_registry(const model::Build& build, const std::string& architecture) {
-    if (build.digest.empty()) return Failure{"the image was not pushed"};
-    const auto command = logins_.export_command(build.reference, build.digest, architecture);
-    auto images = tools::read_images_from(command, settings_, environment_);
-    if (images) images->front().digests.insert(build.digest);  // skopeo has verified it
-    return images;
-  }
-
-  /// The containerd image store does not know the ID.
-  tools::Images from_engine(const model::Build& build) {
-    auto images = tools::read_images_from({"docker", "save", build.id}, settings_, environment_);
-    if (images || images.failure().error_number == 0) return images;
-    auto tagged = tools::read_images_from({"docker", "save", build.reference}, settings_, environment_);
-    return tagged ? tagged : images;
-  }
-
-  /// Reads a build from the first source that has it: the bundle, the Docker engine or the registry. The
-  /// failure has one line for each source.
-  Result<oci::Image> fetch(const model::Build& build, const std::string& bundle,
-                           const std::string& architecture) {
-    const std::pair<std::string_view, std::function<tools::Images()>> sources[] = {
-        {"bundle", [&] { return tools::read_images_at(bundle, settings_, environment_); }},
-        {"Docker engine", [&] { return from_engine(build); }},
-        {"registry", [&] { return from_registry(build, architecture); }}};
-    std::vector<std::string> reasons;
-    for (const auto& [name, read] : sources) {
-      auto images = read();
-      if (images) {
-        for (auto& image : *images) {
-          if (tools::has_digest(image, build.id)) return std::move(image);
-        }
-      }
-      reasons.push_back(
-          fmt::format("{}: {}", name, images ? "it has another image" : images.failure().message));
-    }
-    return Failure{join(reasons, "\n")};
-  }
-
   void audit(const tools::ExpectedBuild& expected, const model::Build& build, const std::string& key) {
     if (environment_.terminal && !settings_.quiet) environment_.err << fmt::format("auditing {}\n", key);
-    const auto architecture = topology::platform_architecture(expected.options.platform);
-    auto image = fetch(build, fmt::format("{}/{}/images/bundle/{}.tar", directory_, expected.cluster, key),
-                       architecture);
-    if (!image) {
-      auto& diagnostic =
-          sink_.report(catalog::built_image_unavailable, expected.span, key, tools::short_digest(build.id));
-      for (auto& reason : split(image.failure().message, "\n")) diagnostic.with_note({}, std::move(reason));
-      diagnostic.with_hint("run `herdc lock --built` on the build host, or set DOCKER_HOST to its engine")
-          .with_hint(
-              "or run images/build.sh with --push or --bundle, and copy built.json and the bundles again");
-      return;
-    }
-    if (const auto& actual = image->config.architecture; !actual.empty() && actual != architecture) {
-      sink_
-          .report(catalog::wrong_architecture, expected.span, expected.name, architecture,
-                  fmt::format("its build is for {:.20}", printable(actual)))
-          .with_hint("build it with a Docker engine of that architecture, on a base that exists for it");
-      return;
-    }
+    auto image = reader_.read(expected, build, sink_);
+    if (!image) return;
     image->names = {build.reference};
-    for (auto& diagnostic : tools::assess_new_build(*image, expected, expectations_).diagnostics) {
-      sink_.add(std::move(diagnostic));
+    auto assessment = tools::assess_new_build(*image, expected, expectations_);
+    for (auto& diagnostic : assessment.diagnostics) sink_.add(std::move(diagnostic));
+    if (assessment.level >= tools::Level::matches) {
+      passed_.add(tools::dockerfile_claim(build.id, expected, expectations_));
     }
   }
 
   const tools::Expectations expectations_;
   DiagnosticSink& sink_;
-  const std::string& directory_;
-  RegistryLogins& logins_;
+  BuildReader reader_;
+  tools::PassedAudits passed_;
   const tools::ReadSettings& settings_;
   Environment& environment_;
 };

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "compiler/formats/oci/history.h"
+#include "compiler/formats/oci/manifests.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/json.h"
@@ -233,6 +234,20 @@ Result<TagState> query_tag(const dockerfile::ImageName& name, RegistryLogins& lo
   const auto document = json::parse(*listing);
   if (!document) return document.failure();
   return TagState{*digest, document->texts_at("Tags")};
+}
+
+Status verify_pushed_build(const model::Build& build, RegistryLogins& logins, Environment& environment) {
+  const auto repository = build.reference.substr(0, build.reference.rfind(':'));
+  const auto ids = oci::resolve_image_ids(build.digest, [&](const std::string& digest) {
+    return run_skopeo({"skopeo", "inspect", "--raw"}, repository + "@" + digest, {logins, environment});
+  });
+  if (!ids) {
+    return Failure{
+        fmt::format("its digest cannot be verified in the registry: {}", trim(ids.failure().message, "\n"))};
+  }
+  if (*ids == std::set{build.id}) return success();
+  return Failure{
+      fmt::format("its digest {:.19} names another image than its ID {:.19}", build.digest, build.id)};
 }
 
 bool pin_images(const std::vector<ThirdPartyImage>& images, RegistryLogins& logins, const Settings& settings,

@@ -12,6 +12,9 @@ namespace herdc::pin {
 /// Extracts the message from skopeo's log line: `time="…" level=fatal msg="…"`.
 std::string skopeo_message(std::string_view log);
 
+/// Fails unless a pull of the digest of `build` yields its ID on every platform. Reads only manifests.
+Status verify_pushed_build(const model::Build& build, RegistryLogins& logins, Environment& environment);
+
 /// Returns whether `--refresh` names the image `name`, in any spelling that Docker accepts.
 bool names_image(const std::string& written, const dockerfile::ImageName& name);
 

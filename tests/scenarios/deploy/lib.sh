@@ -212,7 +212,7 @@ all_members_serve() { for host in "${machines[@]}"; do [[ $(member_serves "$host
 # Makes the workstation a machine that has never built or deployed anything.
 forget_deployments() {
   on workstation docker system prune --all --force >/dev/null
-  rm -rf "$home/.local/state/herdc/deployments"
+  rm -rf "$home/.local/state/herdc"/{audits,deployments}
 }
 
 # new_clone [REPOSITORY]: calls forget_deployments, and clones the project. `"${in_clone[@]}" COMMAND…` runs there.

@@ -1,0 +1,98 @@
+#include "compiler/deploy/checkout/image_gate.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "compiler/deploy/executor/rollout/progress.h"
+#include "compiler/support/base/assert.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/diagnostics/render_text.h"
+#include "compiler/tools/pin/pin_images.h"
+
+namespace herdc::deploy {
+namespace {
+
+Failure advise_rebuild(const std::string& reason, const Deployment::Image& image) {
+  return {fmt::format("{}\nTo build it from its Dockerfile, run `herdc deploy --rebuild {}`.", reason,
+                      image.name)};
+}
+
+}  // namespace
+
+bool ImageGate::admit(const NewImages& images, ImageArchives& archives) {
+  expectations_ = tools::expectations_of(checkout_.compiled().compilation);
+  bool are_admitted = true;
+  for (const auto& [key, wanted] : images) {
+    const auto checked = check(key, wanted, archives);
+    if (was_interrupted()) return false;
+    if (checked) continue;
+    const Words users(wanted.users.begin(), wanted.users.end());
+    emit_(Event::error(
+        fmt::format("image {} is refused for {}: {}", key, join(users, ", "), checked.failure().message)));
+    are_admitted = false;
+  }
+  return are_admitted;
+}
+
+void ImageGate::trust_push(const model::Build& build) {
+  if (!build.digest.empty()) passed_.add(tools::digest_claim(build.id, build.digest));
+}
+
+Status ImageGate::check(const std::string& key, const NewImage& wanted, ImageArchives& archives) {
+  const auto& image = wanted.image;
+  if (checkout_.is_previewed(key)) return success();
+  if (image.id.empty()) return advise_rebuild("it has no recorded build", image);
+  if (signatures_) return require_signature(key, image);
+
+  if (auto audited = require_audit(image, archives); !audited) return audited;
+  return wanted.is_scheduled && !image.digest.empty() ? require_digest(image) : success();
+}
+
+Status ImageGate::require_signature(const std::string& key, const Deployment::Image& image) {
+  if (signatures_->is_signed(key, checkout_.cluster().model.builds.at(key))) return success();
+  return Failure{
+      fmt::format("no key in {} has signed its build {}\nRemove the entry from `images` in herd.lock, and "
+                  "run `herdc build`. "
+                  "The next deployment builds and signs the image.",
+                  signers_file, tools::short_digest(image.id))};
+}
+
+Status ImageGate::require_audit(const Deployment::Image& image, ImageArchives& archives) {
+  const auto expected = std::ranges::find_if(expectations_.builds, [&](const auto& build) {
+    return build.compiled == &checkout_.cluster() && build.name == image.name &&
+           build.architecture == image.architecture;
+  });
+  HERDC_ASSERT(expected != expectations_.builds.end(), "a recorded build must have a Dockerfile");
+  const auto claim = tools::dockerfile_claim(image.id, *expected, expectations_);
+  if (passed_.contains(claim)) return success();
+
+  emit_(Event::phase("Audit image " + image::build_key(image.name, image.architecture)));
+  auto contents = archives.read(image, checkout_.settings().images.max_unpacked);
+  if (!contents) return Failure{"it cannot be audited: " + contents.failure().message};
+  contents->names = {image.reference};
+  const auto assessment = tools::assess_new_build(*contents, *expected, expectations_);
+  const auto& run = checkout_.compiled();
+  for (const auto& diagnostic : assessment.diagnostics) {
+    emit_(Event::finding(diagnostics::render_text(diagnostic, run.compilation.sources, {.root = run.root})));
+  }
+  if (assessment.level < tools::Level::matches) {
+    return advise_rebuild(fmt::format("its build {} fails the audit", tools::short_digest(image.id)), image);
+  }
+  passed_.add(claim);
+  return success();
+}
+
+Status ImageGate::require_digest(const Deployment::Image& image) {
+  const auto claim = tools::digest_claim(image.id, image.digest);
+  if (passed_.contains(claim)) return success();
+  const model::Build build{
+      .reference = image.reference, .id = image.id, .digest = image.digest, .context = ""};
+  if (const auto verified = pin::verify_pushed_build(build, logins_, environment_); !verified) {
+    return advise_rebuild(verified.failure().message, image);
+  }
+  passed_.add(claim);
+  return success();
+}
+
+}  // namespace herdc::deploy
