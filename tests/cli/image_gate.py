@@ -14,7 +14,6 @@ from herdc import main
 IMAGE = 'image web { base = debian, labels { version = "1" } }\n'
 REGISTRY = ', registry = "registry.example.com"'
 MARATHON = """\
-volume state { host_path = "/srv/state" }
 service scheduler { image = debian, on = "ops1", provides = "marathon", memory = 64MiB, cpus = 0.1
   ports { http = 8080 } }
 app shop { image = web, cpus = 0.1, memory = 64MiB, args = ["serve"] }
@@ -123,6 +122,8 @@ class Deployments(Recorded):
         self.assert_gated("image web is refused for shop")
         self.record(self.honest, digest=self.push(self.honest, self.pet))
         self.assert_gated("names another image")
+        self.record(self.honest)
+        self.assert_gated("mutable tag")
         self.record(self.honest, digest=self.push(self.honest))
         self.deploy("--dry-run")
 
@@ -143,7 +144,7 @@ class Audits(Recorded):
 
     def test_all_environments(self):
         self.tree = "demo-staging"
-        self.declare(more="environment production {}\nenvironment staging {}\n")
+        self.declare(more='environment production {}\nenvironment staging {}\nallow HERD4208 because "a test"\n')
         self.record(self.honest)
         self.assertIn("1 image: 1 recorded", self.run_command("audit").out)
         self.record(self.pet)

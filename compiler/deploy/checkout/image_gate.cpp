@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "compiler/deploy/executor/rollout/progress.h"
+#include "compiler/model/views.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/diagnostics/render_text.h"
@@ -46,7 +47,7 @@ Status ImageGate::check(const std::string& key, const NewImage& wanted, ImageArc
   if (signatures_) return require_signature(key, image);
 
   if (auto audited = require_audit(image, archives); !audited) return audited;
-  return wanted.is_scheduled && !image.digest.empty() ? require_digest(image) : success();
+  return wanted.is_scheduled ? require_digest(image) : success();
 }
 
 Status ImageGate::require_signature(const std::string& key, const Deployment::Image& image) {
@@ -84,6 +85,13 @@ Status ImageGate::require_audit(const Deployment::Image& image, ImageArchives& a
 }
 
 Status ImageGate::require_digest(const Deployment::Image& image) {
+  const auto& model = checkout_.cluster().model;
+  const bool has_registry = bool(model::ClusterView(model[model.cluster]).registry());
+  if (!has_registry) return success();  // the user loads the image into the nodes; see HERD6224
+  if (image.digest.empty()) {
+    return advise_rebuild("herd.lock has no digest, so the scheduler would pull a mutable tag", image);
+  }
+
   const auto claim = tools::digest_claim(image.id, image.digest);
   if (passed_.contains(claim)) return success();
   const model::Build build{
