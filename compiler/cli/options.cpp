@@ -167,6 +167,13 @@ void add_build(CLI::App& app, Options& options) {
   app.add_flag("--locked", options.locked, "Fail instead of updating herd.lock");
   app.add_flag("--check", options.compare,
                "Dry run: list the files that would change, and exit with status 1 if there are any");
+  auto* images = app.add_flag("--images", options.builds_images,
+                              "Also build the outdated images, push them or save them as bundles, and record "
+                              "them in herd.lock")
+                     ->excludes("--check", "--locked", "--print");
+  app.add_option("--build-network", options.remote.build_network, "Network for image builds, such as host")
+      ->needs(images)
+      ->type_name("MODE");
 }
 
 /// Adds a repeatable option that takes comma-separated diagnostic codes.

@@ -139,6 +139,7 @@ struct Options {
   bool staged = false;                                       ///< check
   bool fix = false;                                          ///< check
   tools::Selection selection;                                ///< check
+  bool builds_images = false;                                ///< build --images
   bool compare = false;                                      ///< build --check
   bool update = false;                                       ///< lock
   bool outdated = false;                                     ///< lock

@@ -58,6 +58,10 @@ diagnostics::TextStyle text_style(const Options& options, const Environment& env
 /// Runs `--print=layers`, which lists the assignments to a field. Returns the exit status.
 int print_layers(const Project& project, const Options& options, Environment& environment);
 
+/// Runs the first part of `build --images`: builds the outdated images, pushes or saves them, audits them,
+/// and records them in herd.lock. Returns the exit status.
+int publish_images(const Project& project, const Options& options, Environment& environment);
+
 /// Decides whether to use color, based on `--color`, the terminal and NO_COLOR.
 bool use_color(const Options& options, const Environment& environment);
 

@@ -17,6 +17,12 @@ bool is_path_character(char c) {
   return is_letter(c) || is_digit(c) || c == '_' || c == '-';
 }
 
+/// Returns whether `text` refers to an image by its tag or its digest.
+bool mentions_image(std::string_view text, const image::Context& context) {
+  const auto pinned = context.pinned_reference();
+  return text.find(context.reference) != text.npos || (!pinned.empty() && text.find(pinned) != text.npos);
+}
+
 /// An identifier or any other single character.
 struct LineToken {
   std::string_view text;
@@ -294,7 +300,7 @@ bool ImageDiff::add_base(std::string_view digest, std::vector<Span>& spans) cons
 
 void ImageDiff::add_changed_origins(std::string_view text, std::vector<Span>& spans) const {
   for (const auto& [image, context] : revision_.images.contexts) {
-    if (text.find(context.reference) == std::string_view::npos) continue;
+    if (!mentions_image(text, context)) continue;
     const auto& found = changed_origins(image, context);
     spans.insert(spans.end(), found.begin(), found.end());
   }
@@ -302,7 +308,7 @@ void ImageDiff::add_changed_origins(std::string_view text, std::vector<Span>& sp
 
 std::string ImageDiff::describe_change(std::string_view text) const {
   for (const auto& [image, context] : revision_.images.contexts) {
-    if (text.find(context.reference) != std::string_view::npos && !is_known(other_, context.reference)) {
+    if (mentions_image(text, context) && !is_known(other_, context.reference)) {
       return fmt::format("the image {} changed", revision_.model[image].name);
     }
   }

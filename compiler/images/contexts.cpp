@@ -15,6 +15,7 @@
 #include "compiler/model/declared_images.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/architectures.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
@@ -100,16 +101,22 @@ class ContextBuilder {
     context.no_cache = rebuilds != model_.rebuilds.end();
     context.digest = digest_of(context, context.no_cache ? rebuilds->second : 0);
     context.reference = reference_of(image, context.digest);
-    for (const auto& architecture : context.architectures) {
-      if (const auto build = model_.builds.find(build_key(image.name, architecture));
-          build != model_.builds.end() && build->second.reference == context.reference) {
-        context.builds[architecture] = build->second;
-      }
-    }
+    add_recorded_builds(image, context);
     result_.references[id] =
         result_.missing_pins.contains(id) ? unpinned_reference(image.name) : context.reference;
     for (const auto& file : context.files) result_.size += file.bytes.size();
     result_.contexts[id] = std::move(context);
+  }
+
+  void add_recorded_builds(const Declaration& image, Context& context) const {
+    const bool has_registry = model::ClusterView(model_[model_.cluster]).registry().exists();
+    for (const auto& architecture : context.architectures) {
+      const auto found = model_.builds.find(build_key(image.name, architecture));
+      if (found == model_.builds.end() || found->second.reference != context.reference) continue;
+      auto build = found->second;
+      if (!has_registry) build.digest.clear();  // a digest makes the scripts pull
+      context.builds[architecture] = std::move(build);
+    }
   }
 
   /// Returns the inputs and the files of an image, for the first of `architectures`.
@@ -229,7 +236,8 @@ class ContextBuilder {
 
   std::string reference_of(const Declaration& image, const std::string& digest) const {
     const model::ClusterView cluster(model_[model_.cluster]);
-    return cluster.registry().value_or(cluster->name) + "/" + image.name + ":" + digest.substr(0, tag_digits);
+    const auto registry = cluster.registry().value_or(topology::placeholder_registry(cluster->name));
+    return registry + "/" + image.name + ":" + digest.substr(0, tag_digits);
   }
 
   const model::Model& model_;
@@ -257,6 +265,12 @@ std::string Context::build_tag(const std::string& architecture) const {
   const auto* build = build_for(architecture);
   return reference + (build != nullptr && !build->context.empty() ? "-" + build->id.substr(7, 12) : "") +
          (architecture == topology::default_architecture ? "" : "-" + architecture);
+}
+
+std::string Context::pinned_reference() const {
+  const auto* build = build_for(architectures.front());
+  if (build == nullptr || build->digest.empty()) return "";
+  return reference.substr(0, reference.rfind(':')) + "@" + build->digest;
 }
 
 std::string build_key(const std::string& image, const std::string& architecture) {

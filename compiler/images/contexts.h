@@ -60,6 +60,8 @@ struct Context {
   /// Returns the tag under which images/build.sh pushes a build. Unlike `reference`, it differs for each
   /// build of the checkout and for each architecture.
   std::string build_tag(const std::string& architecture) const;
+  /// Returns "REGISTRY/NAME@DIGEST" of the build that schedulers pull, or "" if no pushed build is recorded.
+  std::string pinned_reference() const;
 };
 
 /// Returns the name of a build in herd.lock, in built.json and among the bundles: "web" or "web@arm64".

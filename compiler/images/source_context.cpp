@@ -119,4 +119,19 @@ Status hash_checkout(const model::Model& model, const graph::DependencyGraph& gr
   return success();
 }
 
+void report_outdated_builds(const model::Model& model, const Contexts& images, DiagnosticSink& sink) {
+  if (model.signs_builds) return;
+  for (const auto& [id, context] : images.contexts) {
+    const auto is_current = [&](const auto& entry) { return context.is_recorded(entry.first); };
+    if (std::ranges::all_of(context.builds, is_current)) continue;
+    sink.report(catalog::image_out_of_date, model[id].span, model[id].name,
+                context.source == nullptr ? "the context of a parent image"
+                : context.parents.empty() ? "its context"
+                                          : "its context or that of a parent image")
+        .with_hint(
+            "run `herdc build --images` or `herdc deploy`; until then, hosts keep running the recorded "
+            "build");
+  }
+}
+
 }  // namespace herdc::image

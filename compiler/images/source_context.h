@@ -22,4 +22,8 @@ void check_source_context(model::ImageView image, const model::SourceContext& co
 Status hash_checkout(const model::Model& model, const graph::DependencyGraph& graph,
                      const FileSystem& project, Contexts& images);
 
+/// Warns about images whose recorded build was made from other files than those in the checkout, unless the
+/// project signs its builds. Requires `hash_checkout`.
+void report_outdated_builds(const model::Model& model, const Contexts& images, DiagnosticSink& sink);
+
 }  // namespace herdc::image

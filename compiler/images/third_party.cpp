@@ -8,6 +8,7 @@
 
 #include "compiler/images/layout.h"
 #include "compiler/images/missing_pins.h"
+#include "compiler/images/registries.h"
 #include "compiler/images/user_dockerfile.h"
 #include "compiler/images/users.h"
 #include "compiler/model/build_options.h"
@@ -225,8 +226,9 @@ class ProvenanceCheck {
 
   std::string trust_hint() const {
     const auto repository = canonical_repository(image_.name.repository);
+    const auto parent = repository.substr(0, repository.rfind('/'));
     return fmt::format("add \"{}\" to the cluster's `trusted_publishers`",
-                       repository.substr(0, repository.rfind('/')));
+                       is_public_registry(parent) ? repository : parent);
   }
 
   void report_handcrafted() {

@@ -217,6 +217,7 @@ struct Model {
   ImagePins pins;
   std::map<std::string, Ordinals> ordinals;          ///< By name, for services that read `host.ordinal`.
   std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.
+  bool signs_builds = false;                         ///< Whether the project has herd.signers.
   std::map<std::string, Build> builds;               ///< By `image::build_key`.
   std::map<std::string, std::int64_t> rebuilds;      ///< The number of requested rebuilds, by image name.
   /// The Kubernetes node ports through which proxies reach apps, by app and port name.

@@ -12,6 +12,7 @@
 #include "compiler/frontend/syntax/dump.h"
 #include "compiler/images/architecture_checks.h"
 #include "compiler/images/packages.h"
+#include "compiler/images/registries.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/workloads.h"
@@ -192,6 +193,7 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     auto& cluster = c.clusters.emplace_back(Cluster{lowered.model});
     cluster.tree.name = lowered.tree;
 
+    cluster.model.signs_builds = inputs.project.status(signers_file).kind != FileKind::missing;
     cluster.model.plan_suppressions = find_plan_suppressions(cluster.model, sink);
     backend::expand(cluster.model, inputs.origins);
     model::mount_sockets_read_only(cluster.model);
@@ -207,6 +209,7 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
     // After a limit, the model lacks its edges, and may be too large for the checks of the generators.
     if (session->evaluator().budget().is_exhausted()) continue;
 
+    image::check_registries(cluster.model, sink);
     cluster.third_party = image::third_party_images(cluster.model);
     if (c.lock.usable) {
       with_instance_notes(cluster.model, sink, [&] {

@@ -22,6 +22,9 @@ class Session;
 namespace herdc::pipeline {
 
 inline constexpr std::string_view lock_file = "herd.lock";
+/// The file next to it that lists the keys that may sign builds. Source: OpenSSH 9.2, ssh-keygen(1), "Allowed
+/// signers".
+inline constexpr const char* signers_file = "herd.signers";
 
 /// A phase after which `compile` can stop, named after its result.
 enum class Phase { ast, program, model, graph, artifacts };

@@ -41,11 +41,13 @@ void add_name_origins(const model::Declaration& workload, Row& row) {
                                          app.on().span(), job.name().span(), job.on().span()});
 }
 
+bool is_launched_by(const model::Model& model, const model::Declaration& one, std::string_view engine) {
+  return (one.kind == schema::BlockType::app || one.kind == schema::BlockType::job) &&
+         model::runs_on(model, one, engine);
+}
+
 Rows dependencies_of(const model::Model& model, std::string_view engine) {
-  const auto is_launched = [&](const model::Declaration& one) {
-    return (one.kind == schema::BlockType::app || one.kind == schema::BlockType::job) &&
-           model::runs_on(model, one, engine);
-  };
+  const auto is_launched = [&](const model::Declaration& one) { return is_launched_by(model, one, engine); };
   std::map<std::string, std::set<std::string>> names;
   Rows rows;
   for (const auto& edge : model.edges) {
@@ -77,6 +79,25 @@ Rows default_waits_of(const model::Model& model, std::string_view engine) {
     row.text = std::to_string(five_minutes + seconds);
     add_name_origins(app, row);
     rows.emplace(app->name, std::move(row));
+  }
+  return rows;
+}
+
+/// Returns the image of each app and job whose definition has only a tag, although a particular build must
+/// run: one that herd.lock records without a digest, or a signed one.
+Rows missing_digests_of(const model::Model& model, const image::Contexts& images, std::string_view engine) {
+  Rows rows;
+  if (!model::ClusterView(model[model.cluster]).registry()) return rows;
+  for (const auto& edge : model.edges) {
+    const auto& workload = model[edge.from];
+    if (edge.kind != model::EdgeKind::builds || !images.contexts.contains(edge.to)) continue;
+    const auto& context = images.contexts.at(edge.to);
+    const bool needs_digest = model.signs_builds || context.any_build() != nullptr;
+    if (needs_digest && context.pinned_reference().empty() && is_launched_by(model, workload, engine)) {
+      Row row{model[edge.to].name, {edge.span}};
+      add_name_origins(workload, row);
+      rows.emplace(workload.name, std::move(row));
+    }
   }
   return rows;
 }
@@ -120,7 +141,7 @@ void add_api_password(LaunchScript& script, Row& row, const model::Model& model,
   if (secret && secret.file()) script.secret_files.emplace(secret->name, Row{*secret.file(), origins});
 }
 
-void add_launch_script(const LaunchScript& script, const model::Model& model, const image::MissingPins& pins,
+void add_launch_script(const LaunchScript& script, const model::Model& model, const image::Contexts& images,
                        artifact::Tree& tree) {
   const auto& cluster = model[model.cluster];
   auto lines =
@@ -135,6 +156,11 @@ void add_launch_script(const LaunchScript& script, const model::Model& model, co
       " # cluster, environment and project");
   add_tables(lines, script, model);
   if (!script.logins.empty()) lines.append(login_table(model, script.logins));
+  if (const auto rows = missing_digests_of(model, images, script.engine); !rows.empty()) {
+    add_map(lines, "The apps and jobs that this script refuses to launch, and their image without a digest.",
+            "missing_digests", rows);
+  }
+  const auto& pins = images.missing_pins;
   std::vector<image::Blocked> blocked;
   for (const auto kind : {schema::BlockType::app, schema::BlockType::job}) {
     for (const auto id : model::of_kind_on(model, kind, script.engine)) {

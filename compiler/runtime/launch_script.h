@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "compiler/formats/artifact/tree.h"
-#include "compiler/images/missing_pins.h"
+#include "compiler/images/contexts.h"
 #include "compiler/model/model.h"
 #include "compiler/model/topology/logins.h"
 
@@ -37,8 +37,8 @@ struct LaunchScript {
 void add_api_password(LaunchScript& script, Row& row, const model::Model& model, model::DeclId scheduler);
 
 /// Adds ENGINE/launch.sh to `tree`, with the module ENGINE/launch that it imports. The script skips the apps
-/// and jobs in `pins`.
-void add_launch_script(const LaunchScript& script, const model::Model& model, const image::MissingPins& pins,
+/// and jobs that lack a pin.
+void add_launch_script(const LaunchScript& script, const model::Model& model, const image::Contexts& images,
                        artifact::Tree& tree);
 
 }  // namespace herdc::runtime

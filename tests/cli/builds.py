@@ -2,6 +2,8 @@
 import json
 import os
 import re
+import shutil
+from pathlib import Path
 
 from archives import BASE, docker_archive
 from herdc import Case, main
@@ -21,6 +23,7 @@ service site {
 }
 """
 TREE = "generated/demo/"
+GOLDEN = Path(__file__).resolve().parents[1] / "golden"
 
 
 def digest(letter):
@@ -112,6 +115,66 @@ class Taken(Builds):
         self.assertNotIn("built.json", self.text(TREE + "herd.manifest.json"))
 
 
+class References(Builds):
+    def record(self, **fields):
+        """Writes an entry for each image to herd.lock, as a commit can."""
+        images = {}
+        for path in self.directory.glob("generated/*/images/build.d/*"):
+            name, reference = re.search(r"images\+=\('(\S+) (\S+)'\)", path.read_text()).groups()
+            images.setdefault(path.parents[2].name, {})[name] = {"reference": reference, "id": digest("a"), **fields}
+        self.write("herd.lock", json.dumps({**self.locked(), "images": images}))
+
+    def generated(self, pattern):
+        return "".join(path.read_text() for path in self.directory.glob("generated/*/" + pattern) if path.is_file())
+
+    def test_without_a_registry_nothing_can_be_pulled(self):
+        self.write("cluster.herd", re.sub(r', registry = "\S+"', "", CLUSTER))
+        self.fine("build")
+        self.assertIn("FROM demo.invalid/tool:", self.generated("images/web/Dockerfile"))
+        self.assertIn(" demo.invalid/web:", self.generated("core/site.sh"))
+        self.assertIn("demo.invalid/web:", self.fine("up", "--print").out)
+        self.record(digest=digest("d"))
+        self.assert_one(self.herdc("build", "--locked"), "HERD7005")
+        self.fine("build")
+        self.assertNotIn(digest("d"), self.generated("**/*") + self.text("herd.lock"))
+
+    def test_each_scheduler_gets_the_digest(self):
+        for case in "chronos/jobs", "nomad/jobs", "kubernetes/objects", "marathon/MCASE":
+            with self.subTest(case):
+                shutil.rmtree(self.directory / "generated")
+                shutil.copytree(GOLDEN / case, self.directory, dirs_exist_ok=True,
+                                ignore=shutil.ignore_patterns("expected*"))
+                self.fine("build")
+                self.record(digest=digest("d"))
+                self.fine("build")
+                definitions = self.generated(case.split("/")[0] + "/**/*")
+                self.assertRegex(definitions, r"/[a-z-]+@" + digest("d"))
+                self.assertNotRegex(definitions, r":[0-9a-f]{32}\b|missing_digests")
+
+    def test_a_launcher_knows_which_builds_lack_their_digest(self):
+        self.write("cluster.herd", CLUSTER + "app shop { image = web, memory = 64MiB, cpus = 0.1 }\n")
+        table = "missing_digests=(\n  [shop]=web\n)"
+        signers = self.write("herd.signers", "")
+        self.fine("build")
+        self.assertIn(table, self.generated("marathon/launch.sh"))
+        signers.unlink()
+        self.fine("build")
+        self.assertNotIn(table, self.generated("marathon/launch.sh"))
+        self.record()
+        self.fine("build")
+        self.assertIn(table, self.generated("marathon/launch.sh"))
+
+    def test_plan_reports_each_change_of_a_build(self):
+        for fields in {"id": digest("a")}, {"digest": digest("d")}, {"digest": digest("e")}, {"id": digest("b")}:
+            for name in "cluster.herd", "herd.lock":
+                self.write("before/" + name, self.text(name))
+            self.record(**fields)
+            result = self.herdc("plan", "--from", "./before", "--exit-code")
+            self.assert_code(result, 1)
+            self.assertIn("image tool", result.out)  # no service runs it
+            self.assertIn(next(iter(fields.values()))[:15], result.out)
+
+
 class Stale(Builds):
     """Starts from the state after the IDs were recorded."""
 
@@ -197,7 +260,7 @@ class Refused(Builds):
     def test_nothing_was_built(self):
         result = self.herdc("lock", "--built")
         self.assert_code(result, 2)
-        self.assertIn("run images/build.sh first", result.err)
+        self.assertIn("run `herdc build --images`", result.err)
 
     def test_HERD7002_rows_by_hand(self):
         document = self.locked()

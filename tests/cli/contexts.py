@@ -102,6 +102,24 @@ class Contexts(Case):
             self.assert_code(self.herdc("build", "--check"), 0)
         self.assertEqual(os.listdir(self.directory / CONTEXT), ["Dockerfile"])
 
+    def test_the_checks_warn_about_an_outdated_build_unless_builds_are_signed(self):
+        def assert_warnings(count):
+            self.git("add", "-A")
+            for words in ("build", "--check"), ("check", "--staged"):
+                result = self.herdc(*words)
+                self.assert_code(result, 0)
+                self.assertEqual((result.out + result.err).count("warning[HERD7047]"), count, str(result))
+
+        self.record()
+        self.git("init", "--quiet")
+        assert_warnings(0)
+        self.write("app/main.js", "new")
+        assert_warnings(1)  # there is no commit to compare with
+        self.commit()
+        assert_warnings(1)
+        self.write("herd.signers", "")
+        assert_warnings(0)
+
     def test_the_umask_changes_nothing(self):
         files = {self.write("app/lib/run", "x"): 0o700, self.write("app/lib/data", "x"): 0o666,
                  self.directory / "app/lib": 0o700}

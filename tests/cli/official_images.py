@@ -29,7 +29,7 @@ class OfficialImages(Plan):
     def declare(self, image, fields=MOUNT, more="", on='"ops1"'):
         """Writes a project with the service `db`, and returns its source."""
         source = f"""\
-cluster demo {{ trusted_publishers = ["docker.io/library", "docker.io/valkey", "docker.io/acme", "mirror.gcr.io"] }}
+cluster demo {{ trusted_publishers = ["docker.io/valkey", "docker.io/acme", "mirror.gcr.io/library"] }}
 machines ops {{ hosts = "ops[1..2]", address = "10.0.0.\\(host.number)" }}
 volume data {{ host_path = "/srv/db" }}
 secret key {{ from_env = "KEY" }}

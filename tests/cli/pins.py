@@ -152,12 +152,21 @@ class Direct(Pins):
 
     def test_publishers_match_whole_path_components(self):
         self.push(TOOL, KO)
-        for publisher, code in ("ghcr.io", 0), ("ghcr.io/acme", 0), ("ghcr.io/acme/tool", 0), ("ghcr.io/ac", 1):
+        for publisher, code in ("ghcr.io/acme", 0), ("ghcr.io/acme/tool", 0), ("ghcr.io/ac", 1):
             self.project(service("db", f'"{TOOL}"'), f'trusted_publishers = ["{publisher}"]')
             self.run_lock(code=code)
 
+    def test_a_whole_public_registry_needs_a_suppression(self):
+        self.push(TOOL, KO)
+        trusted = 'trusted_publishers = ["ghcr.io"]'
+        self.project(service("db", f'"{TOOL}"'), trusted + ', allow HERD4025 because "it is a sandbox"')
+        self.run_lock()
+        self.assert_builds()
+        self.project(service("db", f'"{TOOL}"'), trusted)
+        self.assert_one(self.herdc("check"), "HERD4025")
+
     def test_the_cluster_registry_is_not_trusted_by_default(self):
-        for registry, reference in ("ghcr.io", TOOL), ("docker.io", POSTGRES):
+        for registry, reference in ("ghcr.io/acme", TOOL), ("docker.io/docker", "docker.io/docker/dockerfile:1"):
             self.push(reference)
             self.project(service("db", f'"{reference}"'), f'registry = "{registry}"')
             self.assert_one(self.run_lock(code=1), "HERD6071")
@@ -232,7 +241,7 @@ class Updates(Pins):
         self.push(TOOL)
         cluster = ('cluster %s {\n  domain = "example.com"\n  %s\n'
                    '  machines ops { hosts = "%s1", address = "10.0.%d.1" }\n%s}\n')
-        east = cluster % ("east", 'trusted_publishers = ["ghcr.io"]', "east", 1, service("db", f'"{TOOL}"'))
+        east = cluster % ("east", 'trusted_publishers = ["ghcr.io/acme"]', "east", 1, service("db", f'"{TOOL}"'))
         self.write("cluster.herd", east + cluster % ("west", "", "west", 2, service("db", '"postgres:16"')))
         self.run_lock()
         self.assertEqual(list(self.locked()["bases"]), [POSTGRES, TOOL])

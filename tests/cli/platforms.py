@@ -114,7 +114,7 @@ files = [open(word[11:]).read() for word in sys.argv if word.startswith("--authf
 print(json.dumps([sys.argv, files]), file=open("calls", "a"))
 arch =""", 1))
         self.project(TOKEN + IMAGE + service("tool", '"ghcr.io/acme/tool:1"'),
-                     LOGIN + ', trusted_publishers = ["ghcr.io"]')
+                     LOGIN + ', trusted_publishers = ["ghcr.io/acme"]')
         self.assert_code(self.herdc("lock", PATH=f"{self.directory}/bin:/usr/bin:/bin", TOKEN="hunter2"), 0)
         for words, files in map(json.loads, (self.directory / "calls").read_text().splitlines()):
             self.assertNotIn("hunter2", " ".join(words))

@@ -35,7 +35,7 @@ herdc() { expect 0 "$HERDC" "$@"; }
 build() { expect 0 "$tree/images/build.sh" --network host "$@"; }
 commit() { git add -A && git -c user.name=Test -c user.email=test@example.com commit --quiet -m "$1"; }
 inside() { expect 0 docker exec work /bin/sh -c "$1"; }
-marathon_image() { grep -o "$registry/derived:[0-9a-f-]*" "$tree/marathon/web.json"; }
+marathon_image() { grep -o "$registry/derived@sha256:[0-9a-f]*" "$tree/marathon/web.json"; }
 roll_out() { # VERSION BUILD-OPTION…
   build --push "${@:2}"
   herdc lock --built
@@ -96,7 +96,7 @@ herdc build
 
 log "the first build applies the options, and a hermetic step has no network"
 roll_out one
-first=$(docker container inspect --format '{{.Image}}' work) first_tag=$(marathon_image)
+first=$(docker container inspect --format '{{.Image}}' work) first_name=$(marathon_image)
 check_contents() {
   # shellcheck disable=SC2016 # the container's shell expands these
   inside 'read -r text </greeting && echo "$text" && test -L /app/src/link && test -f /app/src/link &&
@@ -128,10 +128,10 @@ build --dry-run
 assert_output "shop: out of date"
 assert_output "derived: out of date"
 
-log "the new build replaces the container, and Marathon gets a new tag that is in the registry"
+log "the new build replaces the container, and Marathon gets a new digest that is in the registry"
 roll_out two
-[[ $(marathon_image) != "$first_tag" ]] || fail "the app would keep running $first_tag"
-skopeo inspect --raw --tls-verify=false "docker://$first_tag" | grep -q "$first" || fail "$first_tag was overwritten"
+[[ $(marathon_image) != "$first_name" ]] || fail "the app would keep running $first_name"
+skopeo inspect --raw --tls-verify=false "docker://$first_name" | grep -q "$first" || fail "$first_name was overwritten"
 expect 0 skopeo inspect --raw --tls-verify=false "docker://$(marathon_image)"
 
 log "after a rollback to the first commit, its image is pulled instead of rebuilt"

@@ -111,6 +111,8 @@ damage_bundle() { echo >>"$GENERATED/images/bundle/web.tar"; }
 # publish FIELD=VALUE...
 publish() { docker fake registry r.example/web@sha256:d "$@"; }
 
+pull_published() { docker pull r.example/web@sha256:d; }
+
 check_fetch() { # PREPARATION fetch|plan ARCHITECTURE STATUS OUTPUT
   : >"$FAKE/docker.state"
   rm -rf "$GENERATED/images" "$FAKE/reachable"
@@ -124,7 +126,9 @@ check_fetch() { # PREPARATION fetch|plan ARCHITECTURE STATUS OUTPUT
   each_row check_fetch <<'END'
     docker fake image other id=sha256:a           | fetch | amd64 | 0 | found [sha256:a]
     docker fake image r.example/web:1 id=sha256:b | fetch | amd64 | 1 | web.tar or its .sha256 file not found
-    publish id=sha256:c                           | fetch | amd64 | 0 | pull r.example/web@sha256:d\nfound [sha256:c]
+    publish id=sha256:a                           | fetch | amd64 | 0 | pull r.example/web@sha256:d\nfound [sha256:a]
+    publish id=sha256:c                           | fetch | amd64 | 1 | web@sha256:d is not image sha256:a
+    publish id=sha256:c; pull_published           | fetch | amd64 | 1 | web@sha256:d is not image sha256:a
     write_file "$FAKE/reachable" r.example:443    | plan  | amd64 | 0 | pull r.example/web@sha256:d\nfound []
     write_bundle sha256:a sha256:a @arm64         | fetch | arm64 | 0 | /web@arm64.tar\nfound [sha256:a]
     write_bundle sha256:b sha256:b                | plan  | amd64 | 1 | a different image, r.example/web:1 (sha256:b)
@@ -145,6 +149,20 @@ END
     echo "$REPLY"; tag_image "$REPLY" web:1; forget_image web:1; image_id_of web:1; echo "$REPLY"' "$digest"
   assert_equal "$output" $'sha256:manifest\nsha256:manifest'
   assert_equal "$(calls 'docker save *')" 'docker save sha256:manifest'
+}
+
+@test "the containerd store verifies a pulled image by the digest of its configuration" {
+  local digest
+  printf -v digest %064d 7
+  export XDG_CACHE_HOME=$HERD_ROOT/cache
+  docker fake info DriverStatus '[[driver-type io.containerd.snapshotter.v1]]'
+  publish id=sha256:d
+  write_file "$FAKE/manifest.json" "[{\"Config\":\"blobs/sha256/$digest\"}]"
+  on_docker 'save *' 'exec tar -cC "$FAKE" manifest.json'
+  run_bash docker/fetch 'pull_image r.example/web:1 sha256:other sha256:d'
+  assert_status 1
+  run_bash docker/fetch 'pull_image r.example/web:1 "sha256:$1" sha256:d; echo "found [$REPLY]"' "$digest"
+  assert_output 'found [sha256:d]'
 }
 
 @test "a password exists only while the command runs" {

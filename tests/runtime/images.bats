@@ -154,6 +154,20 @@ END
   assert_built
 }
 
+@test "--outdated publishes a recorded build that lacks its digest or its bundle, if the engine has it" {
+  declare_image app '' "recorded[app]=$id_a,,"
+  declare_image elsewhere '' "recorded[elsewhere]=$id_b,,"
+  docker fake image "reg/app:$tag" "id=$id_a"
+  run_script images/build.sh --outdated --push
+  assert_status 0
+  assert_equal "$(calls 'docker push *')" "docker push reg/app:$tag"
+
+  run_script images/build.sh --outdated --bundle=app
+  assert_output 'app: save to'
+  run_script images/build.sh --outdated --bundle=app
+  assert_equal "$output" ''
+}
+
 @test "an image that cannot boot a host is removed" {
   declare_image os is_host_image=yes
   docker fake info ClientVersion 26.1.0

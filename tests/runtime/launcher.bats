@@ -56,6 +56,14 @@ check_launch() { # HEALTH MEMBERS INSTANCES OPTIONS STATUS CHANGES TEXT
 END
 }
 
+@test "a tag is not submitted in place of a recorded or signed build" {
+  export IMAGE_WITHOUT_DIGEST=tool
+  each_row check_launch <<'END'
+    healthy | "recorded_digest": "old" | |           | 1 | | the digest of image tool is not recorded
+    healthy | "recorded_digest": "old" | | --dry-run | 1 | | the digest of image tool is not recorded
+END
+}
+
 @test "an app never starts on other data" {
   each_row check_launch <<'END'
     healthy | | i1 cow1 lost data | | 1 | | `--destroy=i1` starts a new task with an empty volume

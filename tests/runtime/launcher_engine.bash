@@ -78,6 +78,7 @@ cluster=shop deployment_name=shop-production identity=shop/production/ID
 schedulers=('main -')
 workloads=('db main app' 'web main app' 'report main job')
 dependencies=([web]=db)
+missing_digests=([db]=${IMAGE_WITHOUT_DIGEST-})
 
 describe_engine fake Fake bash
 remove_options logs

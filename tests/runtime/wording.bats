@@ -42,9 +42,9 @@ END
 
 @test "no message recommends a script or one of its options to every caller" {
   local of_herdc='use --(adopt|allow-data-change|discard-changes)|--skip-(gate|route-check)='
-  local never_with_herdc='use --project|on the build host'
+  local never_with_herdc='use --project'
   refute_in_runtime 'script again|\b(use|pass) --[a-z]|\brun [^ ]*\.sh\b' \
-    "advice |run_again=|$of_herdc|$never_with_herdc|build.sh --bundle"
+    "advice |run_again=|$of_herdc|$never_with_herdc"
 }
 
 @test "routes and servers have the names of the source" {

@@ -163,7 +163,7 @@ TEST_CASE("an image's tag depends only on its content") {
 TEST_CASE("a reference starts with the registry, or else the cluster's name") {
   Farm farm;
   const auto id = farm.image("app", {{field::image::base, value(farm.base)}});
-  CHECK(farm.images().references.at(id).starts_with("farm/app:"));
+  CHECK(farm.images().references.at(id).starts_with("farm.invalid/app:"));
   farm.set(farm.model.cluster, field::cluster::registry, text("r.example.com:5000"));
   CHECK(farm.images().references.at(id).starts_with("r.example.com:5000/app:"));
 }

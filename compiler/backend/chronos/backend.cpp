@@ -100,7 +100,7 @@ void add_launcher(const backend::Input& input, const std::vector<DeclId>& order,
     origins.insert(origins.begin(), {job->span, job.name().span(), job.on().span(), app.name().span()});
     script.workloads.push_back({job->name + " " + app->name + " job", origins});
   }
-  runtime::add_launch_script(script, model, input.images.missing_pins, tree);
+  runtime::add_launch_script(script, model, input.images, tree);
 }
 
 /// Appends a property for each scalar. An entry of a list is named by its key if it has one: "env TZ".

@@ -9,6 +9,7 @@
 #include "compiler/backend/api/data_changes.h"
 #include "compiler/backend/docker/declared_moves.h"
 #include "compiler/backend/docker/plan_support.h"
+#include "compiler/images/source_context.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/views.h"
 #include "compiler/model/workloads.h"
@@ -438,21 +439,7 @@ void check_host_renames(const backend::PlanContext& context) {
 }
 
 void check_recorded_builds(const backend::PlanContext& context) {
-  for (const auto& [id, image] : context.after.images.contexts) {
-    if (std::ranges::all_of(
-            image.builds, [&](const auto& entry) { return entry.second.context == image.checkout_digest; })) {
-      continue;
-    }
-    const auto& declaration = context.after.model[id];
-    context.sink
-        .report(catalog::image_out_of_date, declaration.span, declaration.name,
-                image.source == nullptr ? "the context of a parent image"
-                : image.parents.empty() ? "its context"
-                                        : "its context or that of a parent image")
-        .with_hint(
-            "`herdc deploy` builds it again; until then, hosts keep running the recorded "
-            "build");
-  }
+  image::report_outdated_builds(context.after.model, context.after.images, context.sink);
 }
 
 }  // namespace herdc::docker

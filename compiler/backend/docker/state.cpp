@@ -392,6 +392,13 @@ void add_image(const model::Declaration& declaration, const image::Context& cont
   }
   image.properties.push_back(
       {"context", context.checkout_digest.substr(0, 19), Effect::replace, span, {}, true});
+  for (const auto& [architecture, build] : context.builds) {
+    const auto suffix = context.architectures.size() > 1 ? " for " + architecture : "";
+    image.properties.push_back({"build" + suffix, build.id, Effect::replace, span});
+    if (!build.digest.empty()) {
+      image.properties.push_back({"digest" + suffix, build.digest, Effect::replace, span});
+    }
+  }
   if (compared.differs_below(directory)) {
     for (auto file = compared.tree.artifacts.lower_bound(directory);
          file != compared.tree.artifacts.end() && file->first.starts_with(directory); ++file) {

@@ -40,7 +40,7 @@ void add_launcher(const backend::Input& input, const std::vector<LaunchRow>& row
     }
     script.workloads.push_back({words, origins});
   }
-  runtime::add_launch_script(script, model, input.images.missing_pins, tree);
+  runtime::add_launch_script(script, model, input.images, tree);
 }
 
 }  // namespace herdc::kubernetes

@@ -69,7 +69,7 @@ void add_launcher(const backend::Input& input, std::vector<runtime::Row> apps, a
   if (script.schedulers.empty()) {
     script.schedulers.push_back({std::string(external_marathon) + " -", topology::provides_origins(model)});
   }
-  runtime::add_launch_script(script, model, input.images.missing_pins, tree);
+  runtime::add_launch_script(script, model, input.images, tree);
 }
 
 }  // namespace herdc::marathon

@@ -87,7 +87,7 @@ void check_registry(const model::Model& model, DiagnosticSink& sink) {
     if (!task.image() || model[*task.image()].kind != schema::BlockType::image) return false;
     sink.report(catalog::agents_need_registry, cluster->span, task->path)
         .with_note(task->span, "herdc builds the image of this declaration")
-        .with_hint("set `registry`; without it, Docker looks for the image on Docker Hub");
+        .with_hint("set `registry`");
     return true;
   };
   if (std::ranges::any_of(model::all_on<model::AppView>(model, "marathon"), report)) return;

@@ -117,7 +117,7 @@ void check_client_registry(const model::Model& model, DiagnosticSink& sink) {
       if (!image || model[*image].kind != schema::BlockType::image) continue;
       sink.report(catalog::agents_need_registry, cluster->span, model[id].path)
           .with_note(model[id].span, "herdc builds the image of this declaration")
-          .with_hint("set `registry`; without it, Docker looks for the image on Docker Hub");
+          .with_hint("set `registry`");
       return;
     }
   }

@@ -23,7 +23,7 @@ class LaunchScript {
              artifact::Tree& tree) && {
     for (const auto id : schedulers) add_scheduler(id);
     for (const auto id : order) add_workload(id);
-    runtime::add_launch_script(script_, model_, input_.images.missing_pins, tree);
+    runtime::add_launch_script(script_, model_, input_.images, tree);
   }
 
  private:

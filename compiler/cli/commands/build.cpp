@@ -209,6 +209,11 @@ int take_findings(ProjectCheck& check, const Options& options, Environment& envi
 int compare_all_environments(const Project& project, const std::string& directory, const Options& options,
                              Environment& environment) {
   auto check = check_project(project, options, environment);
+  for (const auto& run : check.runs) {
+    if (run->sink.has_errors()) continue;
+    const auto checked = tools::check_builds(project, *run);
+    if (!checked) return report_fatal(checked.failure().message, environment);
+  }
   int code = take_findings(check, options, environment);
   if (code != exit_success) return code;
   for (const auto& run : check.runs) {
@@ -254,6 +259,9 @@ int run_build(const Options& options, Environment& environment) {
   auto project = open_project(options.file, environment);
   if (!project) return exit_fatal;
   if (!options.layers.empty()) return print_layers(*project, options, environment);
+  if (options.builds_images) {
+    if (const int code = publish_images(*project, options, environment); code != exit_success) return code;
+  }
   const auto directory = output_directory(*project, options);
   if (!options.print && !options.timings && !options.verbose && !options.compare) {
     if (const auto last = tools::find_cached_build(*project->files, directory, options.line, environment)) {
@@ -278,6 +286,10 @@ int run_build(const Options& options, Environment& environment) {
     return show_diagnostics(*run, options, environment);
   }
   const auto ended = stopwatch(options, environment);
+  if (options.compare) {
+    const auto checked = tools::check_builds(*project, *run);
+    if (!checked) return report_fatal(checked.failure().message, environment);
+  }
   const int code = options.compare ? compare_with_output(*project, *run, directory, options, environment)
                                    : write_and_cache(*project, *run, directory, files, options, environment);
   if (ended) ended(options.compare ? "compare" : "write");

@@ -82,8 +82,7 @@ int run_lock(const Options& options, Environment& environment) {
     for (const auto& [image, count] : lock.rebuilds) {
       if (std::ranges::count(options.refresh, image) > 0 && !options.quiet) {
         environment.out << fmt::format(
-            "{} and the images derived from it must be rebuilt: run `herdc build` and then images/build.sh\n",
-            image);
+            "{} and the images derived from it must be rebuilt: run `herdc build --images`\n", image);
       }
     }
     has_new_pins =

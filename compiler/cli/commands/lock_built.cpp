@@ -42,9 +42,10 @@ int run_lock_built(const Options& options, Environment& environment) {
     }
   }
   if (!any) {
-    return report_fatal(fmt::format("no generated directory in `{}` contains {}; run images/build.sh first",
-                                    directory, output::builds_name),
-                        environment);
+    return report_fatal(
+        fmt::format("no generated directory in `{}` contains {}; run `herdc build --images` instead",
+                    directory, output::builds_name),
+        environment);
   }
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
   const auto status = save_lock(*project, lock, c.lock, options, environment);

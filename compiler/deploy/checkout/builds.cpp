@@ -192,7 +192,7 @@ bool ImageBuilds::build_for(const std::string& architecture, const BuildRequest&
                          .host = *host,
                          .parents = parents_of(builds),
                          .suppliers = suppliers_};
-  return build_images(cluster().tree, hosts, build, emit_);
+  return build_images(cluster().tree, &hosts, build, emit_);
 }
 
 bool ImageBuilds::build_outdated(const BuildRequest& request) {

@@ -252,11 +252,14 @@ bool Checkout::preview_builds() {
   HERDC_ASSERT(settings_.is_dry_run, "a placeholder must not reach herd.lock");
   if (outdated_.empty()) return true;
   auto lock = compiled().compilation.lowered.lock;
+  const auto placeholder = "sha256:" + std::string(64, '0');
   for (const auto& [id, architecture, key] : outdated_) {
     observer_.emit(Event::output("would build image " + key).about(key));
     const auto& context = cluster().images.contexts.at(id);
-    lock.builds[cluster().tree.name][key] = {context.reference, "sha256:" + std::string(64, '0'), "",
-                                             context.checkout_digest};
+    lock.builds[cluster().tree.name][key] = {.reference = context.reference,
+                                             .id = placeholder,
+                                             .digest = placeholder,
+                                             .context = context.checkout_digest};
   }
   return write_lock(lock, compiled().compilation.lock) && compile() && find_outdated_images();
 }

@@ -7,8 +7,8 @@
 /// counts only with the signature of a key that the repository lists. docs/reference/lock.md has the format.
 namespace herdc::deploy {
 
-/// The file next to herd.lock that lists those keys. Source: OpenSSH 9.2, ssh-keygen(1), "Allowed signers".
-inline constexpr const char* signers_file = "herd.signers";
+using pipeline::signers_file;
+
 /// Keeps the signature of a build from being valid for anything else, and the other way round.
 inline constexpr const char* signature_namespace = "herdc-build";
 

@@ -48,7 +48,7 @@ Status write_build_directory(const artifact::Tree& tree, const std::string& dire
 }
 
 /// Writes the passwords to `in_memory` and a program to `copy`, and returns the variables that refer to them.
-Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& build,
+Result<Words> write_build_environment(const Hosts* hosts, const ImageBuild& build,
                                       const std::string& in_memory, const std::string& copy) {
   remote::Files files;
   for (const auto& [name, value] : build.passwords) files[join_path(in_memory, name)] = {value};
@@ -57,7 +57,7 @@ Result<Words> write_build_environment(const Hosts& hosts, const ImageBuild& buil
     // For such a DOCKER_HOST, the client starts the first `ssh` on its PATH and talks to the engine through
     // it. The directory in memory may not allow programs.
     const auto tunnel = in_memory + "/.tunnel";
-    files[tunnel] = {hosts.engine_tunnel(build.host)};
+    files[tunnel] = {hosts->engine_tunnel(build.host)};
     files[copy + "/bin/ssh"] = {std::string(embedded::tunnel_script.front().bytes), true};
     const char* path = std::getenv("PATH");
     variables.insert(variables.end(),
@@ -164,7 +164,7 @@ Status write_file(const std::string& path, const remote::File& file) {
   return written;
 }
 
-bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
+bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBuild& build,
                   const EventSink& emit) {
   const platform::TemporaryDirectory copy, environment(platform::memory_directory());
   std::string image;  // the one that is being built
@@ -183,12 +183,12 @@ bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBui
   };
 
   auto status = write_build_directory(tree, build.directory, copy.path());
-  if (status && !build.host.empty()) status = install_docker(hosts, build.host);
+  if (status && !build.host.empty()) status = install_docker(*hosts, build.host);
   const auto variables =
       status ? write_build_environment(hosts, build, environment.path(), copy.path()) : status.failure();
-  status = variables ? provide_parents(hosts, build, *variables, emit) : variables.failure();
+  if (!variables) status = variables.failure();
+  if (status && !build.parents.empty()) status = provide_parents(*hosts, build, *variables, emit);
   if (status) {
-    if (!build.host.empty()) fs::create_directories(build.directory + bundle_directory);
     const auto result = platform::run(
         {.words = concat({{"env"},
                           *variables,

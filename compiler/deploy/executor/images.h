@@ -23,8 +23,9 @@ struct ImageBuild {
 };
 
 /// Runs a build, and reports its progress. Installs Docker on its host if that has none, and saves the images
-/// from there to bundles. Returns false after an error event or an interrupt.
-bool build_images(const artifact::Tree& tree, const Hosts& hosts, const ImageBuild& build,
+/// from there to bundles. Returns false after an error event or an interrupt. `hosts` may be null if the
+/// build has neither a host nor parents.
+bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBuild& build,
                   const EventSink& emit);
 
 /// Exports each image that `plan` must send because there is no registry, so that a missing one stops the

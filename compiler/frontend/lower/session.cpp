@@ -15,6 +15,7 @@
 #include "compiler/frontend/lower/print_layers.h"
 #include "compiler/frontend/lower/source_contexts.h"
 #include "compiler/frontend/resolve/unused_names.h"
+#include "compiler/model/topology/logins.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::sema {
@@ -71,10 +72,12 @@ void inherit_builds(const LoweredCluster& cluster, const std::set<std::string>& 
     return;
   }
   auto [former, builds] = *std::ranges::find_if(lock.builds, is_former);
-  const auto name = former.substr(0, former.size() - suffix.size());
-  for (auto& [image, build] : builds) {  // without a registry, the cluster's name starts the reference
-    if (build.reference.starts_with(name + "/")) {
-      build.reference.replace(0, name.size(), model[model.cluster].name);
+  const auto former_registry =
+      topology::placeholder_registry(former.substr(0, former.size() - suffix.size()));
+  for (auto& [image, build] : builds) {
+    if (build.reference.starts_with(former_registry + "/")) {
+      build.reference.replace(0, former_registry.size(),
+                              topology::placeholder_registry(model[model.cluster].name));
     }
   }
   lock.builds[cluster.tree] = std::move(builds);

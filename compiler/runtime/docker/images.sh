@@ -72,15 +72,22 @@ name_in_registry() {
 }
 
 # find_local_image REFERENCE [ID [DIGEST]]: returns the engine's ID in REPLY. Tags are mutable, so REFERENCE counts only
-# if herd.lock records no ID. An image that was pulled by its digest is accepted with any ID.
+# if herd.lock records no ID. DIGEST only helps to find the image, which must have that ID too.
 find_local_image() {
   local reference=$1 id=${2-} digest=${3-}
   if image_id_of "${id:-$reference}"; then
     return 0
-  elif [[ -n $digest ]] && image_id_of "$(name_in_registry "$reference" "$digest")"; then
+  elif [[ -n $digest ]] && find_verified_image "$(name_in_registry "$reference" "$digest")" "$id"; then
     return 0
   fi
   find_by_configuration "${id:-$reference}"
+}
+
+# find_verified_image NAME ID: returns the engine's ID in REPLY. Fails unless the image has ID, if that is not empty.
+find_verified_image() {
+  local name=$1 id=$2
+  image_id_of "$name" || return 1
+  [[ -z $id || $REPLY == "$id" || $(configuration_of "$REPLY") == "$id" ]]
 }
 
 # --- The containerd image store ---

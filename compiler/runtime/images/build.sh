@@ -4,7 +4,7 @@ import common/messages common/pins common/project docker/client docker/fetch doc
 import images/builders images/built images/catalog images/checkout images/engine images/options images/progress
 import images/provide images/publish
 
-declare -gA is_image_needed=() # by name: the images without a current build in herd.lock, and their parents
+declare -gA is_image_needed=() # by name: the outdated images, their parents, and the builds to publish
 
 # build_main ARG...
 build_main() {
@@ -29,7 +29,7 @@ build_main() {
   if [[ -z $is_dry_build && ${#images[@]} != 0 ]]; then
     write_builds
   fi
-  # `herdc deploy` passes --outdated. It records the builds itself, and continues without the images that lack a pin.
+  # herdc passes --outdated. It records the builds itself, and continues without the images that lack a pin.
   [[ -z $only_outdated ]] || return 0
   if [[ -n $has_written_builds ]]; then
     print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
@@ -46,6 +46,9 @@ plan_builds() {
     fi
     find_checkout_digest
     if is_lock_current; then
+      if is_unpublished && find_local_image "$locked_id"; then
+        is_image_needed[$name]=yes
+      fi
       continue
     fi
 

@@ -29,7 +29,8 @@ that merely carries the tag, such as the result of \`docker commit\`, is rebuilt
 Options:
   --dry-run         Show what would be done
   --json            Print the progress as JSON lines, and the log on standard error
-  --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
+  --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them,
+                    or --push or --bundle=IMAGE has yet to publish them
   --project DIR     Directory that contains the herd sources \
 [default: the parent of generated/, or the working directory]
   --builder NAME    docker (BuildKit) or buildah [default: docker, unless it is too old for an image]

@@ -1,10 +1,21 @@
 # shellcheck shell=bash
 # Passing the selected image on to the hosts, through the registry or in a bundle.
-import common/messages docker/bundles docker/client docker/fetch docker/images
+import common/lists common/messages docker/bundles docker/client docker/fetch docker/images
 import images/built images/catalog images/engine images/options images/progress
 
-# push_image ENGINE_ID BUILD_TAG: Marathon apps use BUILD_TAG once herd.lock records a build, and the plain
-# reference until then.
+# Tests whether the build in herd.lock lacks the digest that --push gives it, or the file of --bundle=IMAGE.
+is_unpublished() {
+  local file
+  if [[ -n $wants_push && -z $locked_digest ]]; then
+    return 0
+  fi
+  is_listed "$selected_name" "${wanted_bundles[@]}" || return 1
+  file=$(bundle_of "$selected_reference" "$engine_architecture")
+  ! check_bundle "$file" "$locked_id"
+}
+
+# push_image ENGINE_ID BUILD_TAG: BUILD_TAG keeps the registry from deleting the build as untagged. Apps use the plain
+# reference until herd.lock records a build, and then its digest.
 push_image() {
   local engine_id=$1 build_tag=$2 plain=$selected_reference$architecture_tag name
   local -a names=("$build_tag")
@@ -41,7 +52,7 @@ bundle_image() {
   log "save to $file"
   report_build_step "$selected_name" bundle
   [[ -z $is_dry_build ]] || return 0
-  mkdir -p -- "${file%/*}"
+  mkdir -p -- "$(realpath -m -- "${file%/*}")" # in herdc's copy of the script, the directory is a link
   if [[ ! -e ${file%/*}/.gitignore ]]; then
     printf '*\n' >"${file%/*}/.gitignore"
   fi

@@ -63,9 +63,17 @@ check_dependencies() {
   fi
 }
 
+# Exits if this launch would submit a tag in place of a recorded or signed build. Every host can move a tag.
+require_digest() {
+  [[ $method != keep && -n ${missing_digests[$name]-} ]] || return 0
+  abort "$failed" "$id is refused, because the digest of image ${missing_digests[$name]} is not recorded;" \
+    "run \`herdc build --images\`, or \`herdc deploy\` if the project signs its builds"
+}
+
 command_launch() {
   remember_count
   decide
+  require_digest
   if [[ $kind == app ]]; then
     find_health
   fi

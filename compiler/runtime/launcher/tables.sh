@@ -10,5 +10,6 @@ workloads=()  # "NAME SCHEDULER app|job WORD...", in launch order
 
 declare -gA dependencies=()     # the names that each app or job depends on
 declare -gA default_waits=()    # the default of --wait, for the apps that need longer to start
+declare -gA missing_digests=()  # the image of each app or job whose definition lacks the digest of its build
 declare -gA secret_files=()     # the paths of the secrets that are not read from HERD_SECRETS
 declare -gA secret_templates=() # the strings that contain secrets

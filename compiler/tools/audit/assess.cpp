@@ -313,7 +313,7 @@ void require_level(Assessment& assessment, Level required) {
     list.push_back(sink.report(catalog::level_not_reached, {}, assessment.title(), level_name(required),
                                assessment.reason)
                        .with_hint("if the image is an earlier build, replace its containers; otherwise "
-                                  "declare it, build it with images/build.sh and run `herdc lock --built`"));
+                                  "declare it and run `herdc build --images`"));
     add_layer_notes(list.back(), assessment);
   }
 }

@@ -52,7 +52,7 @@ class BuildImporter {
  private:
   void report_not_built(const model::Declaration& image, const std::string& key) {
     sink_.report(catalog::not_built, image.span, key)
-        .with_hint(fmt::format("run `herdc build` and then images/build.sh, which writes `{}`", path_));
+        .with_hint("run `herdc build --images`; for another architecture, set DOCKER_HOST to such an engine");
   }
 
   /// Replaces a recorded image ID only after a change of its context, because machines may be running that
@@ -61,8 +61,7 @@ class BuildImporter {
     if (!known || known->context != built.context) return built;
     if (known->id != built.id) {
       sink_.report(catalog::built_twice, place_, image, shortened(known->id), shortened(built.id), path_)
-          .with_hint(
-              "to keep the image in herd.lock, run `herdc build` and then images/build.sh, which pulls it")
+          .with_hint("to keep the image in herd.lock, run `herdc build --images`")
           .with_hint(fmt::format("to roll out a new image, run `herdc lock --refresh {}` first", image));
     }
     if (built.digest.empty()) built.digest = known->digest;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "compiler/images/source_context.h"
 #include "compiler/model/jobs.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/git.h"
@@ -45,13 +46,14 @@ Status preview_all(const Project& project, const pipeline::Compilation& c, const
   return success();
 }
 
-/// Lists the images whose source changed since the build recorded in herd.lock.
+/// Lists the images whose build in herd.lock does not match their source.
 std::vector<std::string> changed_since_build(const pipeline::Compilation& c) {
   std::vector<std::string> images;
   for (const auto& cluster : c.clusters) {
     for (const auto& [image, build] : cluster.model.builds) {
       const auto rows = c.lowered.lock.builds.find(cluster.tree.name);
-      if (rows == c.lowered.lock.builds.end() || !rows->second.contains(image)) {
+      if (rows == c.lowered.lock.builds.end() || !rows->second.contains(image) ||
+          rows->second.at(image) != build) {
         images.push_back(fmt::format("`{}`", image));
       }
     }
@@ -60,6 +62,17 @@ std::vector<std::string> changed_since_build(const pipeline::Compilation& c) {
 }
 
 }  // namespace
+
+Status check_builds(const Project& project, CompiledProject& run) {
+  const auto is_of_checkout = [](const auto& entry) { return !entry.second.context.empty(); };
+  for (auto& cluster : run.compilation.clusters) {
+    if (std::ranges::none_of(cluster.model.builds, is_of_checkout)) continue;
+    const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project.files, cluster.images);
+    if (!hashed) return hashed;
+    image::report_outdated_builds(cluster.model, cluster.images, run.sink);
+  }
+  return success();
+}
 
 std::string describe_stale_lock(const pipeline::Compilation& c) {
   if (c.lock.conflicted) return "has a merge conflict";

@@ -22,6 +22,10 @@ void check_modes_in_git(const artifact::Tree& tree, const std::string& directory
 /// Reports that error for the paths `wrong` in the generated directory `root`, if there are any.
 void report_wrong_modes(const std::vector<std::string>& wrong, const std::string& root, DiagnosticSink& sink);
 
+/// Warns about the outdated builds in herd.lock, for a `run` without errors. Reads the build contexts only if
+/// a recorded build depends on them, and fails if one cannot be read.
+Status check_builds(const Project& project, CompiledProject& run);
+
 /// Describes why herd.lock is out of date, as the predicate of a sentence.
 std::string describe_stale_lock(const pipeline::Compilation& c);
 

@@ -267,7 +267,10 @@ Result<ProjectCheck> check_commit(const Project& project, GitIndex& index, const
     auto& run = check.runs[i];
     if (run->sink.has_errors()) continue;
     check_staged_output(project, *run, settings.output_directory, index);
-    if (!baseline) continue;
+    if (!baseline) {  // otherwise this is among the checks of the change
+      if (const auto checked = check_builds(project, *run); !checked) return checked.failure();
+      continue;
+    }
     // The digest of a context only tells whether a recorded build is outdated.
     if (use_recorded_digests(*run)) {
       if (const auto hashed = hash_contexts(project, *run, false); !hashed) return hashed.failure();

@@ -50,11 +50,8 @@ playbook=(
 own_playbook=(ansible-playbook -i generated/e2e/ansible/inventory.yml own.yml -e @secrets.yml) # without ansible.cfg
 
 build() {
-  compile
-  on workstation sh -c \
-    'generated/e2e/images/build.sh --network host --bundle=web && herdc lock --built' >"$WORK/images.log" 2>&1 ||
+  on workstation herdc build --images --build-network host >"$WORK/images.log" 2>&1 ||
     fail "$(tail -n 30 "$WORK/images.log")"
-  compile
 }
 
 assert_cleaned_up() {

@@ -5,7 +5,7 @@ herd_take_over: [] # hosts to claim for this deployment
 herd_allow_data_change: [] # volumes whose present data a service may leave behind
 herd_break_lock: false # take over the lock of another deployment
 herd_wait: 120 # seconds that a service may take to become healthy, or a gate to open
-herd_bundles: "{{ herd_tree }}/images/bundle" # written by `images/build.sh --bundle`
+herd_bundles: "{{ herd_tree }}/images/bundle" # written by `herdc build --images`
 herd_service_options: {} # for core/SERVICE.sh: a list for each service
 herd_provision_options: {} # for provision.sh: a list for each host
 herd_launch_options: {} # for ENGINE/launch.sh: a list for each engine

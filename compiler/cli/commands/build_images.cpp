@@ -1,0 +1,165 @@
+// `herdc build --images`, for projects that apply the generated files without `herdc deploy`.
+
+#include <fmt/format.h>
+
+#include <ostream>
+
+#include "compiler/cli/commands.h"
+#include "compiler/cli/project.h"
+#include "compiler/deploy/executor/images.h"
+#include "compiler/images/source_context.h"
+#include "compiler/support/base/text.h"
+#include "compiler/support/platform/process.h"
+#include "compiler/support/platform/streams.h"
+#include "compiler/tools/pin/builds.h"
+#include "compiler/tools/pin/update_lock.h"
+
+namespace herdc::cli {
+namespace {
+
+/// Publishes the images of one environment. A method that returns an `int` returns the exit status.
+class ImagePublisher {
+ public:
+  ImagePublisher(const Project& project, const Options& options, Environment& environment)
+      : project_(project),
+        options_(options),
+        environment_(environment),
+        directory_(output_directory(project, options)),
+        run_(compile_project(project, options, environment)) {}
+
+  int run() {
+    if (run_->sink.has_errors()) return show_diagnostics(*run_, options_, environment_);
+    run_->sink.take_since(0);  // the build that follows prints the warnings
+    // The bundles and built.json go into the generated directory, which must have its manifest by then.
+    const auto written = tools::write_generated(project_, *run_, directory_);
+    if (const int code = status_after(written ? success() : written.failure()); code != exit_success) {
+      return code;
+    }
+
+    const auto& previous = run_->compilation.lowered.lock;
+    auto lock = pin::with_project_id(previous);
+    for (auto& cluster : run_->compilation.clusters) {
+      if (cluster.images.contexts.empty()) continue;
+      if (const int code = publish(cluster, lock); code != exit_success) return code;
+    }
+    return save_lock(project_, lock, previous, options_, environment_);
+  }
+
+ private:
+  /// Prints the failure of a step, or the errors that it has reported.
+  int status_after(const Status& step) const {
+    if (!step) return report_fatal(step.failure().message, environment_);
+    return run_->sink.has_errors() ? show_diagnostics(*run_, options_, environment_) : exit_success;
+  }
+
+  int publish(pipeline::Cluster& cluster, sema::Lock& lock) {
+    RegistryLogins logins(secret_settings(project_, options_), environment_);
+    logins.add(cluster.model);
+    if (const int code = build(cluster, logins); code != exit_success) return code;
+
+    const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project_.files, cluster.images);
+    if (!hashed) return status_after(hashed);
+    const int code = status_after(
+        pin::record_builds(cluster, directory_, *run_, lock, logins, read_settings(options_), environment_));
+    if (code == exit_success) warn_about_unpublished(cluster, lock);
+    return code;
+  }
+
+  static bool has_registry(const pipeline::Cluster& cluster) {
+    return model::ClusterView(cluster.model[cluster.model.cluster]).registry().exists();
+  }
+
+  /// A build from another machine is not made again, because that would replace its containers.
+  void warn_about_unpublished(const pipeline::Cluster& cluster, const sema::Lock& lock) const {
+    for (const auto& [key, recorded] : lock.builds.at(cluster.tree.name)) {
+      // The checksum file names the image in the bundle; see runtime/docker/bundles.sh.
+      const auto label = platform::read_file(
+          fmt::format("{}/{}/images/bundle/{}.tar.sha256", directory_, cluster.tree.name, key));
+      const bool is_bundled = label && label->starts_with("# " + recorded.id);
+      if (has_registry(cluster) ? !recorded.digest.empty() : is_bundled) continue;
+      environment_.err << fmt::format(
+          "herdc: warning: {} was not published, because this Docker engine lacks its recorded build; if a "
+          "host needs it, run `herdc lock --refresh {}` and repeat this command\n",
+          key, key.substr(0, key.find('@')));
+    }
+  }
+
+  int build(const pipeline::Cluster& cluster, const RegistryLogins& logins) const {
+    deploy::ImageBuild request;
+    request.directory = directory_ + "/" + cluster.tree.name;
+    request.options = script_options(cluster);
+    request.passwords = read_passwords(logins);
+
+    const platform::InterruptCounter interrupts;  // so that Ctrl-C leaves no copy of the passwords
+    if (deploy::build_images(cluster.tree, nullptr, request, [this](const auto& event) { show(event); })) {
+      return exit_success;
+    }
+    return platform::InterruptCounter::count() > 0 ? platform::interrupted_status : exit_fatal;
+  }
+
+  std::vector<std::string> script_options(const pipeline::Cluster& cluster) const {
+    std::vector<std::string> words = {"--outdated", "--project=" + project_.root,
+                                      "--network=" + options_.remote.build_network};
+    if (has_registry(cluster)) {
+      words.emplace_back("--push");
+    } else {
+      for (const auto& [id, context] : cluster.images.contexts) {
+        words.push_back("--bundle=" + cluster.model[id].name);
+      }
+    }
+    return words;
+  }
+
+  /// Omits a password that is not available, so that the credentials of `docker login` apply.
+  remote::Secrets read_passwords(const RegistryLogins& logins) const {
+    remote::Secrets passwords;
+    for (const auto& source : logins.password_sources()) {
+      if (auto value = remote::resolve_secrets({source}, secret_settings(project_, options_), environment_)) {
+        passwords.merge(*value);
+      } else {
+        environment_.err << fmt::format("herdc: warning: continuing without a `login`: {}\n",
+                                        printable(value.failure().message));
+      }
+    }
+    return passwords;
+  }
+
+  void show(const deploy::Event& event) const {
+    using Type = deploy::Event::Type;
+    if (event.type == Type::error) {
+      if (!options_.verbose) {
+        for (const auto& line : event.details) environment_.err << printable(line) << "\n";
+      }
+      report_fatal(std::string(trim(event.message, "\n")), environment_);
+    } else if (event.type == Type::log && options_.verbose) {
+      environment_.err << printable(event.message) << "\n";
+    } else if (event.type == Type::progress && !options_.verbose && !options_.quiet) {
+      environment_.err << printable(event.resource + ": " + event.message) << "\n";
+    }
+  }
+
+  const Project& project_;
+  const Options& options_;
+  Environment& environment_;
+  const std::string directory_;
+  const std::unique_ptr<CompiledProject> run_;
+};
+
+}  // namespace
+
+int publish_images(const Project& project, const Options& options, Environment& environment) {
+  const auto check = check_project(project, options, environment);
+  for (const auto& run : check.runs) {
+    if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
+  }
+  for (const auto& name : check.environments) {  // each is compiled again, because herd.lock changes
+    auto selected = options;
+    if (!name.empty()) selected.choices.environment = name;
+    if (const int code = ImagePublisher(project, selected, environment).run(); code != exit_success) {
+      return code;
+    }
+  }
+  return exit_success;
+}
+
+}  // namespace herdc::cli

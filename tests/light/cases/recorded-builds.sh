@@ -1,0 +1,80 @@
+# `herdc build --images`, and generated scripts that run the recorded build or nothing.
+require docker-registry
+start_light_hosts ops100
+registry=$network.1:5000
+echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $WORK/registry } }, http: { addr: ':5000' } }" \
+  >"$WORK/registry.yml"
+start registry at_switch docker-registry serve "$WORK/registry.yml"
+wait_for 20 "the registry" at_switch curl --fail "http://$registry/v2/"
+record_docker_calls ops100
+
+declare_in_project <<'END'
+image child { base = web-image, hermetic = true, labels { purpose = "test" } }
+service idle from small { image = child, on = ops, args = ["sleep", "3600"] }
+END
+copy=$WORK/ops100/e2e
+script=$copy/core/idle.sh
+
+recorded() { jq --raw-output ".images.e2e.child.$1" "$source/herd.lock"; }
+running() { on ops100 docker inspect --format '{{.Image}}' idle; }
+
+copy_to_host() {
+  rm -rf "$copy"
+  cp -r "$source/generated/e2e" "$copy"
+}
+
+# record_digest DIGEST: edits herd.lock as a commit can.
+record_digest() {
+  jq --arg digest "$1" '.images.e2e.child.digest = $digest' "$source/herd.lock" >"$WORK/herd.lock"
+  mv "$WORK/herd.lock" "$source/"
+  compile
+  copy_to_host
+}
+
+log "one command builds, saves and records the images"
+expect 0 workstation herdc build --images
+expect 0 workstation herdc build --check
+first=$(recorded id)
+
+pet=$registry/child:pet
+on workstation docker commit "$(on workstation docker create --network none "$first")" "$pet"
+on workstation docker push --quiet "$pet"
+pet_name=$(on workstation docker image inspect --format '{{index .RepoDigests 0}}' "$pet")
+
+log "without a registry, a digest in herd.lock causes no pull"
+record_digest "${pet_name#*@}"
+expect 0 ops100 "$script"
+assert_equal "the image" "$first" "$(running)"
+assert_empty "the pulls" sed -n '/^pull /p' "$WORK/ops100/calls"
+
+log "an edit of the code gives a new build, and a second run changes nothing"
+echo '# edited' >>"$source/web/serve.sh"
+expect 0 workstation herdc build --images
+second=$(recorded id)
+[[ $second != "$first" ]] || fail "the first build is still recorded"
+expect 0 workstation herdc build --images
+assert_equal "the recorded build" "$second" "$(recorded id)"
+
+log "a bundle that also tags another image is refused"
+copy_to_host
+bundle=$copy/images/bundle/child.tar
+on workstation docker save "$(recorded reference)" "$pet" >"$bundle"
+sed -i "2c $(sha256sum <"$bundle")" "$bundle.sha256"
+refused --status 2 --on ops100 "contains $pet" "$script"
+
+log "a pulled image with another ID does not run, not even once the host has it"
+rm -r "$source/generated/e2e/images/bundle"
+echo '# edited again' >>"$source/web/serve.sh"
+change cluster.herd 'domain =' "registry = \"$registry\", domain ="
+expect 0 workstation herdc build --images
+pushed=$(recorded digest)
+record_digest "${pet_name#*@}"
+for _ in 1 2; do
+  refused --status 2 --on ops100 "$pet_name is not image $(recorded id)" "$script"
+done
+assert_equal "the image" "$first" "$(running)"
+
+log "the pushed build runs"
+record_digest "$pushed"
+expect 0 ops100 "$script"
+assert_equal "the image" "$(recorded id)" "$(running)"
