@@ -15,7 +15,6 @@
 #include "compiler/model/declared_images.h"
 #include "compiler/model/instances.h"
 #include "compiler/model/topology/architectures.h"
-#include "compiler/model/topology/logins.h"
 #include "compiler/model/views.h"
 #include "compiler/support/base/hash.h"
 #include "compiler/support/base/text.h"
@@ -236,7 +235,7 @@ class ContextBuilder {
 
   std::string reference_of(const Declaration& image, const std::string& digest) const {
     const model::ClusterView cluster(model_[model_.cluster]);
-    const auto registry = cluster.registry().value_or(topology::placeholder_registry(cluster->name));
+    const auto registry = cluster.registry().value_or(model::placeholder_registry(cluster->name));
     return registry + "/" + image.name + ":" + digest.substr(0, tag_digits);
   }
 

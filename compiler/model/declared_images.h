@@ -11,4 +11,10 @@ namespace herdc::model {
 /// that `image nginx` can start with `FROM nginx`.
 DeclId declared_image(const Model& model, DeclId image, const std::string& reference);
 
+/// Returns the host in the image references of a cluster that has no registry. It never resolves (RFC 6761,
+/// section 6.4), whereas Docker would look for a reference without a host on Docker Hub.
+inline std::string placeholder_registry(const std::string& cluster_name) {
+  return cluster_name + ".invalid";
+}
+
 }  // namespace herdc::model

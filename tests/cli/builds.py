@@ -2,8 +2,6 @@
 import json
 import os
 import re
-import shutil
-from pathlib import Path
 
 from archives import BASE, docker_archive
 from herdc import Case, main
@@ -23,7 +21,18 @@ service site {
 }
 """
 TREE = "generated/demo/"
-GOLDEN = Path(__file__).resolve().parents[1] / "golden"
+SCHEDULERS = """\
+component service scheduler { image = tool, on = "ops1", memory = 1GiB, cpus = 1, replication = "single" }
+service marathon from scheduler { provides = "marathon", ports { http = 8080 } }
+service nomad from scheduler { provides = "nomad", ports { http = 4646 } }
+kubernetes kube { context = "demo", namespace = "demo" }
+
+component app task { image = web, memory = 64MiB, cpus = 0.1 }
+app chronos from task { on = marathon, provides = "chronos", ports { http = 4400 } }
+app api from task { on = nomad }
+app shop from task { on = kube }
+job report { on = chronos, image = web, memory = 64MiB, cpus = 0.1, schedule = "manual", entrypoint = ["true"] }
+"""
 
 
 def digest(letter):
@@ -118,11 +127,9 @@ class Taken(Builds):
 class References(Builds):
     def record(self, **fields):
         """Writes an entry for each image to herd.lock, as a commit can."""
-        images = {}
-        for path in self.directory.glob("generated/*/images/build.d/*"):
-            name, reference = re.search(r"images\+=\('(\S+) (\S+)'\)", path.read_text()).groups()
-            images.setdefault(path.parents[2].name, {})[name] = {"reference": reference, "id": digest("a"), **fields}
-        self.write("herd.lock", json.dumps({**self.locked(), "images": images}))
+        rows = {name: {"reference": reference, "id": digest("a"), **fields}
+                for name, reference in self.references().items()}
+        self.write("herd.lock", json.dumps({**self.locked(), "images": {"demo": rows}}))
 
     def generated(self, pattern):
         return "".join(path.read_text() for path in self.directory.glob("generated/*/" + pattern) if path.is_file())
@@ -139,17 +146,13 @@ class References(Builds):
         self.assertNotIn(digest("d"), self.generated("**/*") + self.text("herd.lock"))
 
     def test_each_scheduler_gets_the_digest(self):
-        for case in "chronos/jobs", "nomad/jobs", "kubernetes/objects", "marathon/MCASE":
-            with self.subTest(case):
-                shutil.rmtree(self.directory / "generated")
-                shutil.copytree(GOLDEN / case, self.directory, dirs_exist_ok=True,
-                                ignore=shutil.ignore_patterns("expected*"))
-                self.fine("build")
-                self.record(digest=digest("d"))
-                self.fine("build")
-                definitions = self.generated(case.split("/")[0] + "/**/*")
-                self.assertRegex(definitions, r"/[a-z-]+@" + digest("d"))
-                self.assertNotRegex(definitions, r":[0-9a-f]{32}\b|missing_digests")
+        self.write("cluster.herd", self.text("cluster.herd") + SCHEDULERS)
+        self.record(digest=digest("d"))
+        self.fine("build")
+        for engine in "marathon", "chronos", "nomad", "kubernetes":
+            definitions = self.generated(engine + "/**/*")
+            self.assertIn("registry.example.com:5000/web@" + digest("d"), definitions)
+            self.assertNotRegex(definitions, "/web:|missing_digests")
 
     def test_a_launcher_knows_which_builds_lack_their_digest(self):
         self.write("cluster.herd", CLUSTER + "app shop { image = web, memory = 64MiB, cpus = 0.1 }\n")

@@ -93,7 +93,8 @@ class Several(Plan):
         for order in images, images[::-1]:
             self.write("cluster.herd", self.source() + "".join(order) + 'image own { dockerfile = "own/Dockerfile" }\n')
             self.assert_code(self.herdc("build", "--quiet"), 0)
-            self.assertIn("FROM demo.invalid/other:", (self.directory / "generated/demo/images/own/Dockerfile").read_text())
+            self.assertIn("FROM demo.invalid/other:",
+                          (self.directory / "generated/demo/images/own/Dockerfile").read_text())
 
     def test_no_value_ends_its_code_in_markdown(self):
         self.edit(("sleep 1", "a``<b>"))

@@ -15,7 +15,7 @@
 #include "compiler/frontend/lower/print_layers.h"
 #include "compiler/frontend/lower/source_contexts.h"
 #include "compiler/frontend/resolve/unused_names.h"
-#include "compiler/model/topology/logins.h"
+#include "compiler/model/declared_images.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::sema {
@@ -72,12 +72,11 @@ void inherit_builds(const LoweredCluster& cluster, const std::set<std::string>& 
     return;
   }
   auto [former, builds] = *std::ranges::find_if(lock.builds, is_former);
-  const auto former_registry =
-      topology::placeholder_registry(former.substr(0, former.size() - suffix.size()));
+  const auto former_registry = model::placeholder_registry(former.substr(0, former.size() - suffix.size()));
   for (auto& [image, build] : builds) {
     if (build.reference.starts_with(former_registry + "/")) {
       build.reference.replace(0, former_registry.size(),
-                              topology::placeholder_registry(model[model.cluster].name));
+                              model::placeholder_registry(model[model.cluster].name));
     }
   }
   lock.builds[cluster.tree] = std::move(builds);

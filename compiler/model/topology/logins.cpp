@@ -20,10 +20,6 @@ std::string registry_host(std::string_view reference) {
   return std::string(reference.substr(0, reference.find('/')));
 }
 
-std::string placeholder_registry(const std::string& cluster_name) {
-  return cluster_name + ".invalid";
-}
-
 Logins all_logins(const model::Model& model) {
   Logins logins;
   if (!model.cluster.valid()) return logins;

@@ -15,10 +15,6 @@ using Logins = std::map<std::string, model::LoginView>;
 /// Returns the host[:port] that starts a canonical reference or the cluster's `registry`.
 std::string registry_host(std::string_view reference);
 
-/// Returns the host in the image references of a cluster that has no registry. It never resolves (RFC 6761,
-/// section 6.4), whereas Docker would look for a reference without a host on Docker Hub.
-std::string placeholder_registry(const std::string& cluster_name);
-
 /// Returns all logins of the cluster.
 Logins all_logins(const model::Model& model);
 

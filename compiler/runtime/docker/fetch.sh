@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Fetching images. An image that herd.lock records is looked up by ID: locally, then in the registry by digest, then in
 # its bundle. An image that is not recorded yet is looked up by tag, locally and in its bundle.
-import common/logins common/messages common/waiting docker/bundles docker/client docker/images
+import common/logins common/messages common/waiting docker/bundles docker/images
 
 declare -gA fetch_failure=() # why the `registry` and the `bundle` could not provide the last image
 
