@@ -122,8 +122,16 @@ Status hash_checkout(const model::Model& model, const graph::DependencyGraph& gr
 void report_outdated_builds(const model::Model& model, const Contexts& images, DiagnosticSink& sink) {
   if (model.signs_builds) return;
   for (const auto& [id, context] : images.contexts) {
-    const auto is_current = [&](const auto& entry) { return context.is_recorded(entry.first); };
+    const auto is_current = [&context = context](const auto& entry) {
+      return context.is_recorded(entry.first);
+    };
     if (std::ranges::all_of(context.builds, is_current)) continue;
+    // Unlike other checks of a plan, this one also runs without a baseline, so its suppression lasts.
+    const auto suppresses = [&name = model[id].name](const model::PlanSuppression& one) {
+      return one.code == code_text(catalog::image_out_of_date.code) && one.declaration == name &&
+             !one.is_expired;
+    };
+    if (std::ranges::any_of(model.plan_suppressions, suppresses)) continue;
     sink.report(catalog::image_out_of_date, model[id].span, model[id].name,
                 context.source == nullptr ? "the context of a parent image"
                 : context.parents.empty() ? "its context"

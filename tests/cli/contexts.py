@@ -117,6 +117,9 @@ class Contexts(Case):
         assert_warnings(1)  # there is no commit to compare with
         self.commit()
         assert_warnings(1)
+        self.cluster(more=IMAGE.replace(" }", ', allow HERD7047 because "it is released monthly" }'))
+        assert_warnings(0)
+        self.cluster(more=IMAGE)
         self.write("herd.signers", "")
         assert_warnings(0)
 

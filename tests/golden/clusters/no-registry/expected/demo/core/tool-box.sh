@@ -26,7 +26,7 @@ definition() {
     --log-opt=max-size=10m
     --log-opt=max-file=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/tool-box,target=/etc/hosts'
-    demo/tool:241406c89c9b513ac6dd05b911eddf92
+    demo.invalid/tool:241406c89c9b513ac6dd05b911eddf92
   )
   host_names=(
     ops1:10.0.0.1

@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID=1
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    small/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+    small.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
   )
   host_names=(
     box1:192.168.1.10
@@ -59,7 +59,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=small/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=small.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

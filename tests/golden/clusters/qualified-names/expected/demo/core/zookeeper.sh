@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=128
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    demo/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+    demo.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
   )
   host_names=(
     zk1.example.com:10.0.0.1
@@ -64,7 +64,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=demo/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=demo.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

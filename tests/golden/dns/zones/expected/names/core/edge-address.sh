@@ -33,7 +33,7 @@ definition() {
     --env=ADDRESS=10.54.0.9
     --env=CHECKS=80
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge-address,target=/etc/hosts'
-    names/keepalived:ad4e6047c6e80f85de1896e006d47f1a
+    names.invalid/keepalived:ad4e6047c6e80f85de1896e006d47f1a
   )
 }
 

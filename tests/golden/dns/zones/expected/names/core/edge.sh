@@ -30,7 +30,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    names/haproxy:9c11cac6e54e4509d7d44c4aa252c451
+    names.invalid/haproxy:9c11cac6e54e4509d7d44c4aa252c451
   )
   host_names=(
     gate1:10.54.0.1

@@ -31,7 +31,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/edge,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/edge,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/edge,target=/etc/hosts'
-    edge-test/haproxy:9c11cac6e54e4509d7d44c4aa252c451
+    edge-test.invalid/haproxy:9c11cac6e54e4509d7d44c4aa252c451
   )
   host_names=(
     edge1:10.88.0.1

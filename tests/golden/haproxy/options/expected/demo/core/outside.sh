@@ -32,7 +32,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/outside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/outside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside,target=/etc/hosts'
-    demo/haproxy:9c11cac6e54e4509d7d44c4aa252c451
+    demo.invalid/haproxy:9c11cac6e54e4509d7d44c4aa252c451
   )
   host_names=(
     edge1:10.0.0.1

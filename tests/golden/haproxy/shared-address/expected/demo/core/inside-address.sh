@@ -34,7 +34,7 @@ definition() {
     --env=CHECKS=8000
     --env=GROUP_ID=7
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside-address,target=/etc/hosts'
-    demo/keepalived:ad4e6047c6e80f85de1896e006d47f1a
+    demo.invalid/keepalived:ad4e6047c6e80f85de1896e006d47f1a
   )
 }
 

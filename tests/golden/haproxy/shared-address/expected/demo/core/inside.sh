@@ -29,7 +29,7 @@ definition() {
     --mount='type=bind,source=/var/lib/herd/config/inside,target=/etc/haproxy/herd,readonly'
     --mount='type=bind,source=/var/lib/herd/secrets/inside,target=/run/secrets,readonly'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/inside,target=/etc/hosts'
-    demo/haproxy:9c11cac6e54e4509d7d44c4aa252c451
+    demo.invalid/haproxy:9c11cac6e54e4509d7d44c4aa252c451
   )
   host_network_ports=(
     8000/tcp

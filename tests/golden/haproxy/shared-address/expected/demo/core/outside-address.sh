@@ -33,7 +33,7 @@ definition() {
     --env=ADDRESS=10.0.0.100
     --env=CHECKS='80,443'
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/outside-address,target=/etc/hosts'
-    demo/keepalived:ad4e6047c6e80f85de1896e006d47f1a
+    demo.invalid/keepalived:ad4e6047c6e80f85de1896e006d47f1a
   )
 }
 

@@ -43,7 +43,7 @@ definition() {
     --health-start-period=60s
     --health-retries=3
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/masters,target=/etc/hosts'
-    farm/mesos:e7fc7e1a032c39e74cfe786c9ae48fcf
+    farm.invalid/mesos:e7fc7e1a032c39e74cfe786c9ae48fcf
   )
   host_names=(
     ops1:10.66.0.1
@@ -68,7 +68,7 @@ ready_port=5050
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=farm.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   --quorum

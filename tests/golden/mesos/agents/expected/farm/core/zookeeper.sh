@@ -38,7 +38,7 @@ definition() {
     --env=ZK_HEAP_MIB=512
     --env=ZK_SERVER_ID="$env_ZK_SERVER_ID"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/zookeeper,target=/etc/hosts'
-    farm/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+    farm.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
   )
   host_names=(
     ops1:10.66.0.1
@@ -63,7 +63,7 @@ ready_port=2181
 networks=(default)
 
 # Rolling-update gate, which must pass before a running container is replaced.
-gate_image=farm/zookeeper:5ba7e381e49d78c81da615ee0893a17f
+gate_image=farm.invalid/zookeeper:5ba7e381e49d78c81da615ee0893a17f
 gate=(
   /usr/local/bin/zookeeper-roll
   --member

@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    boot/kea:3722046ce7d621a5c5564da43a4604a8
+    boot.invalid/kea:e116ecb894a41fa87dabd07e5d9d6642
   )
   host_network_ports=(
     67/udp

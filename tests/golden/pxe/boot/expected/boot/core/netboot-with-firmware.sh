@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    boot/with-firmware:89de6f49cfc7614f9a357e2bffb8622d
+    boot.invalid/with-firmware:56572685ee8af4f07d4e0f8830008589
     serve
   )
 }

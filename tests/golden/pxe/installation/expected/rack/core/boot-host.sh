@@ -35,7 +35,7 @@ definition() {
     --health-start-period=900s
     --health-retries=3
     --entrypoint=/usr/local/sbin/herd-image
-    rack/host:61d97a95ff17408d12880d31dd264780
+    rack.invalid/host:61d97a95ff17408d12880d31dd264780
     serve
   )
 }

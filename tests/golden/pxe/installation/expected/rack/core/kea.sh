@@ -31,7 +31,7 @@ definition() {
     --env=HOST_ADDRESS="$env_HOST_ADDRESS"
     --env=HOST_NAME="$env_HOST_NAME"
     --mount='type=bind,source=/var/lib/herd/mounted-hosts/kea,target=/etc/hosts'
-    rack/kea:18bdb7f8262011455434c16871508cb4
+    rack.invalid/kea:7ca2b43eb3a3cb347bb3678c57d46134
   )
   host_network_ports=(
     67/udp

@@ -28,7 +28,7 @@ definition() {
     --log-opt=max-file=3
     --add-host=ops1:10.0.0.1
     --add-host=ops2:10.0.0.2
-    demo/debian:5741f724b719241be40a063292395e85
+    demo.invalid/debian:5741f724b719241be40a063292395e85
     echo
     ops2
   )
@@ -48,7 +48,7 @@ service=migrate
 hosts=(ops2)
 networks=(default)
 job=once
-image_source=b73100c498b0a680f8131caaab92f26f2fe82f0b8929d0dab142b1fb1ab5a57c # of demo/debian:5741f724b719241be40a063292395e85
+image_source=b73100c498b0a680f8131caaab92f26f2fe82f0b8929d0dab142b1fb1ab5a57c # of demo.invalid/debian:5741f724b719241be40a063292395e85
 timeout_seconds=600
 
 # Directories to create if missing. Existing ones are not changed.
