@@ -21,6 +21,18 @@ service site {
 }
 """
 TREE = "generated/demo/"
+SCHEDULERS = """\
+component service scheduler { image = tool, on = "ops1", memory = 1GiB, cpus = 1, replication = "single" }
+service marathon from scheduler { provides = "marathon", ports { http = 8080 } }
+service nomad from scheduler { provides = "nomad", ports { http = 4646 } }
+kubernetes kube { context = "demo", namespace = "demo" }
+
+component app task { image = web, memory = 64MiB, cpus = 0.1 }
+app chronos from task { on = marathon, provides = "chronos", ports { http = 4400 } }
+app api from task { on = nomad }
+app shop from task { on = kube }
+job report { on = chronos, image = web, memory = 64MiB, cpus = 0.1, schedule = "manual", entrypoint = ["true"] }
+"""
 
 
 def digest(letter):
@@ -112,6 +124,60 @@ class Taken(Builds):
         self.assertNotIn("built.json", self.text(TREE + "herd.manifest.json"))
 
 
+class References(Builds):
+    def record(self, **fields):
+        """Writes an entry for each image to herd.lock, as a commit can."""
+        rows = {name: {"reference": reference, "id": digest("a"), **fields}
+                for name, reference in self.references().items()}
+        self.write("herd.lock", json.dumps({**self.locked(), "images": {"demo": rows}}))
+
+    def generated(self, pattern):
+        return "".join(path.read_text() for path in self.directory.glob("generated/*/" + pattern) if path.is_file())
+
+    def test_without_a_registry_nothing_can_be_pulled(self):
+        self.write("cluster.herd", re.sub(r', registry = "\S+"', "", CLUSTER))
+        self.fine("build")
+        self.assertIn("FROM demo.invalid/tool:", self.generated("images/web/Dockerfile"))
+        self.assertIn(" demo.invalid/web:", self.generated("core/site.sh"))
+        self.assertIn("demo.invalid/web:", self.fine("up", "--print").out)
+        self.record(digest=digest("d"))
+        self.assert_one(self.herdc("build", "--locked"), "HERD7005")
+        self.fine("build")
+        self.assertNotIn(digest("d"), self.generated("**/*") + self.text("herd.lock"))
+
+    def test_each_scheduler_gets_the_digest(self):
+        self.write("cluster.herd", self.text("cluster.herd") + SCHEDULERS)
+        self.record(digest=digest("d"))
+        self.fine("build")
+        for engine in "marathon", "chronos", "nomad", "kubernetes":
+            definitions = self.generated(engine + "/**/*")
+            self.assertIn("registry.example.com:5000/web@" + digest("d"), definitions)
+            self.assertNotRegex(definitions, "/web:|missing_digests")
+
+    def test_a_launcher_knows_which_builds_lack_their_digest(self):
+        self.write("cluster.herd", CLUSTER + "app shop { image = web, memory = 64MiB, cpus = 0.1 }\n")
+        table = "missing_digests=(\n  [shop]=web\n)"
+        signers = self.write("herd.signers", "")
+        self.fine("build")
+        self.assertIn(table, self.generated("marathon/launch.sh"))
+        signers.unlink()
+        self.fine("build")
+        self.assertNotIn(table, self.generated("marathon/launch.sh"))
+        self.record()
+        self.fine("build")
+        self.assertIn(table, self.generated("marathon/launch.sh"))
+
+    def test_plan_reports_each_change_of_a_build(self):
+        for fields in {"id": digest("a")}, {"digest": digest("d")}, {"digest": digest("e")}, {"id": digest("b")}:
+            for name in "cluster.herd", "herd.lock":
+                self.write("before/" + name, self.text(name))
+            self.record(**fields)
+            result = self.herdc("plan", "--from", "./before", "--exit-code")
+            self.assert_code(result, 1)
+            self.assertIn("image tool", result.out)  # no service runs it
+            self.assertIn(next(iter(fields.values()))[:15], result.out)
+
+
 class Stale(Builds):
     """Starts from the state after the IDs were recorded."""
 
@@ -197,7 +263,7 @@ class Refused(Builds):
     def test_nothing_was_built(self):
         result = self.herdc("lock", "--built")
         self.assert_code(result, 2)
-        self.assertIn("run images/build.sh first", result.err)
+        self.assertIn("run `herdc build --images`", result.err)
 
     def test_HERD7002_rows_by_hand(self):
         document = self.locked()
