@@ -226,8 +226,7 @@ class SecretSearch {
         : declaration_.kind == schema::BlockType::slaves
             ? "set `secrets = [NAME]` and the flag to \"file:///var/lib/herd/agent/secrets/NAME\""
             : "set `secrets = [NAME]`; the process can then read /run/secrets/NAME";
-    return fmt::format(
-        "declare `secret NAME {{ from_env = \"…\" }}` (or `vault`, `command` or `file`), and {}", use);
+    return fmt::format("declare `secret NAME {{}}`, run `herdc secret set NAME`, and {}", use);
   }
 
   const Declaration& declaration_;

@@ -5,7 +5,6 @@
 #include <map>
 
 #include "compiler/checks/alerts.h"
-#include "compiler/checks/generated_secrets.h"
 #include "compiler/checks/jobs.h"
 #include "compiler/checks/queries.h"
 #include "compiler/checks/subnets.h"
@@ -14,6 +13,7 @@
 #include "compiler/model/instances.h"
 #include "compiler/model/replicas.h"
 #include "compiler/model/schedulers.h"
+#include "compiler/model/stored_secrets.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/overlap.h"
@@ -477,11 +477,15 @@ void validate_secret(model::SecretView secret, DiagnosticSink& sink) {
   for (const auto& entry : secret->fields) {
     namespace field = schema::field::secret;
     if (entry.field == field::mount_as || entry.field == field::owner || entry.field == field::mode) continue;
+    if (entry.field == field::old_file || (entry.field == field::generate && !model::is_generated(secret))) {
+      continue;
+    }
     sources.push_back(fmt::format("`{}`", schema::info(entry.field).name));
   }
-  if (sources.empty()) {
-    sink.report(catalog::secret_form, secret->span, std::string_view("none"))
-        .with_hint("add `generate`, `from_env`, `vault`, `command` or `file`");
+  if (const auto generate = secret.generate();
+      generate && !generate.as<bool>().exists() && !generate.as_string()) {
+    sink.report(catalog::out_of_range, generate.span(), "generate", "`true` or `false`", "a number")
+        .with_hint("write `generate = true`; each value has 48 hexadecimal digits");
   } else if (sources.size() > 1) {
     sink.report(catalog::secret_form, secret->span, enumerate(sources)).with_hint("keep only one of them");
   } else if (const auto command = secret.command();
@@ -506,9 +510,9 @@ void validate_logins(const Model& model, DiagnosticSink& sink) {
                   fmt::format("\"{}\"", printable(name)));
     }
     if (const auto secret = topology::password_of(model, login);
-        secret.file() || secret.marathon() || secret.generate()) {
+        secret.file() || secret.marathon() || model::is_generated(secret)) {
       sink.report(catalog::out_of_range, login.password().span(), "password",
-                  "a secret with `from_env`, `vault` or `command`", fmt::format("`{}`", secret->path))
+                  "a secret without `generate`, `file` or `marathon`", fmt::format("`{}`", secret->path))
           .with_hint(
               "without a `login`, Docker uses the credentials that `docker login` has stored on each "
               "machine");
@@ -576,7 +580,6 @@ std::vector<DeclId> validate(const Model& model, DiagnosticSink& sink) {
   }
   for (const auto id : validate_networks(model, sink)) invalid.push_back(id);
   for (const auto secret : all<model::SecretView>(model)) validate_one(secret, validate_secret);
-  validate_generated_secrets(model, sink);
   return invalid;
 }
 

@@ -35,6 +35,7 @@ int run_reboot(const Options& options, Environment& environment);
 int run_reference(const Options& options, Environment& environment);
 int run_restart(const Options& options, Environment& environment);
 int run_rollback(const Options& options, Environment& environment);
+int run_secret(const Options& options, Environment& environment);
 int run_start(const Options& options, Environment& environment);
 int run_stop(const Options& options, Environment& environment);
 int run_status(const Options& options, Environment& environment);

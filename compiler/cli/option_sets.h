@@ -35,6 +35,7 @@ void add_status(CLI::App& app, Options& options);
 void add_alerts(CLI::App& app, Options& options);
 void add_logs(CLI::App& app, Options& options);
 void add_run(CLI::App& app, Options& options);
+void add_secret(CLI::App& app, Options& options);
 void add_up(CLI::App& app, Options& options);
 void add_down(CLI::App& app, Options& options);
 

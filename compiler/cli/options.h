@@ -90,6 +90,12 @@ struct ImportOptions {
   bool routes = false;  ///< --traefik-routes
 };
 
+/// The arguments of `herdc secret`.
+struct SecretOptions {
+  std::string action;
+  std::vector<std::string> names;
+};
+
 /// The options of `herdc up` and `herdc down`.
 struct LocalOptions {
   int port = 8080;
@@ -150,6 +156,7 @@ struct Options {
   LogOptions logs;
   RemoteOptions remote;
   LocalOptions local;
+  SecretOptions secret;
 };
 
 inline constexpr int exit_success = 0;

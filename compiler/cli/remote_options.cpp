@@ -23,10 +23,8 @@ CLI::Option* add_words(CLI::App& app, const char* name, const char* value, std::
   return app.add_option(name, words, help)->type_name(value)->allow_extra_args(false);
 }
 
-/// Adds the options of the commands that contact hosts.
-void add_remote(CLI::App& app, Options& options) {
+void add_connection(CLI::App& app, Options& options) {
   auto& remote = options.remote;
-  add_cluster(app, options);
   const auto group = app.option_defaults()->get_group();
   app.option_defaults()->group("Connection");
   add_ssh_options(app, options);
@@ -48,9 +46,15 @@ void add_remote(CLI::App& app, Options& options) {
   app.option_defaults()->group(group);
 }
 
+/// Adds the options of the commands that contact hosts.
+void add_remote(CLI::App& app, Options& options) {
+  add_cluster(app, options);
+  add_connection(app, options);
+}
+
 void add_secret_options(CLI::App& app, RemoteOptions& remote) {
   add_words(app, "--vault-password-file", "FILE", remote.vault_password_files,
-            "File with a password for Ansible Vault, or a program that prints it")
+            "File with the key of the secrets or a vault password, or a program that prints it")
       ->group("Secrets");
   app.add_flag_callback(
          "--ask-vault-password", [&remote] { remote.vault_password_files.emplace_back("prompt"); },
@@ -189,8 +193,9 @@ void add_rollout(CLI::App& app, Options& options) {
             "Deploy this service, job or app although it fails this check of `herdc plan`")
       ->check(has_form("[^=]+=HERD[0-9]{4}", "NAME=CODE, as in db=HERD7053"));
   add_secret_options(app, remote);
-  app.add_option("--secrets-directory", remote.secrets_directory,
-                 "Directory of vault files, in which secret commands run [default: that of FILE]")
+  app.add_option(
+         "--secrets-directory", remote.secrets_directory,
+         "Directory of the secrets file and vaults, in which secret commands run [default: that of FILE]")
       ->type_name("DIR")
       ->group("Secrets");
 }
@@ -375,6 +380,30 @@ void add_run(CLI::App& app, Options& options) {
   add_host_limit(app, options);
   add_dry_run(app, options);
   add_launch_options(app, options.remote);
+}
+
+void add_secret(CLI::App& app, Options& options) {
+  app.add_option("ACTION", options.secret.action, "What to do; see below")
+      ->check(one_of({"set", "generate", "get", "list", "import", "rekey"}))
+      ->required();
+  app.add_option("NAME", options.secret.names, "Secrets, by the names that `list` prints")->type_name("");
+  app.add_option("--project", options.file, "Entry file of the project")
+      ->capture_default_str()
+      ->type_name("FILE");
+  add_choices(app, options);
+  add_limits(app, options);
+  add_color(app, options);
+  add_secret_options(app, options.remote);
+  add_connection(app, options);
+  app.footer(
+      "Actions:\n"
+      "  set NAME            Encrypt the value on standard input\n"
+      "  generate [NAME...]  Create missing random values, unless a host has them\n"
+      "  get NAME            Print a value\n"
+      "  list                List the secrets, without values; needs no key\n"
+      "  import [NAME...]    Take over unencrypted files, or the named secrets\n"
+      "  rekey               Encrypt all values with a new key\n\n"
+      "Exit status:\n  0  success\n  2  invalid usage, or the action failed");
 }
 
 void add_up(CLI::App& app, Options& options) {

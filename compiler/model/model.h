@@ -214,6 +214,9 @@ struct Model {
   std::vector<HostId> retired_hosts;  ///< Those of `cluster`. A group that has no others is not in use.
   /// With the cluster's name, these two identify a deployment to its hosts. Each is empty if there is none.
   std::string environment, project_id;
+  /// The `VaultEnvelope::version` of each value in the secrets file, by name. No generated file may use it.
+  std::map<std::string, std::string> secret_versions;
+  std::string secret_key_id;  ///< The ID of that file's key; empty unless it has exactly one.
   ImagePins pins;
   std::map<std::string, Ordinals> ordinals;          ///< By name, for services that read `host.ordinal`.
   std::map<std::string, Ordinals> earlier_ordinals;  ///< `ordinals` before this compilation.

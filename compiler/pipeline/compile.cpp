@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "compiler/checks/rules.h"
+#include "compiler/checks/stored_secrets.h"
 #include "compiler/checks/validate.h"
 #include "compiler/frontend/lower/session.h"
 #include "compiler/frontend/syntax/dump.h"
@@ -216,6 +217,8 @@ void compile_into(Compilation& c, const Inputs& inputs, Phase last, DiagnosticSi
       });
     }
     emit(cluster, c.sources, inputs, sink);
+    with_instance_notes(cluster.model, sink,
+                        [&] { checks::read_stored_secrets(cluster.model, inputs.project, c.sources, sink); });
     ended("emit");
   }
 

@@ -7,6 +7,7 @@
 
 #include "compiler/backend/ansible/backend.h"
 #include "compiler/backend/api/engine.h"
+#include "compiler/backend/api/secret_state.h"
 #include "compiler/backend/chronos/backend.h"
 #include "compiler/backend/dhcp/backend.h"
 #include "compiler/backend/dns/backend.h"
@@ -134,6 +135,11 @@ State state(const Input& input, const TreeDiff& compared) {
   State resources;
   for (const auto& backend : all()) {
     if (backend.state != nullptr) backend.state(input, compared, resources);
+  }
+  const SecretVersions versions(input.model);
+  for (auto& resource : resources) {
+    const auto& types = kind_of(resource).declared_by;
+    if (!types.empty()) versions.add_scheduled(types.front(), resource);
   }
   return resources;
 }

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "compiler/remote/vault.h"
+#include "compiler/remote/secret_store.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/process.h"
 #include "compiler/support/platform/random.h"
@@ -15,13 +15,6 @@
 
 namespace herdc::remote {
 namespace {
-
-/// Removes the final newline of a single line. A file of several lines, such as an SSH key, is invalid
-/// without it.
-std::string without_line_end(std::string value) {
-  if (value.ends_with('\n') && std::ranges::count(value, '\n') == 1) value.pop_back();
-  return value;
-}
 
 Result<std::string> output_of(const std::vector<std::string>& words, const std::string& directory) {
   auto [status, output, errors] = platform::run({.words = words, .directory = directory});
@@ -32,45 +25,10 @@ Result<std::string> output_of(const std::vector<std::string>& words, const std::
   return without_line_end(std::move(output));
 }
 
-Result<std::vector<std::string>> vault_passwords(const SecretSettings& settings,
-                                                 const platform::Environment& environment) {
-  auto identities = settings.vault_password_files;
-  identities.push_back(environment.variable("ANSIBLE_VAULT_PASSWORD_FILE").value_or(""));
-  for (const auto& identity : split(environment.variable("ANSIBLE_VAULT_IDENTITY_LIST").value_or(""), ",")) {
-    identities.emplace_back(trim(identity));
-  }
-  std::erase(identities, "");
-
-  std::vector<std::string> passwords;
-  for (const auto& identity : identities) {
-    const bool has_label = identity.find('@') < identity.find('/');
-    auto path = has_label ? identity.substr(identity.find('@') + 1) : identity;
-    if (path.starts_with("~/")) path.replace(0, 1, environment.variable("HOME").value_or("~"));
-    std::vector<std::string> arguments;
-    if (std::filesystem::path(path).stem().string().ends_with("-client")) {  // Ansible's convention
-      arguments = {"--vault-id", has_label ? split(identity, "@").front() : "default"};
-    }
-    const auto password = read_password(path, "Vault", arguments);
-    if (!password) return password.failure();
-    passwords.emplace_back(trim(*password, " \t\r\n"));
-  }
-  return passwords;
-}
-
-/// Returns the value that replaces a generated file, of which the variable is a copy, or "". CI systems pass
-/// a secret that they do not have as an empty variable.
-std::string override_of(const backend::Deployment::Secret& source, const platform::Environment& environment) {
-  return without_line_end(environment.variable(source.variable).value_or(""));
-}
-
 Result<std::string> resolve(const backend::Deployment::Secret& source, const std::string& directory,
                             const std::vector<std::string>& passwords,
                             const platform::Environment& environment) {
   if (!source.command.empty()) return output_of(source.command, directory);
-  if (!source.generated_file.empty()) {
-    if (auto value = override_of(source, environment); !value.empty()) return value;
-    return output_of({"cat", "--", source.generated_file}, directory);
-  }
   if (!source.variable.empty()) {
     if (auto value = environment.variable(source.variable)) return std::move(*value);
     return Failure{fmt::format("the environment variable {} is not set", source.variable)};
@@ -82,17 +40,34 @@ Result<std::string> resolve(const backend::Deployment::Secret& source, const std
                : Failure{fmt::format("cannot read {}: {}", source.vault_file, value.failure().message)};
 }
 
+Result<Secrets> read_stored(const std::map<std::string, backend::Deployment::Secret>& sources,
+                            const SecretSettings& settings, Keyring& keyring) {
+  std::set<std::string> names;
+  for (const auto& [name, source] : sources) {
+    if (source.is_stored) names.insert(name);
+  }
+  if (names.empty()) return Secrets{};
+  const auto store = SecretStore::open(settings.directory, settings.environment, keyring);
+  if (!store) return store.failure();
+  return store->get(names);
+}
+
 }  // namespace
 
 Result<Secrets> resolve_secrets(const std::map<std::string, backend::Deployment::Secret>& sources,
                                 const SecretSettings& settings, const platform::Environment& environment) {
+  Keyring keyring(settings.vault_password_files, environment);
+  const auto stored = read_stored(sources, settings, keyring);
+  if (!stored) return stored;
+
   const bool has_vault =
       std::ranges::any_of(sources, [](const auto& entry) { return !entry.second.vault_file.empty(); });
-  const auto passwords = has_vault ? vault_passwords(settings, environment) : std::vector<std::string>{};
+  const auto passwords = has_vault ? keyring.passwords() : std::vector<std::string>{};
   if (!passwords) return passwords.failure();
   Secrets secrets;
   for (const auto& [name, source] : sources) {
-    auto value = resolve(source, settings.directory, *passwords, environment);
+    auto value = source.is_stored ? Result<std::string>(stored->at(name))
+                                  : resolve(source, settings.directory, *passwords, environment);
     if (!value || value->empty()) {
       return Failure{fmt::format("cannot resolve secret {}: {}", name,
                                  value ? "the value is empty" : value.failure().message)};
@@ -102,13 +77,9 @@ Result<Secrets> resolve_secrets(const std::map<std::string, backend::Deployment:
   return secrets;
 }
 
-bool lacks_generated_value(const backend::Deployment::Secret& source, const SecretSettings& settings,
-                           const platform::Environment& environment) {
-  if (source.generated_file.empty() || !override_of(source, environment).empty()) return false;
-  std::error_code ignored;
-  const auto file =
-      std::filesystem::symlink_status(join_path(settings.directory, source.generated_file), ignored);
-  return file.type() == std::filesystem::file_type::not_found;
+std::string without_line_end(std::string value) {
+  if (value.ends_with('\n') && std::ranges::count(value, '\n') == 1) value.pop_back();
+  return value;
 }
 
 std::string random_secret() {

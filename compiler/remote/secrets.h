@@ -10,6 +10,7 @@ struct SecretSettings {
   /// Each is "[LABEL@]FILE", as for Ansible's --vault-id. An executable file prints the password, and
   /// `prompt` asks for it. ANSIBLE_VAULT_PASSWORD_FILE and ANSIBLE_VAULT_IDENTITY_LIST add to these.
   std::vector<std::string> vault_password_files = {};
+  std::string environment = {};  ///< selects the secrets file in `directory`
 };
 
 /// The values of secrets by name.
@@ -20,9 +21,9 @@ using Secrets = std::map<std::string, std::string>;
 Result<Secrets> resolve_secrets(const std::map<std::string, backend::Deployment::Secret>& sources,
                                 const SecretSettings& settings, const platform::Environment& environment);
 
-/// Returns whether a secret with `generate` has neither its file nor a value in its variable.
-bool lacks_generated_value(const backend::Deployment::Secret& source, const SecretSettings& settings,
-                           const platform::Environment& environment);
+/// Removes the final newline of a single line. A file of several lines, such as an SSH key, is invalid
+/// without it.
+std::string without_line_end(std::string value);
 
 /// Returns a new value for a secret: 192 random bits as hexadecimal digits, which no format needs to escape.
 std::string random_secret();

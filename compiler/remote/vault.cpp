@@ -9,59 +9,53 @@
 #include <yaml-cpp/yaml.h>
 
 #include "compiler/support/base/hex.h"
-#include "compiler/support/base/text.h"
+#include "compiler/support/platform/random.h"
 
 namespace herdc::remote {
 namespace {
 
 constexpr unsigned pbkdf2_iterations = 10'000;
 
-struct Envelope {
-  std::string salt, signature, ciphertext;
-};
-
 const std::uint8_t* bytes_of(const std::string& text) {
   return reinterpret_cast<const std::uint8_t*>(text.data());
 }
 
-/// After the header line comes the hexadecimal form of three lines, which are hexadecimal themselves.
-std::optional<Envelope> parse_envelope(const std::string& text) {
-  auto digits = text.substr(text.find('\n') + 1);
-  std::erase_if(digits, [](char c) { return c == '\n' || c == '\r' || c == ' '; });
-  auto parts = split(from_hex(digits).value_or(""), "\n");
-  for (auto& part : parts) part = from_hex(part).value_or("");
-  if (parts.size() != 3 || parts[1].size() != SHA256_DIGEST_SIZE || parts[2].empty()) return std::nullopt;
-  return Envelope{parts[0], parts[1], parts[2]};
-}
+/// The key and the counter for AES and the key for the HMAC, which derive from a password and a salt.
+class VaultCipher {
+ public:
+  VaultCipher(const std::string& password, const std::string& salt) {
+    pbkdf2_hmac_sha256(password.size(), bytes_of(password), pbkdf2_iterations, salt.size(), bytes_of(salt),
+                       sizeof derived_, derived_);
+  }
 
-/// Returns std::nullopt if the password is wrong or the ciphertext was altered.
-std::optional<std::string> open_envelope(const Envelope& envelope, const std::string& password) {
-  const auto& [salt, signature, ciphertext] = envelope;
-  std::uint8_t derived[AES256_KEY_SIZE + SHA256_DIGEST_SIZE + AES_BLOCK_SIZE];
-  pbkdf2_hmac_sha256(password.size(), bytes_of(password), pbkdf2_iterations, salt.size(), bytes_of(salt),
-                     sizeof derived, derived);
-  auto *cipher_key = derived, *hmac_key = cipher_key + AES256_KEY_SIZE,
-       *counter = hmac_key + SHA256_DIGEST_SIZE;
+  std::string sign(const std::string& ciphertext) const {
+    hmac_sha256_ctx hmac;
+    std::uint8_t digest[SHA256_DIGEST_SIZE];
+    hmac_sha256_set_key(&hmac, SHA256_DIGEST_SIZE, derived_ + hmac_key_offset);
+    hmac_sha256_update(&hmac, ciphertext.size(), bytes_of(ciphertext));
+    hmac_sha256_digest(&hmac, sizeof digest, digest);
+    return {std::begin(digest), std::end(digest)};
+  }
 
-  hmac_sha256_ctx hmac;
-  std::uint8_t expected[SHA256_DIGEST_SIZE];
-  hmac_sha256_set_key(&hmac, SHA256_DIGEST_SIZE, hmac_key);
-  hmac_sha256_update(&hmac, ciphertext.size(), bytes_of(ciphertext));
-  hmac_sha256_digest(&hmac, sizeof expected, expected);
-  if (memeql_sec(expected, signature.data(), sizeof expected) == 0) return std::nullopt;
+  /// Encrypts or decrypts, which is the same in counter mode.
+  std::string apply(const std::string& input) const {
+    aes256_ctx cipher;
+    aes256_set_encrypt_key(&cipher, derived_);
+    std::vector<std::uint8_t> counter(derived_ + counter_offset, std::end(derived_));
+    std::vector<std::uint8_t> output(input.size());
+    ctr_crypt(&cipher, nettle_aes256.encrypt, AES_BLOCK_SIZE, counter.data(), output.size(), output.data(),
+              bytes_of(input));
+    return {output.begin(), output.end()};
+  }
 
-  aes256_ctx cipher;
-  aes256_set_encrypt_key(&cipher, cipher_key);
-  std::vector<std::uint8_t> plain(ciphertext.size());
-  ctr_crypt(&cipher, nettle_aes256.encrypt, AES_BLOCK_SIZE, counter, plain.size(), plain.data(),
-            bytes_of(ciphertext));
-  const std::size_t padding = plain.back();  // PKCS #7
-  if (padding > plain.size()) return std::nullopt;
-  return std::string(plain.begin(), plain.end() - padding);
-}
+ private:
+  static constexpr std::size_t hmac_key_offset = AES256_KEY_SIZE;
+  static constexpr std::size_t counter_offset = hmac_key_offset + SHA256_DIGEST_SIZE;
+  std::uint8_t derived_[counter_offset + AES_BLOCK_SIZE];
+};
 
 Result<std::string> decrypt(const std::string& text, const std::vector<std::string>& passwords) {
-  const auto envelope = parse_envelope(text);
+  const auto envelope = model::VaultEnvelope::parse(text);
   if (!envelope) return Failure{"it is not a valid vault"};
   for (const auto& password : passwords) {
     if (auto plain = open_envelope(*envelope, password)) return std::move(*plain);
@@ -71,6 +65,29 @@ Result<std::string> decrypt(const std::string& text, const std::vector<std::stri
 }
 
 }  // namespace
+
+model::VaultEnvelope seal_envelope(std::string value, const VaultKey& key, const std::string& salt) {
+  const std::size_t padding = AES_BLOCK_SIZE - value.size() % AES_BLOCK_SIZE;  // PKCS #7
+  value.append(padding, static_cast<char>(padding));
+  const VaultCipher cipher(key.password, salt);
+  const auto ciphertext = cipher.apply(value);
+  return {key.id, salt, cipher.sign(ciphertext), ciphertext};
+}
+
+std::string random_salt() {
+  constexpr std::size_t salt_bytes = 32;
+  return from_hex(platform::random_hex(2 * salt_bytes)).value();
+}
+
+std::optional<std::string> open_envelope(const model::VaultEnvelope& envelope, const std::string& password) {
+  const VaultCipher cipher(password, envelope.salt);
+  const auto expected = cipher.sign(envelope.ciphertext);
+  if (memeql_sec(expected.data(), envelope.signature.data(), expected.size()) == 0) return std::nullopt;
+  const auto padded = cipher.apply(envelope.ciphertext);
+  const std::size_t padding = static_cast<unsigned char>(padded.back());
+  if (padding > padded.size()) return std::nullopt;
+  return padded.substr(0, padded.size() - padding);
+}
 
 Result<std::string> read_vault(const std::string& contents, const std::optional<std::string>& key,
                                const std::vector<std::string>& passwords) try {

@@ -4,9 +4,22 @@
 #include <string>
 #include <vector>
 
+#include "compiler/model/secrets_file.h"
 #include "compiler/support/base/result.h"
 
 namespace herdc::remote {
+
+/// The key of a secrets file. To Ansible, these are a vault ID and its password.
+struct VaultKey {
+  std::string id, password;
+};
+
+/// Encrypts `value`. No other value may be encrypted with the same key and salt.
+model::VaultEnvelope seal_envelope(std::string value, const VaultKey& key, const std::string& salt);
+std::string random_salt();
+
+/// Decrypts a value. Returns std::nullopt if the password is wrong or the ciphertext was altered.
+std::optional<std::string> open_envelope(const model::VaultEnvelope& envelope, const std::string& password);
 
 /// Reads a secret from the contents of an Ansible Vault file, trying each password.
 ///

@@ -167,10 +167,7 @@ void check_source(const Draft& draft) {
 void check_census(const Draft& draft) {
   for (const auto& block : draft.blocks) {
     for (const auto& field : block.fields) {
-      const auto is_new_file = [&](const auto& file) {
-        return field.value == Expression(importer::List{"cat", file.first}) ||
-               field.value == Expression(file.first);
-      };
+      const auto is_new_file = [&](const auto& file) { return field.value == Expression(file.first); };
       HERDC_ASSERT(
           (block.kind != "secret" && block.kind != "image") || std::ranges::any_of(block.files, is_new_file),
           "a secret or an image must read only a file that the import writes");
@@ -183,15 +180,11 @@ void check_census(const Draft& draft) {
   }
 }
 
-/// Checks that each secret command only prints a file of the project.
 void check_secret_commands(const Draft& draft) {
   for (const auto& block : draft.blocks) {
-    if (block.kind != "secret" || !block.fields.front().is("command")) continue;
-    const auto& words = std::get<importer::List>(block.fields.front().value.data);
-    HERDC_ASSERT(words.size() == 2 && words.front() == Expression("cat"), "the command must be `cat FILE`");
-    const auto& path = std::get<std::string>(words.back().data);
-    HERDC_ASSERT(!path.starts_with('/') && !path.starts_with('-') && levels_up(path) == 0,
-                 "the file must be in the project");
+    for (const auto& field : block.fields) {
+      HERDC_ASSERT(block.kind != "secret" || !field.is("command"), "a secret must run no command");
+    }
   }
 }
 

@@ -14,7 +14,6 @@ inline constexpr std::array honoured_fields = {
     schema::field::secret::from_env,
     schema::field::secret::vault,
     schema::field::secret::command,
-    schema::field::secret::generate,
 };
 
 inline constexpr backend::Backend backend = {

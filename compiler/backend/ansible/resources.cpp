@@ -4,6 +4,7 @@
 
 #include "compiler/backend/ansible/documents.h"
 #include "compiler/backend/api/deployment.h"
+#include "compiler/model/secrets_file.h"
 #include "compiler/model/topology/encryption.h"
 
 namespace herdc::ansible {
@@ -148,6 +149,9 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   auto root = Document::object(span);
   root.put("name", Document::string(deployment.name, span));
   root.put("identity", Document::string(deployment.identity, span));
+  if (std::ranges::any_of(deployment.secrets, [](const auto& entry) { return entry.second.is_stored; })) {
+    root.put("secrets_file", Document::string(model::secrets_file_name(model.environment), span));
+  }
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
   for (const auto& declaration : model.declarations) {

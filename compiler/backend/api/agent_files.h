@@ -32,7 +32,7 @@ inline std::vector<PrivateEntry> private_entries(const model::Model& model, mode
     if (secret.marathon()) {
       sink.report(catalog::secret_of_marathon, use, secret->path)
           .with_note(secret->span, "the secret is declared here")
-          .with_hint("agents need a secret with `from_env`, `vault`, `command` or `file`");
+          .with_hint("agents need a secret without `marathon`");
     }
   };
   const model::SlavesView pool(model[id]);

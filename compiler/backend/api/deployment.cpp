@@ -9,6 +9,7 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/start_order.h"
+#include "compiler/model/stored_secrets.h"
 #include "compiler/model/topology/alerts.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/encryption.h"
@@ -539,11 +540,8 @@ Deployment::Image describe_image(const std::string& name, const image::Context& 
 
 std::optional<Deployment::Secret> source_of(model::SecretView secret) {
   Deployment::Secret source;
-  if (const auto file = secret.generate()) {
-    source.generated_file = *file;
-    source.variable = "HERD_SECRET_" + to_upper(secret->name);
-    std::ranges::replace_if(source.variable, [](char c) { return !is_upper(c) && !is_digit(c); }, '_');
-  }
+  source.is_stored = model::is_stored(secret);
+  if (source.is_stored) return source;
   if (const auto variable = secret.from_env()) source.variable = *variable;
   for (const auto word : secret.command()) source.command.push_back(*word);
   if (const auto vault = secret.vault()) source.vault_file = vault.file()->path;

@@ -152,14 +152,14 @@ struct Deployment {
     std::vector<Span> origins = {};
   };
 
-  /// The source of a secret on the deploying machine. One of the first three members is set. With
-  /// `generated_file`, that is `variable`, which takes precedence if it has a value.
+  /// The source of a secret on the deploying machine. Either it `is_stored`, or one of the first three
+  /// members is set.
   struct Secret {
     std::string variable;
     std::vector<std::string> command;
     std::string vault_file;  ///< relative to the project
     std::optional<std::string> vault_key;
-    std::string generated_file = {};  ///< relative to the project
+    bool is_stored = false;  ///< it is in the secrets file of the environment
   };
 
   /// The way in which commands set silences and send messages. See docs/reference/alerts.md.

@@ -8,6 +8,7 @@
 
 #include "compiler/backend/docker/container_builder.h"
 #include "compiler/model/secret_strings.h"
+#include "compiler/model/stored_secrets.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 
@@ -27,7 +28,7 @@ bool check_available(const ContainerBuilder& builder, SecretView secret, Span us
   builder.sink()
       .report(catalog::secret_of_marathon, use, secret->path)
       .with_note(secret->span, "the secret is declared here")
-      .with_hint("services and proxies need a secret with `from_env`, `vault`, `command` or `file`");
+      .with_hint("services and proxies need a secret without `marathon`");
   return false;
 }
 
@@ -38,7 +39,7 @@ Secret describe(ContainerBuilder& builder, SecretView secret, Span use) {
     return Secret{secret->name, ShellWord::literal(""), source, std::move(origins)};
   };
   if (const auto variable = secret.from_env()) return delivered("from_env " + *variable, {variable.span()});
-  if (const auto file = secret.generate()) return delivered("generate " + *file, {file.span()});
+  if (model::is_stored(secret)) return delivered("secrets file", {secret->span});
   if (const auto command = secret.command()) {
     return delivered("command " + join(command.to_vector(), " "), {command.span()});
   }

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "compiler/backend/api/deployment.h"
+#include "compiler/backend/api/secret_state.h"
 #include "compiler/backend/docker/backend.h"
 #include "compiler/backend/docker/container.h"
 #include "compiler/backend/docker/encryption.h"
@@ -169,18 +170,39 @@ std::string source_of(const Secret& secret) {
   return text;
 }
 
+Effect effect_of_secret_file(const Secret& secret) {
+  return secret.is_reloaded ? Effect::reload : Effect::restart;
+}
+
+Effect effect_of_secret_parts(const Container& container) {
+  const bool is_in_definition = !container.assembled_env.empty() || !container.assembled_args.empty();
+  return is_in_definition ? Effect::replace : effect_of_files(container);
+}
+
+/// Adds the versions of the stored secrets to `resources`, which has one element for each row.
+void add_secret_versions(const Container& container, const backend::SecretVersions& versions,
+                         std::span<Resource> resources) {
+  for (std::size_t row = 0; row < resources.size(); ++row) {
+    auto& resource = resources[row];
+    const auto add = [&](const Secret& secret, Effect effect) {
+      // A job does not run because of a new value.
+      versions.add(secret.name, resource.kind == "job" ? Effect::update_in_place : effect, resource);
+    };
+    for (const auto& secret : container.secrets) add(secret, effect_of_secret_file(secret));
+    for (const auto& secret : container.secret_parts) add(secret, effect_of_secret_parts(container));
+    for (const auto& variable : container.secret_variables) add(variable.secrets[row], Effect::replace);
+  }
+}
+
 /// The value of a secret is unknown until it is deployed, so a new source counts as a new value.
 void add_secrets(const Container& container, const Row& row, std::vector<Property>& properties) {
   for (const auto& secret : container.secrets) {
-    const auto effect = secret.is_reloaded ? Effect::reload : Effect::restart;
-    properties.push_back(
-        backend::property("secret " + secret.name, source_of(secret), effect, secret.origins));
+    properties.push_back(backend::property("secret " + secret.name, source_of(secret),
+                                           effect_of_secret_file(secret), secret.origins));
   }
-  const bool is_in_definition = !container.assembled_env.empty() || !container.assembled_args.empty();
   for (const auto& secret : container.secret_parts) {
     properties.push_back(backend::property("secret " + secret.name + " in a string", source_of(secret),
-                                           is_in_definition ? Effect::replace : effect_of_files(container),
-                                           secret.origins));
+                                           effect_of_secret_parts(container), secret.origins));
   }
   for (const auto& variable : container.secret_variables) {
     const auto& secret = variable.secrets[static_cast<std::size_t>(&row - container.rows.data())];
@@ -531,6 +553,7 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
   DiagnosticSink ignored;  // `emit` has already reported these.
   const auto cluster = cluster_clients(model);
   const auto matrix = enforced_access(model);
+  const backend::SecretVersions secret_versions(model);
   const bool has_other_access = std::ranges::any_of(
       groups(model), [&](auto group) { return compared.differs(isolation_path(model[group].name)); });
   for (const auto id : model.of_kind(schema::BlockType::service)) {
@@ -541,6 +564,7 @@ void state(const backend::Input& input, const backend::TreeDiff& compared, backe
     if (const auto job = model::job_of(model, model[id])) {
       state.back() = job_resource(std::move(state.back()), job, input.images);
     }
+    add_secret_versions(container, secret_versions, std::span(state).last(container.rows.size()));
     add_members(container, state);
   }
   const auto registry = registry_of(model);

@@ -122,7 +122,7 @@ constexpr auto support = std::to_array<backend::FieldSupport>({
     {field::volume::max_size, unsupported, "remove the field"},
     {field::volume::external, unsupported,
      "use a volume with a `size`, or mount an existing claim in `kubernetes`"},
-    {field::secret::marathon, unsupported, "use a secret with `from_env`, `vault`, `command` or `file`"},
+    {field::secret::marathon, unsupported, "use a secret without `marathon`"},
     {field::tmpfs::exec, approximate, "programs in the directory can always be executed"},
     {field::config::validate, unsupported, "validate the files in the job itself"},
     {field::config::reload, unsupported, "remove the field"},

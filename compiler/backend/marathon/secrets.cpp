@@ -35,7 +35,7 @@ void mount_secrets(AppBuilder& builder) {
       builder.sink()
           .report(catalog::marathon_secret_as_file, reference.span(), secret->path)
           .with_note(secret->span, "the secret is declared here")
-          .with_hint("use a secret with `from_env`, `vault`, `command` or `file`");
+          .with_hint("use a secret without `marathon`");
     }
   }
   if (secrets.empty() || !builder.app().image()) return;

@@ -81,7 +81,7 @@ class MarathonSupportCheck {
       return require_feature("secrets", "Marathon's secret store", secrets->span);
     }
     report(secrets->span, "Marathon's secret store", "has no plugin that provides one",
-           "declare the secret with `from_env`, `vault` or `command`, so that `herdc deploy` delivers it");
+           "remove the source of the secret and run `herdc secret set`, so that `herdc deploy` delivers it");
   }
 
   /// Source: Marathon 1.11, `AppDefinition.validWithRoleEnforcement` and `OfferOperationFactory`.

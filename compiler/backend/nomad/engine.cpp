@@ -140,7 +140,7 @@ constexpr FieldSupport support[] = {
     {field::config::validate, unsupported, "validate the files in the job itself"},
     {field::config::reload, unsupported, "remove the field"},
     {field::config::reloaded_secrets, unsupported, "remove the field"},
-    {field::secret::marathon, unsupported, "use a secret with `from_env`, `vault`, `command` or `file`"},
+    {field::secret::marathon, unsupported, "use a secret without `marathon`"},
     {field::external_volume::size, unsupported, "pass the size in `options`"},
     {field::external_volume::shared, approximate, "is not enforced"},
 };

@@ -8,7 +8,6 @@
 #include "compiler/cli/restoration.h"
 #include "compiler/deploy/checkout/builds.h"
 #include "compiler/deploy/checkout/deploy_checkout.h"
-#include "compiler/deploy/checkout/generated_secrets.h"
 #include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
@@ -69,16 +68,6 @@ deploy::Words ssh_identities(const Options& options, const Environment& environm
   return files;
 }
 
-/// Returns why this run must not hold the only copy of a new secret, or "".
-std::string_view reason_against_generation(const Options& options, const Environment& environment) {
-  if (options.locked) return "`--locked` writes no file";
-  // Some CI systems give a job a terminal.
-  const bool is_unattended = !platform::input_is_terminal() || environment.variable("CI").has_value();
-  return is_unattended && !options.dry_run
-             ? "there is no terminal, and a CI runner would discard the only copy"
-             : "";
-}
-
 /// Passes the options to the parts of a deployment, and chooses the exit status. A method that returns false
 /// has printed an error.
 class DeployCommand {
@@ -109,10 +98,7 @@ class DeployCommand {
     const bool may_build = !checkout_.outdated_images().empty() || checkout_.settings().signers.has_value();
     if (may_build) sources.merge(logins_.password_sources());
     // This precedes the build, which may take minutes.
-    const auto missing = deploy::take_missing_secrets(sources, checkout_.settings().secrets, environment_);
-    if (!may_generate(missing) || !reach_hosts(sources) || !generate_secrets(missing)) {
-      return stop(exit_findings);
-    }
+    if (!reach_hosts(sources)) return stop(exit_findings);
     if (!provide_files_and_images()) return stop(exit_fatal);
 
     const int status = roll_out(entry);
@@ -188,35 +174,6 @@ class DeployCommand {
                          deploy::presumably_lost_hosts(remote_.scope().cluster.intent));
     if (identities) identities_ = std::move(*identities);
     return identities.has_value();
-  }
-
-  bool may_generate(const deploy::SecretSources& missing) {
-    const auto reason = reason_against_generation(options_, environment_);
-    return missing.empty() || reason.empty() || check(deploy::refuse_generation(missing, reason));
-  }
-
-  bool generate_secrets(const deploy::SecretSources& missing) {
-    if (missing.empty()) return true;
-    if (!check(deploy::require_new_secrets(missing, remote_.hosts()))) return false;
-    if (options_.dry_run) {
-      for (const auto& [name, source] : missing) {
-        remote_.emit(Event::output("would generate " + source.generated_file));
-        secrets_[name] = remote::random_secret();
-      }
-      return true;
-    }
-
-    const auto& settings = checkout_.settings().secrets;
-    for (const auto& [name, source] : missing) {
-      if (!remote::lacks_generated_value(source, settings, environment_)) continue;  // two share the file
-      if (!check(deploy::generate_secret(source, settings, environment_))) return false;
-      remote_.emit(Event::finding(fmt::format(
-          "note: generated {}; git ignores it, so keep a copy on another machine", source.generated_file)));
-    }
-    auto values = remote::resolve_secrets(missing, settings, environment_);
-    if (!values) return fail(values.failure().message);
-    secrets_.merge(*values);
-    return checkout_.compile() && checkout_.find_outdated_images();  // a build context may have the new files
   }
 
   bool find_earlier_builds(const Restoration& restoration) {

@@ -9,7 +9,7 @@
 #include "compiler/cli/project.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/model/validation/declared_names.h"
-#include "compiler/support/base/git_names.h"
+#include "compiler/remote/secret_store.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
 #include "compiler/support/platform/process.h"
@@ -28,8 +28,6 @@ namespace {
 /// The names of the template's own declarations, which the cluster cannot have.
 constexpr auto starter_names = std::to_array<std::string_view>(
     {"servers", "app", "db", "web", "edge", "migrate", "db-data", "db-password", "backups", "backup-key"});
-
-constexpr std::string_view password_file = "secrets/db-password", backup_key_file = "secrets/backup-key";
 
 /// Derives the cluster's name from the name of its directory.
 importer::Name starter_cluster_name(const std::string& directory) {
@@ -102,10 +100,7 @@ void show_first_steps(const Options& options, const std::vector<tools::NewHost>&
   for (const auto& host : hosts) names.push_back(fmt::format("{} ({})", host.name, host.address));
   environment.out << fmt::format("\nThe project runs a web app, PostgreSQL and a proxy on {}{}.\n",
                                  is_local ? "this machine, " : "", enumerate(names));
-  environment.out << fmt::format(
-      "The backups stay on the database's host, so they do not survive its loss. They are encrypted: keep a\n"
-      "copy of {} on another machine.\n",
-      backup_key_file);
+  environment.out << "The backups stay on the database's host, so they do not survive its loss.\n";
   const auto need = [&](const std::string& program, const std::string& package) {
     if (!platform::is_installed(program, environment.variable("PATH").value_or(""))) {
       missing.push_back(package);
@@ -136,16 +131,20 @@ int run_init(const Options& options, Environment& environment) {
   if (!hosts) return report_fatal(hosts.failure().message, environment);
   std::map<std::string, std::string> files{
       {default_entry, starter_source(options, *hosts)},
-      {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id(starter_lock()))},
-      {std::string(password_file), remote::random_secret() + "\n"},
-      {std::string(backup_key_file), remote::random_secret() + "\n"},
-      {"secrets/.gitignore", ignore_everything_else}};
+      {std::string(pipeline::lock_file), sema::write_lock(pin::with_project_id(starter_lock()))}};
   for (const auto& file : embedded::starter_app) files.emplace(file.path, file.bytes);
-  if (const auto written = tools::write_new_files(files, options.directory, "secrets", environment);
-      !written) {
+  if (const auto checked = tools::check_new_files(files, options.directory); !checked) {
+    return report_fatal(checked.failure().message, environment);
+  }
+  const remote::Secrets secrets{{"db-password", remote::random_secret()},
+                                {"backup-key", remote::random_secret()}};
+  const auto key_notice = remote::create_secret_store(options.directory, secrets, environment);
+  if (!key_notice) return report_fatal(key_notice.failure().message, environment);
+  if (const auto written = tools::write_new_files(files, options.directory, environment); !written) {
     return report_fatal(written.failure().message, environment);
   }
   write_hooks(options.directory, environment);
+  environment.out << *key_notice;
   show_first_steps(options, *hosts, environment);
   if (options.ci.empty()) return exit_success;
   environment.out << "\n";

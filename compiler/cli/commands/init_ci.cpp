@@ -7,6 +7,7 @@
 #include "compiler/cli/commands.h"
 #include "compiler/cli/remote.h"
 #include "compiler/formats/artifact/shell_words.h"
+#include "compiler/remote/keyring.h"
 #include "compiler/remote/ssh_export.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
@@ -77,7 +78,7 @@ class CiSetup {
         {"ci/deploy.sh", deploy_script()},
         {"ci/ssh_config", std::string(ssh_config_header) + ssh.config},
         {"ci/known_hosts", ssh.known_hosts}};
-    auto status = tools::write_new_files(files, project_.root, "secrets", environment_);
+    auto status = tools::write_new_files(files, project_.root, environment_);
     if (status) status = write_signers(*signers, *public_key);
     if (status) status = drop_builds_of_checkout();
     if (status) show_next_steps(ssh.unknown);
@@ -122,7 +123,7 @@ class CiSetup {
 
   /// Returns the names of the variables that the deployment needs from the secret store of the CI system.
   deploy::Names secret_variables() const {
-    deploy::Names names = {"HERD_SSH_KEY"};
+    deploy::Names names = {"HERD_SSH_KEY", remote::key_variable};
     for (const auto& [name, source] : cluster_.secrets) {
       if (!source.variable.empty()) names.insert(source.variable);
       if (!source.vault_file.empty()) names.insert("HERD_VAULT_PASSWORD");
@@ -178,6 +179,13 @@ class CiSetup {
     return tools::write_lock_file(project_, lock);
   }
 
+  std::string describe_vault_key() const {
+    const auto& id = compilation_.clusters.front().model.secret_key_id;
+    if (!id.empty()) return "the contents of " + remote::Keyring({}, environment_).path_of(id);
+    return fmt::format("the key of {}, once it has values",
+                       model::secrets_file_name(options_.choices.environment));
+  }
+
   void show_next_steps(const std::vector<std::string>& unknown_hosts) const {
     const auto say = [&](const std::string& line) { environment_.out << printable(line) << "\n"; };
     say("");
@@ -201,10 +209,9 @@ class CiSetup {
         "next: restrict the environment `production` to the default branch, and give it these {}:",
         is_github() ? "secrets" : "protected variables"));
     say(fmt::format("  HERD_SSH_KEY: the contents of {}, which you can then delete", key_file_));
+    say(fmt::format("  {}: {}", remote::key_variable, describe_vault_key()));
     for (const auto& [name, source] : cluster_.secrets) {
-      if (!source.generated_file.empty()) {
-        say(fmt::format("  {}: the contents of {}", source.variable, source.generated_file));
-      } else if (!source.variable.empty()) {
+      if (!source.variable.empty()) {
         say(fmt::format("  {}: the secret {}", source.variable, name));
       } else if (!source.command.empty()) {
         say(fmt::format("  whatever `{}` needs on the runner to print the secret {}",

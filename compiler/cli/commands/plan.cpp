@@ -92,11 +92,14 @@ std::string show(const diff::Preview& plan, const std::string& format) {
   return format == "markdown" ? diff::markdown(plan) : diff::text(plan);
 }
 
-/// Returns the diagnostics of the comparison, which have the highest codes, without those of the compilation.
+/// Returns the diagnostics of the comparison, which have the highest codes, and the missing values of
+/// secrets, without the other diagnostics of the compilation.
 std::vector<diagnostics::Diagnostic> plan_diagnostics(const CompiledProject& run) {
   auto list = pipeline::present(run.sink, run.compilation);
-  std::erase_if(list,
-                [](const auto& found) { return found.code.number < catalog::member_id_changed.code.number; });
+  std::erase_if(list, [](const auto& found) {
+    return found.code.number < catalog::member_id_changed.code.number &&
+           found.code.number != catalog::missing_secret_values.code.number;
+  });
   return list;
 }
 
@@ -169,6 +172,7 @@ int run_plan(const Options& options, Environment& environment) {
     return report_fatal("cannot compare: the sources of --from " + options.from + " do not compile",
                         environment);
   }
+  before.run->sink.take_since(0);  // the warnings about the baseline are no longer of interest
   for (const auto& status :
        {hash_contexts(*baseline, *before.run, true), hash_contexts(*project, *now.run, false)}) {
     if (!status) return report_fatal(status.failure().message, environment);

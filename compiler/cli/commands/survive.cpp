@@ -5,6 +5,7 @@
 #include <ostream>
 #include <set>
 
+#include "compiler/checks/recovery.h"
 #include "compiler/checks/survival.h"
 #include "compiler/cli/commands.h"
 #include "compiler/cli/project.h"
@@ -31,13 +32,17 @@ json::Value object(const Loss& loss) {
 }
 
 json::Value object(const std::string& cluster, const std::vector<Loss>& losses,
-                   const std::vector<checks::Risk>& risks) {
-  json::Value::Array list, apps;
+                   const std::vector<checks::Risk>& risks,
+                   const std::vector<checks::Unrecoverable>& unrecoverable) {
+  json::Value::Array list, apps, items;
   for (const auto& loss : losses) list.push_back(object(loss));
   for (const auto& [app, reason] : risks) {
     apps.push_back(json::Value::Object{{"app", app}, {"reason", reason}});
   }
-  return json::Value::Object{{"name", cluster}, {"losses", list}, {"risks", apps}};
+  for (const auto& [kind, name, reason] : unrecoverable) {
+    items.push_back(json::Value::Object{{"kind", kind}, {"name", name}, {"reason", reason}});
+  }
+  return json::Value::Object{{"name", cluster}, {"losses", list}, {"risks", apps}, {"unrecoverable", items}};
 }
 
 /// A table row: failures of the same size that have the same effect.
@@ -132,7 +137,17 @@ std::string table_of(const std::vector<Loss>& losses, std::size_t most) {
   return table + "Larger combinations with no additional effect are omitted.\n";
 }
 
-int show_table(const CompiledProject& run, std::size_t most, Environment& environment) {
+std::string list_unrecoverable(const std::vector<checks::Unrecoverable>& items) {
+  std::string text =
+      items.empty() ? "" : "\nGit, the key of the secrets and the backups would not bring these back:\n";
+  for (const auto& [kind, name, reason] : items) {
+    text += printable(fmt::format("  {} {}: {}", kind, name, reason)) + "\n";
+  }
+  return text;
+}
+
+int show_table(const Project& project, const CompiledProject& run, std::size_t most,
+               Environment& environment) {
   std::string text;
   for (const auto& cluster : run.compilation.clusters) {
     const auto losses = checks::find_losses(cluster.model, most);
@@ -143,17 +158,20 @@ int show_table(const CompiledProject& run, std::size_t most, Environment& enviro
     if (!losses->empty() || risks.empty()) text += table_of(*losses, most) + (risks.empty() ? "" : "\n");
     if (!risks.empty()) text += "These apps stop if the one host that their scheduler has chosen fails:\n";
     for (const auto& [app, reason] : risks) text += fmt::format("  {}: {}\n", app, reason);
+    text += list_unrecoverable(checks::find_unrecoverable(cluster.model, *project.files));
   }
   environment.out << text;
   return exit_success;
 }
 
-int show_json(const CompiledProject& run, std::size_t most, Environment& environment) {
+int show_json(const Project& project, const CompiledProject& run, std::size_t most,
+              Environment& environment) {
   json::Value::Array clusters;
   for (const auto& cluster : run.compilation.clusters) {
     const auto losses = checks::find_losses(cluster.model, most);
     if (!losses) return report_fatal(losses.failure().message, environment);
-    clusters.push_back(object(cluster.tree.name, *losses, checks::find_risks(cluster.model)));
+    clusters.push_back(object(cluster.tree.name, *losses, checks::find_risks(cluster.model),
+                              checks::find_unrecoverable(cluster.model, *project.files)));
   }
   environment.out << json::write(json::Value::Object{
       {"version", 1}, {"up_to", static_cast<std::int64_t>(most)}, {"clusters", clusters}});
@@ -172,7 +190,7 @@ int run_survive(const Options& options, Environment& environment) {
   const auto run = compile_project(*project, options, environment);
   if (run->sink.has_errors()) return show_diagnostics(*run, options, environment);
   const auto show = options.format == "json" ? show_json : show_table;
-  return show(*run, static_cast<std::size_t>(options.survive), environment);
+  return show(*project, *run, static_cast<std::size_t>(options.survive), environment);
 }
 
 }  // namespace herdc::cli

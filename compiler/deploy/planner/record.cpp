@@ -7,6 +7,7 @@
 
 #include "compiler/diff/preview.h"
 #include "compiler/formats/dockerfile/git_ignore.h"
+#include "compiler/model/secrets_file.h"
 #include "compiler/model/views.h"
 #include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/hash.h"
@@ -257,6 +258,8 @@ Result<std::string> SourceCollector::read(const std::string& path, std::uint64_t
 Snapshot SourceCollector::snapshot(const model::Model& model, const std::string& entry,
                                    const sema::BuildConfig& choices) const {
   Snapshot snapshot{{entry, model[model.cluster].name, choices, seen_.files, seen_.executables}, unread_};
+  // A host receives only its own secrets, and a rollback must not bring back earlier values.
+  snapshot.sources.files.erase(model::secrets_file_name(model.environment));
   for (const auto& declaration : model.declarations) {  // also those of other clusters
     if (const auto vault = model::as<model::SecretView>(declaration).vault()) {
       snapshot.sources.files[vault.file()->path] = vault_placeholder;

@@ -11,6 +11,7 @@
 #include "compiler/formats/dockerfile/root_files.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/frontend/load/paths.h"
+#include "compiler/model/secrets_file.h"
 #include "compiler/support/base/git_names.h"
 
 namespace herdc::sema {
@@ -161,8 +162,8 @@ Result<SourceContext> scan_context(const FileSystem& files, const std::string& d
     };
     const auto name = base_name(path);
     // The manifest identifies a generated directory wherever `--output` has put it.
-    return name == "herd.lock" || name == ".git" || name.find(".herd-volume") != name.npos ||
-           kind == FileKind::other || path == "generated" ||
+    return name == "herd.lock" || model::is_secrets_file_name(name) || name == ".git" ||
+           name.find(".herd-volume") != name.npos || kind == FileKind::other || path == "generated" ||
            (name == "generated" && is_file(join_path(parent_path(path), "herd.lock"))) ||
            (kind == FileKind::directory && is_file(path + "/herd.manifest.json"));
   });

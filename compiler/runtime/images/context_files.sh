@@ -88,6 +88,7 @@ apply_ignore_rules() {
 is_always_excluded() {
   local path=$1 type=$2
   [[ $path == */.git || $path == */herd.lock || ${path##*/} == *.herd-volume* || $type != [fdl] ]] ||
+    [[ ${path##*/} == herd.secrets.* && $path == *.yml ]] ||
     [[ $context == . && $path == ./generated ]] ||
     [[ $path == */generated && -f ${path%/*}/herd.lock && ! -L ${path%/*}/herd.lock ]] ||
     [[ $type == d && -f $path/herd.manifest.json && ! -L $path/herd.manifest.json ]]

@@ -6,9 +6,6 @@
 
 namespace herdc {
 
-/// The `.gitignore` of a directory of secrets. It does not ignore itself, so that it protects each clone too.
-inline constexpr char ignore_everything_else[] = "*\n!.gitignore\n";
-
 /// Returns whether git interprets a file or directory with this name, so that a copy in the generated
 /// directory would change what git commits or checks out. Case is ignored, as on macOS and Windows.
 /// Source: gitrepository-layout(5), gitignore(5), gitattributes(5), gitmodules(5).

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -233,6 +234,11 @@ Status Directory::remove_all(const std::string& name) const {
     if (const auto status = directory->remove_all(below); !status) return status;
   }
   return remove_directory(name);
+}
+
+Status Directory::lock() const {
+  if (uninterrupted([&] { return ::flock(fd(), LOCK_EX); }) == 0) return success();
+  return system_failure("lock the directory", display_path());
 }
 
 Status Directory::sync() const {

@@ -80,6 +80,9 @@ class Directory {
   Status remove_directory(const std::string& name) const;  ///< must be empty
   Status remove_all(const std::string& name) const;        ///< like `rm -r`
 
+  /// Waits for an exclusive flock(2), which ends when the directory is closed.
+  Status lock() const;
+
   Status sync() const;              ///< fsync(2)
   Status sync_file_system() const;  ///< at least everything below this directory
 

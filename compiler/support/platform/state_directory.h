@@ -8,6 +8,9 @@ namespace herdc::platform {
 /// user has no home directory. Source: the XDG Base Directory Specification, `XDG_STATE_HOME`.
 Result<std::string> state_directory(const Environment& environment);
 
+/// Does the same for the user's configuration (`XDG_CONFIG_HOME`).
+Result<std::string> config_directory(const Environment& environment);
+
 /// Returns the directory for data that can be deleted at any time (`XDG_CACHE_HOME`), or "" if there is none.
 std::string cache_directory(const Environment& environment);
 

@@ -257,6 +257,10 @@ std::string prompt(std::string_view question, bool is_secret) {
   return last == '\n' ? answer : "";
 }
 
+void discard_terminal_input() {
+  ::tcflush(STDIN_FILENO, TCIFLUSH);
+}
+
 std::string memory_directory() {
   return ::access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "";
 }

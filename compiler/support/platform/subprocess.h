@@ -79,6 +79,9 @@ void pause(std::chrono::milliseconds duration);
 /// "" after an interrupt. A secret answer is not echoed.
 std::string prompt(std::string_view question, bool is_secret = false);
 
+/// Drops what was typed or pasted and has not been read yet.
+void discard_terminal_input();
+
 /// Returns a parent for a `TemporaryDirectory` with secrets: one in memory, or "" if there is none.
 std::string memory_directory();
 

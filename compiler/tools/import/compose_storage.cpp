@@ -225,9 +225,11 @@ void ServiceConverter::add_secret_file(const Input& use) {
                          fmt::format("{} is outside the project; declare a `secret` for it", path));
     }
     draft_.private_paths.insert(path);
-    const auto argument = (relative(path).starts_with('-') ? "./" : "") + relative(path);  // not an option
-    wanted.set("command", List{"cat", argument});
-    draft_.approximate(use.path(), "a file of one line loses its final newline");
+    wanted.secret_value = file.text.value_or("");
+    if (wanted.secret_value.empty()) {
+      draft_.approximate(use.path(),
+                         fmt::format("{} was not read; pass it to `herdc secret set`", relative(path)));
+    }
     for (const auto* ignored_by_compose : {"uid", "gid", "mode"}) use[ignored_by_compose].accept();
   } else {
     const auto variable = secret["environment"].text();
@@ -237,10 +239,11 @@ void ServiceConverter::add_secret_file(const Input& use) {
   }
   set_permissions(wanted, file);
 
-  const auto key = name + " " + to_source(values_of(wanted));
+  const auto key = fmt::format("{} {} {}", name, secret["file"].text(), to_source(values_of(wanted)));
   if (!context_.secret_files.contains(key)) {
     auto& block = draft_.add("secret", name);
     block.fields = wanted.fields;
+    block.secret_value = wanted.secret_value;
     if (block.name.text() != name) block.set("mount_as", name);
     context_.secret_files.emplace(key, block.name);
   }

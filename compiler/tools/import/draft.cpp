@@ -8,7 +8,7 @@
 #include "compiler/formats/artifact/tree.h"
 #include "compiler/formats/dockerfile/secrets.h"
 #include "compiler/model/validation/declared_names.h"
-#include "compiler/support/base/git_names.h"
+#include "compiler/remote/secrets.h"
 #include "compiler/support/base/regex.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/printer.h"
@@ -170,10 +170,8 @@ Secret Draft::add_secret(const SecretVariable& variable) {
     return *known;
   }
   auto& block = add("secret", replace_all(variable.name, "_", "-"));
-  const auto path = secrets_directory + "/" + block.name.text();
-  block.set("command", List{"cat", path});
-  // A final newline is removed from the output of the command, and another one from a variable.
-  block.files = {{path, variable.value + "\n"}, {secrets_directory + "/.gitignore", ignore_everything_else}};
+  // The scripts remove one final newline from a variable, so a value with several lines gets a spare one.
+  block.secret_value = remote::without_line_end(variable.value + "\n");
   return secrets.emplace_back(variable, block.name);
 }
 

@@ -46,6 +46,7 @@ struct Block {
   std::vector<Field> fields = {};
   std::set<int> allowed = {};                     ///< the codes that it suppresses
   std::map<std::string, std::string> files = {};  ///< to create with it, by relative path
+  std::string secret_value = {};                  ///< for the secrets file
 
   std::string dockerfile = {}, context = {};  ///< the relative paths of an image that the input builds
   std::set<std::string> tags = {};  ///< the normalized references under which the input knows such an image
@@ -86,7 +87,6 @@ struct Draft {
   std::deque<Block> blocks = {};                         ///< The first one is the cluster.
   std::map<Remark, std::set<std::string>> remarks = {};  ///< with the paths in the input that each concerns
   std::map<std::string, std::string> pins = {};          ///< the digests that are running, by image reference
-  std::string secrets_directory = "secrets";
   std::vector<Secret> secrets = {};
   /// The names and values of the variables that were not public, whether or not they are secrets.
   std::set<std::pair<std::string, std::string>> private_values = {};

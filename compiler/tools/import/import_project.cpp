@@ -7,6 +7,7 @@
 #include <ostream>
 #include <sstream>
 
+#include "compiler/remote/secret_store.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
 #include "compiler/support/platform/disk.h"
@@ -73,7 +74,6 @@ class ProjectImporter {
     if (has_images() && !platform::is_installed("skopeo", environment_.variable("PATH").value_or(""))) {
       return Failure{"`skopeo` is required to pin images; install it with `apt-get install skopeo`"};
     }
-    if (exists(draft_.secrets_directory)) draft_.secrets_directory = "imported-secrets";
     draft_.add("cluster", "-");  // it must be the first block, and gets its name below
     const auto& kind = request_.kind;
     const auto read = kind == "compose" ? read_compose() : kind == "host" ? read_hosts() : read_documents();
@@ -193,6 +193,19 @@ class ProjectImporter {
     }
   }
 
+  Status write_project(const Rendering& source) const {
+    if (auto checked = tools::check_new_files(overlay_->contents, project_.root); !checked) return checked;
+    remote::Secrets secrets;
+    for (const auto* block : source.blocks) {
+      if (!block->secret_value.empty()) secrets[block->name.text()] = block->secret_value;
+    }
+    const auto key_notice = remote::create_secret_store(project_.root, secrets, environment_);
+    if (!key_notice) return key_notice.failure();
+    const auto written = tools::write_new_files(overlay_->contents, project_.root, environment_);
+    environment_.out << *key_notice;
+    return written;
+  }
+
   Result<Outcome> finish() {
     const auto source = render(draft_);
     set_files(source, tools::format_source(source.text));
@@ -204,11 +217,7 @@ class ProjectImporter {
       }
     }
     overlay_->contents[std::string(pipeline::lock_file)] = sema::write_lock(lock_);
-    if (const auto written =
-            tools::write_new_files(overlay_->contents, project_.root, draft_.secrets_directory, environment_);
-        !written) {
-      return written.failure();
-    }
+    if (const auto written = write_project(source); !written) return written.failure();
     Outcome outcome{std::move(draft_)};
     for (const auto& diagnostic : sink.sorted()) {
       (is_resolved_by_lock(diagnostic) ? outcome.needs_lock : outcome.has_errors) |=

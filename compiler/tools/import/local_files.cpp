@@ -275,7 +275,6 @@ std::set<std::string> private_entries(const Draft& draft, const Block& image, co
   const auto root = fs::absolute(project.root);
   const auto context = normalize_path(image.context);
   auto paths = draft.private_paths;
-  if (!draft.secrets.empty()) paths.insert(root / draft.secrets_directory);
   const auto ignore_file = sema::find_ignore_file(*project.files, context, image.dockerfile);
   const auto listing = sema::scan_context(*project.files, context, ignore_file);
   for (const auto& entry : listing ? listing->entries : std::vector<model::ContextEntry>{}) {
@@ -387,7 +386,6 @@ void keep_secrets_out_of_images(Draft& draft, const tools::Project& project) {
     if (has_project) text += sema::own_file_patterns;
     for (const auto& entry : entries) {
       text += ignore_pattern(entry) + "\n";
-      if (base_name(entry) == draft.secrets_directory) continue;  // it is new
       draft.approximate(entry,
                         fmt::format("{} keeps it out of the image; mount it if the program reads it", own));
     }

@@ -13,6 +13,7 @@
 #include "compiler/model/schedulers.h"
 #include "compiler/model/secret_strings.h"
 #include "compiler/model/start_order.h"
+#include "compiler/model/stored_secrets.h"
 #include "compiler/model/topology/apps.h"
 #include "compiler/model/topology/architectures.h"
 #include "compiler/model/topology/ports.h"
@@ -372,11 +373,10 @@ class Generator {
     if (secret.from_env()) words.insert(words.end(), {"from_env", *secret.from_env()});
     if (secret.file()) words.insert(words.end(), {"from_file", *secret.file()});
     if (secret.marathon()) words.emplace_back("from_marathon");
-    if (const auto vault = secret.vault()) {
+    if (secret.vault() || model::is_stored(secret)) {
       words.insert(words.end(), {"from_vault", secret->name});
-      result_.vault_secrets[secret->name] = {"", {}, vault.file()->path, vault.key().optional()};
+      result_.vault_secrets[secret->name] = backend::source_of(secret).value();
     }
-    if (secret.generate()) words.insert(words.end(), {"from_command", "cat", "--", *secret.generate()});
     if (secret.command()) words.emplace_back("from_command");
     for (const auto word : secret.command()) words.push_back(*word);
     reads_ += command(words);

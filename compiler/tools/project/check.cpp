@@ -7,6 +7,7 @@
 #include <set>
 
 #include "compiler/checks/shared_hosts.h"
+#include "compiler/checks/stored_secrets.h"
 #include "compiler/pipeline/presentation.h"
 #include "compiler/support/base/text.h"
 
@@ -189,6 +190,7 @@ void compare_environments(const Runs& runs, const Runs& unselected) {
       for (const auto* other : models) {
         if (other->environment != cluster.model.environment) {
           checks::check_shared_hosts(cluster.model, *other, run->sink);
+          checks::check_shared_key(cluster.model, *other, run->sink);
         }
       }
     }

@@ -115,18 +115,22 @@ std::string format_source(const std::string& text) {
   return formatted ? formatted->text : text;
 }
 
-Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
-                       const std::string& secrets, platform::Environment& environment) {
+Status check_new_files(const std::map<std::string, std::string>& files, const std::string& root) {
   for (const auto& [path, contents] : files) {
     if (const auto checked = platform::check_new_file({root, path}); !checked) {
       return Failure{checked.failure().message + "; nothing was written"};
     }
   }
+  return success();
+}
+
+Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
+                       platform::Environment& environment) {
+  if (auto checked = check_new_files(files, root); !checked) return checked;
   for (const auto& [path, contents] : files) {
     const platform::Destination file{root, path};
-    const bool is_secret = path.starts_with(secrets + "/") && base_name(path) != ".gitignore";
-    const unsigned public_mode = contents.starts_with("#!") ? 0755 : 0644;
-    if (auto made = platform::create_file(file, contents, is_secret ? 0600 : public_mode); !made) return made;
+    const unsigned mode = contents.starts_with("#!") ? 0755 : 0644;
+    if (auto made = platform::create_file(file, contents, mode); !made) return made;
     environment.out << fmt::format("wrote {}\n", printable(file.display_path()));
   }
   return success();

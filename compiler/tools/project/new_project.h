@@ -33,10 +33,11 @@ std::string directory_name(const std::string& directory);
 /// Formats a source file. One with a syntax error is returned unchanged.
 std::string format_source(const std::string& text);
 
-/// Creates `files`, by their paths below `root`, and prints each name. Only the owner can read those in the
-/// directory `secrets`. Fails before writing anything if one of them exists, or is not a valid
-/// `platform::Destination`.
+/// Fails if one of `files`, by their paths below `root`, exists or is not a valid `platform::Destination`.
+Status check_new_files(const std::map<std::string, std::string>& files, const std::string& root);
+
+/// Creates `files` and prints each name. Writes nothing if `check_new_files` fails.
 Status write_new_files(const std::map<std::string, std::string>& files, const std::string& root,
-                       const std::string& secrets, platform::Environment& environment);
+                       platform::Environment& environment);
 
 }  // namespace herdc::tools

@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
 set -euo pipefail
-umask 077
 
 usage() {
   cat <<END
-Usage: ${0##*/} [--renew] [--days DAYS] DIRECTORY
+Usage: ${0##*/} [--renew] [--days DAYS] SERVICE [OPTION...]
 
-Create the secrets of a service from std.nomad.server. DIRECTORY is its key_directory, by default secrets/SERVICE in
-the project. The script is idempotent: it creates only the files that are missing. It requires OpenSSL.
+Create the secrets of a service from std.nomad.server, and store them with "herdc secret", which receives each OPTION,
+such as --env. Run it in the project. The script is idempotent: it creates only the values that are missing. It
+requires OpenSSL.
 
-  ca.pem, ca-key.pem  The certificate authority. Its key is never sent to a host.
-  server.pem          Certificate and key of the servers
-  client.pem          Certificate and key of the clients
-  reader.pem          Certificate and key of proxies and operators
-  gossip-key          The key that encrypts the gossip between the servers
-  token               The management token
+  SERVICE-ca, SERVICE-ca-key  The certificate authority. Its key is never sent to a host.
+  SERVICE-server-tls          Certificate and key of the servers
+  SERVICE-client-tls          Certificate and key of the clients
+  SERVICE-reader-tls          Certificate and key of proxies and operators
+  SERVICE-gossip-key          The key that encrypts the gossip between the servers
+  SERVICE-token               The management token
 
 Options:
   --renew      Replace the three certificates with new ones from the same authority
@@ -28,58 +28,74 @@ END
 die() { printf '%s: %s\n' "${0##*/}" "${*:2}" >&2 && exit "$1"; }
 
 # Runs OpenSSL, and shows its progress messages only if it fails.
-ssl() { openssl "$@" 2>"$work/log" || die 1 "openssl $1 failed: $(<"$work/log")"; }
-
-# put NAME [NOTE]: moves a finished file into the directory, so that an interrupted run leaves no partial file.
-put() {
-  mv -- "$work/$1" "$directory/$1"
-  printf 'wrote %s%s\n' "$directory/$1" "${2:+ ($2)}"
+ssl() {
+  local log
+  { log=$(openssl "$@" 2>&1 >&3); } 3>&1 || die 1 "openssl $1 failed: $log"
 }
 
-is_missing() { [[ ! -e $directory/$1 ]]; }
+# Keys pass only through pipes. A here-string could create a temporary file.
+lines() { printf '%s\n' "$@"; }
 
-new_key() { ssl ecparam -name prime256v1 -genkey -noout -out "$work/$1"; }
+get() { herdc secret get "$service-$1" "${options[@]}"; }
 
-expiry_of() { openssl x509 -noout -enddate -in "$work/$1" | sed 's/^notAfter=/valid until /'; }
+put() { lines "${@:2}" | herdc secret set "$service-$1" "${options[@]}"; } # NAME LINE...
 
-create_authority() {
-  local role
-  is_missing ca.pem || return 0
-  for role in server client reader; do
-    is_missing "$role.pem" || die 2 "$directory has $role.pem but not ca.pem; restore ca.pem, or use an empty directory"
-  done
-  new_key ca-key.pem
-  ssl req -config "$work/config" -extensions authority -x509 -sha256 -days 7300 -subj '/CN=Nomad CA' \
-    -key "$work/ca-key.pem" -out "$work/ca.pem"
-  put ca-key.pem
-  put ca.pem "$(expiry_of ca.pem)"
+has_state() { grep -q "^$service-$1  *$2" <<<"$states"; } # NAME STATE
+
+is_missing() { has_state "$1" missing; }
+
+new_key() { ssl ecparam -name prime256v1 -genkey -noout; }
+
+request_config() {
+  lines '[req]' 'distinguished_name = subject' '[subject]' '[authority]' 'basicConstraints = critical, CA:TRUE' \
+    'keyUsage = critical, keyCertSign' 'subjectKeyIdentifier = hash'
 }
 
-# create_certificate FILE NAME USAGE. Nomad derives the role of a caller from NAME.
-# Source: Nomad 1.11, nomad/auth/auth.go.
-create_certificate() {
-  [[ -n $renew ]] || is_missing "$1" || return 0
-  ! is_missing ca-key.pem || die 2 "cannot sign $1: $directory/ca-key.pem is missing"
-  new_key key
-  printf '%s\n' 'basicConstraints = critical, CA:FALSE' 'keyUsage = critical, digitalSignature' \
-    "extendedKeyUsage = $3" "subjectAltName = DNS:$2" >"$work/extensions"
-  ssl req -config "$work/config" -new -subj "/CN=$2" -key "$work/key" -out "$work/request"
-  ssl x509 -req -sha256 -days "$days" -in "$work/request" -extfile "$work/extensions" \
-    -CA "$directory/ca.pem" -CAkey "$directory/ca-key.pem" -set_serial "0x$(openssl rand -hex 16)" -out "$work/$1"
-  cat "$work/key" >>"$work/$1"
-  put "$1" "$(expiry_of "$1")"
+certificate_extensions() { # DNS_NAME USAGE
+  lines 'basicConstraints = critical, CA:FALSE' 'keyUsage = critical, digitalSignature' \
+    "extendedKeyUsage = $2" "subjectAltName = DNS:$1"
 }
 
 random_uuid() { openssl rand -hex 16 | sed -E 's/(.{8})(.{4})(.{4})(.{4})/\1-\2-\3-\4-/'; }
 
-create_file() { # NAME COMMAND...
+create_value() { # NAME COMMAND...
+  local value
   is_missing "$1" || return 0
-  "${@:2}" >"$work/$1"
-  put "$1"
+  value=$("${@:2}")
+  put "$1" "$value"
 }
 
-days=1825 renew='' directory=''
-while (($#)); do
+create_authority() {
+  local role key certificate
+  is_missing ca || return 0
+  [[ ! -e secrets/$service/ca.pem ]] || die 2 "secrets/$service has keys; take them over with: herdc secret import"
+  for role in server client reader; do
+    is_missing "$role-tls" || die 2 "$service-$role-tls has a value, but $service-ca has none; restore it from git"
+  done
+  create_value ca-key new_key
+  key=$(get ca-key)
+  certificate=$(ssl req -config <(request_config) -extensions authority -x509 -sha256 -days 7300 \
+    -subj '/CN=Nomad CA' -key <(lines "$key"))
+  put ca "$certificate"
+}
+
+# create_certificate NAME DNS_NAME USAGE. Nomad derives the role of a caller from DNS_NAME.
+# Source: Nomad 1.11, nomad/auth/auth.go.
+create_certificate() {
+  local authority authority_key key request certificate
+  [[ -n $renew ]] || is_missing "$1" || return 0
+  authority=$(get ca)
+  authority_key=$(get ca-key)
+  key=$(new_key)
+  request=$(ssl req -config <(request_config) -new -subj "/CN=$2" -key <(lines "$key"))
+  certificate=$(ssl x509 -req -sha256 -days "$days" -in <(lines "$request") \
+    -extfile <(certificate_extensions "$2" "$3") -CA <(lines "$authority") -CAkey <(lines "$authority_key") \
+    -set_serial "0x$(openssl rand -hex 16)")
+  put "$1" "$certificate" "$key"
+}
+
+days=1825 renew=''
+while [[ ${1-} == -* ]]; do
   case $1 in
     --renew) renew=yes ;;
     --days)
@@ -88,30 +104,24 @@ while (($#)); do
       shift
       ;;
     --help | -h) usage && exit ;;
-    -*) die 2 "unknown option $1; see --help" ;;
-    *)
-      [[ -z $directory ]] || die 2 "expected one directory; see --help"
-      directory=${1%/}
-      ;;
+    *) die 2 "unknown option $1; see --help" ;;
   esac
   shift
 done
-[[ -n $directory ]] || die 2 "expected a directory, such as secrets/nomad; see --help"
-command -v openssl >/dev/null || die 2 "openssl is not installed"
-[[ -z $renew ]] || ! is_missing ca.pem || die 2 "nothing to renew: $directory/ca.pem does not exist"
+service=${1-}
+options=("${@:2}")
+[[ -n $service ]] || die 2 "expected the name of a service, such as nomad; see --help"
+for program in herdc openssl; do
+  command -v "$program" >/dev/null || die 2 "$program is not installed"
+done
 
-mkdir -p -- "$directory"
-work=$(mktemp -d "$directory/.new.XXXXXX")
-trap 'rm -rf -- "$work"' EXIT
-printf '%s\n' '[req]' 'distinguished_name = subject' '[subject]' '[authority]' 'basicConstraints = critical, CA:TRUE' \
-  'keyUsage = critical, keyCertSign' 'subjectKeyIdentifier = hash' >"$work/config"
+states=$(herdc secret list "${options[@]}")
+has_state gossip-key '' || die 2 "$service is not a service from std.nomad.server"
+[[ -z $renew ]] || ! is_missing ca || die 2 "nothing to renew: $service-ca has no value"
 
-if is_missing ca.pem; then
-  create_file .gitignore printf '%s\n' '*' '!.gitignore' # committed, so that it protects each clone
-fi
 create_authority
-create_certificate server.pem server.global.nomad 'serverAuth, clientAuth'
-create_certificate client.pem client.global.nomad 'serverAuth, clientAuth'
-create_certificate reader.pem cli.global.nomad clientAuth
-create_file gossip-key openssl rand -base64 32
-create_file token random_uuid
+create_certificate server-tls server.global.nomad 'serverAuth, clientAuth'
+create_certificate client-tls client.global.nomad 'serverAuth, clientAuth'
+create_certificate reader-tls cli.global.nomad clientAuth
+create_value gossip-key openssl rand -base64 32
+create_value token random_uuid

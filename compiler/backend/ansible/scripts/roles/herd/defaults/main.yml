@@ -1,6 +1,7 @@
 # Override these variables outside the generated directory.
 
-herd_secrets: {} # the value of each secret, by its name in the source
+herd_secrets_file: "{{ herd_tree | dirname | dirname }}/{{ herd_cluster.secrets_file }}" # written by `herdc secret`
+herd_secrets: {} # the value of each secret with another source, by its name
 herd_take_over: [] # hosts to claim for this deployment
 herd_allow_data_change: [] # volumes whose present data a service may leave behind
 herd_break_lock: false # take over the lock of another deployment

@@ -71,7 +71,7 @@
         chdir: "{{ herd_directory }}/secrets"
         stdin: |
           {% for name in herd_secret_names %}
-          {{ name }} {{ herd_secrets[name] | string | b64encode }}
+          {{ name }} {{ dict(herd_secrets, **herd_stored.herd_secrets | default({}))[name] | string | b64encode }}
           {% endfor %}
         stdin_add_newline: false
       when: herd_secret_names | length > 0

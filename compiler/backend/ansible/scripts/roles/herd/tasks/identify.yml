@@ -50,12 +50,29 @@
   vars:
     herd_others: "{{ herd_excluded.results | selectattr('rc', 'defined') | rejectattr('rc') | map(attribute='item') | list }}"
 
+# The values stay encrypted until a task uses them, so an error about the key needs no `no_log`.
+- name: Load the secrets file # noqa: run-once[task]
+  when: "'secrets_file' in herd_cluster"
+  run_once: true
+  block:
+    - name: Read the secrets file
+      ansible.builtin.include_vars: { file: "{{ herd_secrets_file }}", name: herd_stored }
+      no_log: "{{ herd_secrets_file is file }}"
+
+    - name: Verify that the values are encrypted with the key from --vault-password-file
+      ansible.builtin.assert:
+        that:
+          - herd_stored.herd_secrets.values() | reject('vault_encrypted') | list | length == 0
+          - herd_stored.herd_secrets.values() | map('string') | map('length') | min > 0
+        quiet: true
+
 - name: Look up the secrets in herd_secrets
   ansible.builtin.set_fact:
     herd_secret_names: "{{ herd_resources | map(attribute='secrets') | flatten | unique }}"
     herd_given_secrets: >-
       {%- set names = [] -%}
-      {%- for name, value in herd_secrets.items() if (value is string or value is vault_encrypted) and value | length > 0 -%}
+      {%- for name, value in dict(herd_secrets, **herd_stored.herd_secrets | default({})).items()
+            if (value is string or value is vault_encrypted) and value | length > 0 -%}
         {%- set _ = names.append(name) -%}
       {%- endfor -%}
       {{ names }}

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+
+#include "compiler/model/secrets_file.h"
+#include "compiler/model/views.h"
+
+/// The secrets whose values are in the secrets file.
+namespace herdc::model {
+
+/// Returns whether `secret` exists and names no other source.
+inline bool is_stored(SecretView secret) {
+  return secret && secret->valid && !secret.file() && !secret.from_env() && !secret.vault() &&
+         !secret.command() && !secret.marathon();
+}
+
+/// Returns whether any random value will do for `secret`.
+inline bool is_generated(SecretView secret) {
+  return secret.generate().as<bool>().is_true() || secret.generate().as_string().exists();
+}
+
+/// Returns the `herdc secret` command with `arguments` for an environment, which may be "".
+inline std::string secret_command(const std::string& arguments, const std::string& environment) {
+  return "herdc secret " + arguments + (environment.empty() ? "" : " --env " + environment);
+}
+
+}  // namespace herdc::model

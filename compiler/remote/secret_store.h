@@ -1,0 +1,69 @@
+#pragma once
+
+#include "compiler/remote/keyring.h"
+#include "compiler/remote/secrets.h"
+#include "compiler/support/platform/disk.h"
+
+namespace herdc::remote {
+
+/// Decrypts and changes the secrets file of one environment. No failure contains a value or a key.
+///
+/// A new key is on the disk before any value needs it, and the file is replaced atomically. So a process that
+/// is killed loses nothing.
+class SecretStore {
+ public:
+  enum class Access { read, write };
+
+  /// Reads the file in the directory `project`; a missing one has no values. With `Access::write`, waits for
+  /// other writers, and excludes them as long as the store exists. `keyring` must outlive the store.
+  static Result<SecretStore> open(const std::string& project, const std::string& environment,
+                                  Keyring& keyring, Access access = Access::read);
+
+  const model::SecretsFile& file() const { return file_; }
+  std::string path() const { return destination_.display_path(); }
+  bool contains(const std::string& name) const { return file_.values().contains(name); }
+
+  /// Decrypts values. Fails with all missing names, or if the key is wrong or missing.
+  Result<Secrets> get(const std::set<std::string>& names) const;
+  /// Fails if `set` would fail for lack of the key.
+  Status require_key() const;
+  /// Writes `values`, and keeps the lines of those that are unchanged. Creates a key only if the file has no
+  /// value, and otherwise fails without the key of the present values.
+  Status set(const Secrets& values);
+  /// Encrypts all values with a new key, and keeps their versions.
+  Status rekey();
+
+  /// Returns the request to keep a copy of the key that this store has created, or "".
+  std::string new_key_notice() const;
+
+ private:
+  struct Decrypted {
+    std::string value, password;
+  };
+
+  SecretStore(const std::string& project, std::string environment, Keyring& keyring);
+
+  Result<Decrypted> decrypt(const std::string& name) const;
+  Failure key_failure(const std::string& name, const std::vector<std::string>& tried) const;
+  Result<VaultKey> present_key() const;
+  Result<VaultKey> create_key();
+  Status save() const;
+
+  std::string environment_;
+  platform::Destination destination_;
+  Keyring* keyring_;
+  model::SecretsFile file_;
+  std::optional<platform::Directory> locked_directory_;
+  std::string new_key_id_;
+};
+
+/// Prints a warning if git ignores the secrets file of an environment, as with a pattern such as `*secret*`.
+void warn_if_ignored(const std::string& project, const std::string& environment_name,
+                     platform::Environment& environment);
+
+/// Creates the secrets file and the key of a new project, and prints the name of the file. Returns the
+/// `SecretStore::new_key_notice`. Does nothing without `values`, and fails if the file exists.
+Result<std::string> create_secret_store(const std::string& project, const Secrets& values,
+                                        platform::Environment& environment);
+
+}  // namespace herdc::remote
