@@ -25,7 +25,7 @@ void report_invalid_secrets(const model::SecretsFile::Error& error, const std::s
                              model::secret_command("set NAME", environment)));
 }
 
-void report_missing_values(const model::Model& model, DiagnosticSink& sink) {
+void report_missing_values(const model::Model& model, const FileSystem& project, DiagnosticSink& sink) {
   std::vector<model::SecretView> missing;
   std::vector<std::string> names;
   for (const auto secret : model::all<model::SecretView>(model)) {
@@ -37,6 +37,11 @@ void report_missing_values(const model::Model& model, DiagnosticSink& sink) {
 
   auto& warning = sink.report(catalog::missing_secret_values, missing.front()->span,
                               model::secrets_file_name(model.environment), enumerate(names));
+  if (const auto common = model::secrets_file_name("");
+      !model.environment.empty() && project.status(common).kind != FileKind::missing) {
+    warning.with_hint(
+        fmt::format("no environment reads `{}`; rename it for the one that has its values", common));
+  }
   const auto suggest_command = [&](const std::string& arguments, std::string_view effect) {
     warning.with_hint(fmt::format("`{}` {}", model::secret_command(arguments, model.environment), effect));
   };
@@ -75,7 +80,7 @@ void read_stored_secrets(model::Model& model, const FileSystem& project, SourceM
   if (sink.has_errors()) return;  // a secret may have lost its source because of an error
 
   for (const auto& [name, value] : file->values()) model.secret_versions[name] = value.version();
-  report_missing_values(model, sink);
+  report_missing_values(model, project, sink);
   report_unused_values(model, sink);
 
   const auto keys = file->key_ids();

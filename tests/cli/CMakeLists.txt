@@ -98,6 +98,7 @@ herdc_cli_tests(
   run_command
   safe_fixes
   secrets
+  secrets_file
   settings
   shared_hosts
   sizes

@@ -68,6 +68,11 @@ class Commands(Remote):
         self.run_command("fmt", "other.herd")
         self.assertEqual(self.read("other.herd"), "let a = 1\n")
 
+    def test_secret(self):
+        self.source(more="secret token { generate = true }\n")
+        self.run_command("secret", "generate")
+        self.assertRegex(self.output("secret", "get", "token"), "^[0-9a-f]{48}$")
+
     def test_lock(self):
         self.write(f"{self.state}/bin/skopeo", importing.SKOPEO)
         self.source(image='"redis:7"')

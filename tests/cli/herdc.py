@@ -1,7 +1,9 @@
 """Shared helpers for the CLI tests. Each test runs the binary named by $HERDC in its own directory."""
+import atexit
 import json
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -10,6 +12,10 @@ from pathlib import Path
 HERDC = os.environ["HERDC"]
 ROOT = Path(__file__).resolve().parents[2]
 BASES = json.loads((ROOT / "examples/factual/herd.lock").read_text())["bases"]
+
+# Keeps the keys of new projects out of the user's own directory.
+os.environ["XDG_CONFIG_HOME"] = tempfile.mkdtemp()
+atexit.register(shutil.rmtree, os.environ["XDG_CONFIG_HOME"])
 
 CLUSTER = """\
 cluster demo { domain = "example.com", registry = "registry.example.com:5000" }

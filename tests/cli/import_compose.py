@@ -40,7 +40,8 @@ class Project(Import):
         return "".join(file.read_text(errors="replace") for file in files if file.is_file())
 
     def secrets(self):
-        return {file.name: file.read_text() for file in self.directory.glob("secrets/[a-z]*")}
+        names = [line.split()[0] for line in self.herdc("secret", "list").out.splitlines()]
+        return {name: self.herdc("secret", "get", name).out for name in names}
 
 
 class Secrets(Project):
@@ -108,7 +109,7 @@ configs:
         for key in "labels.note", "healthcheck", "build.args.BUILD", "driver_opts", "loki-url", "dockerfile_inline":
             self.assertIn(key, result.out.split("Lost:")[1])
         self.assertIn(r'NOTIFY = "https://hooks.example.com/\(hook)"', self.source())
-        self.assertEqual(self.secrets()["salt"], values["SALT"] + "\n")
+        self.assertEqual(self.secrets()["salt"], values["SALT"])
 
     def test_harmless_values_stay_and_are_listed(self):
         values = {"WORKERS": "4", "DEBUG": "false", "DB_HOST": "db", "CACHE": "redis://db:6379", "TZ": "Europe/Berlin",
@@ -128,7 +129,7 @@ configs:
         self.write("settings.env", "GREETING=hello world\nEDITED=Quai9ieh\n")
         self.compose("services: {web: {image: 'nginx:1', env_file: [settings.env, vault.env]}}")
         self.assertIn('GREETING = "hello world"', self.source())
-        self.assertEqual(self.secrets(), {"edited": "Quai9ieh\n", "encrypted": "ahX7ooth\n"})
+        self.assertEqual(self.secrets(), {"edited": "Quai9ieh", "encrypted": "ahX7ooth"})
 
     def test_equal_values_are_one_secret_only_if_they_are_one_variable(self):
         self.write(".env", "FIRST=changeme\nSECOND=changeme\n")

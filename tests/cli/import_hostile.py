@@ -89,7 +89,8 @@ class Reads(Hostile):
         files = {"outside": key, "linked": "link", "git": ".git/config", "option": "-n"}
         secrets = {name: {"file": str(self.directory / "project" / path)} for name, path in files.items()}
         self.assert_code(self.compose({"secrets": [{"source": name} for name in files]}, secrets=secrets), 1)
-        self.assertEqual(re.findall(r"command = (.*\])", self.text()), ['["cat", "./-n"]'])
+        self.assertEqual(re.findall(r"(?m)^secret (\S+)", self.text()), ["option"])
+        self.assertEqual(self.herdc("secret", "get", "option", "--project=project").out, "theirs")
 
 
 class Transport(Hostile):
@@ -124,7 +125,7 @@ class Links(Hostile):
         self.assert_refused(self.compose({}, "-o", "project/infra/new/cluster.herd"))
 
     def test_init(self):
-        self.link("project/secrets")
+        self.link("project/app")
         self.assert_refused(self.herdc("init", "project", "--hosts", "s1=10.0.0.1"))
         self.assertFalse((self.directory / "project/cluster.herd").exists())
 

@@ -57,10 +57,11 @@ class Compose(Import):
         self.assertIn(r'URL = "postgres://shop:\(postgres-password)@db/shop"', self.source())
         self.assertIn("links = [db]", self.source())
         self.assertIn('trusted_publishers = ["docker.io/acme"]', self.source())
-        path = self.directory / "secrets/postgres-password"
-        self.assertEqual((path.read_text(), path.stat().st_mode & 0o777), ("Ohs8eiT$a\n", 0o600))
+        self.assertEqual(self.herdc("secret", "get", "postgres-password").out, "Ohs8eiT$a")
+        self.assertIn("password manager", result.out)
         self.assert_code(self.herdc("build"), 0)
-        for file in [self.directory / "cluster.herd", *self.directory.glob("generated/**/*.*")]:
+        for file in [self.directory / "cluster.herd", self.directory / "herd.secrets.yml",
+                     *self.directory.glob("generated/**/*.*")]:
             self.assertNotRegex(file.read_text() if file.is_file() else "", "Ohs8eiT|iePh4aen|uu9Aeth|Eiw3ohxa")
 
     def test_a_secret_is_not_copied_by_another_route(self):
@@ -80,7 +81,7 @@ class Compose(Import):
                "tmpfs": ["/scratch"]}
         self.assert_code(self.compose({"web": web}, "-o", "infra/cluster.herd"), 0)
         self.assertIn('dockerfile = "../Dockerfile"', (self.directory / "infra/cluster.herd").read_text())
-        self.assertIn("/infra/secrets\n", (self.directory / "Dockerfile.dockerignore").read_text())
+        self.assertIn("**/*.herd\n", (self.directory / "Dockerfile.dockerignore").read_text())
         self.assert_code(self.herdc("build", "infra"), 0)
 
     def test_an_alias_that_would_be_ambiguous_is_a_loss(self):
@@ -100,7 +101,7 @@ class Compose(Import):
         self.assert_code(self.compose({"web": {"build": {"context": str(self.directory)},
                                                "environment": {"API_TOKEN": "iePh4aen"}}}), 0)
         self.assertEqual((self.directory / "Dockerfile.dockerignore").read_text(),
-                         "bin\n**/*.herd\n**/herd.signers\n**/herd.toml\n/secrets\n")
+                         "bin\n**/*.herd\n**/herd.signers\n**/herd.toml\n")
 
     def test_unknown_and_rejected_keys_are_losses(self):
         services = {"web": {"image": "nginx:1", "future": {"key": 1}, "user": "not a user", "hostname": "kept"}}

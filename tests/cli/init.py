@@ -82,15 +82,15 @@ class Init(Case):
             self.assertIn(reason, result.err)
             self.assertFalse((self.directory / "shop").exists())
 
-    def test_the_password_is_random_and_private(self):
-        self.init("one"), self.init("two")
-        one, two = (self.directory / name / "secrets/db-password" for name in ("one", "two"))
-        self.assertNotEqual(one.read_text(), two.read_text())
-        self.assertEqual(one.stat().st_mode & 0o777, 0o600)
-        # Git has only the file that ignores the secrets, so a clone ignores them too.
-        added = subprocess.run("git init --quiet && git add one && git ls-files one/secrets", shell=True,
-                               cwd=self.directory, check=True, capture_output=True, text=True)
-        self.assertEqual(added.stdout, "one/secrets/.gitignore\n")
+    def test_the_password_is_random_and_encrypted(self):
+        passwords = set()
+        for name in "one", "two":
+            self.assertEqual(self.init(name).out.count("password manager"), 1)
+            password = self.herdc("secret", "get", "db-password", "--project", name).out
+            self.assertRegex(password, "^[0-9a-f]{48}$")
+            self.assertEqual(subprocess.run(["grep", "-rq", password, self.directory]).returncode, 1)
+            passwords.add(password)
+        self.assertEqual(len(passwords), 2)
 
     def test_each_project_has_its_own_id(self):
         self.init("one"), self.init("two")
@@ -138,7 +138,7 @@ class Init(Case):
         workflow = yaml.safe_load((self.directory / "repository/.github/workflows/herdc.yml").read_text())
         self.assertEqual(workflow["defaults"]["run"]["working-directory"], "my ops")
         self.assertNotIn("secrets.", json.dumps({**workflow, "jobs": workflow["jobs"]["plan"]}))
-        self.assertIn("HERD_SECRET_DB_PASSWORD", workflow["jobs"]["deploy"]["steps"][-1]["env"])
+        self.assertIn("HERD_VAULT_KEY", workflow["jobs"]["deploy"]["steps"][-1]["env"])
         files = [path for path in project.rglob("*") if path.is_file()]
         self.assertEqual([(path, hook) for path in files for hook in failed_hooks(path)], [])
         self.assertFalse([path for path in files if b"PRIVATE KEY" in path.read_bytes()])

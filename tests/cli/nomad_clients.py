@@ -1,13 +1,14 @@
 """Tests nomad/keys.sh, and what `herdc plan` shows for Nomad clients. The real programs run in the scenario
 deploy-nomad."""
-import json
+import os
 import re
 import subprocess
+from pathlib import Path
 
-from herdc import ROOT, main
+from herdc import HERDC, ROOT, main
 from plan import Plan
 
-KEYS = ["ca-key.pem", "ca.pem", "client.pem", "gossip-key", "reader.pem", "server.pem", "token"]
+KEYS = ["ca", "ca-key", "client-tls", "gossip-key", "reader-tls", "server-tls", "token"]
 
 
 class Nomad(Plan):
@@ -15,44 +16,50 @@ class Nomad(Plan):
         return (ROOT / "tests/golden/nomad/clients/cluster.herd").read_text()
 
     def run_here(self, *words):
-        return subprocess.run(words, cwd=self.directory, capture_output=True, text=True)
+        variables = {**os.environ, "PATH": f"{Path(HERDC).parent}:{os.environ['PATH']}"}
+        return subprocess.run(words, cwd=self.directory, env=variables, capture_output=True, text=True)
 
     def keys(self, *options, status=0):
-        done = self.run_here("generated/farm/nomad/keys.sh", *options, "secrets/nomad")
+        """Runs the script, and returns the version of each value."""
+        done = self.run_here("generated/farm/nomad/keys.sh", *options, "nomad")
         self.assertEqual(done.returncode, status, done.stderr)
-        return {path.name: path.read_bytes() for path in self.directory.glob("secrets/nomad/[!.]*")}
+        return dict(re.findall(r"nomad-(\S+) +version (\w+)", self.herdc("secret", "list").out))
 
-    def verifies(self, file, *options):
-        return self.run_here("openssl", "verify", "-CAfile", "secrets/nomad/ca.pem", *options,
-                             f"secrets/nomad/{file}").returncode == 0
+    def verifies(self, name, *options):
+        files = [self.write(key, self.herdc("secret", "get", f"nomad-{key}").out) for key in ("ca", name)]
+        return self.run_here("openssl", "verify", *options, "-CAfile", *files).returncode == 0
 
     def test_keys_are_created_once(self):
-        model = self.herdc("build", "--print=model").out
-        command = json.loads(re.search(r'command = (\[.*/ca\.pem"\])', model)[1])
-        self.assertIn("nomad/keys.sh secrets/nomad", self.run_here(*command).stderr)
+        self.assertIn("nomad/keys.sh", self.herdc("check").err)
         first = self.keys()
         self.assertEqual(sorted(first), KEYS)
-        self.assertEqual(self.run_here(*command).stdout.encode(), first["ca.pem"])
-        self.assertEqual({(self.directory / "secrets/nomad" / name).stat().st_mode & 0o777 for name in KEYS}, {0o600})
-        untracked = self.run_here("git", "ls-files", "--others", "--exclude-standard").stdout
-        self.assertEqual(untracked, "secrets/nomad/.gitignore\n")
+        self.assertEqual(self.run_here("git", "ls-files", "--others").stdout, "herd.secrets.yml\n")
         self.assertEqual(self.keys(), first)
 
-    def test_only_the_servers_certificate_identifies_a_server(self):
-        self.keys()
         as_server = ("-purpose", "sslserver", "-verify_hostname", "server.global.nomad")
-        for file in ("server.pem", "client.pem", "reader.pem"):
-            self.assertTrue(self.verifies(file, "-purpose", "sslclient"), file)
-            self.assertEqual(self.verifies(file, *as_server), file == "server.pem", file)
+        for name in ("server-tls", "client-tls", "reader-tls"):
+            self.assertTrue(self.verifies(name, "-purpose", "sslclient"), name)
+            self.assertEqual(self.verifies(name, *as_server), name == "server-tls", name)
+
+    def test_unencrypted_keys_are_taken_over(self):
+        self.write("secrets/nomad/ca.pem", "two\nlines\n")
+        self.assertEqual(self.keys(status=2), {})
+        self.herdc("secret", "import")
+        self.assertEqual(self.herdc("secret", "get", "nomad-ca").out, "two\nlines\n")
 
     def test_renewal_keeps_the_authority(self):
         self.keys("--renew", status=2)
-        first, second = self.keys(), self.keys("--renew")
+        first = self.keys()
+        self.git("add", "herd.secrets.yml")
+        self.git("commit", "--message=keys")
+        second = self.keys("--renew")
         self.assertEqual([name for name in KEYS if first[name] != second[name]],
-                         ["client.pem", "reader.pem", "server.pem"])
-        self.assertTrue(self.verifies("server.pem"))
-        (self.directory / "secrets/nomad/ca.pem").unlink()
-        self.assertNotIn("ca.pem", self.keys(status=2))
+                         ["client-tls", "reader-tls", "server-tls"])
+        self.assertIn(("restart", "worker1"), self.clients())
+        self.assertTrue(self.verifies("server-tls"))
+        file = self.directory / "herd.secrets.yml"
+        file.write_text(file.read_text().replace("nomad-ca:", "lost:"))
+        self.assertNotIn("ca", self.keys(status=2))
 
     def clients(self):
         return [(step["action"], step["host"])

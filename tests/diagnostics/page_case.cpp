@@ -98,7 +98,10 @@ class Page {
     pipeline::Inputs inputs{project, pipeline::standard_library(), std::string(entry), choices_of(example)};
     inputs.selected = {diagnostics::find_code(name_)->number};
     const auto c = pipeline::compile(inputs, pipeline::Phase::artifacts, sink);
-    const auto list = sink.sorted();
+    auto list = sink.sorted();
+    // An example has no secrets file, and some components declare secrets.
+    std::erase_if(list,
+                  [](const auto& d) { return d.code.number == catalog::missing_secret_values.code.number; });
     if (good(list)) return;
     fail(fmt::format("expected an example that {}:\n\n{}\nherdc reported:\n\n{}", expected, example,
                      list.empty() ? "nothing\n" : diagnostics::render_text(list, c.sources, {})));

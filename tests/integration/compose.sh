@@ -28,7 +28,7 @@ mkdir -p "$WORK"/{bin,stub,home,lab,local}
 cp "$HERDC" "$WORK/bin/herdc"
 cp "$compose" "$WORK/bin/docker-compose"
 export HOME=$WORK/home DOCKER_HOST=unix://$WORK/docker.sock PATH=$WORK/bin:/usr/sbin:/usr/bin:/sbin:/bin
-unset XDG_STATE_HOME
+unset XDG_CONFIG_HOME XDG_STATE_HOME
 cd "$WORK"
 
 herdc init shop --hosts laptop=10.66.0.9 >/dev/null

@@ -8,7 +8,17 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/nomad/lib.sh"
 enter_nomad_host "$@"
 
-bash "$root/compiler/backend/nomad/scripts/keys.sh" /etc/nomad >/dev/null
+mkdir -p "$WORK/keys" /etc/nomad
+(
+  cd "$WORK/keys"
+  export XDG_CONFIG_HOME=$WORK/config PATH=${HERDC%/*}:$PATH
+  echo 'cluster keys {}' >cluster.herd
+  printf 'secret nomad-%s {}\n' ca ca-key server-tls gossip-key token >>cluster.herd
+  bash "$root/compiler/backend/nomad/scripts/keys.sh" nomad >/dev/null
+  "$HERDC" secret get nomad-ca >/etc/nomad/ca.pem
+  "$HERDC" secret get nomad-server-tls >/etc/nomad/server.pem
+  "$HERDC" secret get nomad-token >/etc/nomad/token
+)
 cat >"$WORK/server.hcl" <<'END'
 data_dir = "/var/lib/nomad"
 server {

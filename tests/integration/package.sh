@@ -23,7 +23,7 @@ for library in libc6 libfmt libyaml-cpp libnettle libmimalloc libre2 libtomlplus
   [[ $depends == *"$library"* ]] || fail "it does not depend on $library: $depends"
 done
 mkdir "$work/shop"
-"$work/root/usr/bin/herdc" init "$work/shop" --hosts 10.0.0.1 >/dev/null
+XDG_CONFIG_HOME=$work/config "$work/root/usr/bin/herdc" init "$work/shop" --hosts 10.0.0.1 >/dev/null
 (cd "$work/shop" && "$work/root/usr/bin/herdc" build --quiet)
 [[ -s $(find "$work/shop/generated" -name herd.manifest.json) ]] || fail "the installed herdc wrote nothing"
 page=$(gzip -dc "$work/root/usr/share/man/man1/herdc.1.gz" | mandoc -T utf8)

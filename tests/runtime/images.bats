@@ -210,7 +210,7 @@ check_context() { # IGNORE_RULES PATHS
 
 @test "the ignore rules select the files, and herdc's and Git's files are never part of a context" {
   mkdir -p "$checkout"/{.git,generated,out,d}
-  touch "$checkout"/{herd.lock,.d.herd-volume,out/herd.manifest.json,d/a,d/b,run}
+  touch "$checkout"/{herd.lock,herd.secrets.yml,.d.herd-volume,out/herd.manifest.json,d/a,d/b,run}
   chmod +x "$checkout/run"
   ln -s run "$checkout/l"
   each_row check_context <<'END'

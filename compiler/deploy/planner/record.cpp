@@ -259,7 +259,10 @@ Snapshot SourceCollector::snapshot(const model::Model& model, const std::string&
                                    const sema::BuildConfig& choices) const {
   Snapshot snapshot{{entry, model[model.cluster].name, choices, seen_.files, seen_.executables}, unread_};
   // A host receives only its own secrets, and a rollback must not bring back earlier values.
-  snapshot.sources.files.erase(model::secrets_file_name(model.environment));
+  if (const auto path = model::secrets_file_name(model.environment); seen_.files.contains(path)) {
+    snapshot.sources.files[path].clear();
+    snapshot.placeholders.insert(path);
+  }
   for (const auto& declaration : model.declarations) {  // also those of other clusters
     if (const auto vault = model::as<model::SecretView>(declaration).vault()) {
       snapshot.sources.files[vault.file()->path] = vault_placeholder;

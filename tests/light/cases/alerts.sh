@@ -32,8 +32,7 @@ mkdir "$received"
 start receiver nsenter --net="$switch" "$fakes/alert_receiver.py" "$network.1" "$received"
 for name in webhook slack heartbeat; do echo "http://$network.1:8025/$name-$secret_marker" >"$home/$name"; done
 echo "$secret_marker" >"$home/smtp"
-mkdir "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
-echo old-password >"$source/secrets/alerts"
+store_secret alerts-login <<<old-password
 
 # Prints the status and the summary of each message to the webhook, except for the results of deployments.
 messages() {
@@ -99,7 +98,7 @@ wait_for 120 "the message" has_message 'firing worker is unhealthy (on ops100): 
 assert_messages 3
 
 log "new secrets, of which one is wrong"
-echo new-password >"$source/secrets/alerts"
+store_secret alerts-login <<<new-password
 echo "http://$network.1:8025/gone-$secret_marker" >"$home/webhook"
 deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --limit ops110 --break-lock
 refused "webhook: the receiver cannot be reached, or has rejected the message" herdc alerts test --limit ops110

@@ -85,8 +85,11 @@ check_project() {
 log "the project of herdc init"
 find "$source" -mindepth 1 -delete
 expect 0 workstation herdc init . --hosts "root@ops100=$(address_of ops100)"
-password=$(<"$source/secrets/db-password")
-cp -r "$source/secrets" "$WORK/ops100/"
+password=$(stored_secret db-password)
+mkdir "$WORK/ops100/secrets"
+for name in db-password backup-key; do
+  stored_secret "$name" >"$WORK/ops100/secrets/$name"
+done
 on ops100 sh -c "echo export HERD_SECRETS=$WORK/ops100/secrets >>/root/environment"
 check_project ops100 db edge web
 

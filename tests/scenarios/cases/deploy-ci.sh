@@ -59,7 +59,7 @@ propose() {
 run_deployment() {
   api GET "repos/$repository" | jq '{ref: "refs/heads/main", repository: .}' >"$home/event.json"
   new_clone "$remote"
-  run_workflow push --secret "HERD_SSH_KEY=$ci_key" --secret "HERD_SECRET_TOKEN=$(<"$source/secrets/token")"
+  run_workflow push --secret "HERD_SSH_KEY=$ci_key" --secret "HERD_VAULT_KEY=$vault_key"
 }
 
 # run_workflow EVENT [OPTION…]: sets $code and $output. The runner downloads herdc.
@@ -83,7 +83,7 @@ cp /usr/bin/busybox "$source/web/"
 change cluster.herd '100..100 step 10]"' '100..110 step 10]", ssh { user = "admin" }'
 cat >>"$source/cluster.herd" <<'END'
 
-secret token { generate = "secrets/token" }
+secret token {}
 
 service web from small {
   on      = ops
@@ -93,9 +93,7 @@ service web from small {
   health { path = "/", start_period = 1s, interval = 1s }
 }
 END
-mkdir "$source/secrets"
-echo '*' >"$source/secrets/.gitignore"
-echo "$secret_marker" >"$source/secrets/token"
+store_secret token <<<"$secret_marker"
 expect 0 workstation herdc fmt
 expect 0 workstation herdc lock
 
@@ -111,7 +109,9 @@ ci_public_key=$(on workstation cat "${BASH_REMATCH[1]}.pub")
 for host in "${machines[@]}"; do authorize "$host"; done
 compile
 
-# The runner has neither the user's SSH keys nor herdc.
+# The runner has neither the user's keys nor herdc.
+vault_key=$(cat "$home"/.config/herdc/keys/*)
+rm -r "$home/.config/herdc"
 mv "$home/.ssh/id_ed25519" "$home/user-key"
 rm "$home/.ssh/known_hosts"
 mkdir -p "$home/herdc/bin"
@@ -150,7 +150,7 @@ assert_equal "the pages" "new-v1 new-v1" "$(versions)"
 log "a second clone finds nothing to do"
 before=$(instances web)
 new_clone "$remote"
-with_secrets=("${in_clone[@]}" "HERD_SSH_KEY=$ci_key" "HERD_SECRET_TOKEN=$secret_marker")
+with_secrets=("${in_clone[@]}" "HERD_SSH_KEY=$ci_key" "HERD_VAULT_KEY=$vault_key")
 expect 0 workstation "${with_secrets[@]}" bash ci/deploy.sh
 assert_matches '^No changes\.'
 assert_equal "the containers" "$before" "$(instances web)"

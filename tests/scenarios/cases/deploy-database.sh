@@ -10,11 +10,11 @@ visit() {
 client() { # PORT COMMAND…
   on workstation docker run --rm --interactive --network host \
     --env PGHOST="$(addresses | paste -sd ,)" --env PGPORT="$1" \
-    --env PGUSER=app --env PGPASSWORD="$(<"$source/secrets/db")" --env PGCONNECT_TIMEOUT=2 "${@:2}"
+    --env PGUSER=app --env PGPASSWORD="$(stored_secret key-db)" --env PGCONNECT_TIMEOUT=2 "${@:2}"
 }
 has_targets() {
   at_switch nsenter --target "${machine_pid[ops110]}" --net curl --silent \
-    --user "prometheus:$(<"$source/secrets/alerts")" \
+    --user "prometheus:$(stored_secret alerts-login)" \
     "http://$(address_of ops110):9090/api/v1/targets" |
     jq -e '[.data.activeTargets[] | select(.health == "up")] | length == 11'
 }

@@ -14,7 +14,7 @@ greets() { [[ $(greeting "$1") == "$2" ]]; }
 # status_of PATH [CURL_OPTION…]: prints the HTTP status of a request from the workstation to the server $via.
 status_of() {
   on workstation curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' \
-    --cacert secrets/nomad/ca.pem \
+    --cacert /root/ca.pem \
     --connect-to "::$(address_of "${via:-ops100}"):4646" "${@:2}" "https://server.global.nomad/v1/$1" || true
 }
 
@@ -29,7 +29,9 @@ expect 0 workstation herdc logs report
 assert_output "report of "
 log "the app and the job run"
 
-reader=(--cert secrets/nomad/reader.pem)
+stored_secret nomad-ca >"$home/ca.pem"
+stored_secret nomad-reader-tls >"$home/reader.pem"
+reader=(--cert /root/reader.pem)
 assert_equal "the status without a certificate" 000 "$(status_of services)"
 assert_equal "the status of the proxy's request" 200 "$(status_of services "${reader[@]}")"
 assert_equal "the status of a deletion with the proxy's certificate" 403 \
@@ -39,7 +41,7 @@ assert_equal "the secrets of a client" "nomad-ca nomad-client-tls" \
   "$(on worker130 ls /var/lib/herd/agent/secrets | paste -s -d ' ')"
 assert_equal "the secrets of a proxy" "nomad-ca nomad-reader-tls" \
   "$(on ops100 docker exec edge ls /run/secrets | paste -s -d ' ')"
-[[ $(nomad_cli ops100 operator gossip keyring list) == *"$(<"$source/secrets/nomad/gossip-key")"* ]] ||
+[[ $(nomad_cli ops100 operator gossip keyring list) == *"$(stored_secret nomad-gossip-key)"* ]] ||
   fail "the gossip is not encrypted"
 
 mkdir "$WORK/monitor"
@@ -84,7 +86,7 @@ refused "$leader is not a healthy voter" herdc deploy --yes --only nomad --limit
 assert_equal "the servers after a refused update" "$servers" "$(instances nomad)"
 
 # This deployment also gives every server, client and proxy a new certificate.
-expect 0 workstation generated/e2e/nomad/keys.sh --renew secrets/nomad
+expect 0 workstation generated/e2e/nomad/keys.sh --renew nomad
 change cluster.herd 'attributes { disk = "ssd" }' 'attributes { disk = "ssd", tier = "web" }'
 deploy
 wait_for 60 "three voters" has_three_voters
@@ -125,11 +127,11 @@ for host in "${nomad_clients[@]}"; do
   start "private-$host" nsenter --target "${machine_pid[$host]}" --net docker-registry serve "$registry_config"
 done
 cp "$source/cluster.herd" "$WORK/public.herd"
-echo "$secret_marker" >"$source/secrets/token"
+echo "$secret_marker" >"$home/token"
 change cluster.herd 'cluster e2e {' \
   "cluster e2e { trusted_publishers = [\"$private\"], login \"$private\" { username = \"ci\", password = token },"
 cat >>"$source/cluster.herd" <<END
-secret token { command = ["cat", "secrets/token"] }
+secret token { command = ["cat", "/root/token"] }
 job private { on = nomad, image = "$private/library/debian@$(jq --raw-output 'first(.bases[])' "$base/herd.lock")", \
   args = ["true"], memory = 64MiB, cpus = 0.1 }
 END

@@ -109,18 +109,18 @@ done
 settings="registry = \"$private/acme\", trusted_publishers = [\"$private/vendor\"]"
 edit cluster.herd "/^cluster /a $settings\\nlogin \"$private\" { username = \"ci\", password = token }"
 on "$desk" sh -c "mkdir derived && echo FROM $private/vendor/base:1 >derived/Dockerfile && cat >>cluster.herd" <<END
-secret token { command = ["cat", "secrets/token"] }
+secret token {}
 image derived { dockerfile = "derived/Dockerfile" }
 service tool { image = "$private/vendor/tool:1", on = servers, memory = 32MiB, cpus = 1, \
   args = ["sleep", "9999"], init = true }
 END
-on "$desk" tee secrets/token <<<"$password" >/dev/null
+on "$desk" herdc secret set token <<<"$password" >/dev/null
 expect 0 "$desk" herdc lock
-on "$desk" tee secrets/token <<<wrong >/dev/null
+on "$desk" herdc secret set token <<<wrong >/dev/null
 greet registry
 refused --on "$desk" "the registry $private rejects the user ci" herdc deploy --yes
 [[ $output != *Build* ]] || fail "an image was built before the login was checked"
-on "$desk" tee secrets/token <<<"$password" >/dev/null
+on "$desk" herdc secret set token <<<"$password" >/dev/null
 while :; do
   ps -eww -o args
   sleep 0.1

@@ -77,7 +77,7 @@ USER 10000:10000
 CMD ["miniflux"]
 END
 cat >>"$source/cluster.herd" <<'END'
-secret feeds-password { command = ["cat", "secrets/feeds-password"] }
+secret feeds-password {}
 image miniflux {
   dockerfile  = "miniflux/Dockerfile"
   replication = "stateless"
@@ -101,7 +101,7 @@ change cluster.herd '  route "*"' \
   '  route "feeds.example.com" { to = feeds.ports.http, check = "/healthcheck" }'$'\n''  route "*"'
 shorten_route_intervals
 deploy_feeds() { # PASSWORD
-  echo "$1" >"$source/secrets/feeds-password"
+  store_secret feeds-password <<<"$1"
   deploy --build-network host --verbose
   assert_no_secret "the output" feeds <<<"$output"
   assert_equal "Miniflux's check of its database" OK \

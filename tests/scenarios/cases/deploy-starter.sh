@@ -11,8 +11,8 @@ logs_in() {
   on ops100 docker exec --env PGPASSWORD="$2" db psql --host 127.0.0.1 --username "$1" --command '' app 2>/dev/null
 }
 new_password() { # SECRET
-  old=$(cat "$source/secrets/$1" 2>/dev/null) || true
-  echo "it's \\ :new \$$RANDOM" >"$source/secrets/$1"
+  old=$(stored_secret "$1" 2>/dev/null) || true
+  echo "it's \\ :new \$$RANDOM" | store_secret "$1"
 }
 sql() { on ops100 docker exec --user postgres db psql --no-align --tuples-only --command "$1" app; }
 
@@ -78,8 +78,8 @@ while :; do
   sleep 0.1
 done &
 load=$!
+echo 'secret next-password {}' >>"$source/cluster.herd"
 new_password next-password
-echo 'secret next-password { command = ["cat", "secrets/next-password"] }' >>"$source/cluster.herd"
 change cluster.herd '  password = db-password' '  password = db-password, roles = { next = next-password }'
 change cluster.herd 'PGUSER     = db.username' 'PGUSER     = "next"'
 change cluster.herd 'PGPASSWORD = db-password' 'PGPASSWORD = next-password'
@@ -89,7 +89,7 @@ deploy
 kill "$load"
 assert_equal "the failed requests" "" "$(<"$WORK/failures")"
 ! logs_in app "$old" || fail "the old password still works"
-logs_in app "$(<"$source/secrets/db-password")" || fail "the new password does not work"
+logs_in app "$(stored_secret db-password)" || fail "the new password does not work"
 
 log "a value that only initialization reads"
 change cluster.herd 'username = "app"' 'username = "other"'

@@ -9,12 +9,13 @@ cp -r "$root/examples/database"/{app,cluster.herd} "$source/"
 sed -i "s/10\.0\.0\./$network./g" "$source/cluster.herd"
 start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
 shorten_route_intervals
-mkdir "$source/secrets" && echo '*' >"$source/secrets/.gitignore"
-for name in db cache alerts backup; do echo "it's \$a \"$name\" #$RANDOM" >"$source/secrets/$name"; done
-echo "http://$network.1:8025/webhook" >"$source/secrets/webhook"
-openssl ecparam -genkey -noout -name prime256v1 >"$source/secrets/ca"
-cp "$home/.ssh/id_ed25519" "$source/secrets/backup-ssh"
 on workstation ssh-keyscan "$(address_of ops130)" >"$source/known_hosts"
+for name in key-db key-cache key-backup alerts-login; do
+  store_secret "$name" <<<"it's \$a \"$name\" #$RANDOM"
+done
+store_secret key-webhook <<<"http://$network.1:8025/webhook"
+openssl ecparam -genkey -noout -name prime256v1 | store_secret key-ca
+store_secret key-backup-ssh <"$home/.ssh/id_ed25519"
 
 slow=(--build-network host --wait 300)
 sql() { on "$1" docker exec db psql --no-align --tuples-only --command "$2" app; } # HOST QUERY

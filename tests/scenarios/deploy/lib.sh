@@ -51,6 +51,10 @@ set_secret() {
   fi
 }
 
+# store_secret NAME writes the standard input to the secrets file, and stored_secret NAME prints it.
+store_secret() { on workstation herdc secret set "$1" >/dev/null; }
+stored_secret() { on workstation herdc secret get "$1"; }
+
 # assert_no_secret LABEL SAMPLE: searches standard input, which must contain SAMPLE, for the secrets and for their
 # Base64 encoding at each alignment.
 assert_no_secret() {

@@ -34,7 +34,7 @@ start_nomad_machines() {
   for host in "${machines[@]}" "$@"; do new_server "$host"; done
   for host in "$@"; do serve_nomad_package "mirror-$host" nsenter --target "${machine_pid[$host]}" --net; done
   on workstation git init --quiet
-  expect 0 workstation generated/e2e/nomad/keys.sh secrets/nomad
+  expect 0 workstation generated/e2e/nomad/keys.sh nomad
   log "the machines are up"
 }
 

@@ -18,7 +18,7 @@ log "refusals"
 before=$(running)
 expect 0 ops100 herdc import host "admin@ops100=$(address_of ops100)"
 on ops100 cat cluster.herd
-assert_equal "the mode of the secret" 600 "$(on ops100 stat --format %a secrets/pgpassword)"
+expect 0 ops100 herdc secret get pgpassword
 refused --on ops100 'use --adopt' herdc deploy --yes
 adoption_fails '--discard-changes=shop-outsider-1'
 on ops100 sed -i.good 's|"shop/outsider"|"nothing"|' cluster.herd

@@ -34,7 +34,8 @@ assert_equal "the exit status" 0 "$code"
 assert_equal "the page" "$expected" "$(page)"
 assert_ipv6
 assert_empty "the published ports of one" on ops100 docker port one
-! on ops100 docker exec web test -e /app/.env -o -e /app/secrets -o -e /app/key.txt || fail "the image has a secret"
+! on ops100 docker exec web test -e /app/.env -o -e /app/herd.secrets.yml -o -e /app/key.txt ||
+  fail "the image has a secret"
 expect 0 ops100 herdc status
 
 log "a second deployment changes nothing"

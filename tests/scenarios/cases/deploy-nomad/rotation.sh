@@ -15,21 +15,20 @@ poll_servers() {
   done
 }
 
-keys=$source/secrets/nomad
 old_token=$(nomad_api acl/token/self | jq --raw-output .AccessorID)
-old_key=$(<"$keys/gossip-key")
+old_key=$(stored_secret nomad-gossip-key)
 new_key=$(head -c 32 /dev/urandom | base64)
 
 # The servers do not know the new key yet. The first one is rolled back, and the others are not stopped.
 untouched=$(instances nomad | tail -n 2)
-echo "$new_key" >"$keys/gossip-key"
+store_secret nomad-gossip-key <<<"$new_key"
 refused "the gossip key is not in the servers' keyring" herdc deploy --yes --only nomad
 assert_equal "a server after the first" "$untouched" "$(instances nomad | tail -n 2)"
 wait_for 120 "three voters" has_three_voters
 
 nomad_cli ops100 operator gossip keyring install "$new_key"
 nomad_cli ops100 operator gossip keyring use "$new_key"
-nomad_cli ops100 acl token create -type=management -json | jq --raw-output .SecretID >"$keys/token"
+nomad_cli ops100 acl token create -type=management -json | jq --raw-output .SecretID | store_secret nomad-token
 start poller poll_servers
 poller=$started
 wait_for 60 "a response from Nomad" grep -qw available "$WORK/poller.log"

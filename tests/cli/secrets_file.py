@@ -1,0 +1,288 @@
+"""`herdc secret`, and the encrypted secrets file in the other commands. light/generated-secrets has real hosts."""
+import base64
+import json
+import os
+import re
+import shutil
+import subprocess
+import textwrap
+
+import deploy
+from herdc import ROOT, main
+
+SOURCE = """\
+secret password { generate = true }
+secret token {}
+service db { image = debian, on = "ops1", memory = 64MiB, cpus = 0.1, args = ["db"], secrets = [password] }
+service api { image = debian, on = "ops1", memory = 64MiB, cpus = 0.1, args = ["api"], env { TOKEN = token } }
+"""
+FILE = "herd.secrets.yml"
+
+
+class Project(deploy.Remote):
+    def setUp(self):
+        super().setUp()
+        self.variables["XDG_CONFIG_HOME"] = f"{self.state}/config"
+        self.source(more=SOURCE)
+
+    def secret(self, *words, **options):
+        return self.run_command("secret", *words, **options)
+
+    def set(self, name, value, *words, **options):
+        self.write(f"{self.state}/value", value)
+        return self.secret("set", name, *words, shell='"$@" <"$STATE/value"', **options)
+
+    def get(self, name, *words, **options):
+        return base64.b64decode(self.secret("get", name, *words, shell='"$@" | base64', **options).out)
+
+    def fill(self):
+        self.set("password", "first")
+        self.set("token", "Quai9ieh")
+
+    def text(self, name=FILE):
+        return (self.directory / name).read_text()
+
+    def keys(self):
+        return {path: path.read_text() for path in self.state.glob("config/herdc/keys/[!.]*")}
+
+    def shell(self, script):
+        prefix = 'git() { command git -c user.name=t -c user.email=t@example.com "$@"; }; set -e; '
+        return self.run_command(shell=prefix + script).out
+
+    def commit(self):
+        self.shell("git init -q; git add -A; git commit -qm next")
+
+    def delivered(self, name):
+        return {bytes.fromhex(call["secrets"][name]) for call in self.calls() if name in call["secrets"]}
+
+
+class Values(Project):
+    def test_a_change_touches_only_its_lines(self):
+        self.fill()
+        before = self.write(FILE, self.text().replace("  token:", "  # from the vendor\n  token:")).read_text()
+        self.set("password", "first\n")
+        self.assertEqual(self.text(), before)
+        self.set("password", "second")
+        own_lines = r"(?<=  password: !vault \|\n)(    .*\n)+"
+        self.assertEqual(re.sub(own_lines, "", self.text()), re.sub(own_lines, "", before))
+        self.assertEqual(self.get("password"), b"second")
+
+    def test_invalid_requests(self):
+        self.assertIn("did you mean `token`", self.set("tokn", "x", code=2).err)
+        self.assertIn("is empty", self.set("token", "\n", code=2).err)
+        self.assertNotIn("Quai9ieh", self.secret("set", "token", "Quai9ieh", code=2).err)
+        self.assertIn("inside the project", self.set("token", "x", code=2, XDG_CONFIG_HOME=f"{self.directory}/c").err)
+        self.assertEqual((sorted(os.listdir(self.directory)), self.keys()), (["cluster.herd", "herd.lock"], {}))
+
+    def test_generating_replaces_nothing(self):
+        self.fill()
+        self.secret("generate")
+        self.secret("generate", "password", code=2)
+        self.assertEqual(self.get("password"), b"first")
+
+    def test_missing_values_are_one_warning(self):
+        self.run_command("build")
+        self.commit()
+        for words in ["check"], ["build"], ["plan"], ["check", "--staged"]:
+            self.assertEqual(self.run_command(*words).err.count("no value for `password` and `token`"), 1, words)
+        self.assertIn("no value for `password` and `token`; run", self.deploy(code=1).err)
+        self.assertEqual((self.calls(), self.keys()), ([], {}))
+
+    def test_plain_text_is_an_error_that_hides_it(self):
+        for text in ("herd_secrets:\n  token: Quai9ieh\n", "herd_secrets:\n  token: !vault |\n    Quai9ieh\n",
+                     "herd_secrets: {token: Quai9ieh}\n", "herd_secrets:\ntoken: Quai9ieh\n"):
+            self.write(FILE, text)
+            result = self.herdc("check")
+            self.assert_one(result, "HERD4217")
+            self.assertNotIn("Quai9ieh", result.err + self.secret("get", "token", code=2).err)
+
+    def test_links_are_not_followed(self):
+        target = self.write(f"{self.state}/elsewhere", "# empty\n")
+        (self.directory / "secrets").mkdir()
+        (self.directory / "secrets/token").symlink_to(target)
+        self.secret("import", code=2)
+        (self.directory / FILE).symlink_to(target)
+        self.set("token", "x", code=2)
+        self.assertEqual((target.read_text(), self.keys()), ("# empty\n", {}))
+
+    def test_concurrent_writers_lose_nothing(self):
+        self.source(more="".join(f"secret s{number} {{}}\n" for number in range(6)))
+        self.shell('for name in s{0..5}; do echo x | "$1" secret set $name & done; wait')
+        self.assertEqual((self.text().count("!vault"), len(self.keys())), (6, 1))
+
+    def test_ansible_and_herdc_read_each_other(self):
+        values = {"blob": bytes(range(256)), "tail": b"\xff\0\n", "no": b"{{ 1 }}\n 16 byte", "pem": b"a\nb\n"}
+        self.source(more="".join(f"secret {name} {{}}\n" for name in [*values, "api-token"]))
+        for name, value in values.items():
+            self.set(name, value)
+            self.assertEqual(self.get(name), value)
+        [key] = self.keys()
+        self.variables |= {"ANSIBLE_HOME": f"{self.state}/ansible", "LC_ALL": "C.UTF-8"}
+        added = self.shell(f"ansible-vault encrypt_string --vault-password-file {key} --name api-token Quai9ieh")
+        self.write(FILE, self.text() + textwrap.indent(added, "  "))
+        self.assertEqual(self.get("api-token"), b"Quai9ieh")
+
+        guide = re.search(r"^ansible localhost .* ", (ROOT / "docs/how-to/secrets.md").read_text(), re.MULTILINE)[0]
+        self.assertIn("Quai9ieh", self.shell(f"{guide} {key}"))
+        encoded = "+".join(f'herd_secrets["{name}"]|string|b64encode' for name in values)
+        self.assertIn(b"".join(map(base64.b64encode, values.values())).decode(),
+                      self.shell(f"{guide} {key} -a 'var={encoded}'"))
+
+
+class Keys(Project):
+    def test_a_wrong_or_missing_key_changes_nothing(self):
+        self.set("token", "x")
+        before = self.text()
+        [(path, key)] = self.keys().items()
+        self.assertEqual(path.stat().st_mode & 0o777, 0o600)
+        self.assertIn(f";AES256;{path.name}\n", before)
+        path.unlink()
+        for given, message in ("", "is missing"), ("other", "wrong key"):
+            for words in ["set", "password"], ["set", "token"], ["generate"], ["get", "token"], ["rekey"]:
+                result = self.secret(*words, shell='echo y | "$@"', code=2, HERD_VAULT_KEY=given)
+                self.assertRegex(result.err, rf"\A.*{message}.*{path}.*\n\Z")
+        self.assertEqual((self.text(), self.keys()), (before, {}))
+        self.assertRegex(self.secret("list").out, r"password +missing\ntoken +version")
+
+        self.assertEqual(self.get("token", HERD_VAULT_KEY=key), b"x")
+        program = self.write(f"{self.state}/manager", f"#!/bin/sh\necho {key}")
+        program.chmod(0o755)
+        self.assertEqual(self.get("token", "--vault-password-file", str(program)), b"x")
+        self.write(f"{self.state}/ann/.config/herdc/keys/{path.name}", key)
+        self.write(f"{self.state}/bin/getent", "#!/bin/sh\necho ann:x:1:1::$STATE/ann:\n").chmod(0o755)
+        self.assertEqual(self.get("token", SUDO_USER="ann"), b"x")
+
+    def test_a_new_key_changes_no_container_or_image(self):
+        self.source(image="own", more=SOURCE + 'image own { dockerfile = "Dockerfile" }\n')
+        self.write("Dockerfile", "FROM scratch\nCOPY . /\n")
+        self.fill()
+        self.commit()
+        old_keys = self.keys()
+        self.assertIn("Git still has the old values", self.secret("rekey").out)
+        self.assertLess(old_keys.items(), self.keys().items())
+        self.run_command("plan", "--exit-code")
+        self.secret("get", "token", code=2, XDG_CONFIG_HOME="/none", HERD_VAULT_KEY=old_keys.popitem()[1])
+
+    def test_a_merge_across_a_change_of_the_key(self):
+        self.fill()
+        old = self.text()
+        self.secret("rekey")
+        self.write(FILE, self.text().partition("  token:")[0] + old[old.index("  token:"):])
+        self.assertIn("HERD4218", self.run_command("check").err)
+        self.set("token", "x", code=2)
+        self.secret("rekey")
+        self.assertEqual((self.run_command("check").err, self.get("token")), ("", b"Quai9ieh"))
+
+    def test_a_kill_loses_nothing(self):
+        self.fill()
+        for call in "write:when=1", "syncfs", "write:when=2", "fsync:when=1", "/^rename", "fsync:when=2":
+            self.secret("rekey", shell=f'strace -f -o /dev/null -e inject={call}:signal=KILL "$@"; exit $?', code=137)
+            self.assertEqual(self.get("token"), b"Quai9ieh")
+        self.assertEqual(subprocess.run(["grep", "-rq", "--exclude=value", "Quai9ieh", self.state]).returncode, 1)
+
+
+class Changes(Project):
+    def test_the_plan_shows_the_effects_without_a_key(self):
+        self.source(more=SOURCE + 'app shop { cmd = "x", cpus = 1, memory = 64MiB, image = debian, secrets = [token] }')
+        self.fill()
+        self.run_command("build")
+        self.commit()
+        self.set("password", "second")
+        self.set("token", "second")
+        shutil.rmtree(self.state / "config")
+        self.run_command("build", "--check")
+        plan = self.run_command("plan").out
+        for step in "restart +service db", "replace +service api", "restart +app shop":
+            self.assertRegex(plan, step + r".*\n.*value of secret")
+        self.assertNotIn("site", plan)
+
+    def test_an_ignored_file_neither_supplies_nor_loses_a_value(self):
+        self.source(more=SOURCE.replace("true", '"secrets/password"'))
+        self.write("secrets/.gitignore", "*\n")
+        self.write("secrets/password", "outdated\n")
+        self.fill()
+        self.secret("import")
+        self.deploy()
+        self.assertEqual(self.delivered("password"), {b"first"})
+
+        self.commit()
+        self.shell("git switch -qc other; git add --force secrets/password; git commit -qm add; git switch -q -")
+        self.assertFalse((self.directory / "secrets/password").exists())
+        self.deploy()
+        self.assertEqual(self.delivered("password"), {b"first"})
+
+    def test_a_rollback_uses_the_present_values(self):
+        self.fill()
+        self.deploy()
+        self.set("password", "second")
+        self.source(more=SOURCE.replace('["db"]', '["new"]'))
+        self.deploy()
+        self.assertNotIn(FILE, self.run_command("rollback", "--yes").out)
+        self.assertEqual(self.delivered("password"), {b"second"})
+        self.assertEqual(subprocess.run(["grep", "-rq", "ANSIBLE_VAULT", self.state / "hosts"]).returncode, 1)
+
+    def test_another_source_is_taken_over(self):
+        self.source(more='secret token { from_env = "TOKEN" }\nsecret pem { command = ["cat", "a.pem"] }\n')
+        self.write("a.pem", "a\nb\n")
+        self.secret("import")
+        self.assertIn("remove `from_env`", self.secret("import", "token", TOKEN="x\n").out)
+        self.assertEqual((self.get("pem"), self.get("token")), (b"a\nb\n", b"x\n"))
+        self.assertIn("HERD4219", self.run_command("check").err)
+
+
+class Environments(Project):
+    def setUp(self):
+        super().setUp()
+        text = self.text("cluster.herd").replace("true", '"secrets/password"').replace("{}", "{ generate = true }")
+        text = text.replace('"10.0.', r'"10.\(net).').replace("edge1", r"edge\(net)")
+        self.write("cluster.herd", text + "param net : int\nenvironment production { net = 0 }\n"
+                                          "environment staging { net = 1 }\n")
+
+    def test_each_has_its_own_value_and_key(self):
+        self.secret("generate", "--env=production")
+        self.deploy("--env=staging", code=1)
+        self.secret("generate", "--env=staging")
+        self.deploy("--env=staging")
+        [received] = self.delivered("password")
+        self.assertEqual(received, self.get("password", "--env=staging"))
+        self.assertNotEqual(received, self.get("password", "--env=production"))
+        self.assertEqual(len(self.keys()), 2)
+        self.write("herd.secrets.staging.yml", self.text("herd.secrets.production.yml"))
+        self.assertIn("the same key", self.herdc("check").err)
+
+    def test_an_import_warns_about_a_shared_value(self):
+        self.write("secrets/password", "shared\n")
+        self.assertIn("herdc secret import", self.secret("generate", "--env=production", code=2).err)
+        for words in ["--env=production"], []:
+            self.assertIn("production and staging share the value of `password`", self.secret("import", *words).err)
+        self.assertEqual(self.get("password", "--env=staging"), b"shared")
+        self.assertEqual(self.text("secrets/password"), "shared\n")
+
+
+class Recovery(Project):
+    def unrecoverable(self):
+        [cluster] = json.loads(self.run_command("check", "--survive=1", "--format=json").out)["clusters"]
+        return {item["name"]: item["reason"] for item in cluster["unrecoverable"]}
+
+    def test_the_starter(self):
+        self.run_command("init", "shop", "--hosts=one=10.0.0.1")
+        self.directory /= "shop"
+        source = self.text("cluster.herd")
+        on_same_host = {"db-data": "its backup is on the same host"}
+        self.assertEqual(self.unrecoverable(), on_same_host)
+        for server, expected in ("10.0.0.1", on_same_host), ("s3.example.com", {}):
+            remote = f'"s3://{server}/bucket", credentials = backup-key'
+            self.write("cluster.herd", source.replace(r'"/srv/\(cluster.name)/backups"', remote))
+            self.assertEqual(self.unrecoverable(), expected)
+
+    def test_what_is_outside_git(self):
+        self.source(more=SOURCE.replace('["db"]', '["db"], mounts { "/data" = rows }')
+                    + 'volume rows { host_path = "/srv/rows" }\nsecret placed { file = "/etc/placed" }\n')
+        self.set("password", "x")
+        self.write(".gitignore", "*secret*\n")
+        self.assertEqual(list(self.unrecoverable()), ["rows", "placed", "token", FILE])
+        self.assertIn("volume rows: it has no backup\n", self.run_command("check", "--survive=1").out)
+
+
+if __name__ == "__main__":
+    main()
