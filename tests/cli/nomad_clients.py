@@ -8,7 +8,7 @@ from pathlib import Path
 from herdc import HERDC, ROOT, main
 from plan import Plan
 
-KEYS = ["ca", "ca-key", "client-tls", "gossip-key", "reader-tls", "server-tls", "token"]
+KEYS = ["ca", "ca-key", "client-tls", "gossip-key", "reader-tls", "server-tls"]  # the token has another source
 
 
 class Nomad(Plan):

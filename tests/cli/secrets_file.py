@@ -13,8 +13,8 @@ from herdc import ROOT, main
 SOURCE = """\
 secret password { generate = true }
 secret token {}
-service db { image = debian, on = "ops1", memory = 64MiB, cpus = 0.1, args = ["db"], secrets = [password] }
-service api { image = debian, on = "ops1", memory = 64MiB, cpus = 0.1, args = ["api"], env { TOKEN = token } }
+service db { image = debian, on = ops, memory = 64MiB, cpus = 0.1, args = ["db"], secrets = [password] }
+service api { image = debian, on = ops, memory = 64MiB, cpus = 0.1, args = ["api"], env { TOKEN = token } }
 """
 FILE = "herd.secrets.yml"
 
@@ -154,7 +154,7 @@ class Keys(Project):
 
     def test_a_new_key_changes_no_container_or_image(self):
         self.source(image="own", more=SOURCE + 'image own { dockerfile = "Dockerfile" }\n')
-        self.write("Dockerfile", "FROM scratch\nCOPY . /\n")
+        self.write("Dockerfile", "FROM debian:bookworm-20260824-slim\nCOPY . /app\n")
         self.fill()
         self.commit()
         old_keys = self.keys()
@@ -183,7 +183,8 @@ class Keys(Project):
 
 class Changes(Project):
     def test_the_plan_shows_the_effects_without_a_key(self):
-        self.source(more=SOURCE + 'app shop { cmd = "x", cpus = 1, memory = 64MiB, image = debian, secrets = [token] }')
+        self.source(more=SOURCE + 'app shop { cpus = 1, memory = 64MiB, image = debian, secrets = [token]\n'
+                                  'allow HERD6223 because "the plan needs no agents" }')
         self.fill()
         self.run_command("build")
         self.commit()
