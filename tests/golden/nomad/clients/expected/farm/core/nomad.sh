@@ -78,9 +78,9 @@ declare -A missing_pins=(
 # Secrets that the container reads as /run/secrets/NAME.
 secret_names=(nomad-ca nomad-server-tls nomad-gossip-key nomad-token)
 secret_files=(
-  '' # delivered: command sh -c cat -- "$0" || { echo "to create the keys, run: herdc build && generated/*/nomad/keys.sh ${0%/*}" >&2; exit 1; } secrets/nomad/ca.pem
-  '' # delivered: command sh -c cat -- "$0" || { echo "to create the keys, run: herdc build && generated/*/nomad/keys.sh ${0%/*}" >&2; exit 1; } secrets/nomad/server.pem
-  '' # delivered: command sh -c cat -- "$0" || { echo "to create the keys, run: herdc build && generated/*/nomad/keys.sh ${0%/*}" >&2; exit 1; } secrets/nomad/gossip-key
+  '' # delivered: secrets file
+  '' # delivered: secrets file
+  '' # delivered: secrets file
   '' # delivered: from_env NOMAD_TOKEN
 )
 
