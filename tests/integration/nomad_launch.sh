@@ -13,7 +13,7 @@ mkdir -p "$WORK/keys" /etc/nomad
   cd "$WORK/keys"
   export XDG_CONFIG_HOME=$WORK/config PATH=${HERDC%/*}:$PATH
   echo 'cluster keys {}' >cluster.herd
-  printf 'secret nomad-%s {}\n' ca ca-key server-tls gossip-key token >>cluster.herd
+  printf 'secret nomad-%s {}\n' ca ca-key {server,client,reader}-tls gossip-key token >>cluster.herd
   bash "$root/compiler/backend/nomad/scripts/keys.sh" nomad >/dev/null
   "$HERDC" secret get nomad-ca >/etc/nomad/ca.pem
   "$HERDC" secret get nomad-server-tls >/etc/nomad/server.pem
