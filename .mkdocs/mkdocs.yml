@@ -87,6 +87,7 @@ nav:
           - how-to/move-data.md
           - how-to/alerts.md
           - how-to/replace-machine.md
+          - how-to/break-in.md
           - how-to/zookeeper.md
           - how-to/upgrade-debian.md
           - how-to/upgrade-docker.md

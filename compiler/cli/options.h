@@ -36,6 +36,8 @@ struct RemoteOptions {
   std::vector<std::string> rebuild;
   std::vector<std::string> new_hosts;  ///< --accept-new-host
   std::vector<std::string> take_over;
+  std::vector<std::string> replaced;      ///< --replace
+  std::vector<std::string> former_hosts;  ///< --allow-host
   std::vector<std::string> skipped_checks, skipped_gates, skipped_route_checks;
   std::vector<std::string> empty_volumes;         ///< --init-volume
   std::vector<std::string> started_services;      ///< --start

@@ -188,6 +188,8 @@ void add_rollout(CLI::App& app, Options& options) {
   add_names(app, "--skip-check", "NAME=CODE", remote.skipped_checks,
             "Deploy this service, job or app although it fails this check of `herdc plan`")
       ->check(has_form("[^=]+=HERD[0-9]{4}", "NAME=CODE, as in db=HERD7053"));
+  add_names(app, "--replace", "DEPLOYMENT", remote.replaced,
+            "Replace this deployment although the checkout lacks its commit; the refusal shows the ID");
   add_secret_options(app, remote);
   app.add_option("--secrets-directory", remote.secrets_directory,
                  "Directory of vault files, in which secret commands run [default: that of FILE]")
@@ -251,6 +253,8 @@ void add_rollback(CLI::App& app, Options& options) {
       ->type_name("ENTRY|COMMIT");
   app.add_flag("--trust", options.remote.trust,
                "Use sources that come from a host, after you have reviewed their differences");
+  add_names(app, "--allow-host", "HOST", options.remote.former_hosts,
+            "Contact these hosts and send them secrets, although they have left the present source");
 }
 
 void add_history(CLI::App& app, Options& options) {

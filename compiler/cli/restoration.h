@@ -1,13 +1,16 @@
 #pragma once
 
 #include "compiler/cli/remote.h"
+#include "compiler/deploy/checkout/ancestry.h"
 
 /// What `herdc rollback` passes to `herdc deploy`.
 namespace herdc::cli {
 
 /// The earlier version that a rollback deploys, with the secrets of today.
 struct Restoration {
-  deploy::HistoryEntry entry;  ///< of the rollback
+  deploy::HistoryEntry entry;                   ///< of the rollback
+  deploy::Ancestry ancestry;                    ///< of the current version
+  std::vector<deploy::Deployment::Host> hosts;  ///< of the current version
   /// The sources of all secrets of the current version.
   std::map<std::string, deploy::Deployment::Secret> secrets;
   deploy::Names private_files;  ///< those of that version, which git may no longer ignore
@@ -16,6 +19,10 @@ struct Restoration {
   /// Set if the sources come from a host, which could have forged their builds: those of the current version.
   std::optional<deploy::Builds> known_builds;
 };
+
+/// Fails if `earlier` has a host that is not in service in `present`, unless `--allow-host` names it.
+Status require_present_hosts(const std::vector<deploy::Deployment::Host>& earlier,
+                             const std::vector<deploy::Deployment::Host>& present, const Options& options);
 
 /// Deploys `project` with the images that are recorded for it, and writes no file. Returns the exit status.
 int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,

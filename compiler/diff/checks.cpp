@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "compiler/backend/api/deployment.h"
 #include "compiler/diff/access.h"
 #include "compiler/diff/moves.h"
 #include "compiler/diff/suppressions.h"
@@ -263,6 +264,20 @@ void check_external_init_variables(const PlanContext& context, model::Workload w
   }
 }
 
+/// Returns the advice for the eviction of `hosts`, with the secrets that they had in the previous revision.
+std::string eviction_hint(const PlanContext& context, const std::set<std::string>& hosts) {
+  const auto& before = context.before;
+  const auto deployment = backend::describe_deployment(
+      {before.model, before.graph, before.images, before.sources, context.engines}, before.tree);
+  std::set<std::string> secrets;
+  for (const auto& host : deployment.hosts) {
+    if (hosts.contains(host.name)) secrets.merge(deployment.secrets_on(host));
+  }
+  const std::string hint = "if the machine is gone or compromised, deploy this change to evict it";
+  return secrets.empty() ? hint
+                         : fmt::format("{}, and rotate its secrets: {}", hint, fmt::join(secrets, ", "));
+}
+
 /// A deployment cannot reach a host that the source does not name, so it removes nothing there.
 void drop_changes_on_deleted_hosts(const PlanContext& context,
                                    std::vector<ResourceChange>& resource_changes) {
@@ -293,10 +308,10 @@ void drop_changes_on_deleted_hosts(const PlanContext& context,
                : names.contains(planned.host) && planned.manual_steps.empty();
   });
   context.sink.report(catalog::host_not_retired, after[after.cluster].span, backend::describe_hosts(deleted))
-      .with_hint(fmt::format(
-          "keep it in `hosts`, add `retired = [\"{}\"]` to its group, and deploy; delete it afterwards",
-          deleted.front()))
-      .with_hint("if the machine is gone for good, there is nothing to do");
+      .with_hint(fmt::format("to clean it up, keep it in `hosts`, add `retired = [\"{}\"]` to its group, and "
+                             "deploy; delete it afterwards",
+                             deleted.front()))
+      .with_hint(eviction_hint(context, names));
 }
 
 /// Attributes the diagnostics since `mark` to a declaration of the new revision.

@@ -20,6 +20,7 @@ herdc_cli_tests(
   extended
   agents_alias
   allowed_instances
+  ancestry
   app_support
   as_posted
   audit

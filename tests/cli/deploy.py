@@ -129,7 +129,7 @@ class Remote(Case):
 
     def assert_no_change(self):
         self.assertLessEqual({call["operation"] for call in self.calls()},
-                             {"identify", "lock", "probe", "record", "read_log", "unlock"})
+                             {"identify", "lock", "probe", "record", "read_log", "revision", "unlock"})
 
     def replace(self, old, new):
         text = (self.directory / "cluster.herd").read_text()

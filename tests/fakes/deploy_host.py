@@ -80,12 +80,13 @@ for stream in sys.stdout, sys.stderr:
     print("a login banner\nherd:started", file=stream, flush=True)
 time.sleep(extra.get("seconds", 0))
 match None if "status" in extra else operation:
-    case "identify": report("host", record=read("record").partition("\n")[0])
-    case "record": print(read("record"), end="")
+    case "identify": report("host", record=read("record").partition("\n")[0], revision=read("revision")[3:15])
+    case "record" | "revision": print(read(operation), end="")
+    case "store_revision": write("revision", files["revision"].decode())
     case "read_log": print(read("commands/" + "".join(arguments or "log")), end="")
     case "unlock" | "log_command":
-        if "record" in files:
-            write("record", files["record"].decode())
+        for name in files.keys() & {"record", "revision"}:
+            write(name, files[name].decode())
         if "sources" in files:
             write("commands/" + hashlib.sha256(files["sources"]).hexdigest(), files["sources"].decode())
         write("commands/log", read("commands/log") + files.get("entry", b"").decode())

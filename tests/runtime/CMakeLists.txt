@@ -1,5 +1,5 @@
 # Each folder of the runtime keeps a test in the default tier.
-set(slowest deploy_proxy disk_guards service_gate service_inputs service_lifecycle)
+set(slowest ancestry deploy_proxy disk_guards service_gate service_inputs service_lifecycle)
 
 file(GLOB files CONFIGURE_DEPENDS *.bats)
 foreach(file ${files})

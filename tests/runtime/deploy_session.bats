@@ -150,6 +150,20 @@ END
   check_unlock mine '2 new' 0 '1 old' released
 }
 
+@test "a revision replaces only one that its deployment has seen" {
+  write_file "$OWNER/revision" 'id aaaaaaaaaaaa'
+  write_file "$WORK/revision" 'id cccccccccccc' 'replaces bbbbbbbbbbbb'
+  deploy store_revision
+  assert_status 2
+  deploy identify
+  assert_output '"revision":"aaaaaaaaaaaa"'
+
+  echo 'replaces aaaaaaaaaaaa' >>"$WORK/revision"
+  deploy unlock
+  deploy revision
+  assert_output 'id cccccccccccc'
+}
+
 @test "the history keeps 2000 lines and 30 sources" {
   local digest
   write_file "$OWNER/commands/log" {1..2000}

@@ -101,6 +101,17 @@ END
   assert_file "$files/public.keys" "10.0.0.2 $(key X)"
 }
 
+@test "a peer that the source lacks is removed, unless it is retired" {
+  connect
+  write_file "$GENERATED/hosts.conf" 'hosts_of ops ops1 at 10.0.0.1' 'retired_addresses+=(10.0.0.2 10.0.0.4)'
+  prepare
+  assert_file "$files/shop.peers" 'ops2 10.0.0.2'
+  echo "10.0.0.9 $(key Z)" >>"$files/public.keys"
+  prepare
+  assert_output 'the peers of the tunnel'
+  assert_file "$files/public.keys" "10.0.0.2 $(key X)"
+}
+
 @test "a new key is used only once the peers get it" {
   key b >"$FAKE/next-key"
   write_settings key_generation=2

@@ -168,6 +168,17 @@ END
   assert_file "$hosts" $'# herd begin shop\n10.1.1.1 mine'
 }
 
+@test "the firewall forgets the connections of a deleted host, but not those of a retired one" {
+  stub conntrack
+  write_file "$hosts" '# herd begin shop' '10.0.0.'{2,4,5}' name' '# retired 10.0.0.6' '# herd end shop'
+  echo 'retired_addresses+=(10.0.0.4)' >>"$GENERATED/hosts.conf"
+  run_bash prepare/firewall 'load_project; use_hosts_of ops; prepare_hosts_file; forget_evicted_connections'
+  grep -qx '# retired 10.0.0.4' "$hosts"
+  assert_called 'conntrack --delete --src 10.0.0.5'
+  assert_called 'conntrack --delete --src 10.0.0.6'
+  refute_called 'conntrack * 10.0.0.[24]'
+}
+
 # --- daemon.json ---
 
 check_daemon_json() { # BEFORE FLAG_OF_DOCKERD AFTER MESSAGE; `=` means not rewritten, and LIMITS the log options

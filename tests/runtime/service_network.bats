@@ -33,7 +33,7 @@ setup() { restore_host deployed; }
 10.0.0.2 ops2
 10.0.0.3 ops3'
   output=$(<"$rules")
-  assert_output '4 -A HERD-INPUT -d 10.0.0.1 -p tcp --dport 80 -s 10.0.0.2/31 -j RETURN' \
+  assert_output '@shop -A HERD-INPUT -d 10.0.0.1 -p tcp --dport 80 -s 10.0.0.2/31 -j RETURN' \
     '--ctstate DNAT --ctorigdst 10.0.0.1 --ctorigdstport 80 -j DROP' '! -i docker0 --dport 8080 -j DROP'
 
   run_bash service/names 'print_name_flags web'

@@ -95,4 +95,14 @@ TEST_CASE_METHOD(EncryptedShop, "a retired host keeps its access until the end",
   CHECK(plan().stages.back().front().is<RevokeKeys>());
 }
 
+TEST_CASE_METHOD(EncryptedShop, "a retired host that claims to be empty loses its key", "[executor]") {
+  cluster.hosts.back().is_retired = true;
+  service("web").hosts.pop_back();
+  scope.hosts.erase("h3");
+  scope.absent = {"h3"};
+  CHECK(hosts_with<Encrypt>().empty());
+  report_tunnel("h1").peers = {"h2", "h3"};
+  CHECK(hosts_with<Encrypt>() == "h1* h2");
+}
+
 }  // namespace herdc::deploy

@@ -506,6 +506,23 @@ bool Deployment::Service::runs_on(const std::string& host) const {
   return std::ranges::find(hosts, host) != hosts.end();
 }
 
+Deployment::Names Deployment::secrets_on(const Host& host) const {
+  Names names;
+  const auto add = [&](const Names& more) { names.insert(more.begin(), more.end()); };
+  for (const auto& service : services) {
+    if (service.runs_on(host.name)) add(service.secrets);
+  }
+  for (const auto& entry : agent_secrets) {
+    const bool is_in_pool = entry.pool == host.group && !host.is_retired;
+    if (is_in_pool && (entry.hosts.empty() || entry.hosts.contains(host.name))) add(entry.secrets);
+  }
+  for (const auto& launcher : launchers) {
+    if (std::ranges::count(launcher.hosts, host.name) == 0) continue;
+    for (const auto& [workload_name, workload] : launcher.workloads) add(workload.secrets);
+  }
+  return names;
+}
+
 bool Deployment::is_retired(const std::string& host) const {
   // The retired hosts are at the end of the list.
   for (auto one = hosts.rbegin(); one != hosts.rend() && one->is_retired; ++one) {

@@ -211,6 +211,8 @@ struct Deployment {
   const Service* find_service(const std::string& wanted) const;
   /// Returns whether `host` is the name of a retired host.
   bool is_retired(const std::string& host) const;
+  /// Returns the names of all secrets that a deployment may send to a host.
+  Names secrets_on(const Host& host) const;
   /// Returns whether a backend of a proxy should have a healthy server once everything is deployed.
   bool needs_server(const std::string& proxy, const std::string& backend) const;
 };

@@ -113,6 +113,16 @@ artifact::Lines hosts_settings(const model::Model& model) {
     lines.add("cluster_domain=" + runtime::literal(*domain), domain.span());
   }
   for (const auto group : groups(model)) add_group(lines, model, group);
+  for (const auto id : model.retired_hosts) {
+    const auto& host = model.hosts[id];
+    if (host.address.empty()) continue;
+    const auto& group = model[host.machines];
+    std::vector origins = {host.span};
+    for (const auto* field : {"retired", "hosts", "address"}) {
+      origins.push_back(model::field_span(group, *schema::find_field(group.kind, field)));
+    }
+    lines.add(fmt::format("retired_addresses+=({})", runtime::literal(host.address)), origins);
+  }
   return lines;
 }
 

@@ -446,6 +446,11 @@ Property hosts_file(const model::Model& model) {
   for (std::size_t i = 0; i < entries.size(); ++i) {
     lines.add(entries[i], std::array{hosts[i].span, address_spans[i], domain.span()});
   }
+  for (const auto id : model.retired_hosts) {
+    if (const auto& host = model.hosts[id]; !host.address.empty()) {
+      lines.add("# retired " + host.address, std::array{host.span, address_span(model[host.machines])});
+    }
+  }
   return backend::property("/etc/hosts", std::move(lines), Effect::update_in_place, {});
 }
 

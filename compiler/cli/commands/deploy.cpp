@@ -9,6 +9,7 @@
 #include "compiler/deploy/checkout/builds.h"
 #include "compiler/deploy/checkout/deploy_checkout.h"
 #include "compiler/deploy/checkout/generated_secrets.h"
+#include "compiler/deploy/planner/eviction.h"
 #include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/spelling.h"
 #include "compiler/support/platform/process.h"
@@ -113,14 +114,17 @@ class DeployCommand {
     if (!may_generate(missing) || !reach_hosts(sources) || !generate_secrets(missing)) {
       return stop(exit_findings);
     }
+    if (may_build && !check_ancestry_before_build()) return stop(exit_findings);
     if (!provide_files_and_images()) return stop(exit_fatal);
 
-    const int status = roll_out(entry);
+    const int status = roll_out(entry, own_ancestry());
     return status == exit_success && reinstallation_ ? reinstall() : status;
   }
 
   int restore(const Restoration& restoration) {
-    if (!checkout_.compile() || !check_options() || !find_earlier_builds(restoration)) {
+    if (!checkout_.compile() || !check_options() ||
+        !check(require_present_hosts(remote_.scope().cluster.hosts, restoration.hosts, options_)) ||
+        !find_earlier_builds(restoration)) {
       return stop(exit_fatal);
     }
     logins_.add(checkout_.cluster().model);
@@ -132,7 +136,9 @@ class DeployCommand {
       }
       source = restoration.secrets.at(name);
     }
-    return reach_hosts(sources) ? roll_out(restoration.entry, restoration.private_files)
+    auto ancestry = with_options(restoration.ancestry);
+    ancestry.restored = restoration.entry.commit;
+    return reach_hosts(sources) ? roll_out(restoration.entry, ancestry, restoration.private_files)
                                 : stop(exit_findings);
   }
 
@@ -254,10 +260,34 @@ class DeployCommand {
     return is_built;
   }
 
-  int roll_out(const deploy::HistoryEntry& entry, const deploy::Names& private_files = {}) {
+  deploy::Ancestry with_options(deploy::Ancestry ancestry) const {
+    ancestry.replaced = options_.remote.replaced;
+    ancestry.is_dry_run = options_.dry_run;
+    return ancestry;
+  }
+
+  deploy::Ancestry own_ancestry() const {
+    return with_options(
+        deploy::ancestry_of(checkout_.project().root, checkout_.snapshot(), checkout_.cluster().model));
+  }
+
+  /// Keeps an outdated checkout from building and pushing images. The check is repeated under the lock.
+  bool check_ancestry_before_build() {
+    const auto hosts = remote_.hosts();
+    const deploy::EventSink ignore = [](const Event&) {};  // the second check prints the warnings
+    deploy::KnownHosts known(hosts, identities_, ignore);
+    const auto deployed = deploy::read_revisions(hosts, known, "", remote_.emit);
+    if (!deployed) return false;
+    const auto next = deploy::check_ancestry(own_ancestry(), *deployed, environment_);
+    return next || fail(next.failure().message);
+  }
+
+  int roll_out(const deploy::HistoryEntry& entry, const deploy::Ancestry& ancestry,
+               const deploy::Names& private_files = {}) {
     const deploy::CheckoutRequest request{
         .identities = identities_,
         .entry = entry,
+        .ancestry = ancestry,
         .confirm =
             [this] { return confirm("Apply these changes to " + checkout_.cluster().tree.name + "?"); },
         .ask = [this](const std::string& question) { return confirm(question); },
@@ -295,6 +325,18 @@ class DeployCommand {
 };
 
 }  // namespace
+
+Status require_present_hosts(const std::vector<deploy::Deployment::Host>& earlier,
+                             const std::vector<deploy::Deployment::Host>& present, const Options& options) {
+  const auto former = deploy::former_hosts(earlier, present);
+  const deploy::Names allowed(options.remote.former_hosts.begin(), options.remote.former_hosts.end());
+  if (std::ranges::includes(allowed, former)) return success();
+  return Failure{fmt::format(
+      "that version has hosts that have since been deleted, retired or given another address: {}\n"
+      "To leave them out, undo only the unwanted change in the present source, and deploy it.\n"
+      "To admit them again and send them the present secrets, pass `--allow-host {}`.",
+      fmt::join(former, ", "), fmt::join(former, ","))};
+}
 
 int deploy_restored(Project& project, const Restoration& restoration, Remote& remote, const Options& options,
                     Environment& environment) {

@@ -9,6 +9,7 @@
 #include "compiler/deploy/executor/local_history.h"
 #include "compiler/model/views.h"
 #include "compiler/output/paths.h"
+#include "compiler/pipeline/registry.h"
 #include "compiler/support/base/line_diff.h"
 #include "compiler/support/base/overlay_file_system.h"
 #include "compiler/support/base/text.h"
@@ -132,6 +133,12 @@ class RollbackCommand {
     current_sources_ =
         deploy::take_snapshot(*collector_, project_, (*cluster)->model, options_.choices, environment_);
     restoration_.entry = history_entry(project_, options_, environment_);
+    restoration_.ancestry = deploy::ancestry_of(project_.root, current_sources_, (*cluster)->model);
+    restoration_.hosts = remote_.scope().cluster.hosts;
+    if (head_ && has_evicted_since_head()) {
+      return Failure{
+          "HEAD has a host that your last deployment has removed; fix the errors in the working tree"};
+    }
     current_builds_ = (*cluster)->model.builds;
     const auto signers = deploy::read_signers(project_);
     if (!signers) return signers.failure();
@@ -143,6 +150,27 @@ class RollbackCommand {
     }
     for (const auto& [name, source] : remote_.scope().cluster.secrets) restoration_.secrets[name] = source;
     return remote_.open();
+  }
+
+  /// Returns whether this machine has deployed uncommitted changes that remove one of the hosts of HEAD.
+  bool has_evicted_since_head() {
+    const deploy::LocalHistory local(remote_.scope().cluster, environment_);
+    const auto own = local.entries();
+    if (own.empty() || own.back().commit != restoration_.entry.commit || !own.back().is_modified) {
+      return false;
+    }
+    const auto snapshot = local.sources(own.back());
+    if (!snapshot) return false;
+
+    const Project deployed{project_.root, snapshot->sources.entry, deploy::open_sources(snapshot->sources)};
+    const auto run = compile_project(deployed, options_, environment_);
+    const auto selected = select_cluster(run->compilation, options_);
+    if (run->sink.has_errors() || !selected) return false;
+    const auto& cluster = **selected;
+    const auto last = backend::describe_deployment(
+        {cluster.model, cluster.graph, cluster.images, run->compilation.sources, backend::engines()},
+        cluster.tree);
+    return !require_present_hosts(restoration_.hosts, last.hosts, options_);
   }
 
   /// Sets `restored_` from --to, which is a commit or an entry of the history.

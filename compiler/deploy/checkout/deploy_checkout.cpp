@@ -26,6 +26,10 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
     }
   };
 
+  const auto check = [&](const Words& deployed) {
+    return check_ancestry(given.ancestry, deployed, environment);
+  };
+
   const Request request{.identities = given.identities,
                         .target = &target,
                         .directory = checkout.build_directory(),
@@ -36,7 +40,8 @@ bool deploy_checkout(const Checkout& checkout, const Hosts& hosts, const Checkou
                         .entry = given.entry,
                         .snapshot = write_snapshot(for_hosts),
                         .builds = given.builds,
-                        .on_recorded = store_locally};
+                        .on_recorded = store_locally,
+                        .check_ancestry = check};
   return deploy(hosts, request, emit);
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "compiler/deploy/checkout/ancestry.h"
 #include "compiler/deploy/checkout/checkout.h"
 #include "compiler/deploy/executor/session.h"
 
@@ -8,6 +9,7 @@ namespace herdc::deploy {
 struct CheckoutRequest {
   Identities identities;
   HistoryEntry entry;
+  Ancestry ancestry;
   std::function<bool()> confirm;                         ///< see `Request`
   std::function<bool(const std::string& question)> ask;  ///< see `Request`
   ImageSuppliers suppliers;

@@ -249,6 +249,7 @@ Answer HostClient::unlock(const Records& records) const {
   remote::Files files;
   if (!records.record.empty()) files["record"] = {records.record};
   if (!records.builds.empty()) files["builds"] = {records.builds};
+  if (!records.revision.empty()) files["revision"] = {records.revision};
   if (records.entry) {
     files["entry"] = entry_file(*records.entry);
     files["sources"] = {records.sources};
@@ -260,6 +261,16 @@ Answer HostClient::unlock(const Records& records) const {
 
 TextAnswer HostClient::read_record() const {
   return read({.words = concat({{"record"}, hosts_.claims(name())}), .limits = limits_for_sources});
+}
+
+TextAnswer HostClient::read_revision() const {
+  return read({.words = concat({{"revision"}, hosts_.claims(name())}), .limits = limits_for_sources});
+}
+
+Answer HostClient::store_revision(const std::string& revision) const {
+  remote::Files files;
+  files["revision"] = {revision};
+  return call(Duration::query, {{"store_revision"}, std::move(files)});
 }
 
 TextAnswer HostClient::read_history() const {

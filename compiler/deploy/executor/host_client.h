@@ -43,14 +43,17 @@ class HostClient {
   struct Records {
     std::string record = {};  ///< the deployment record; if empty, the host keeps its own
     std::optional<HistoryEntry> entry = {};
-    std::string sources = {};  ///< of `entry`
-    std::string builds = {};   ///< the lines of the signed builds to add
+    std::string sources = {};   ///< of `entry`
+    std::string builds = {};    ///< the lines of the signed builds to add
+    std::string revision = {};  ///< see revisions.h
   };
   Answer unlock(const Records& records) const;
 
   // --- The deployment record and the history ---
 
   TextAnswer read_record() const;
+  TextAnswer read_revision() const;
+  Answer store_revision(const std::string& revision) const;
   TextAnswer read_history() const;
   TextAnswer read_sources(const std::string& digest) const;
   Answer append_to_history(const HistoryEntry& entry) const;

@@ -67,10 +67,25 @@ RolloutResult execute_and_adopt(Plan& plan, const Hosts& hosts, ImageArchives& a
   return result;
 }
 
+/// Returns a sink that adds the alternative to each error of a retired host, which may be refusing to leave.
+EventSink suggesting_eviction(const Deployment& cluster, const EventSink& emit) {
+  return [&cluster, &emit](Event event) {
+    const auto host = event.host.empty() ? event.message.substr(0, event.message.find(": ")) : event.host;
+    if (event.type == Event::Type::error && cluster.is_retired(host)) {
+      event.details.push_back("To evict " + host +
+                              " without its help, delete it from `hosts` and `retired`.");
+    }
+    emit(event);
+  };
+}
+
 class Session {
  public:
   Session(const Hosts& hosts, const Request& request, const EventSink& emit)
-      : scope_(hosts.scope), hosts_(hosts, scope_), request_(request), emit_(emit) {}
+      : scope_(hosts.scope),
+        hosts_(hosts, scope_),
+        request_(request),
+        emit_(suggesting_eviction(scope_.cluster, emit)) {}
 
   bool run() {
     emit_(Event::phase(request_.maintenance ? "Examine the hosts" : "Compare the hosts with the source"));
@@ -100,7 +115,34 @@ class Session {
     return true;
   }
 
+  /// Sets `revision_`, and shows the commits of the plan.
+  bool compare_revisions() {
+    if (!request_.check_ancestry) return true;
+    const auto deployed = read_revisions(hosts_, known_, lock_.first_host(), emit_);
+    if (!deployed) return false;
+    const auto next = request_.check_ancestry(*deployed);
+    if (!next) {
+      emit_(Event::error(next.failure().message));
+      return false;
+    }
+    if (!next->commits.empty()) emit_(Event::output(next->commits));
+    if (!next->warnings.empty()) emit_(Event::finding(next->warnings));
+    revision_ = next->text;
+    return true;
+  }
+
+  /// This precedes the first step, because a deployment that is killed may already have migrated a database.
+  bool store_revision() {
+    if (revision_.empty() || plan_.stages.empty()) return true;
+    auto keepers = scope_.hosts;
+    keepers.insert(lock_.first_host());
+    std::erase_if(keepers, [&](const auto& host) { return !hosts_.keeps_records(host); });
+    const auto store = [&](const HostClient& host) { return host.store_revision(revision_); };
+    return require_all(on_each(hosts_, keepers, store), emit_);
+  }
+
   bool plan_new_version() {
+    if (!compare_revisions()) return false;
     // The options of the probe depend on the intent. The record is final only once the probe has locked all
     // hosts.
     const auto& [relocations, suppressions] = scope_.cluster.intent;
@@ -129,6 +171,7 @@ class Session {
     if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
     const auto renewals = lock_.keep_renewing();
     if (!require_sendable_images(plan_, hosts_, archives_, emit_)) return false;
+    if (!store_revision()) return false;
     ending_.has_applied = true;
     start_ = Clock::now();
     if (is_in_history() && !lock_.first_host().empty()) {
@@ -185,7 +228,10 @@ class Session {
     const auto failures = lock_.release([&](const std::string& host) {
       HostClient::Records records;
       if (has_record && records_.should_store(record, host, plan_)) records.record = record;
-      if (has_record && hosts_.keeps_records(host)) records.builds = request_.builds;
+      if (has_record && hosts_.keeps_records(host)) {
+        records.builds = request_.builds;
+        records.revision = revision_;
+      }
       if (is_in_history() && hosts_.keeps_records(host)) {
         records.entry = entry;
         records.sources = request_.snapshot;
@@ -198,7 +244,7 @@ class Session {
   Scope scope_;  ///< that of the command, with the pending intent
   const Hosts hosts_;
   const Request& request_;
-  const EventSink& emit_;
+  const EventSink emit_;
   const EventSink emit_with_cause_ = explaining_blocked_ports(hosts_, emit_);
   KnownHosts known_{hosts_, request_.identities, emit_};
   ClusterLock lock_{hosts_, request_.is_dry_run};
@@ -208,6 +254,7 @@ class Session {
                      .ask = request_.ask};
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;
+  std::string revision_;  ///< for the hosts to store
   Clock::time_point start_ = Clock::now();
   Summary::Ending ending_{.is_dry_run = request_.is_dry_run};
 };

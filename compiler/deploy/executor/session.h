@@ -3,6 +3,7 @@
 #include "compiler/deploy/executor/host_history.h"
 #include "compiler/deploy/executor/identities.h"
 #include "compiler/deploy/executor/image_archives.h"
+#include "compiler/deploy/executor/revisions.h"
 
 namespace herdc::deploy {
 
@@ -22,6 +23,8 @@ struct Request {
   /// Receives the complete entry, if it is added to the history.
   std::function<void(const HistoryEntry&)> on_recorded = [](const HistoryEntry&) {};
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment
+  /// If set, receives the revisions of the hosts before any secret is sent. A failure refuses the deployment.
+  std::function<Result<NextRevision>(const Words& deployed)> check_ancestry = {};
 };
 
 /// Locks and examines the hosts, plans, executes, updates the deployment record and unlocks, the last two

@@ -356,7 +356,10 @@ class MoveFinder {
     }
     if (is_declared_host(old.host)) return old.host + " is not selected, or cannot be reached";
     const bool may_have_data = draft_.record.versions.empty() || recorded_hosts(volume).contains(old.host);
-    return may_have_data ? old.host + " is not a host of the cluster" : "";
+    return may_have_data
+               ? old.host +
+                     " is not a host of the cluster; keep it in `hosts` and `retired` until the move is done"
+               : "";
   }
 
   void add_declared_move(const model::Relocation& relocation) {

@@ -35,6 +35,12 @@ class TunnelPlanner {
         is_reconfigured = true;
       } else {
         has_members = true;
+        for (const auto& peer : tunnel->peers) {
+          // It may only pretend to be down, or to have been emptied.
+          if (scope_.cluster.is_retired(peer) && scope_.absent.contains(peer)) {
+            changes[host].push_back("revoke the key of " + peer);
+          }
+        }
         if (const auto silent = unexpected_silence(*tunnel); !silent.empty()) {
           changes[host].push_back("no handshake with " + backend::describe_hosts(silent));
         }

@@ -7,6 +7,7 @@
 
 #include "compiler/deploy/planner/concurrency.h"
 #include "compiler/deploy/planner/data_moves.h"
+#include "compiler/deploy/planner/eviction.h"
 #include "compiler/deploy/planner/handovers.h"
 #include "compiler/deploy/planner/intent.h"
 #include "compiler/support/base/assert.h"
@@ -576,6 +577,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
     }
   }
   plan_encryption(draft);
+  note_evictions(draft);
   plan_moves(draft);
   plan_old_copies(draft);
   plan_launchers(draft);
@@ -633,6 +635,7 @@ std::vector<Batch> next_round(Stage& stage, bool is_stalled) {
 }
 
 Record update_record(Record record, const Scope& scope, const Plan& plan, const Sources& sources) {
+  record_secrets(scope, plan, record);
   auto unfinished = unfinished_hosts(plan);
   const auto declared = hosts_by_name(scope);
   Names started, completed;  // the names that have `sources` on some of their hosts, and on all of them

@@ -270,7 +270,7 @@ Snapshot SourceCollector::snapshot(const model::Model& model, const std::string&
 }
 
 std::string write_record(const Record& record) {
-  Array versions, data;
+  Array versions, data, secrets;
   for (const auto& version : record.versions) {
     auto object = to_json(version.sources);
     object["names"] = to_json(version.names);
@@ -281,8 +281,12 @@ std::string write_record(const Record& record) {
       data.push_back(Object{{"service", service}, {"host", host}, {"volumes", to_json(volumes)}});
     }
   }
+  for (const auto& [host, names] : record.secrets) {
+    secrets.push_back(Object{{"host", host}, {"names", to_json(names)}});
+  }
   const auto body = json::write(Object{{"versions", std::move(versions)},
                                        {"data", std::move(data)},
+                                       {"secrets", std::move(secrets)},
                                        {"used_intent", to_json(record.used_intent)}});
   return fmt::format("{} {}\n{}", record.serial, sha256(body), body);
 }
@@ -305,6 +309,9 @@ Result<Record> parse_record(std::string_view text) {
   for (const auto& entry : document->items_at("data")) {
     record.data[entry.text_at("service")][entry.text_at("host")] = names_at(entry, "volumes");
   }
+  for (const auto& entry : document->items_at("secrets")) {
+    record.secrets[entry.text_at("host")] = names_at(entry, "names");
+  }
   record.used_intent = names_at(*document, "used_intent");
   return record;
 }
@@ -315,6 +322,7 @@ Record merge_records(const std::vector<Record>& records) {
   auto merged = std::ranges::max(
       records, {}, [](const Record& one) { return std::pair(one.serial, one.versions.empty()); });
   for (const auto& record : records) {
+    for (const auto& [host, names] : record.secrets) merged.secrets[host].insert(names.begin(), names.end());
     for (const auto& [service, by_host] : record.data) {
       for (const auto& [host, volumes] : by_host) {
         merged.data[service][host].insert(volumes.begin(), volumes.end());

@@ -95,6 +95,7 @@ struct Record {
   std::vector<Version> versions;              ///< oldest first; several only after partial deployments
   std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
   Names used_intent = {};  ///< identifies the statements that have had their effect; see intent.h
+  std::map<std::string, Names> secrets = {};  ///< the names of those that each host has ever had
 
   bool operator==(const Record&) const = default;
 };
@@ -104,8 +105,8 @@ std::string write_record(const Record& record);
 /// Parses the result of `write_record`, or "" as an empty record. The playbook changes the first line to
 /// "SERIAL stale DIGEST", which drops the versions.
 Result<Record> parse_record(std::string_view text);
-/// Combines the records of several hosts: the latest one, with the data locations of all. No host can then
-/// hide where another one keeps data.
+/// Combines the records of several hosts: the latest one, with the data locations and the secrets of all. No
+/// host can then hide where another one keeps data, or what it has received itself.
 Record merge_records(const std::vector<Record>& records);
 
 /// The compilation that is being deployed, and the settings for checking it.

@@ -57,6 +57,7 @@ void read_common_members(MemberReader& read, Report& line) {
 
 void read_members(MemberReader& read, IdentityReport& line) {
   read("record", line.record);
+  read("revision", line.revision);
   read("architecture", line.architecture);
   read("machine", line.machine);
   read("addresses", line.addresses);
@@ -95,6 +96,7 @@ void read_members(MemberReader& read, TunnelReport& line) {
   read("key", line.key);
   read("port", line.port);
   read("generation", line.generation);
+  read("peers", line.peers);
   read("silent", line.silent);
 }
 

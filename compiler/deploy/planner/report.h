@@ -45,7 +45,7 @@ struct Report {
 
 /// The kind `host`.
 struct IdentityReport : Report {
-  std::string record, architecture, machine;
+  std::string record, revision, architecture, machine;
   Strings addresses, admits;
   bool is_drained = false, is_new = false, claimable = false;
 };
@@ -73,7 +73,7 @@ struct TunnelReport : Report {
   std::string stage, key;
   std::int64_t port = 0;
   std::int64_t generation = 0;  ///< 0 while the host has not started to use its newest key
-  Strings silent;
+  Strings peers, silent;
 
   bool is_enforced() const { return stage == "enforced"; }
 };

@@ -171,6 +171,11 @@ class StatusTable {
     } else if (tunnel != nullptr && (!tunnel->is_enforced() || tunnel->generation == 0)) {
       drift.emplace_back(tunnel->is_enforced() ? "it still uses its old key" : "it still accepts cleartext");
     }
+    if (const auto* tunnel = report_.find<TunnelReport>()) {
+      for (const auto& peer : tunnel->peers) {
+        if (cluster_.is_retired(peer)) drift.push_back("the retired host " + peer + " is still a peer");
+      }
+    }
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
     StatusRow row{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)};
     row.is_healthy = true;

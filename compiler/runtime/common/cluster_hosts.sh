@@ -6,6 +6,7 @@ cluster_domain=''           # appended to short names in /etc/hosts; may be empt
 cluster_hosts=()            # the names, in the order of the source
 declare -gA host_address=() # by name; empty if the host has no declared address
 declare -gA host_group=()   # by name
+retired_addresses=()        # of the hosts in `retired`, which the other variables leave out
 cluster_blocks=()           # the result of find_cluster_blocks
 
 load_cluster_hosts() {

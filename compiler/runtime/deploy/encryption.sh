@@ -49,6 +49,7 @@ report_tunnel() {
   find_silent_peers "${names[@]}"
   report_string stage "$tunnel_stage"
   report_string key "$(print_public_key 2>/dev/null)"
+  report_list peers "${names[@]}"
   report_list silent "${silent_peers[@]}"
   report_string port "$tunnel_port"
   if [[ ! -e $private_key.next ]]; then

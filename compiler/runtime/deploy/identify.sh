@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
 import common/paths common/project common/report common/this_host
-import deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
+import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
@@ -18,6 +18,8 @@ identify() {
     IFS= read -r first_line <"$owners/$present_name/record" || true
   fi
   report_string record "$first_line"
+  revision_id
+  report_string revision "$REPLY"
 
   report_string architecture "$architecture"
   report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"

@@ -5,7 +5,7 @@
 # OWNER is a JSON object that describes the caller, and the deployment's identity. A second lock lasts for one
 # operation.
 import common/messages common/paths common/project common/report common/this_host
-import deploy/builds deploy/history deploy/identify deploy/session host/takeover
+import deploy/builds deploy/history deploy/identify deploy/revision deploy/session host/takeover
 
 readonly lost_lock='this deployment lost its lock: the host rebooted, or another deployment took over'
 
@@ -74,8 +74,8 @@ renew_lock() {
   touch --no-create -- "$run_root/$deployment.deployment"
 }
 
-# Stores the record, the builds and the history, and releases the lock. Does not wait for a running operation, so that
-# Ctrl-C takes effect at once; the next take_lock waits for it.
+# Stores the record, the revision, the builds and the history, and releases the lock. Does not wait for a running
+# operation, so that Ctrl-C takes effect at once; the next take_lock waits for it.
 unlock() {
   local status=0
   if ! holds_lock; then
@@ -85,6 +85,7 @@ unlock() {
   if [[ -f $work/record ]]; then
     store_record || status=$failed
   fi
+  store_revision || status=$failed
   store_builds || status=$failed
   log_command || status=$failed
   rm -f -- "$run_root/$deployment.deployment"

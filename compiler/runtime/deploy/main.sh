@@ -4,7 +4,7 @@ import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/usage
+import deploy/revision deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -19,12 +19,14 @@ import deploy/usage
 declare -gA operations=(
   ['identify']='claiming identify'
   ['record']='claiming print_record'
+  ['revision']='claiming read_revision'
   ['probe']='claiming probe'
   ['lock']='claiming take_lock'
   ['renew_lock']='none renew_lock'
   ['unlock']='none unlock'
   ['take_over']='locked take_over'
   ['deliver']='locked deliver'
+  ['store_revision']='locked store_revision'
 
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'

@@ -34,6 +34,7 @@ bridge_of() {
 
 # allow_only MATCH CLIENT...: prints the rules that admit only the CLIENTs and this host, including its containers.
 # MATCH starts with the IP version. A CLIENT is a CIDR block, or `cluster` for the deployment's hosts in /etc/hosts.
+# `cluster:BLOCK` admits those addresses of a block that have not left the cluster; see load_firewall.sh.
 allow_only() {
   local match=$1 interface client
   bridge_of "$first_name"
@@ -43,6 +44,8 @@ allow_only() {
   for client in "${@:2}"; do
     if [[ $client == cluster ]]; then
       echo "@$deployment ${match#4 }"
+    elif [[ $client == cluster:* ]]; then
+      echo "@$deployment ${match#4 } -s ${client#*:} -j RETURN"
     else
       echo "$match -s $client -j RETURN"
     fi
@@ -66,7 +69,7 @@ admit_containers() {
 
 # describe_rules RULES: prints "5432/tcp from 10.0.0.1/32 10.1.0.0/16; ...", or "none".
 describe_rules() {
-  awk '$1 == 4 && $3 == "HERD-INPUT" {
+  awk '($1 == 4 || /^@/) && $3 == "HERD-INPUT" {
       for (i = 4; i < NF; ++i) value[$i] = $(i + 1)
       if ($(NF - 3) == "-s") clients = clients " " value["-s"]
       if ($NF == "DROP") {

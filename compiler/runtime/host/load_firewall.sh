@@ -20,15 +20,37 @@ readonly table_chains='HERD-(ISO|ENC)[^ ]*'
 
 # Replaces each line `@DEPLOYMENT MATCH` with a rule for each address that prepare.sh has written to /etc/hosts. A
 # deployment runs prepare.sh first, so a new host is admitted before any of its services needs a port of another host.
+#
+# A line `@DEPLOYMENT MATCH -s BLOCK -j RETURN` has the hosts at the time when its service was deployed. If /etc/hosts
+# has the cluster, it admits only the retired ones among them, which may still have to hand their work over. So a host
+# that is deleted from the source loses its access at once, even to a service that is not deployed again.
 expand_clients() {
   awk -v hosts_file="${HERD_ROOT-}/etc/hosts" '
     BEGIN {
       while ((getline < hosts_file) > 0)
         if (/^# herd (begin|end) /) block = $3 == "begin" ? "@" $4 : ""
         else if (block != "" && $1 ~ /^[0-9.]+$/) addresses[block] = addresses[block] " " $1 "/32"
+        else if (block != "" && /^# retired [0-9.]+$/) retired[block] = retired[block] " " $3
     }
     function emit(rule) { if (!seen[rule]++) print rule }
+    function network(address, bits,    part) {
+      split(address, part, "[./]")
+      return int((((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]) / 2 ^ (32 - bits))
+    }
     !/^@/ { emit($0); next }
+    $NF == "RETURN" {
+      cluster = $1
+      cidr = $(NF - 2)
+      prefix = substr(cidr, index(cidr, "/") + 1)
+      $1 = 4
+      if (addresses[cluster] == "") emit($0)
+      count = split(retired[cluster], list, " ")
+      for (i = 1; i <= count; ++i) {
+        $(NF - 2) = list[i] "/32"
+        if (network(list[i], prefix) == network(cidr, prefix)) emit($0)
+      }
+      next
+    }
     {
       count = split(addresses[$1], list, " ")
       $1 = 4

@@ -14,6 +14,7 @@
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
 #   kept-stopped/   has a file for each service that must stay stopped; see service/stop.sh
 #   record          the deployment record, which only herdc reads
+#   revision        see deploy/revision.sh
 #   builds          see deploy/builds.sh
 #   commands/       see deploy/history.sh
 import common/files common/messages common/paths

@@ -181,8 +181,8 @@ WantedBy=multi-user.target
 END
 }
 
-# Prints the lines of the .peers file. A host that has left the cluster stays until the keys are exchanged, because it
-# may still have to hand its work over.
+# Prints the lines of the .peers file. A retired host stays until a deployment revokes its key, because it may still
+# have to hand its work over.
 print_wanted_peers() {
   local name
   {
@@ -190,8 +190,14 @@ print_wanted_peers() {
       echo "$name ${host_address[$name]}"
     done
     tunnel_file peers
-    print_files "$REPLY"
+    print_files "$REPLY" | awk -v retired=" ${retired_addresses[*]} " 'index(retired, " " $2 " ")'
   } | awk -v own="$address" 'NF && !seen[$1]++ && !seen[$2]++ && $2 != own' | sort
+}
+
+# Tests whether WireGuard has the key of an address that is a peer of no deployment.
+has_stray_key() {
+  [[ -n $(awk 'FILENAME ~ /peers$/ { is_peer[$2]; next } NF && !($1 in is_peer)' \
+    "$tunnel_directory"/{*.peers,public.keys}) ]]
 }
 
 # prepare_tunnel SETTINGS
@@ -202,7 +208,7 @@ prepare_tunnel() {
   peers=$(print_wanted_peers)
   if ! read_tunnel; then
     begin_change "add: the tunnel, on UDP port $tunnel_port" || return 0
-  elif ! has_contents "${prefix}peers" "$peers"; then
+  elif ! has_contents "${prefix}peers" "$peers" || has_stray_key; then
     begin_change "update in place: the peers of the tunnel" || return 0
   elif ! has_contents "${prefix}conf" "$settings"; then
     begin_change "update in place: the settings of the tunnel" || return 0

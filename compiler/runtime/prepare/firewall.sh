@@ -30,6 +30,17 @@ prepare_firewall() {
   with_network_lock activate_firewall || die "$failed" "failed to load the firewall rules"
 }
 
+# The firewall examines only new connections, so this makes it examine the open ones of an evicted host again.
+forget_evicted_connections() {
+  local evicted
+  if [[ -n $is_dry_preparation ]] || is_block_current || ! command -v conntrack >/dev/null; then
+    return 0
+  fi
+  for evicted in $(print_evicted_addresses); do
+    conntrack --delete --src "$evicted" &>/dev/null || true # it fails if there is none
+  done
+}
+
 # restrict_agent RULES: replaces the rules of the agent's port. Empty RULES lift the restriction.
 restrict_agent() {
   local rules=$1

@@ -59,7 +59,8 @@ find_desired_block() {
     fi
   done
 
-  desired_block=("# herd begin $deployment" "${entries[@]}" "# herd end $deployment")
+  desired_block=("# herd begin $deployment" "${entries[@]}")
+  desired_block+=("${retired_addresses[@]/#/# retired }" "# herd end $deployment") # see host/load_firewall.sh
   desired_names=" ${entries[*]#* } "
   desired_names=${desired_names,,}
 }
@@ -127,6 +128,14 @@ add_loopback_entry() {
 is_block_current() {
   local IFS=$'\n'
   [[ ${present_block[*]} == "${desired_block[*]}" ]]
+}
+
+# Prints the addresses that prepare_hosts_file has removed from the block.
+print_evicted_addresses() {
+  printf '%s\n' "${desired_block[@]}" previous "${present_block[@]}" | awk '
+    $0 == "previous" { is_previous = 1 }
+    { sub(/^# retired /, "") }
+    $1 ~ /^[0-9.]+$/ && !seen[$1]++ && is_previous { print $1 }'
 }
 
 write_hosts_file() {

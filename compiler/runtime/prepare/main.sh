@@ -97,6 +97,7 @@ prepare_host() {
   # These follow Docker, which brings iptables. A new host's cleartext is dropped before `allow_from` admits the host.
   prepare_encryption "$group"
   prepare_firewall
+  forget_evicted_connections
   prepare_isolation
   apply_log_limits
   prepare_clock

@@ -19,7 +19,7 @@ restrict() {
   local -a clients=("${@:5}")
   if is_listed cluster "${clients[@]}"; then
     find_cluster_blocks # so that the rules also work on a host whose /etc/hosts lacks the cluster
-    clients+=("${cluster_blocks[@]}")
+    clients+=("${cluster_blocks[@]/#/cluster:}")
   fi
   if [[ ${flag_value[network]-} == host ]]; then
     restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${clients[@]}"

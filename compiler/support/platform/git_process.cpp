@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "compiler/support/base/regex.h"
@@ -149,6 +150,13 @@ GitRepository::Pointer GitRepository::open_submodule(const std::string& path) co
 
 ProgramResult GitRepository::run(const Words& arguments) const {
   return environment_.run(append(command_, arguments));
+}
+
+ProgramResult GitRepository::run_script(const Words& script) const {
+  auto words = append(command_, {"-C", top_});
+  words.insert(std::ranges::find(words, "git"), script.begin(),
+               script.end());  // after `env` and its variables
+  return environment_.run(words);
 }
 
 bool GitRepository::has_filter(const std::string& path) const {

@@ -38,6 +38,10 @@ class GitRepository {
   /// read their configuration.
   ProgramResult run(const std::vector<std::string>& arguments) const;
 
+  /// Runs a script of herdc, which must follow the same rules. Its further arguments are the command that
+  /// runs git in `top()`.
+  ProgramResult run_script(const std::vector<std::string>& script) const;
+
   /// Returns whether the attributes select a filter for `path`, which is relative to `directory()`.
   bool has_filter(const std::string& path) const;
 

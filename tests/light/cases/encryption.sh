@@ -78,6 +78,12 @@ assert_no_tunnel() { # HOST…
   done
 }
 
+playbook=(env ANSIBLE_SSH_TRANSFER_METHOD=piped ansible-playbook site.yml --extra-vars ansible_user=root)
+play() { # STATUS [OPTION…]
+  expect 0 workstation herdc build
+  expect "$1" workstation env --chdir=generated/e2e/ansible "${playbook[@]}" "${@:2}" </dev/null
+}
+
 public_keys() { for host in "${machines[@]}"; do on "$host" wg show wg-herd public-key; done; }
 
 for host in "${machines[@]}" ops130; do configure_link "$host"; done
@@ -86,4 +92,4 @@ start_capture
 assert_connected "${machines[@]}"
 assert_marker
 
-sections switching-on failing-closed hosts-and-keys switching-off playbook
+sections switching-on failing-closed hosts-and-keys switching-off playbook eviction

@@ -157,6 +157,11 @@ assert_equal "the containers" "$before" "$(instances web)"
 assert_empty "the images of the runner" on workstation docker image ls --quiet
 assert_clone_is_unchanged
 
+log "repeating the run of the first commit is refused"
+on workstation git -C /root/clone checkout --quiet HEAD~
+refused "These commits would be undone" "${with_secrets[@]}" bash ci/deploy.sh
+assert_equal "the containers" "$before" "$(instances web)"
+
 log "a pull request with outdated generated files fails"
 change cluster.herd '"v1"' '"v2"'
 propose outdated

@@ -1,10 +1,4 @@
 # The playbook switches the encryption on, changes the keys, and switches it off.
-play() { # STATUS [OPTION…]
-  expect 0 workstation herdc build
-  expect "$1" workstation env --chdir=generated/e2e/ansible ANSIBLE_SSH_TRANSFER_METHOD=piped \
-    ansible-playbook site.yml --extra-vars ansible_user=root "${@:2}" </dev/null
-}
-
 set_encryption true
 play 2 --limit ops100
 assert_output 'would cut off the hosts that --limit excludes'

@@ -3,6 +3,7 @@
 herd_secrets: {} # the value of each secret, by its name in the source
 herd_take_over: [] # hosts to claim for this deployment
 herd_allow_data_change: [] # volumes whose present data a service may leave behind
+herd_replace: "" # the ID of a deployment to replace although the checkout lacks its commit
 herd_break_lock: false # take over the lock of another deployment
 herd_wait: 120 # seconds that a service may take to become healthy, or a gate to open
 herd_bundles: "{{ herd_tree }}/images/bundle" # written by `images/build.sh --bundle`

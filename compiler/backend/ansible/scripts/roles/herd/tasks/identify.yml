@@ -112,6 +112,18 @@
       check_mode: false
       changed_when: false
 
+    # Agents keep none.
+    - name: Read the deployed revision
+      ansible.builtin.script:
+        cmd: "{{ ([herd_packed_script] + herd_call[2:] + ['revision'] + herd_claims) | map('quote') | join(' ') }}"
+        executable: bash
+      loop: "{{ herd_targets }}"
+      delegate_to: "{{ item }}"
+      when: "'agent' not in herd_declared | map(attribute='kind')"
+      register: herd_revisions
+      check_mode: false
+      changed_when: false
+
     # Status 10 means that Python was missing.
     - name: Install Python
       ansible.builtin.raw: >-
@@ -130,6 +142,32 @@
       until: "'Could not get lock' not in herd_python.stdout | default('') ~ herd_python.stderr | default('')"
       retries: 180
       delay: 5
+
+- name: Verify that the checkout has the deployed commit # noqa: run-once[task]
+  ansible.builtin.command:
+    argv: >-
+      {{ ['bash', role_path ~ '/files/local.sh', '--ancestry', '--replace=' ~ herd_replace]
+         + ([] if herd_cluster.get('check_ancestry', true) else ['--no-check']) + (['--dry-run'] if ansible_check_mode else []) }}
+    stdin: |
+      {% for text in ansible_play_hosts | map('extract', hostvars, 'herd_revisions') | map(attribute='results', default=[])
+           | flatten | map(attribute='stdout', default='') | unique %}
+      {{ text | b64encode }}
+      {% endfor %}
+  vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  delegate_to: localhost
+  become: false
+  run_once: true
+  when: "'machines/deploy.sh' in herd_manifest"
+  register: herd_ancestry
+  check_mode: false
+  changed_when: false
+
+- name: Show the commits # noqa: run-once[task]
+  ansible.builtin.debug:
+    msg: "{{ herd_ancestry.stderr }}"
+  run_once: true
+  when: herd_ancestry.get('stderr', '') | length > 0
 
 - name: Leave hosts without Python out of the dry run
   ansible.builtin.set_fact:

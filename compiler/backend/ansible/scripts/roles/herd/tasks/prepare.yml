@@ -1,5 +1,18 @@
 # Applies the changes that stop no service, on all hosts at once.
 
+# This fails if another deployment has run between the check of the commit and the lock.
+- name: Record the revision
+  ansible.builtin.shell:
+    cmd: base64 --decode >{{ herd_directory | quote }}/revision && {{ herd_call | map('quote') | join(' ') }} store_revision
+    stdin: "{{ herd_ancestry.stdout }}"
+  vars:
+    herd_host: "{{ item }}"
+  loop: "{{ herd_revisions.get('results', []) | reject('skipped') | map(attribute='item') | list }}"
+  delegate_to: "{{ item }}"
+  become: true
+  when: herd_ancestry.get('stdout', '') | length > 0
+  changed_when: false
+
 # `resume` fails if a server that an interrupted run has drained is still down. The update of its service handles that.
 - name: Install the release
   ansible.builtin.command:

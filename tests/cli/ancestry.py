@@ -1,0 +1,126 @@
+"""Tests that an earlier version neither undoes a later one nor reaches an evicted host.
+
+runtime/ancestry has the rules that compare two checkouts.
+"""
+import re
+import shutil
+
+from deploy import IMAGES, History
+from herdc import main
+
+
+class Checkouts(History):
+    more = 'secret token { command = ["echo", "hunter2"] }\n' \
+           'service safe { image = debian, on = ops, memory = 32MiB, cpus = 0.1, args = ["a"], secrets = [token] }\n'
+
+    def setUp(self):
+        super().setUp()
+        self.git("init")
+        self.source(more=self.more)
+        self.first = self.commit("first")
+
+    def commit(self, subject):
+        self.git("add", ".")
+        self.git("commit", "-m", subject)
+        return self.git("rev-parse", "HEAD")
+
+    def commit_migration(self):
+        self.replace("64MiB", "65MiB")
+        return self.commit("Migrate the schema")
+
+    def use_clone(self, commit):
+        self.git("clone", ".", "../clone")
+        self.directory = self.directory.parent / "clone"
+        self.git("checkout", commit)
+
+    def assert_outdated(self, *words):
+        error = self.run_command(*words, "--yes", code=1).err
+        self.assertIn("this checkout lacks commit", error)
+        self.assertLessEqual({call["operation"] for call in self.calls()}, {"identify", "lock", "revision", "unlock"})
+        return error
+
+
+class Ancestry(Checkouts):
+    def test_a_repeated_ci_run_is_refused_before_it_sends_a_secret(self):
+        self.commit_migration()
+        self.deploy()
+        self.use_clone(self.first)
+        self.assert_outdated("deploy", "--dry-run")
+        self.assert_outdated("rollback", "--to", "HEAD")
+        override = re.search(r"`(--replace \w+)`", self.assert_outdated("deploy"))[1]
+        self.assertRegex(self.deploy(*override.split()).out, r"  - \w{12} Migrate the schema")
+
+    def test_a_killed_deployment_counts_and_a_refused_one_builds_nothing(self):
+        self.commit_migration()
+        self.answer("unlock", status=255)
+        self.deploy()
+        for address in "10.0.0.2", "10.0.1.1":
+            shutil.rmtree(self.state / "hosts" / address)
+        self.use_clone(self.first)
+        self.source("web", IMAGES)
+        self.assert_outdated("deploy")
+        self.assertEqual(self.docker("build"), [])
+
+    def test_the_checkout_of_a_rollback_stays_the_one_to_descend_from(self):
+        second = self.commit_migration()
+        self.rollback("--to", self.first)
+        self.assertIn(f"Commit: {self.first[:12]} -> {second[:12]}\n  + {second[:12]} Migrate the schema",
+                      self.deploy("--dry-run").out)
+        self.use_clone(self.first)
+        self.assert_outdated("deploy")
+        shutil.rmtree(self.directory / ".git")
+        self.assert_outdated("deploy")
+
+    def test_a_vault_is_an_input_and_other_files_are_not(self):
+        self.source(more='secret unused { vault = "vault" }\n')
+        self.write("vault", "$ANSIBLE_VAULT;1.1;AES256\n00\n")
+        before = self.commit("Add a secret")
+        rotated = self.write("vault", "$ANSIBLE_VAULT;1.1;AES256\n11\n").read_text()
+        self.write("README", "notes\n")
+        self.commit("Rotate it")
+        self.deploy()
+        self.use_clone(before)
+        self.assert_outdated("deploy")
+        self.write("vault", rotated)
+        self.commit("Squash")
+        self.commit_migration()
+        self.deploy("--dry-run")
+
+    def test_an_environment_turns_the_check_off(self):
+        self.source(more="environment staging { change demo { check_ancestry = false } }\n")
+        before = self.commit("Add an environment")
+        self.commit_migration()
+        self.deploy("--env", "staging")
+        self.use_clone(before)
+        self.deploy("--env", "staging", "--dry-run")
+
+
+class Eviction(Checkouts):
+    def test_a_host_that_refuses_to_retire_is_evicted_without_contact(self):
+        self.deploy()
+        self.replace('"ops[1..2]"', '"ops[1..2]", retired = ["ops1"]')
+        self.answer("run", status=1)
+        self.assertIn("To evict ops1 without its help", self.deploy(code=1).err)
+
+        self.replace('"ops[1..2]", retired = ["ops1"]', '"ops2"')
+        self.assertIn("rotate its secrets: token", self.run_command("plan").err)
+        self.assertIn("its eviction is complete only after", self.deploy("--limit", "edge").out)
+        self.assertRegex(self.deploy().out, "ops1: .* the secrets that it had: token")
+        self.assertNotIn("ops1", {call["host"] for call in self.calls()})
+        self.assertNotIn("ops1", self.deploy("--dry-run").out)
+
+        self.write("cluster.herd", "service {")  # HEAD, which a rollback then uses, still has the host
+        self.assert_refused("HEAD has a host", "rollback", "--yes")
+
+    def test_a_rollback_contacts_a_former_host_only_by_name(self):
+        for old, new in (("ops[1..2]", "ops2"), ('"ops[1..2]"', '"ops[1..2]", retired = ["ops1"]'),
+                         ("host.number", "if host.number == 1 then 9 else 2")):
+            self.source(more=self.more)
+            self.replace(old, new)
+            for words in ["--dry-run"], ["--yes", "--allow-host", "ops"]:
+                self.assert_refused("--allow-host ops1", "rollback", "--to", "HEAD", *words)
+        self.rollback("--to", "HEAD", "--dry-run", "--allow-host", "ops1")
+        self.assertIn("ops1", self.hosts("probe"))
+
+
+main()
