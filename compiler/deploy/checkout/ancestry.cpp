@@ -40,10 +40,8 @@ Words ancestry_command(const Ancestry& ancestry, const std::string& directory) {
 }  // namespace
 
 Ancestry ancestry_of(const std::string& root, const Snapshot& snapshot, const model::Model& model) {
-  Names inputs;
-  for (const auto& [path, bytes] : snapshot.sources.files) inputs.insert(path);
   return {.root = root,
-          .inputs = std::move(inputs),
+          .inputs = snapshot.inputs,
           .is_checked = model::ClusterView(model[model.cluster]).check_ancestry().value_or(true)};
 }
 

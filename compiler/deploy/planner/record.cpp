@@ -266,6 +266,7 @@ Snapshot SourceCollector::snapshot(const model::Model& model, const std::string&
   const auto copied = copied_files(snapshot, model);
   const auto ignored = dockerfile::git_ignored_files(files_, {copied.begin(), copied.end()});
   snapshot.private_files = {ignored.begin(), ignored.end()};
+  for (const auto& [path, bytes] : seen_.files) snapshot.inputs.insert(path);
   return snapshot;
 }
 

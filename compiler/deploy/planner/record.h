@@ -26,6 +26,8 @@ struct Snapshot {
   /// The copied files that git ignores. Only the hosts that use one may receive its contents.
   Names private_files = {};
   std::string private_digest = {};  ///< see `without_private_files`
+  /// The paths of all files that the compiler has examined, even of those that `sources` lacks. Not stored.
+  Names inputs = {};
 };
 
 std::string write_snapshot(const Snapshot& snapshot);

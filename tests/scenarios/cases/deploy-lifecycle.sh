@@ -21,10 +21,10 @@ all_members_serve || fail "a member of the ensemble does not serve"
 for host in "${machines[@]}"; do assert_equal "the page on $host" v1 "$(page "$host")"; done
 
 commit "First deployment"
-deployed=$(snapshot)
+deployed=$(snapshot | grep -v /e2e/revision) # that file records the new commit
 deploy --locked
 assert_matches '^No changes\.'
-assert_equal "a server after another deployment" "$deployed" "$(snapshot)"
+assert_equal "a server after another deployment" "$deployed" "$(snapshot | grep -v /e2e/revision)"
 assert_empty "the project" on workstation git status --short
 
 expect 0 workstation herdc status
