@@ -148,7 +148,8 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   auto root = Document::object(span);
   root.put("name", Document::string(deployment.name, span));
   root.put("identity", Document::string(deployment.identity, span));
-  if (const auto is_checked = model::ClusterView(model[model.cluster]).check_ancestry()) {
+  if (const auto is_checked = model::ClusterView(model[model.cluster]).check_ancestry();
+      is_checked.exists()) {
     root.put("check_ancestry", Document::boolean(*is_checked, is_checked.span()));
   }
   auto& unpinned = root.object_at("unpinned", span);
