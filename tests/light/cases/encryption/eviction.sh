@@ -13,7 +13,7 @@ log "the eviction does not deploy the service, whose rules still have the addres
 change cluster.herd 100..130 100..120
 declare_in_project <<<'service idle from small { on = "ops100", args = ["sleep", "3600"] }'
 mv "$home/hosts/$(address_of ops130)" "$WORK/evicted"
-refused 'the peers of the tunnel' herdc status
+refused 'the peers of the tunnel' herdc status --format json
 commit 'Evict ops130'
 deploy --only idle
 mv "$WORK/evicted" "$home/hosts/$(address_of ops130)"
