@@ -187,6 +187,10 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   if (std::ranges::any_of(deployment.secrets, [](const auto& entry) { return entry.second.is_stored; })) {
     root.put("secrets_file", Document::string(model::secrets_file_name(model.environment), span));
   }
+  if (const auto is_checked = model::ClusterView(model[model.cluster]).check_ancestry();
+      is_checked.exists()) {
+    root.put("check_ancestry", Document::boolean(*is_checked, is_checked.span()));
+  }
   auto& unpinned = root.object_at("unpinned", span);
   unpinned.on_one_line = true;
   for (const auto& declaration : model.declarations) {

@@ -26,6 +26,8 @@ struct Snapshot {
   /// The copied files that git ignores. Only the hosts that use one may receive its contents.
   Names private_files = {};
   std::string private_digest = {};  ///< see `without_private_files`
+  /// The paths of all files that the compiler has examined, even of those that `sources` lacks. Not stored.
+  Names inputs = {};
 };
 
 std::string write_snapshot(const Snapshot& snapshot);
@@ -95,6 +97,7 @@ struct Record {
   std::vector<Version> versions;              ///< oldest first; several only after partial deployments
   std::map<std::string, VolumesByHost> data;  ///< where each service has the only copy of its data
   Names used_intent = {};  ///< identifies the statements that have had their effect; see intent.h
+  std::map<std::string, Names> secrets = {};  ///< the names of those that each host has ever had
 
   bool operator==(const Record&) const = default;
 };
@@ -104,8 +107,8 @@ std::string write_record(const Record& record);
 /// Parses the result of `write_record`, or "" as an empty record. The playbook writes the same format,
 /// without versions.
 Result<Record> parse_record(std::string_view text);
-/// Combines the records of several hosts: the latest one, with the data locations of all. No host can then
-/// hide where another one keeps data.
+/// Combines the records of several hosts: the latest one, with the data locations and the secrets of all. No
+/// host can then hide where another one keeps data, or what it has received itself.
 Record merge_records(const std::vector<Record>& records);
 
 /// The compilation that is being deployed, and the settings for checking it.

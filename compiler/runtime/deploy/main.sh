@@ -5,6 +5,7 @@ import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/ident
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
 import deploy/usage deploy/verification
+deploy/revision deploy/usage
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -19,12 +20,14 @@ import deploy/usage deploy/verification
 declare -gA operations=(
   ['identify']='claiming identify'
   ['record']='claiming print_record'
+  ['revision']='claiming read_revision'
   ['probe']='claiming probe'
   ['lock']='claiming take_lock'
   ['renew_lock']='none renew_lock'
   ['unlock']='none unlock'
   ['take_over']='locked take_over'
   ['deliver']='locked deliver'
+  ['store_revision']='locked store_revision'
 
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'

@@ -74,14 +74,9 @@ with_runtime() { bash -euo pipefail -c "source tree/runtime/import.sh; import $1
 
 # Prints the names of all services of the cluster, in start order.
 start_order() {
-  query dependencies | with_runtime common/entries '
-    services=()
-    while read -r name after; do
-      services+=("$name")
-      comes_after[$name]=$after
-    done
-    sort_entries services
-    echo "${services[@]}"'
+  local -a dependencies
+  mapfile -t dependencies < <(query dependencies)
+  call order "${dependencies[@]}"
 }
 
 member() { evaluate "$2" <<<"$1"; } # RESOURCE FILTER
