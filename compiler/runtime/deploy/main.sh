@@ -4,8 +4,7 @@ import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/usage deploy/verification
-deploy/revision deploy/usage
+import deploy/revision deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
