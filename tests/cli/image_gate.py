@@ -75,6 +75,12 @@ class Deployments(Recorded):
         self.declare("child", "image child { base = web }")
         self.assertIn("image web is refused for the build of child", self.deploy(code=2).err)
 
+    def test_build_images_audits_a_recorded_parent_first(self):
+        self.declare("child", "image child { base = web }")
+        self.record(self.pet)
+        self.assertIn("HERD8003", self.run_command("build", "--images", code=1).err)
+        self.assertEqual(self.docker(), [])
+
     def test_only_a_new_image_without_a_verdict_is_fetched(self):
         self.declare()
         self.record(self.honest)

@@ -55,10 +55,12 @@ class ImagePublisher {
   int publish(pipeline::Cluster& cluster, sema::Lock& lock) {
     RegistryLogins logins(secret_settings(project_, options_), environment_);
     logins.add(cluster.model);
-    if (const int code = build(cluster, logins); code != exit_success) return code;
-
     const auto hashed = image::hash_checkout(cluster.model, cluster.graph, *project_.files, cluster.images);
     if (!hashed) return status_after(hashed);
+    pin::audit_parents(cluster, directory_, *run_, logins, read_settings(options_), environment_);
+    if (run_->sink.has_errors()) return show_diagnostics(*run_, options_, environment_);
+    if (const int code = build(cluster, logins); code != exit_success) return code;
+
     const int code = status_after(
         pin::record_builds(cluster, directory_, *run_, lock, logins, read_settings(options_), environment_));
     if (code == exit_success) warn_about_unpublished(cluster, lock);

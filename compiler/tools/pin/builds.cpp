@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <set>
 
 #include "compiler/images/source_context.h"
 #include "compiler/output/paths.h"
@@ -76,7 +77,7 @@ class BuildImporter {
   DiagnosticSink& sink_;
 };
 
-/// Checks new builds against their Dockerfiles.
+/// Checks builds against their Dockerfiles.
 class BuildAuditor {
  public:
   BuildAuditor(tools::CompiledProject& run, const std::string& directory, RegistryLogins& logins,
@@ -97,6 +98,24 @@ class BuildAuditor {
       const auto before = known.find(key);
       if (before == known.end() || before->second.id != build.id ||
           before->second.reference != build.reference) {
+        audit(expected, build, key);
+      }
+    }
+  }
+
+  void audit_parents(const pipeline::Cluster& cluster) {
+    std::set<std::string> parents;
+    for (const auto& child : unrecorded_builds(cluster)) {
+      for (const auto id : cluster.images.contexts.at(child.image).parents) {
+        parents.insert(image::build_key(cluster.model[id].name, child.architecture));
+      }
+    }
+    for (const auto& expected : expectations_.builds) {
+      const auto key = image::build_key(expected.name, expected.architecture);
+      if (expected.cluster != cluster.tree.name || !parents.contains(key)) continue;
+      if (!expected.context->is_recorded(expected.architecture)) continue;  // it is built again too
+      const auto& build = *expected.context->build_for(expected.architecture);
+      if (!passed_.contains(tools::dockerfile_claim(build.id, expected, expectations_))) {
         audit(expected, build, key);
       }
     }
@@ -135,6 +154,12 @@ void show(const Builds& builds, const Builds& before, Environment& environment) 
 }
 
 }  // namespace
+
+void audit_parents(const pipeline::Cluster& cluster, const std::string& directory,
+                   tools::CompiledProject& run, RegistryLogins& logins, const tools::ReadSettings& settings,
+                   Environment& environment) {
+  BuildAuditor(run, directory, logins, settings, environment).audit_parents(cluster);
+}
 
 Status record_builds(const pipeline::Cluster& cluster, const std::string& directory,
                      tools::CompiledProject& run, sema::Lock& lock, RegistryLogins& logins,

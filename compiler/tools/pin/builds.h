@@ -22,6 +22,13 @@ std::vector<OutdatedBuild> unrecorded_builds(const pipeline::Cluster& cluster);
 /// Returns the `image::build_key` of each build.
 std::vector<std::string> keys_of(const std::vector<OutdatedBuild>& builds);
 
+/// Audits the recorded builds that outdated images are built from, unless they have passed on this machine.
+/// The audit of a new build misses a parent that it only copies from. Reports to the sink of `run`, and
+/// requires `image::hash_checkout`.
+void audit_parents(const pipeline::Cluster& cluster, const std::string& directory,
+                   tools::CompiledProject& run, RegistryLogins& logins, const tools::ReadSettings& settings,
+                   Environment& environment);
+
 /// Audits the images in the images/built.json of `cluster`, and records them in `lock`. Reports invalid
 /// images to the sink of `run`, and fails if the file cannot be read. Requires `image::hash_checkout`.
 Status record_builds(const pipeline::Cluster& cluster, const std::string& directory,
