@@ -62,3 +62,21 @@ assert_output 'No host of the cluster is selected'
 log "ansible-pull is refused"
 expect 2 play "${ours[@]}" --connection local --limit localhost,east1 # what it runs on a host with that name
 assert_output 'cannot deploy a cluster of several hosts'
+
+log "an app whose image has no digest is refused before any host is contacted"
+cp "$root/examples/factual/herd.lock" .
+sed -i 's/domain =/registry = "registry.example.com", &/' cluster.herd
+cat >>cluster.herd <<'END'
+base debian { repository = "docker.io/library/debian", tag = "bookworm-20260824-slim" }
+image web { base = debian, labels { version = "1" } }
+service scheduler {
+  image = debian, on = east, provides = "marathon", memory = 1GiB, cpus = 1
+  ports { http = 8080 }
+}
+app shop { image = web, memory = 64MiB, cpus = 0.1, args = ["serve"] }
+END
+rm -r generated
+expect 0 "$HERDC" build
+expect 2 play "${ours[@]}"
+assert_output 'herd.lock has no digest for web'
+assert_empty "the connections" cat contacted

@@ -88,7 +88,29 @@ void add_service(const Deployment::Service& service, const std::string& pins, Do
   }
 }
 
-void add_launcher(const Deployment& deployment, const Deployment::Launcher& launcher, Document& resources) {
+/// Returns the images that the scheduler would pull by a tag, which every host can move. Adds the reasons to
+/// `origins`.
+Deployment::Names images_without_digest(const model::Model& model, const Deployment::Launcher& launcher,
+                                        const Words& workloads, std::vector<Span>& origins) {
+  const auto registry = model::ClusterView(model[model.cluster]).registry();
+  if (!registry) return {};  // the user loads the images into the nodes
+  Deployment::Names images;
+  for (const auto& name : workloads) {
+    for (const auto& image : launcher.workloads.at(name).images) {
+      if (image.digest.empty()) images.insert(image.name);
+    }
+  }
+  for (const auto& edge : model.edges) {
+    if (edge.kind == model::EdgeKind::builds && images.contains(model[edge.to].name) &&
+        launcher.workloads.contains(model[edge.from].name)) {
+      origins.insert(origins.end(), {registry.span(), edge.span, model[edge.to].span});
+    }
+  }
+  return images;
+}
+
+void add_launcher(const model::Model& model, const Deployment& deployment,
+                  const Deployment::Launcher& launcher, Document& resources) {
   Words workloads, command = {launcher.engine + "/launch.sh"};
   Deployment::Names secrets;
   for (const auto& [name, workload] : launcher.workloads) {
@@ -101,8 +123,11 @@ void add_launcher(const Deployment& deployment, const Deployment::Launcher& laun
   if (is_partial) std::ranges::copy(workloads, std::back_inserter(command));
   // If every workload is skipped, so is the launcher, with the missing pins of the first one as the reason.
   const auto& needed = is_partial && workloads.empty() ? launcher.workloads.begin()->first : launcher.name;
-  Resource("launcher", launcher.name, launcher.origins)
-      .list("hosts", launcher.hosts)
+  auto origins = launcher.origins;
+  const auto missing_digests = images_without_digest(model, launcher, workloads, origins);
+  Resource resource("launcher", launcher.name, origins);
+  if (!missing_digests.empty()) resource.list("missing_digests", missing_digests);
+  resource.list("hosts", launcher.hosts)
       .list("files", Words{launcher.engine, "runtime"})
       .list("command", command)
       .list("secrets", secrets)
@@ -230,7 +255,7 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
         .text("unpinned", missing_pins(deployment, delivery.pool))
         .move_to(resources);
   }
-  for (const auto& launcher : deployment.launchers) add_launcher(deployment, launcher, resources);
+  for (const auto& launcher : deployment.launchers) add_launcher(model, deployment, launcher, resources);
   add_relocations(model, deployment, resources);
   add_idle_routes(model, deployment, resources);
   for (const auto id : model.retired_hosts) {

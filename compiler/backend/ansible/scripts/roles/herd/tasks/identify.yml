@@ -133,6 +133,10 @@
            and herd_resources | selectattr('name', 'in', job.before) | list %}
       The job {{ job.name }} must succeed first, but --limit excludes its host {{ job.hosts[0] }}.
       {% endfor %}
+      {% for launcher in herd_resources if 'missing_digests' in launcher %}
+      {{ launcher.name }} would pull a mutable tag, because herd.lock has no digest for {{ launcher.missing_digests | join(', ') }}.
+      Run `herdc build --images`, or `herdc deploy` if the project signs its builds.
+      {% endfor %}
       {{ ' ' }}
 
 - name: Pack machines/deploy.sh and the runtime into one script # noqa: run-once[task]
