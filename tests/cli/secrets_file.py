@@ -222,6 +222,32 @@ class Changes(Project):
         self.assertEqual(self.delivered("password"), {b"second"})
         self.assertEqual(subprocess.run(["grep", "-rq", "ANSIBLE_VAULT", self.state / "hosts"]).returncode, 1)
 
+    def test_keeping_a_rollback_keeps_the_present_values(self):
+        self.fill()
+        self.deploy()
+        self.commit()
+        self.set("password", "second")
+        self.source(more=SOURCE.replace('["db"]', '["new"]'))
+        self.commit()
+        self.deploy()
+        advice = self.run_command("rollback", "--yes", "--to=HEAD~").out
+        self.assertEqual(self.delivered("password"), {b"second"})
+        self.shell(re.search("git restore .*", advice)[0])
+        self.assertNotIn('["new"]', self.text("cluster.herd"))
+        self.assertEqual(self.get("password"), b"second")
+
+    def test_an_old_checkout_cannot_undo_a_rotation(self):
+        self.fill()
+        self.deploy()
+        self.commit()
+        self.set("password", "second")
+        self.commit()
+        self.deploy()
+        self.shell("git checkout -q HEAD~")
+        for words in ["deploy"], ["rollback", "--to=HEAD"]:
+            self.assertIn("this checkout lacks commit", self.run_command(*words, "--yes", code=1).err)
+            self.assertEqual(self.delivered("password"), set())
+
     def test_another_source_is_taken_over(self):
         self.source(more='secret token { from_env = "TOKEN" }\nsecret pem { command = ["cat", "a.pem"] }\n')
         self.write("a.pem", "a\nb\n")

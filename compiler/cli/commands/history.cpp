@@ -300,7 +300,10 @@ class RollbackCommand {
     const auto& entry = restoration_.entry;
     std::vector<std::string> steps;
     if (entry.restores.empty() || is_restorable_from_git(entry)) {
-      steps.push_back(fmt::format("git restore --source={:.12} -- {}", entry.commit, project_.root));
+      // Earlier secrets files would undo rotations, and lack the values that were added since.
+      const auto secrets_files = path_in(project_, "herd.secrets*.yml");
+      steps.push_back(fmt::format("git restore --source={:.12} -- {} ':(exclude){}'", entry.commit,
+                                  project_.root, secrets_files));
       if (!project_.files->location().empty()) {
         steps.emplace_back("# also restore any file that the project uses outside its directory");
       }
