@@ -179,6 +179,18 @@ Document describe_tunnel(const model::Model& model, model::EncryptionView tunnel
   return root;
 }
 
+/// Lists the secrets whose value must not come from the secrets file, which may still have an old one.
+Document describe_secrets_with_source(const model::Model& model, const Deployment& deployment) {
+  auto names = Document::array(model[model.cluster].span);
+  names.on_one_line = true;
+  for (const auto secret : model::all<model::SecretView>(model)) {
+    const auto source = deployment.secrets.find(secret->name);
+    if (source == deployment.secrets.end() || source->second.is_stored) continue;
+    names.add(Document::string(secret->name, secret->span));
+  }
+  return names;
+}
+
 Document describe_cluster(const model::Model& model, const Deployment& deployment) {
   const auto span = model[model.cluster].span;
   auto root = Document::object(span);
@@ -186,6 +198,7 @@ Document describe_cluster(const model::Model& model, const Deployment& deploymen
   root.put("identity", Document::string(deployment.identity, span));
   if (std::ranges::any_of(deployment.secrets, [](const auto& entry) { return entry.second.is_stored; })) {
     root.put("secrets_file", Document::string(model::secrets_file_name(model.environment), span));
+    root.put("secrets_with_source", describe_secrets_with_source(model, deployment));
   }
   if (const auto is_checked = model::ClusterView(model[model.cluster]).check_ancestry();
       is_checked.exists()) {

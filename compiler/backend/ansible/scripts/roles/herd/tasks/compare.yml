@@ -71,7 +71,7 @@
         chdir: "{{ herd_directory }}/secrets"
         stdin: |
           {% for name in herd_secret_names %}
-          {{ name }} {{ dict(herd_secrets, **herd_stored.herd_secrets | default({}))[name] | string | b64encode }}
+          {{ name }} {{ (herd_stored.herd_secrets if name in herd_stored_names else herd_secrets)[name] | string | b64encode }}
           {% endfor %}
         stdin_add_newline: false
       when: herd_secret_names | length > 0

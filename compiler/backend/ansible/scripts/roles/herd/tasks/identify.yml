@@ -106,11 +106,10 @@
     herd_secret_names: "{{ herd_resources | map(attribute='secrets') | flatten | unique }}"
     herd_given_secrets: >-
       {%- set names = [] -%}
-      {%- for name, value in dict(herd_secrets, **herd_stored.herd_secrets | default({})).items()
-            if (value is string or value is vault_encrypted) and value | length > 0 -%}
+      {%- for name, value in herd_secrets.items() if (value is string or value is vault_encrypted) and value | length > 0 -%}
         {%- set _ = names.append(name) -%}
       {%- endfor -%}
-      {{ names }}
+      {{ names + herd_stored_names }}
   no_log: true
 
 - name: Verify the inputs

@@ -12,6 +12,8 @@ herd_relocations: "{{ herd_cluster.resources | selectattr('kind', '==', 'previou
 herd_data_options: "{{ [herd_allow_data_change] | flatten | map('regex_replace', '^', '--allow-data-change=') | list }}"
 # The hosts and the routes whose servers may be down.
 herd_excused: "{{ (herd_unselected + herd_cluster.resources | selectattr('kind', '==', 'idle_route') | map(attribute='name') | list) | join(',') }}"
+# The secrets whose values come from the secrets file, and not from `herd_secrets`.
+herd_stored_names: "{{ herd_stored.herd_secrets | default({}) | reject('in', herd_cluster.get('secrets_with_source', [])) | list }}"
 herd_tunnel_hosts: "{{ herd_selected | reject('in', groups.herd_schedulers | default([])) | list }}"
 
 # The remaining variables describe `herd_host`, which a task sets if it acts on another host.
