@@ -39,6 +39,13 @@ def host(*reports, data_on=None, serial=1, used=()):
     return {"reports": reports, "record": {"serial": serial, "data": data, "used_intent": used}}
 
 
+def knows_secrets(**names_by_host):
+    """A host whose record has these secrets."""
+    examined = host(data_on="")
+    examined["record"]["secrets"] = [{"host": name, "names": names} for name, names in names_by_host.items()]
+    return examined
+
+
 def case(refusal, resources, variables=None, **hosts):
     """`refusal` is a part of the message, or None if the deployment is accepted."""
     return {"refusal": refusal, "resources": resources, "hosts": hosts, "variables": variables or {}}
@@ -51,6 +58,8 @@ LOSES_ROUTE = report("route_table", "edge", losers=["web"], gainers=["media"])
 
 CASES = {
     "first deployment": case(None, [db("a")], a=host()),
+    "eviction": case(None, [{"kind": "retired", "name": "r"}], a=knows_secrets(a=["old"], gone=["x"], r=["z"]),
+                     b=knows_secrets(gone=["y"]), c=host()),
     "no change": case(None, [db("a")], a=host(*RUNS_DB, data_on="a")),
     "old host is deleted": case("which is on a", [db("b")], b=host(data_on="a")),
     "no record": case("which is on a", [db("b")], a=host(*RUNS_DB), b=host()),
@@ -112,6 +121,24 @@ PLAYBOOK = """
   gather_facts: false
   tasks:
     - import_role: { name: herd, tasks_from: guard }
+
+- hosts: eviction
+  gather_facts: false
+  vars:
+    herd_updated: false
+    herd_inventory: { record_keepers: [a, b] }
+    herd_targets: []
+    herd_steps: []
+    herd_done: []
+  tasks:
+    - import_role: { name: herd, tasks_from: finish }
+      vars: { herd_has_failed: false, herd_is_first: false }
+    - assert:
+        that:
+          - herd_next_record.hosts | sort == ['a', 'b']
+          - (herd_next_record.body | from_json).secrets | items2dict('host', 'names') == expected
+      vars:
+        expected: { a: [new, old], b: [new], c: [new], r: [z] }
 """
 
 
@@ -136,7 +163,8 @@ def inventory():
             "herd_unreachable": [],
             **one["variables"],
         }
-    return {"cases": {"hosts": cases}, "shared": {"hosts": {name: {"herd_examined": {}} for name in "abc"}}}
+    shared = {name: {"herd_examined": {}, "herd_secret_names": ["new"]} for name in "abc"}
+    return {"cases": {"hosts": cases}, "herd_hosts": {"hosts": shared}}
 
 
 def check_cases(program):
@@ -159,6 +187,7 @@ def check_cases(program):
         if not is_right or "{%" in (found or ""):  # an error in a template quotes all of its messages
             wrong.append(f"{name}: expected {one['refusal']}, found {found}")
     assert not wrong, "\n".join(wrong)
+    assert re.findall(r'"(\w+): it has left the source.*: (.*)"', run.stdout) == [("gone", "x, y")], run.stdout
 
 
 if __name__ == "__main__":

@@ -34,14 +34,26 @@
                          | reject('in', herd_survey.records) | list -%}
       {%- set keepers = herd_inventory.record_keepers | intersect(herd_connected) | difference(awaiting) -%}
 
+      {#- An evicted host stays in the record until all others have locked it out. -#}
+      {%- set holders = herd_secret_holders -%}
+      {%- set still_admitted = holders.evicted if herd_has_failed or herd_unselected else [] -%}
+      {%- set has_other_secrets = holders.has_new_secrets or still_admitted != holders.evicted -%}
+
       {#- herdc records no replicas, so those are no reason. -#}
       {%- set sole_copies = locations | selectattr('service', 'in', herd_services | selectattr('keeps_data', 'defined') | map(attribute='name') | list) -%}
       {%- set has_other_data = sole_copies | reject('in', latest.data) | list or latest.data | reject('in', data) | list -%}
       {%- set is_needed = herd_updated or has_other_data or keepers | reject('in', herd_survey.records) | list
-                          or used_intent | symmetric_difference(latest.used_intent) -%}
-      {%- set body = {'versions': [], 'data': data, 'used_intent': used_intent} | to_json -%}
+                          or has_other_secrets or used_intent | symmetric_difference(latest.used_intent) -%}
+      {%- set body = {'versions': [], 'data': data, 'secrets': holders.present + still_admitted, 'used_intent': used_intent} | to_json -%}
       {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}
   when: herd_accepted and not ansible_check_mode
+
+- name: List the secrets of the evicted hosts
+  ansible.builtin.debug:
+    msg: "{{ item.host }}: it has left the source; unless you trust it, rotate the secrets that it had: {{ item.names | join(', ') }}"
+  loop: "{{ herd_secret_holders.evicted | selectattr('names') | list if herd_accepted else [] }}"
+  loop_control:
+    label: "{{ item.host }}"
 
 # The first host also cleans up those that are not in the play.
 - name: Store the record, release the lock, and remove the files and secrets of this run

@@ -144,6 +144,26 @@
       {% endfor %}
       {{ ' ' }}
 
+# An entry is {host, names}, with each secret that the host has ever had. All records count, so that no host can hide one.
+- name: Find the secrets of the present and the evicted hosts
+  ansible.builtin.set_fact:
+    herd_secret_holders: >-
+      {%- set recorded = herd_survey.records.values() | map(attribute='secrets', default=[]) | flatten(1) -%}
+      {%- set declared = herd_machines + herd_cluster.resources | selectattr('kind', '==', 'retired') | map(attribute='name') | list -%}
+      {%- set had, holders = {}, {'present': [], 'evicted': [], 'has_new_secrets': false} -%}
+      {%- for entry in recorded -%}
+        {%- set _ = had.update({entry.host: had.get(entry.host, []) | union(entry.names)}) -%}
+      {%- endfor -%}
+      {%- for host in herd_selected | intersect(declared) -%}
+        {%- set added = hostvars[host].herd_secret_names | difference(had.get(host, [])) -%}
+        {%- set _ = had.update({host: had.get(host, []) + added}) -%}
+        {%- set _ = holders.update({'has_new_secrets': true} if added else {}) -%}
+      {%- endfor -%}
+      {%- for host, names in had | dictsort -%}
+        {%- set _ = holders['present' if host in declared else 'evicted'].append({'host': host, 'names': names | sort}) -%}
+      {%- endfor -%}
+      {{ holders }}
+
 - name: Accept the deployment
   ansible.builtin.set_fact:
     herd_accepted: true
