@@ -179,6 +179,17 @@ END
   refute_called 'conntrack * 10.0.0.[24]'
 }
 
+@test "an eviction installs conntrack, and says so if the connections stay open" {
+  write_file "$hosts" '# herd begin shop' '10.0.0.'{2,5}' name' '# herd end shop'
+  write_file "$HERD_ROOT/etc/herd/firewall/shop.db.rules" '@shop -A HERD-INPUT -p tcp --dport 5432'
+  run_bash prepare/firewall 'load_project; use_hosts_of ops; prepare_hosts_file
+    command() { [[ $* != "-v conntrack" ]] && builtin command "$@"; }
+    apt-get() { log_call apt-get "$@"; [[ $1 != install ]]; }
+    forget_evicted_connections'
+  assert_called 'apt-get install * conntrack'
+  [[ $status == 0 && $output == *'manual step: '*'connections from 10.0.0.5'* ]]
+}
+
 # --- daemon.json ---
 
 check_daemon_json() { # BEFORE FLAG_OF_DOCKERD AFTER MESSAGE; `=` means not rewritten, and LIMITS the log options

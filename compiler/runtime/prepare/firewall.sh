@@ -2,7 +2,7 @@
 # The firewall rules that belong to the host and not to a service: who may connect to the port of its agent, and the
 # addresses behind `allow_from = "cluster"`.
 import common/files common/messages common/paths common/this_host
-import host/firewall host/ownership prepare/hosts_file prepare/steps
+import host/firewall host/ownership prepare/hosts_file prepare/packages prepare/steps
 
 # Set by the script, if the port of the agent is restricted.
 agent_clients=()             # who may connect
@@ -32,11 +32,21 @@ prepare_firewall() {
 
 # The firewall examines only new connections, so this makes it examine the open ones of an evicted host again.
 forget_evicted_connections() {
-  local evicted
-  if [[ -n $is_dry_preparation ]] || is_block_current || ! command -v conntrack >/dev/null; then
-    return 0
+  local addresses evicted
+  is_block_current && return 0
+  addresses=$(print_evicted_addresses)
+  [[ -n $addresses ]] || return 0
+
+  if ! command -v conntrack >/dev/null; then
+    uses_cluster_clients || return 0
+    begin_change "add: the package conntrack" || return 0
+    if ! install_package conntrack; then # the eviction must go on without it
+      manual_step "failed to install conntrack; reboot this host to close the connections from ${addresses//$'\n'/, }"
+      return 0
+    fi
   fi
-  for evicted in $(print_evicted_addresses); do
+  [[ -z $is_dry_preparation ]] || return 0
+  for evicted in $addresses; do
     conntrack --delete --src "$evicted" &>/dev/null || true # it fails if there is none
   done
 }
