@@ -75,7 +75,7 @@ require_data_in_place() {
   [[ -z $is_run_by_herdc ]] || return 0
   require_valid_copies
   require_declared_data
-  [[ -n $job ]] || require_filled_volumes
+  require_filled_volumes
 }
 
 # die_of_state STORAGE: explains why the service cannot use a volume.
