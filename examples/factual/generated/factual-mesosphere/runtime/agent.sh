@@ -193,11 +193,15 @@ declare -gA private_sources=()                     # the file to copy, by path b
 declare -gA private_texts=()                       # the contents of the other files, by path below $private
 only_apps=()                                       # the values of --app
 prune=''
+is_joining=''      # set by --join, with which the first boot runs
+leaves_out_apps='' # set if this run ignores the files of all apps
 private_changed='' # set if the agent must restart, because one of its own files changes
 
 add_own_files() { own_files+=("$@"); }
 select_app() { only_apps+=("$1"); }
 enable_prune() { prune=yes; }
+enable_join() { is_joining=yes; }
+leave_out_apps() { leaves_out_apps=yes; }
 mark_private_changed() { private_changed=yes; }
 
 # add_private_copy PATH SOURCE
@@ -224,6 +228,10 @@ add_secret() {
   fi
   if [[ ! -f ${source:=$private/$path} || ! -r $source ]]; then
     [[ $mode != status ]] || { log_change "secret $name is missing" && return 0; }
+    if [[ -n $is_joining ]]; then
+      manual_step "${app:-the agent} needs the secret $name"
+      conclude "$waiting"
+    fi
     [[ $source == "$private/$path" ]] || abort "$could_not_run" "secret $name is missing: cannot read $source"
     local alternative=", or set HERD_SECRETS to a directory that contains the file $name"
     abort "$could_not_run" "secret $name has not been delivered to this host;" \
@@ -255,6 +263,7 @@ read_private_entries() {
     app=${private_entries[i]} variable=${private_entries[i + 1]} secret=${private_entries[i + 2]}
     text=${private_entries[i + 3]} hosts=${private_entries[i + 4]}
     [[ -z $hosts || " $hosts " == *" $host "* ]] || continue
+    [[ -z $app || -z $leaves_out_apps ]] || continue
     ((${#only_apps[@]} == 0)) || [[ -n $app && " ${only_apps[*]} " == *" $app "* ]] || continue
     if [[ -n $secret ]]; then
       add_secret "$app" "$variable" "$secret" "$text"
@@ -360,6 +369,7 @@ remove_unused_private() {
 }
 
 install_app_secrets() {
+  [[ -z $leaves_out_apps ]] || return 0
   install_private 'apps/*'
   [[ -d $private/apps ]] && ((${#only_apps[@]} == 0)) || return 0
   remove_unused_private "$private"/apps/*/{{,env-}secrets/*,environment}

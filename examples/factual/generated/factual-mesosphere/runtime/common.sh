@@ -253,6 +253,7 @@ cluster_domain=''           # appended to short names in /etc/hosts; may be empt
 cluster_hosts=()            # the names, in the order of the source
 declare -gA host_address=() # by name; empty if the host has no declared address
 declare -gA host_group=()   # by name
+retired_addresses=()        # of the hosts in `retired`, which the other variables leave out
 cluster_blocks=()           # the result of find_cluster_blocks
 
 load_cluster_hosts() {
@@ -316,6 +317,9 @@ source_entries() {
     source "$file" || die "$could_not_run" "cannot read $file"
   done
 }
+
+# set_dependencies NAME DEPENDENCIES: for an entry that has no file.
+set_dependencies() { comes_after[$1]=$2; }
 
 # sort_entries ARRAY_NAME: sorts an array of entries of the form "NAME ..." by their depth in the dependency graph, and
 # then by name.
@@ -747,6 +751,10 @@ report_list() {
 
 # report_flag NAME: adds a member with the value true.
 report_flag() { report_members+=",\"$1\":true"; }
+
+# report_needs_planner REASON: marks a change that only `herdc deploy` can make safely, and that every other caller must
+# refuse. A line keeps its first reason.
+report_needs_planner() { [[ $report_members == *,\"needs_planner\":* ]] || report_string needs_planner "$1"; }
 
 # report_member_of OBJECT NAME: adds the member NAME of a JSON object, if it is a string. A new host has no jq.
 report_member_of() {

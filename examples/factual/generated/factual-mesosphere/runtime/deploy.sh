@@ -33,6 +33,382 @@ test_alerts() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== deploy/ancestry.sh ==============================================================================================
+add_runtime_file deploy/ancestry.sh <<'END_OF_RUNTIME_FILE'
+#!/bin/bash
+# Checks that a checkout descends from the deployment that it replaces, and describes the checkout for the next check.
+#
+#   ancestry.sh DIRECTORY [OPTION...] -- GIT...
+#
+# GIT is the command that runs git at the top of the checkout, or `false` if there is no repository. DIRECTORY has:
+#
+#   deployed/*  the revisions that the hosts have reported, which may contain anything
+#   inputs      the files that are deployed, one on each line, relative to the top
+#   revision    the result, which the hosts should store; missing if neither side has a commit
+#
+#   --replace=ID,...   Pass although the checkout lacks these deployments
+#   --no-check         Pass in any case
+#   --restores=COMMIT  The commit that a rollback deploys; empty if its version has none
+#   --override=TEXT    How the user spells --replace, up to the ID
+#   --dry-run          Write nothing to the repository
+#
+# Prints the commits for the plan, and warnings on the standard error. A refusal goes there too, with exit status 1.
+# docs/reference/deployment.md#ancestry has the rules. A revision has these lines:
+#
+#   id ID               random; always the first line
+#   by TEXT             the user, the machine and the time
+#   clone ID            identifies the working tree
+#   commit COMMIT       the HEAD of the checkout
+#   running COMMIT      the same, except after a rollback
+#   inputs DIGEST       of the `path` files in the working tree
+#   modified yes        if those files differ from the commit
+#   since SECONDS       the time of the oldest commit in `log`
+#   replaces ID         for each earlier deployment; unlike a serial number, an evicted host cannot guess a later ID
+#   log COMMIT SUBJECT  for the last commits, which another clone may not have fetched
+#   path PATH           for each input
+#
+# This is a program, not a module: herdc and the playbook run it on the deploying machine, which may have Bash 3.2.
+set -euo pipefail
+shopt -s nullglob
+export LC_ALL=C
+
+readonly kept_commits=100 kept_ids=200 shown_commits=20
+readonly commit_pattern='[0-9a-f]{40,64}' id_pattern='[0-9a-f]{12}'
+
+directory=$(CDPATH='' cd -- "$1" && pwd)
+git_command=()
+replaced_ids='' override_text='' is_checked=yes is_preview=''
+head_commit='' # empty without git, and before the first commit
+new_commit=''  # the one that will run
+clone_id=''
+
+run_git() { "${git_command[@]}" "$@"; }
+print_log() { run_git log --no-show-signature --format='%H %<(100,trunc)%s' "$@" -- | sed 's/ *$//'; }
+print_random_id() { od -An -N6 -tx1 /dev/urandom | tr -d ' \n'; }
+paths_to_lines() { tr '\0\n' '\n?'; }
+
+# values_of REVISION KEY [PATTERN]: prints the values of the lines with that key.
+values_of() { sed -nE "s/^$2 (${3:-.*})\$/\\1/p" "$1"; }
+
+# value_of REVISION KEY [PATTERN]: prints the first of them.
+value_of() { values_of "$@" | sed -n 1p; }
+
+# --- The inputs ---
+
+# digest_entries PATHS: reads lines "MODE OBJECT<tab>PATH", and prints the digest of those that the file PATHS lists.
+digest_entries() {
+  awk 'FILENAME == ARGV[1] { wanted[$0]; next } substr($0, index($0, "\t") + 1) in wanted' "$1" - |
+    sort |
+    run_git hash-object --stdin
+}
+
+# digest_commit COMMIT PATHS
+digest_commit() { run_git ls-tree -r -z "$1" | paths_to_lines | sed -E 's/ [a-z]+ / /' | digest_entries "$2"; }
+
+# select_files PATHS: prints those of the files that git does not ignore. A submodule stands for the files in it.
+select_files() {
+  run_git ls-files -z --cached --others --exclude-standard | paths_to_lines | awk '
+    FILENAME == ARGV[1] { do wanted[$0]; while (sub("/[^/]*$", "")); next }
+    $0 in wanted' "$1" -
+}
+
+# digest_working_tree PATHS: prints the digest that a commit of all changes would have. It writes no object.
+digest_working_tree() (
+  local index
+  index=$(run_git rev-parse --absolute-git-dir)/index
+  export GIT_INDEX_FILE=$directory/index
+  cp -p -- "$index" "$GIT_INDEX_FILE" || exit
+  select_files "$1" |
+    tr '\n' '\0' |
+    run_git -c core.safecrlf=false update-index --no-split-index --add --remove --replace --info-only -z --stdin ||
+    exit
+  run_git ls-files --stage -z | paths_to_lines | sed $'s/ [0-3]\t/\t/' | digest_entries "$1"
+)
+
+# Prints the files that the last commits have deleted. They count as inputs, because a build context may have had them.
+print_deleted_files() {
+  run_git rev-list --max-count="$kept_commits" HEAD -- |
+    run_git diff-tree --stdin -r -z --no-commit-id --name-only --diff-filter=D |
+    paths_to_lines
+}
+
+# --- Comparing the checkout with a revision ---
+
+has_commit() { [[ -n $1 ]] && run_git cat-file -e "$1^{commit}" 2>/dev/null; }
+is_ancestor() { run_git merge-base --is-ancestor "$1" "$2" 2>/dev/null; }
+is_from_this_clone() { [[ -n $clone_id && $(value_of "$1" clone) == "$clone_id" ]]; }
+
+# print_known_commits REVISION: prints those of its commits that this clone has.
+print_known_commits() {
+  values_of "$1" log "$commit_pattern( .*)?" |
+    cut -d ' ' -f 1 |
+    run_git cat-file --batch-check |
+    awk '$2 == "commit" { print $1 }'
+}
+
+# is_going_back REVISION: tests whether HEAD is an ancestor of its commit, and not that commit itself.
+is_going_back() {
+  local commit
+  commit=$(value_of "$1" commit "$commit_pattern")
+  [[ -n $head_commit && $head_commit != "$commit" ]] || return 1
+  grep -q "^log $head_commit" "$1" || is_ancestor HEAD "$commit"
+}
+
+# working_tree_has_inputs REVISION
+working_tree_has_inputs() {
+  local wanted
+  wanted=$(value_of "$1" inputs)
+  [[ -n $wanted && $(digest_working_tree "$1.paths") == "$wanted" ]]
+}
+
+# print_candidates REVISION: prints the commits since the two histories have diverged. An earlier one with the same
+# inputs would only show that the deployment was a revert.
+print_candidates() {
+  local known since
+  known=$(print_known_commits "$1")
+  since=$(value_of "$1" since '[0-9]+')
+  if [[ -z $known ]]; then
+    run_git rev-list --reverse --max-age="${since:-0}" HEAD --
+    return
+  fi
+  # shellcheck disable=SC2086 # one word for each commit
+  {
+    run_git merge-base --all HEAD $known || true
+    run_git rev-list --reverse HEAD --not $known --
+  }
+}
+
+# history_has_inputs REVISION
+history_has_inputs() {
+  local wanted commit
+  wanted=$(value_of "$1" inputs)
+  [[ -n $wanted ]] || return 1
+  for commit in $(print_candidates "$1"); do
+    [[ $(digest_commit "$commit" "$1.paths") != "$wanted" ]] || return 0
+  done
+  working_tree_has_inputs "$1"
+}
+
+# descends_from REVISION
+descends_from() {
+  local commit
+  commit=$(value_of "$1" commit "$commit_pattern")
+  if [[ -z $commit ]] || is_ancestor "$commit" HEAD; then
+    return 0
+  elif [[ -z $head_commit ]]; then
+    return 1
+  elif is_from_this_clone "$1" && ! is_going_back "$1"; then
+    return 0
+  fi
+  history_has_inputs "$1"
+}
+
+# --- Messages ---
+
+# list_commits PREFIX: formats the lines "COMMIT SUBJECT" of the standard input.
+list_commits() {
+  tr -d '\000-\011\013-\037\177' | awk -v prefix="$1" -v limit="$shown_commits" '
+    NR <= limit { $1 = substr($1, 1, 12); print prefix substr($0, 1, 400) }
+    END { if (NR > limit) print prefix "and earlier ones" }'
+}
+
+# print_missing_commits REVISION FROM TO: prints the commits of FROM, which is one of the revision, that TO lacks.
+print_missing_commits() {
+  local revision=$1 from=$2 to=$3
+  if has_commit "$from"; then
+    print_log "$to..$from"
+    return
+  fi
+  run_git rev-list "$to" -- >"$directory/history"
+  values_of "$revision" log | awk -v from="$from" '
+    FILENAME == ARGV[1] { present[$0]; next }
+    $1 == from { has_started = 1 }
+    has_started && !($1 in present)' "$directory/history" -
+}
+
+print_author() { value_of "$1" by '[[:print:]]{1,200}'; }
+
+# explain_refusal REVISION
+explain_refusal() {
+  local revision=$1 commit
+  commit=$(value_of "$revision" commit "$commit_pattern")
+  echo "this checkout lacks commit ${commit:0:12}, which was deployed by $(print_author "$revision")"
+  if [[ -z $head_commit ]]; then
+    echo "Git finds no commit here. Deploy from a clone in which \`git log\` works."
+    return
+  fi
+
+  if [[ $(run_git rev-parse --is-shallow-repository) == true ]] && ! is_going_back "$revision"; then
+    echo "This clone is shallow, so run \`git fetch --unshallow\` first."
+    return
+  fi
+  echo "These commits would be undone:"
+  print_missing_commits "$revision" "$commit" HEAD | list_commits '  '
+  echo "Pull or merge them. To go back, run \`git revert\` or \`herdc rollback\` in a checkout that has them."
+}
+
+# show_commits REVISION
+show_commits() {
+  local revision=$1 running known
+  running=$(value_of "$revision" running "$commit_pattern")
+  [[ -n $running && -n $new_commit && $running != "$new_commit" ]] || return 0
+  echo "Commit: ${running:0:12} -> ${new_commit:0:12}"
+  has_commit "$new_commit" || return 0
+
+  known=$running
+  has_commit "$running" || known=$(print_known_commits "$revision")
+  # shellcheck disable=SC2086 # one word for each commit
+  print_log "$new_commit" --not $known | list_commits '  + '
+  print_missing_commits "$revision" "$running" "$new_commit" | list_commits '  - '
+}
+
+# warn_about_edits REVISION
+warn_about_edits() {
+  [[ -n $head_commit && -n $(value_of "$1" modified) ]] || return 0
+  if ! is_from_this_clone "$1" && ! history_has_inputs "$1"; then
+    echo "warning: this checkout may undo uncommitted changes that were deployed by $(print_author "$1")" >&2
+  fi
+}
+
+# --- Revisions ---
+
+# Copies each distinct revision to revisions/ID. Ansible's terminal may have added carriage returns.
+read_revisions() {
+  local file id
+  mkdir -- "$directory/revisions"
+  touch -- "$directory"/{seen,replaced}
+  for file in "$directory"/deployed/*; do
+    tr -d '\r\0' <"$file" >"$directory/received"
+    id=$(value_of "$directory/received" id "$id_pattern")
+    [[ -n $id && ! -e $directory/revisions/$id ]] || continue
+    file=$directory/revisions/$id
+    mv -- "$directory/received" "$file"
+    values_of "$file" path >"$file.paths"
+    values_of "$file" replaces "$id_pattern" >>"$directory/replaced"
+    echo "$id" >>"$directory/seen"
+  done
+}
+
+# Sets `clone_id`. The path is a part of it, so that a copy of the directory is another clone.
+identify_clone() {
+  local file
+  file=$(run_git rev-parse --absolute-git-dir)/herdc-clone
+  if [[ ! -e $file && ! -L $file && -w ${file%/*} && -z $is_preview ]]; then
+    print_random_id >"$file"
+  fi
+  if [[ -f $file && -r $file ]]; then
+    clone_id=$(cat -- "$file" - <<<"$file" | run_git hash-object --stdin)
+  fi
+}
+
+# Prints the lines of a revision that depend only on the checkout.
+describe_checkout() {
+  local paths=$directory/paths digest
+  [[ -n $head_commit ]] || return 0
+  printf '%s\n' "clone $clone_id" "commit $head_commit" "running $new_commit"
+  run_git rev-list --max-count="$kept_commits" --timestamp HEAD -- | awk '{ time = $1 } END { print "since", time }'
+  print_log --max-count="$kept_commits" HEAD | sed 's/^/log /'
+
+  select_files "$directory/inputs" >"$paths"
+  [[ -s $paths ]] || return 0 # git ignores the project, so any commit would match
+  print_deleted_files >>"$paths"
+  digest=$(digest_working_tree "$paths")
+  echo "inputs $digest"
+  if [[ $digest != "$(digest_commit HEAD "$paths")" ]]; then
+    echo 'modified yes'
+  fi
+  sort -u "$paths" | sed 's/^/path /'
+}
+
+# can_keep REVISION: tests whether it describes this deployment too. An ancestor with the same inputs must not replace
+# it, because the commits in between would then pass.
+can_keep() {
+  [[ -f $1 ]] || return 1
+  if [[ $new_commit == "$head_commit" && -z $replaced_ids ]] && is_going_back "$1"; then
+    working_tree_has_inputs "$1"
+  else
+    [[ $(grep -avE '^(id|by|replaces) ' "$1") == "$(<"$directory/checkout")" ]]
+  fi
+}
+
+# print_revision LATEST_IDS
+print_revision() {
+  local latest=$directory/revisions/$1
+  describe_checkout >"$directory/checkout"
+  if can_keep "$latest"; then
+    cat -- "$latest"
+    return
+  fi
+  echo "id $(print_random_id)"
+  echo "by $(id -un 2>/dev/null || true)@$(uname -n) at $(date -u '+%Y-%m-%d %H:%M:%S UTC')"
+  awk -v limit="$kept_ids" '!seen[$0]++ && ++count <= limit { print "replaces", $0 }' "$directory"/{seen,replaced}
+  cat -- "$directory/checkout"
+}
+
+# require_descent ID...: exits unless the checkout descends from each of these revisions, or the user has named it.
+require_descent() {
+  local id lacking='' is_refused=''
+  for id in "$@"; do
+    descends_from "$directory/revisions/$id" && continue
+    lacking+=${lacking:+,}$id
+    if [[ ,$replaced_ids, != *,"$id",* ]]; then
+      explain_refusal "$directory/revisions/$id" >&2
+      is_refused=yes
+    fi
+  done
+  if [[ -n $is_refused ]]; then
+    echo "To replace that deployment anyway, pass \`$override_text$lacking\`." >&2
+    exit 1
+  fi
+}
+
+read_arguments() {
+  local restored=HEAD
+  while [[ $1 != -- ]]; do
+    case $1 in
+      --replace=*) replaced_ids=${1#*=} ;;
+      --override=*) override_text=${1#*=} ;;
+      --restores=*) restored=${1#*=} ;;
+      --no-check) is_checked='' ;;
+      --dry-run) is_preview=yes ;;
+    esac
+    shift
+  done
+  git_command=("${@:2}")
+
+  head_commit=$(run_git rev-parse --verify --quiet 'HEAD^{commit}') || true
+  if [[ $restored == HEAD ]]; then
+    new_commit=$head_commit
+  elif [[ $restored =~ ^$commit_pattern$ ]]; then
+    new_commit=$restored
+  fi
+}
+
+check_ancestry() {
+  local latest id
+  read_revisions
+  # There are several only if deployments have reached separate hosts.
+  latest=$(awk 'FILENAME == ARGV[1] { replaced[$0]; next } !($0 in replaced)' "$directory"/{replaced,seen})
+  [[ -n $head_commit$latest ]] || return 0
+  if [[ -n $head_commit ]]; then
+    identify_clone
+  fi
+  if [[ -n $is_checked ]]; then
+    # shellcheck disable=SC2086 # one word for each ID
+    require_descent $latest
+  fi
+
+  for id in $latest; do
+    show_commits "$directory/revisions/$id"
+    warn_about_edits "$directory/revisions/$id"
+  done
+  print_revision "$latest" >"$directory/revision"
+}
+
+read_arguments "${@:2}"
+check_ancestry
+END_OF_RUNTIME_FILE
+
 # ==== deploy/builds.sh ================================================================================================
 add_runtime_file deploy/builds.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -646,6 +1022,7 @@ report_tunnel() {
   find_silent_peers "${names[@]}"
   report_string stage "$tunnel_stage"
   report_string key "$(print_public_key 2>/dev/null)"
+  report_list peers "${names[@]}"
   report_list silent "${silent_peers[@]}"
   report_string port "$tunnel_port"
   if [[ ! -e $private_key.next ]]; then
@@ -959,7 +1336,7 @@ add_runtime_file deploy/identify.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
 import common/paths common/project common/report common/this_host
-import deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
+import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
 identify() {
@@ -976,6 +1353,8 @@ identify() {
     IFS= read -r first_line <"$owners/$present_name/record" || true
   fi
   report_string record "$first_line"
+  revision_id
+  report_string revision "$REPLY"
 
   report_string architecture "$architecture"
   report_string machine "$(</proc/sys/kernel/random/boot_id) $HOSTNAME"
@@ -1017,21 +1396,17 @@ print_record() {
   fi
 }
 
-# Installs the caller's file `record`. If that is empty, as it is from the playbook, marks the present one as stale.
+# Installs the caller's file `record`.
 store_record() {
   local file=$owners/$deployment/record
   if ! owns; then
     find_conflict
     [[ -z $conflict ]] || return 0 # the run has ended before its take-over
   fi
-  if [[ -s $work/record ]]; then
-    claim &&
-      install -m 0600 -- "$work/record" "$file.herd-new" &&
-      sync -- "$file.herd-new" &&
-      mv -T -- "$file.herd-new" "$file"
-  elif [[ -f $file ]]; then
-    sed -i -E '1s/^([0-9]+) (stale )?/\1 stale /' -- "$file"
-  fi
+  claim &&
+    install -m 0600 -- "$work/record" "$file.herd-new" &&
+    sync -- "$file.herd-new" &&
+    mv -T -- "$file.herd-new" "$file"
 }
 
 # find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for
@@ -1060,7 +1435,7 @@ add_runtime_file deploy/lock.sh <<'END_OF_RUNTIME_FILE'
 # OWNER is a JSON object that describes the caller, and the deployment's identity. A second lock lasts for one
 # operation.
 import common/messages common/paths common/project common/report common/this_host
-import deploy/builds deploy/history deploy/identify deploy/session host/takeover
+import deploy/builds deploy/history deploy/identify deploy/revision deploy/session host/takeover
 
 readonly lost_lock='this deployment lost its lock: the host rebooted, or another deployment took over'
 
@@ -1087,14 +1462,14 @@ holds_lock() {
 }
 
 # require_free_lock BREAK: reports the holder and exits, unless the lock is free, has been idle for too long, or is held
-# by BREAK, which is a token or `any`.
+# by BREAK, which is a token.
 require_free_lock() {
   local breakable=$1 member
   if holds_lock || ! is_lock_active "$run_root/$deployment.deployment"; then
     return 0
   elif [[ ${holder_identity:-$identity} != "$identity" && -z $taking_over ]]; then
     refuse "this host is locked by $(describe_identity "$holder_identity")"
-  elif [[ $breakable == "$holder_token" || $breakable == any ]]; then
+  elif [[ $breakable == "$holder_token" ]]; then
     return 0
   fi
 
@@ -1103,7 +1478,7 @@ require_free_lock() {
   done
   report_string token "$holder_token"
   print_report lock "$host"
-  die "$locked" "another deployment holds the lock: $holder"
+  die "$locked" "another deployment holds the lock with the ID $holder_token: $holder"
 }
 
 # take_lock OWNER BREAK: takes the deployment lock, or exits like require_free_lock.
@@ -1129,21 +1504,70 @@ renew_lock() {
   touch --no-create -- "$run_root/$deployment.deployment"
 }
 
-# Stores the record, the builds and the history, and releases the lock. Does not wait for a running operation, so that
-# Ctrl-C takes effect at once; the next take_lock waits for it.
+# Stores the record, the revision, the builds and the history, and releases the lock. Does not wait for a running
+# operation, so that Ctrl-C takes effect at once; the next take_lock waits for it.
 unlock() {
   local status=0
   if ! holds_lock; then
     [[ ! -s $work/record ]] || die "$could_not_run" "$lost_lock"
     return 0
   fi
-  if [[ -f $work/record ]]; then
+  if [[ -s $work/record ]]; then
     store_record || status=$failed
   fi
+  store_revision || status=$failed
   store_builds || status=$failed
   log_command || status=$failed
   rm -f -- "$run_root/$deployment.deployment"
   return "$status"
+}
+END_OF_RUNTIME_FILE
+
+# ==== deploy/lost_targets.awk =========================================================================================
+add_runtime_file deploy/lost_targets.awk <<'END_OF_RUNTIME_FILE'
+# Prints each target to which the first of two route maps sends a request that the second does not send there. The lines
+# that matter are "# route PATTERN BACKEND TARGET...". backend/haproxy/route_map.cpp defines which pattern wins.
+
+# Returns the host pattern that the proxy tries after `host`, or "" if there is none.
+function more_general(host) {
+  if (host ~ /^:/ || host == "*") return ""
+  if (host ~ /^\*/ || !index(host, ".")) return "*"
+  return "*" substr(host, index(host, "."))
+}
+
+# Returns the targets of a request according to one of the maps, with a space on both sides of each.
+function targets_of(map, host, path,    prefix) {
+  for (; host != ""; host = more_general(host)) {
+    prefix = path
+    do {
+      if ((map, host, prefix) in targets) return targets[map, host, prefix]
+    } while (sub("/[^/]*$", "", prefix))
+  }
+  return ""
+}
+
+$1 == "#" && $2 == "route" {
+  host = path = tolower($3)
+  sub("/.*", "", host)
+  sub("^[^/]*", "", path)
+  hosts[host]
+  paths[path]
+
+  list = " "
+  for (i = 5; i <= NF; ++i) list = list $i " "
+  targets[FILENAME, host, path] = list
+}
+
+END {
+  for (host in hosts) {
+    for (path in paths) {
+      split(targets_of(ARGV[1], host, path), before, " ")
+      after = targets_of(ARGV[2], host, path)
+      for (i in before)
+        if (!index(after, " " before[i] " ")) lost[before[i]]
+    }
+  }
+  for (name in lost) print name
 }
 END_OF_RUNTIME_FILE
 
@@ -1155,7 +1579,7 @@ import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/usage
+import deploy/revision deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -1170,18 +1594,21 @@ import deploy/usage
 declare -gA operations=(
   ['identify']='claiming identify'
   ['record']='claiming print_record'
+  ['revision']='claiming read_revision'
   ['probe']='claiming probe'
   ['lock']='claiming take_lock'
   ['renew_lock']='none renew_lock'
   ['unlock']='none unlock'
   ['take_over']='locked take_over'
   ['deliver']='locked deliver'
+  ['store_revision']='locked store_revision'
 
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'
   ['save_image']='none save_image'
   ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
+  ['order']='none print_start_order'
 
   ['run']='release run_script'
   ['run_deployed']='release run_deployed'
@@ -1217,6 +1644,11 @@ declare -gA operations=(
   ['drain']='admitted drain_servers'
   ['resume']='admitted end_draining'
   ['restore_routes']='admitted restore_routes'
+
+  ['note_failures']='admitted note_failures'
+  ['forget_dead_routes']='admitted forget_dead_routes'
+  ['verify_services']='admitted verify_services'
+  ['verify_routes']='admitted verify_routes'
 
   ['hold']='exclusive hold_routes'
   ['end_holds']='exclusive end_holds'
@@ -1717,7 +2149,23 @@ report_route_table() {
   report_list routes "${table[@]}"
   report_list changes "${changed[@]}"
   report_list held "${held[@]}"
+  if ((${#held[@]} > 0)); then
+    report_needs_planner 'an unfinished deployment has left routes that answer 503'
+  fi
+  if [[ -z $is_run_by_herdc && -f ${next_config%.cfg}.map ]]; then # the planner compares the tables itself
+    report_changed_targets "${config%.cfg}.map" "${next_config%.cfg}.map"
+  fi
   print_report route_table "$proxy"
+}
+
+# report_changed_targets MAP NEXT_MAP: adds the services and apps that lose requests, and those that gain some.
+report_changed_targets() {
+  local program=${runtime_files['deploy/lost_targets.awk']}
+  local -a losers gainers
+  mapfile -t losers < <(awk "$program" "$1" "$2" | sort)
+  mapfile -t gainers < <(awk "$program" "$2" "$1" | sort)
+  report_list losers "${losers[@]}"
+  report_list gainers "${gainers[@]}"
 }
 
 # print_held_routes PROXY: prints nothing if the proxy has replaced the file with something else.
@@ -2019,7 +2467,7 @@ print_examined() {
 
 report_files() {
   local link file=$run_root/$present_name.drained
-  local -a linked=() drained_servers=()
+  local -a linked=() unverified=() drained_servers=()
   if [[ $current -ef $HERD_RELEASE ]] && is_intact "$HERD_RELEASE"; then
     report_string action keep
   else
@@ -2029,12 +2477,16 @@ report_files() {
     if [[ $link -ef $HERD_RELEASE ]]; then
       linked+=("${link##*/}")
     fi
+    if [[ -e $releases/unverified-${link##*/} ]]; then
+      unverified+=("${link##*/}")
+    fi
   done
   if [[ -f $file ]]; then
     mapfile -t drained_servers <"$file"
   fi
 
   report_list linked "${linked[@]}"
+  report_list unverified "${unverified[@]}"
   report_list drained "${drained_servers[@]}"
   if [[ -e $drained_marker ]]; then
     report_flag is_drained
@@ -2062,6 +2514,9 @@ report_containers() {
       report_string service "${service_of[$id]}"
       report_records "${service_of[$id]}"
       report_volumes "$id" "${service_of[$id]}"
+      if [[ $state == running && ! -e core/${service_of[$id]}.sh ]] && own_label "$id" gate; then
+        report_needs_planner 'this member leaves, which needs its gate and --prune'
+      fi
     elif can_be_pruned "$id"; then
       print_report adopted "${container[$id.name]}"
       continue
@@ -2693,6 +3148,7 @@ add_runtime_file deploy/releases.sh <<'END_OF_RUNTIME_FILE'
 #   services/NAME  a link to the release that last deployed a service, so that a reboot starts that version
 #   former/NAME    a link to the release of the version before that
 #   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
+#   unverified-NAME  see verification.sh
 import common/files common/messages common/paths common/project deploy/session host/ownership
 
 releases='' # that directory
@@ -2768,6 +3224,45 @@ remove_unused_releases() {
     fi
   done
 }
+END_OF_RUNTIME_FILE
+
+# ==== deploy/revision.sh ==============================================================================================
+add_runtime_file deploy/revision.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# /var/lib/herd/owners/DEPLOYMENT/revision, which describes the checkout of the last deployment. See ancestry.sh.
+import common/files common/messages common/project common/report deploy/session host/ownership host/records
+
+# Returns in REPLY the ID of this host's revision, or "" if it has none or a damaged one.
+revision_id() {
+  local line=''
+  read -r line 2>/dev/null <"$owners/$present_name/revision" || true
+  REPLY=''
+  if [[ $line =~ ^id\ ([0-9a-f]{12})$ ]]; then
+    REPLY=${BASH_REMATCH[1]}
+  fi
+}
+
+# read_revision SERVICE...: prints the revision, which may be that of the conflicting owner.
+read_revision() {
+  allow_take_over
+  admit "$@"
+  print_files "$owners/$present_name/revision" >&"$report_fd"
+}
+
+# Installs the caller's file `revision`, and fails if that was made without knowing the present one. Does nothing before
+# this deployment owns the host, so `unlock` calls it again.
+store_revision() (
+  local next=$work/revision
+  [[ -s $next ]] && owns || exit 0
+  revision_id
+  if grep -qx "id $REPLY" "$next"; then
+    exit 0
+  elif [[ -n $REPLY ]] && ! grep -qx "replaces $REPLY" "$next"; then
+    die "$could_not_run" "another deployment has changed this host since this one started; $run_again"
+  fi
+  umask 077
+  write_durably "$owners/$deployment/revision" 0600 "$(<"$next")"
+)
 END_OF_RUNTIME_FILE
 
 # ==== deploy/routes.sh ================================================================================================
@@ -2878,7 +3373,7 @@ add_runtime_file deploy/scripts.sh <<'END_OF_RUNTIME_FILE'
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
+import common/entries deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -2897,6 +3392,19 @@ run_script() {
 }
 
 # --- Services ---
+
+# print_start_order "SERVICE [DEPENDENCY...]"...: prints the names of the services in start order.
+print_start_order() {
+  local entry name dependencies
+  local -a services=()
+  for entry in "$@"; do
+    read -r name dependencies <<<"$entry"
+    services+=("$name")
+    set_dependencies "$name" "$dependencies"
+  done
+  sort_entries services
+  printf '%s\n' "${services[@]}" >&"$report_fd"
+}
 
 # update_service RELEASE SERVICE [OPTION...]: runs the script of a service. If it succeeds, services/SERVICE then links
 # to RELEASE, and former/SERVICE to the release that had deployed the service before.
@@ -3023,7 +3531,7 @@ remove_service() {
     script=core/herd.retire.sh
   fi
   run_script "$release" "$script" --remove "$name" "${@:4}"
-  rm -f -- "$releases"/{services,former}/"$name"
+  rm -f -- "$releases"/{services/,former/,unverified-}"$name"
 }
 
 # pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
@@ -3555,5 +4063,150 @@ report_measurement() {
   report_string used "$used"
   report_string limit "${limit#0}"
   print_report usage "$resource"
+}
+END_OF_RUNTIME_FILE
+
+# ==== deploy/verification.sh ==========================================================================================
+add_runtime_file deploy/verification.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The checks of outcomes for the playbook, which stops at the first failure that its own run has caused.
+#
+# A failure is a report of the kind `check`. The members before `failed` say which check it is. The new failures of a
+# service stay in the file unverified-SERVICE among the releases, so that a repeated run does not excuse them.
+import common/capture common/lists common/messages common/report common/waiting docker/containers
+import deploy/outcomes deploy/proxy deploy/releases deploy/routes deploy/scripts deploy/session
+
+new_failures='' # the result of has_no_new_failure
+
+# note_failures SERVICE...: reports the checks of the deployed services and proxies that fail, and remembers them.
+note_failures() {
+  local name
+  for name in "$@"; do
+    [[ -e $releases/services/$name ]] || continue
+    {
+      print_failures check_deployed_service "$name" || true # the update may repair it
+      if is_running_proxy "$name"; then
+        print_failures check_routes "$name"
+      fi
+    } | tee -- "$work/failures.$name" >&"$report_fd"
+  done
+}
+
+# verify_services SECONDS SERVICE...: exits unless their checks pass within SECONDS, or have failed before.
+verify_services() {
+  local seconds=$1 name
+  for name in "${@:2}"; do
+    if is_running_proxy "$name" && [[ -f $work/tree/haproxy/$name.settings ]]; then
+      print_certificate_problems "$name" "$seconds" >/dev/null || true # waits for the first orders
+    fi
+    if ! wait_until "$seconds" has_no_new_failure "$name" check_deployed_service "$name"; then
+      printf %s "$new_failures" >>"$releases/unverified-$name"
+      die_of_new_failures "$name"
+    fi
+    rm -f -- "$releases/unverified-$name"
+  done
+}
+
+# verify_routes SECONDS EXCUSED PROXY[/BACKEND]...: does the same for all routes of a proxy, or for one. EXCUSED is a
+# comma-separated list of the hosts and the PROXY/BACKENDs that may be down.
+verify_routes() {
+  local seconds=$1 excused=$2 entry proxy only
+  local -a backends
+  for entry in "${@:3}"; do
+    IFS=/ read -r proxy only _ <<<"$entry"
+    is_running_proxy "$proxy" || continue
+    # A proxy that this run has started can be judged only once all of its servers have been deployed.
+    [[ -z $only || -e $work/failures.$proxy ]] || continue
+    mapfile -t backends < <(print_expected_backends "$proxy" "$only" "$excused")
+    ((${#backends[@]} > 0)) || continue
+    await_new_checks "$proxy" "$seconds" "${backends[@]}"
+    has_no_new_failure "$proxy" check_backends "$proxy" "$excused" "${backends[@]}" || die_of_new_failures "$proxy"
+  done
+}
+
+# forget_dead_routes PROXY...: lets verify_routes judge the routes that had no healthy server before this run.
+forget_dead_routes() {
+  local proxy
+  for proxy in "$@"; do
+    if [[ -e $work/failures.$proxy ]]; then
+      sed -i '/,"name":"route",/d' -- "$work/failures.$proxy"
+    fi
+  done
+}
+
+# --- Running the checks ---
+
+# is_running_proxy SERVICE
+is_running_proxy() { [[ -f $work/tree/haproxy/$1.cfg ]] && is_running_now "$1"; }
+
+# check_deployed_service SERVICE
+check_deployed_service() {
+  local name=$1
+  run_deployed '' "$name" --status --checks || return
+  if is_running_proxy "$name" && [[ -f $work/tree/haproxy/$name.settings ]]; then
+    check_certificates "$name" 0
+  fi
+}
+
+# print_expected_backends PROXY BACKEND EXCUSED: prints those that must work, among all if BACKEND is empty.
+print_expected_backends() {
+  local proxy=$1 only=$2 excused=$3 backend
+  locate_proxy_config "$proxy"
+  while read -r backend; do
+    [[ ${only:-$backend} == "$backend" && ,$excused, != *",$proxy/$backend,"* ]] || continue
+    if ! has_failed_before "$proxy" "\"name\":\"route\",\"subject\":\"$backend\""; then
+      echo "$backend"
+    fi
+  done < <(awk '$1 == "#" && $2 == "route" && !seen[$4]++ { print $4 }' "${REPLY%.cfg}.map")
+}
+
+# check_backends PROXY EXCUSED BACKEND...: works like check_routes for some backends, without the excused hosts.
+check_backends() {
+  local proxy=$1 excused=$2 line
+  local subject='"subject":"([^"/]*)(/([^"]*:)?([^":]*))?"' # BACKEND, or BACKEND/[TARGET:]HOST
+  while IFS= read -r line; do
+    if [[ $line =~ $subject ]]; then
+      local backend=${BASH_REMATCH[1]} server_host=${BASH_REMATCH[4]}
+      is_listed "$backend" "${@:3}" || continue
+      [[ -z $server_host || ,$excused, != *",$server_host,"* ]] || continue
+    fi
+    printf '%s\n' "$line" >&"$report_fd"
+  done < <(print_failures check_routes "$proxy")
+}
+
+# --- Comparing the results ---
+
+# print_failures COMMAND...: runs a function that reports checks, and prints the failed ones. Returns its status.
+print_failures() {
+  (
+    stop_reports
+    start_reports
+    "$@"
+  ) | sed -n '/^{"kind":"check",.*,"failed":true/p'
+}
+
+# has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.
+has_failed_before() {
+  local name=$1 check=$2,\"failed\":true
+  grep -qsF -- "$check" "$work/failures.$name" && ! grep -qsF -- "$check" "$releases/unverified-$name"
+}
+
+# has_no_new_failure SERVICE COMMAND...: sets `new_failures`, and tests whether that is empty and the checks could run.
+has_no_new_failure() {
+  local name=$1 failures line
+  new_failures=''
+  failures=$(print_failures "${@:2}") || return 1
+  while IFS= read -r line; do
+    if [[ -n $line ]] && ! has_failed_before "$name" "${line%%,\"failed\":true*}"; then
+      new_failures+=$line$'\n'
+    fi
+  done <<<"$failures"
+  [[ -z $new_failures ]]
+}
+
+# die_of_new_failures SERVICE
+die_of_new_failures() {
+  printf %s "$new_failures" >&"$report_fd"
+  die "$failed" "$1 fails a check"
 }
 END_OF_RUNTIME_FILE

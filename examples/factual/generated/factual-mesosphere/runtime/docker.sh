@@ -502,7 +502,7 @@ add_runtime_file docker/fetch.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Fetching images. An image that herd.lock records is looked up by ID: locally, then in the registry by digest, then in
 # its bundle. An image that is not recorded yet is looked up by tag, locally and in its bundle.
-import common/logins common/messages common/waiting docker/bundles docker/client docker/images
+import common/logins common/messages common/waiting docker/bundles docker/images
 
 declare -gA fetch_failure=() # why the `registry` and the `bundle` could not provide the last image
 
@@ -511,7 +511,7 @@ declare -gA fetch_failure=() # why the `registry` and the `bundle` could not pro
 fetch_image() {
   local reference=$1 id=$2 digest=$3 image_architecture=$4
   find_local_image "$reference" "$id" "$digest" ||
-    pull_image "$reference" "$digest" ||
+    pull_image "$reference" "$id" "$digest" ||
     load_image "$reference" "$id" "$image_architecture" ||
     log_missing_image "$reference" "$id"
 }
@@ -545,8 +545,7 @@ log_missing_image() {
   print_line "  | registry: ${fetch_failure[registry]}" >&2
   print_line "  | bundle: ${fetch_failure[bundle]}" >&2
   if [[ -z $is_run_by_herdc ]]; then # herdc sends the image itself
-    log_error "on the build host, run images/build.sh --push and \`herdc lock --built\`," \
-      "or run images/build.sh --bundle and copy images/bundle to this host"
+    log_error "run \`herdc build --images\`, and copy the generated directory to this host, with images/bundle"
   fi
   return 1
 }
@@ -584,10 +583,10 @@ registry_is_reachable() {
   accepts_connection 3 "${registry%:*}" "$port"
 }
 
-# pull_image REFERENCE DIGEST: returns the engine's ID in REPLY.
+# pull_image REFERENCE ID DIGEST: returns the engine's ID in REPLY.
 pull_image() {
-  local name error
-  if ! name=$(name_in_registry "$1" "$2"); then
+  local reference=$1 id=$2 digest=$3 name error
+  if ! name=$(name_in_registry "$reference" "$digest"); then
     fetch_failure[registry]='no digest in herd.lock'
     return 1
   fi
@@ -598,6 +597,9 @@ pull_image() {
     return 1
   elif ! find_local_image "$name"; then
     fetch_failure[registry]="$name was pulled, but Docker cannot find it"
+    return 1
+  elif ! find_verified_image "$name" "$id"; then
+    fetch_failure[registry]="$name is not image $id, which herd.lock records"
     return 1
   fi
 }
@@ -621,7 +623,7 @@ check_bundle() {
 
 # load_image REFERENCE ID ARCHITECTURE: returns the engine's ID in REPLY.
 load_image() {
-  local reference=$1 id=$2 file bundled_id
+  local reference=$1 id=$2 file bundled_id output name
   file=$(bundle_of "$reference" "$3")
   check_bundle "$file" "${id:-$reference}" || return 1
   bundled_image "$file"
@@ -629,10 +631,20 @@ load_image() {
 
   log "image: load $file"
   forget_image "$reference" # loading moves the tag
-  if ! docker_quiet load --input "$file"; then
-    fetch_failure[bundle]="failed to load $file"
+  if ! output=$(docker load --input "$file" 2>&1); then
+    fetch_failure[bundle]="failed to load $file: ${output##*$'\n'}"
     return 1
-  elif ! find_local_image "$bundled_id"; then
+  fi
+
+  # An archive can also move the tag of another image, which this script may have verified already.
+  while read -r name; do
+    forget_image "$name"
+    if ! find_verified_image "$name" "$bundled_id"; then
+      fetch_failure[bundle]="$file contains $name, which is not image $bundled_id"
+      return 1
+    fi
+  done < <(sed -n 's/^Loaded image: //p' <<<"$output")
+  if ! find_local_image "$bundled_id"; then
     fetch_failure[bundle]="loading $file did not produce image $bundled_id"
     return 1
   fi
@@ -844,15 +856,22 @@ name_in_registry() {
 }
 
 # find_local_image REFERENCE [ID [DIGEST]]: returns the engine's ID in REPLY. Tags are mutable, so REFERENCE counts only
-# if herd.lock records no ID. An image that was pulled by its digest is accepted with any ID.
+# if herd.lock records no ID. DIGEST only helps to find the image, which must have that ID too.
 find_local_image() {
   local reference=$1 id=${2-} digest=${3-}
   if image_id_of "${id:-$reference}"; then
     return 0
-  elif [[ -n $digest ]] && image_id_of "$(name_in_registry "$reference" "$digest")"; then
+  elif [[ -n $digest ]] && find_verified_image "$(name_in_registry "$reference" "$digest")" "$id"; then
     return 0
   fi
   find_by_configuration "${id:-$reference}"
+}
+
+# find_verified_image NAME ID: returns the engine's ID in REPLY. Fails unless the image has ID, if that is not empty.
+find_verified_image() {
+  local name=$1 id=$2
+  image_id_of "$name" || return 1
+  [[ -z $id || $REPLY == "$id" || $(configuration_of "$REPLY") == "$id" ]]
 }
 
 # --- The containerd image store ---

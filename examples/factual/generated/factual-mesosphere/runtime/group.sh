@@ -428,7 +428,7 @@ retire_host() {
     with_network_lock drop_rules "${rule_files[@]}" || die "$failed" "failed to unload the firewall rules"
   fi
   remove_certificates
-  rm -rf -- "$owners/$deployment"/{record,commands} "$state_root"/{tree,releases}/"${deployment:?}"
+  rm -rf -- "$owners/$deployment"/{record,revision,commands} "$state_root"/{tree,releases}/"${deployment:?}"
   sed -i "/^# herd begin ${deployment//./\\.}\$/,/^# herd end /d" "$system_hosts_file"
   log "retired; the data is kept"
 }

@@ -407,6 +407,7 @@ bridge_of() {
 
 # allow_only MATCH CLIENT...: prints the rules that admit only the CLIENTs and this host, including its containers.
 # MATCH starts with the IP version. A CLIENT is a CIDR block, or `cluster` for the deployment's hosts in /etc/hosts.
+# `cluster:BLOCK` admits those addresses of a block that have not left the cluster; see load_firewall.sh.
 allow_only() {
   local match=$1 interface client
   bridge_of "$first_name"
@@ -416,6 +417,8 @@ allow_only() {
   for client in "${@:2}"; do
     if [[ $client == cluster ]]; then
       echo "@$deployment ${match#4 }"
+    elif [[ $client == cluster:* ]]; then
+      echo "@$deployment ${match#4 } -s ${client#*:} -j RETURN"
     else
       echo "$match -s $client -j RETURN"
     fi
@@ -439,7 +442,7 @@ admit_containers() {
 
 # describe_rules RULES: prints "5432/tcp from 10.0.0.1/32 10.1.0.0/16; ...", or "none".
 describe_rules() {
-  awk '$1 == 4 && $3 == "HERD-INPUT" {
+  awk '($1 == 4 || /^@/) && $3 == "HERD-INPUT" {
       for (i = 4; i < NF; ++i) value[$i] = $(i + 1)
       if ($(NF - 3) == "-s") clients = clients " " value["-s"]
       if ($NF == "DROP") {
@@ -921,15 +924,37 @@ readonly table_chains='HERD-(ISO|ENC)[^ ]*'
 
 # Replaces each line `@DEPLOYMENT MATCH` with a rule for each address that prepare.sh has written to /etc/hosts. A
 # deployment runs prepare.sh first, so a new host is admitted before any of its services needs a port of another host.
+#
+# A line `@DEPLOYMENT MATCH -s BLOCK -j RETURN` has the hosts at the time when its service was deployed. If /etc/hosts
+# has the cluster, it admits only the retired ones among them, which may still have to hand their work over. So a host
+# that is deleted from the source loses its access at once, even to a service that is not deployed again.
 expand_clients() {
   awk -v hosts_file="${HERD_ROOT-}/etc/hosts" '
     BEGIN {
       while ((getline < hosts_file) > 0)
         if (/^# herd (begin|end) /) block = $3 == "begin" ? "@" $4 : ""
         else if (block != "" && $1 ~ /^[0-9.]+$/) addresses[block] = addresses[block] " " $1 "/32"
+        else if (block != "" && /^# retired [0-9.]+$/) retired[block] = retired[block] " " $3
     }
     function emit(rule) { if (!seen[rule]++) print rule }
+    function network(address, bits,    part) {
+      split(address, part, "[./]")
+      return int((((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]) / 2 ^ (32 - bits))
+    }
     !/^@/ { emit($0); next }
+    $NF == "RETURN" {
+      cluster = $1
+      cidr = $(NF - 2)
+      prefix = substr(cidr, index(cidr, "/") + 1)
+      $1 = 4
+      if (addresses[cluster] == "") emit($0)
+      count = split(retired[cluster], list, " ")
+      for (i = 1; i <= count; ++i) {
+        $(NF - 2) = list[i] "/32"
+        if (network(list[i], prefix) == network(cidr, prefix)) emit($0)
+      }
+      next
+    }
     {
       count = split(addresses[$1], list, " ")
       $1 = 4
@@ -1400,7 +1425,8 @@ add_runtime_file host/records.sh <<'END_OF_RUNTIME_FILE'
 #   drained         exists while the host is drained, and contains `temporary` if it is expected back
 #   stopped         the containers that a shutdown has stopped, until the next boot has started them
 #   kept-stopped/   has a file for each service that must stay stopped; see service/stop.sh
-#   record          the deployment record, which only herdc reads
+#   record          the deployment record, which only herdc and the playbook read
+#   revision        see deploy/revision.sh
 #   builds          see deploy/builds.sh
 #   commands/       see deploy/history.sh
 import common/files common/messages common/paths

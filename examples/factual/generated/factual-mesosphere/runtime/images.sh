@@ -12,7 +12,7 @@ import common/messages common/pins common/project docker/client docker/fetch doc
 import images/builders images/built images/catalog images/checkout images/engine images/options images/progress
 import images/provide images/publish
 
-declare -gA is_image_needed=() # by name: the images without a current build in herd.lock, and their parents
+declare -gA is_image_needed=() # by name: the outdated images, their parents, and the builds to publish
 
 # build_main ARG...
 build_main() {
@@ -37,7 +37,7 @@ build_main() {
   if [[ -z $is_dry_build && ${#images[@]} != 0 ]]; then
     write_builds
   fi
-  # `herdc deploy` passes --outdated. It records the builds itself, and continues without the images that lack a pin.
+  # herdc passes --outdated. It records the builds itself, and continues without the images that lack a pin.
   [[ -z $only_outdated ]] || return 0
   if [[ -n $has_written_builds ]]; then
     print_line "wrote $builds_file; run \`herdc lock --built\` to record the images in herd.lock"
@@ -54,6 +54,9 @@ plan_builds() {
     fi
     find_checkout_digest
     if is_lock_current; then
+      if is_unpublished && find_local_image "$locked_id"; then
+        is_image_needed[$name]=yes
+      fi
       continue
     fi
 
@@ -642,6 +645,7 @@ apply_ignore_rules() {
 is_always_excluded() {
   local path=$1 type=$2
   [[ $path == */.git || $path == */herd.lock || ${path##*/} == *.herd-volume* || $type != [fdl] ]] ||
+    [[ ${path##*/} == herd.secrets.* && $path == *.yml ]] ||
     [[ $context == . && $path == ./generated ]] ||
     [[ $path == */generated && -f ${path%/*}/herd.lock && ! -L ${path%/*}/herd.lock ]] ||
     [[ $type == d && -f $path/herd.manifest.json && ! -L $path/herd.manifest.json ]]
@@ -914,7 +918,8 @@ that merely carries the tag, such as the result of \`docker commit\`, is rebuilt
 Options:
   --dry-run         Show what would be done
   --json            Print the progress as JSON lines, and the log on standard error
-  --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them
+  --outdated        Skip the up-to-date images that herd.lock records, unless another image is built from them,
+                    or --push or --bundle=IMAGE has yet to publish them
   --project DIR     Directory that contains the herd sources \
 [default: the parent of generated/, or the working directory]
   --builder NAME    docker (BuildKit) or buildah [default: docker, unless it is too old for an image]
@@ -1093,11 +1098,22 @@ END_OF_RUNTIME_FILE
 add_runtime_file images/publish.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Passing the selected image on to the hosts, through the registry or in a bundle.
-import common/messages docker/bundles docker/client docker/fetch docker/images
+import common/lists common/messages docker/bundles docker/client docker/fetch docker/images
 import images/built images/catalog images/engine images/options images/progress
 
-# push_image ENGINE_ID BUILD_TAG: Marathon apps use BUILD_TAG once herd.lock records a build, and the plain
-# reference until then.
+# Tests whether the build in herd.lock lacks the digest that --push gives it, or the file of --bundle=IMAGE.
+is_unpublished() {
+  local file
+  if [[ -n $wants_push && -z $locked_digest ]]; then
+    return 0
+  fi
+  is_listed "$selected_name" "${wanted_bundles[@]}" || return 1
+  file=$(bundle_of "$selected_reference" "$engine_architecture")
+  ! check_bundle "$file" "$locked_id"
+}
+
+# push_image ENGINE_ID BUILD_TAG: BUILD_TAG keeps the registry from deleting the build as untagged. Apps use the plain
+# reference until herd.lock records a build, and then its digest.
 push_image() {
   local engine_id=$1 build_tag=$2 plain=$selected_reference$architecture_tag name
   local -a names=("$build_tag")
@@ -1134,7 +1150,7 @@ bundle_image() {
   log "save to $file"
   report_build_step "$selected_name" bundle
   [[ -z $is_dry_build ]] || return 0
-  mkdir -p -- "${file%/*}"
+  mkdir -p -- "$(realpath -m -- "${file%/*}")" # in herdc's copy of the script, the directory is a link
   if [[ ! -e ${file%/*}/.gitignore ]]; then
     printf '*\n' >"${file%/*}/.gitignore"
   fi

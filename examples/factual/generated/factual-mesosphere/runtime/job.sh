@@ -227,7 +227,7 @@ Options:
   --checks        With --status --json, run the checks too
   --images        List the job's image
   --pull          Only fetch that image
-  --init-volume=VOLUME
+  --init-volume=[HOST:]VOLUME
                   Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now
@@ -445,7 +445,7 @@ describe_job_state() {
   look_at_containers
   check_job_volumes
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
-    require_declared_data
+    require_data_in_place
     require_usable_external_data
     require_identity_support
   fi

@@ -71,9 +71,17 @@ check_dependencies() {
   fi
 }
 
+# Exits if this launch would submit a tag in place of a recorded or signed build. Every host can move a tag.
+require_digest() {
+  [[ $method != keep && -n ${missing_digests[$name]-} ]] || return 0
+  abort "$failed" "$id is refused, because the digest of image ${missing_digests[$name]} is not recorded;" \
+    "run \`herdc build --images\`, or \`herdc deploy\` if the project signs its builds"
+}
+
 command_launch() {
   remember_count
   decide
+  require_digest
   if [[ $kind == app ]]; then
     find_health
   fi
@@ -1069,7 +1077,7 @@ options=(
   'no-rollback=APP Leave a failed version of APP in place'
   'force=APP Override a deployment of APP that is in progress'
   'adopt=NAME Claim a declared app or job that was created manually'
-  'take-over Claim declared apps and jobs that belong to another cluster, environment or project'
+  'take-over=OWNER Claim the declared apps and jobs of OWNER, which is another cluster, environment or project'
   'scheduler=NAME Act only on this scheduler'
   'help Show this help and exit'
 )
@@ -1080,12 +1088,13 @@ default_wait=600
 mode=launch # or the name of the option that selects another command
 
 # The options without a value.
-dry_run='' json='' follow='' timestamps='' prune='' take_over='' tty=''
+dry_run='' json='' follow='' timestamps='' prune='' tty=''
 
 arguments=()                                     # the words after --
 selected=() restarted=() removed=() destroyed=() # names or IDs
 forced=() adopted=() without_rollback=()         # likewise
 changeable_volumes=()
+former_owners=()                                  # from --take-over
 declare -gA given=([instances]=keep [monitor]=10) # the values of the other options
 given_address=''                                  # overrides the addresses of one scheduler
 
@@ -1148,6 +1157,7 @@ set_option() {
     restart) restarted+=("$value") ;;
     force) forced+=("$value") ;;
     adopt) adopted+=("$value") ;;
+    take-over) former_owners+=("$value") ;;
     no-rollback) without_rollback+=("$value") ;;
     destroy) destroyed+=("$value") ;;
     allow-data-change) changeable_volumes+=("$value") ;;
@@ -1223,7 +1233,7 @@ END_OF_RUNTIME_FILE
 add_runtime_file launcher/owners.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # Whether an app or a job belongs to this deployment.
-import common/messages launcher/current launcher/engine launcher/options launcher/process launcher/report
+import common/lists common/messages launcher/current launcher/engine launcher/options launcher/process launcher/report
 import launcher/state launcher/tables
 
 # describe_owner IDENTITY
@@ -1246,21 +1256,25 @@ is_ours() {
 
 # Exits unless this deployment may change the app or job. A read-only run sets `error` instead.
 check_owner() {
-  local problem=''
+  local problem='' present_owner=$marker
+  if [[ $marker == "$cluster" && -n $owner ]]; then
+    present_owner=$owner
+  fi
+
   if is_ours; then
     return 0
   elif [[ -z $marker ]] && ! is_among "${adopted[@]}"; then
     problem="${marked:+$marked is }not managed by $(advice 'this script' herdc)"
     problem+="; use $(launch_option "--adopt=$name") to take it over"
-  elif [[ -n $marker && -z $take_over ]]; then
+  elif [[ -n $marker ]] && ! is_listed "$present_owner" "${former_owners[@]}"; then
     if [[ $marker != "$cluster" ]]; then
       forget_owner # the record may describe another object or an earlier app
     fi
-    problem="${marked:+$marked }belongs to $(describe_owner "${owner:-$marker}")"
+    problem="${marked:+$marked }belongs to $(describe_owner "$present_owner")"
     if [[ -z $owner && $marker == "$cluster" ]]; then
       problem+=', but its environment is not recorded'
     fi
-    problem+="; use $(advice --take-over "--take-over ${HERD_HOST:-$scheduler}") to claim it"
+    problem+="; use $(launch_option "--take-over=$(printf %q "$present_owner")") to claim it"
     mark_claimable
   fi
   set_error "$problem"
@@ -1615,6 +1629,7 @@ workloads=()  # "NAME SCHEDULER app|job WORD...", in launch order
 
 declare -gA dependencies=()     # the names that each app or job depends on
 declare -gA default_waits=()    # the default of --wait, for the apps that need longer to start
+declare -gA missing_digests=()  # the image of each app or job whose definition lacks the digest of its build
 declare -gA secret_files=()     # the paths of the secrets that are not read from HERD_SECRETS
 declare -gA secret_templates=() # the strings that contain secrets
 END_OF_RUNTIME_FILE

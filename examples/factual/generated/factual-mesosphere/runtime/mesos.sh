@@ -138,6 +138,53 @@ declare_masters() {
 }
 END_OF_RUNTIME_FILE
 
+# ==== mesos/deployed.sh ===============================================================================================
+add_runtime_file mesos/deployed.sh <<'END_OF_RUNTIME_FILE'
+# shellcheck shell=bash
+# The attribute of an agent that has had a deployment. Apps with secrets require it, so --join leaves out both.
+#
+# With `reconfiguration_policy = additive`, an agent keeps its tasks if it restarts with a further attribute, but cannot
+# change or remove one. So the attribute is constant, and does not depend on the apps. The policy stays too, because the
+# agent compares its flags with those of its first registration. Source: ClusterD 1.11.0-0.9.0,
+# src/slave/compatibility.cpp, and `Slave::registered` and `Slave::recover` in src/slave/slave.cpp.
+import agent/log agent/private_files agent/services agent/values common/messages common/this_host
+import mesos/differences mesos/values
+
+# Tests whether apps with secrets avoid this agent.
+is_avoided() { [[ -n $apps_require_attribute && ";${baseline[attributes]-};" != *";$deployed_attribute;"* ]]; }
+
+has_persistent_volumes() {
+  local -a volumes=("${desired[work_dir]-}"/volumes/roles/*/*)
+  [[ -e ${volumes[0]} ]]
+}
+
+# Decides whether this run adds the attribute, or leaves out the files of the apps.
+choose_deployed_attribute() {
+  [[ -n $deployed_attribute ]] || return 0
+  set_desired reconfiguration_policy additive
+  # A reinstalled host may have kept its work directory. Without the attribute it would register as another agent, while
+  # Marathon waits for the one that has the volumes.
+  if [[ -n $is_joining ]] && is_avoided && ! has_persistent_volumes; then
+    leave_out_apps
+  else
+    set_desired attributes "$(with_deployed_attribute "${desired[attributes]-}")"
+  fi
+}
+
+# Reports a running agent that lacks the attribute. --app cannot add it, so the app could not run here afterwards.
+report_if_avoided() {
+  local message='apps with secrets avoid this agent until it has had a deployment'
+  if ! is_avoided || ! is_active "$program"; then
+    return 0
+  elif [[ $mode == status ]]; then
+    print_line "$host: $message"
+    log_change "$message"
+  elif ((${#only_apps[@]} > 0)); then
+    abort "$could_not_run" "$message; $(advice "run ${0##*/} without --app" "add \`--only $pool\`")"
+  fi
+}
+END_OF_RUNTIME_FILE
+
 # ==== mesos/differences.sh ============================================================================================
 add_runtime_file mesos/differences.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
@@ -193,6 +240,12 @@ read_desired() {
   desired['zk-address']=$(one_line "$tree/etc/mesos/zk")
   desired['package-version']=$package_version
 }
+
+# set_desired FLAG VALUE
+set_desired() { desired[$1]=$2; }
+
+# with_deployed_attribute ATTRIBUTES: prints them, followed by the one that deployed.sh describes.
+with_deployed_attribute() { printf '%s\n' "${1:+$1;}$deployed_attribute"; }
 
 # Joins a directory of attributes or resources into one value, as the init wrapper does.
 joined() {
@@ -309,11 +362,18 @@ report_differences() {
   done
 }
 
+gains_only_deployed_attribute() {
+  [[ -n $deployed_attribute && ${desired[attributes]-} == "$(with_deployed_attribute "${baseline[attributes]-}")" ]]
+}
+
 # Prints the changed flags that require draining the agent.
 draining_differences() {
   local name plain flag
-  find_differences "$1" || return 0
+  find_differences baseline || return 0
   for name in "${different[@]}"; do
+    if [[ $name == attributes ]] && gains_only_deployed_attribute; then
+      continue
+    fi
     plain=${name#\?}
     plain=${plain#no-}
     for flag in "${draining[@]}"; do
@@ -652,15 +712,15 @@ add_runtime_file mesos/provision.sh <<'END_OF_RUNTIME_FILE'
 # shellcheck shell=bash
 # The code of slaves/POOL/provision.sh for a Mesos agent.
 import agent/address agent/log agent/private_files agent/services agent/values common/files common/messages
-import common/project common/report common/this_host mesos/defaults mesos/differences mesos/init mesos/package
-import mesos/registration mesos/values mesos/versions
+import common/project common/report common/this_host mesos/defaults mesos/deployed mesos/differences mesos/init
+import mesos/package mesos/registration mesos/values mesos/versions
 
 spread=0                 # the value of --spread, until this run has waited
 drained=${HERD_DRAINED-} # machines/deploy.sh sets it after `herdc drain`
 
 provision_usage() {
   cat <<END
-Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--wait SECONDS]
+Usage: ${0##*/} [--dry-run | --status] [--json] [--drained] [--prune] [--app APP]... [--join] [--wait SECONDS]
        [--monitor SECONDS] [--spread SECONDS]
 
 Provision this host as a Mesos agent of cluster $cluster. The script is idempotent.
@@ -677,6 +737,8 @@ Options:
   --drained         Confirm that the agent has no tasks, and apply the changes that require this
   --prune           Remove the secrets that no app on this agent uses any more
   --app APP         Only install the secrets of APP, and leave the agent as it is
+  --join            Start a new agent without the secrets of apps, which avoid it until a run without this option;
+                    exit with 3 if the agent must wait for a secret
   --wait SECONDS    Timeout for the agent to register with the masters; 0 skips that check
                     (default: $registration_seconds)
   --monitor SECONDS Time for which the agent must stay up after a restart (default: $settle_seconds)
@@ -700,6 +762,7 @@ read_options() {
       --json) start_reports ;;
       --drained) drained=yes ;;
       --prune) enable_prune ;;
+      --join) enable_join ;;
       --app)
         [[ -n ${2-} ]] || abort "$could_not_run" "--app requires the name of an app"
         select_app "$2"
@@ -746,7 +809,7 @@ executors() {
 # Fails if the changes require a drained agent and this one is not drained.
 may_change() {
   local names count
-  names=$(draining_differences baseline)
+  names=$(draining_differences)
   [[ -n $names ]] || return 0
   if [[ ! -e $(checkpoint) ]] && { [[ -z $has_running ]] || ! is_active "$program"; }; then
     return 0
@@ -946,9 +1009,11 @@ provision_main() {
   read_present
   read_running
   choose_baseline
+  choose_deployed_attribute
   if [[ $mode == status ]]; then
     status_of_stopped
   fi
+  report_if_avoided
   read_private_entries
   install_app_secrets
   if ((${#only_apps[@]} == 0)); then
@@ -1038,6 +1103,7 @@ add_runtime_file mesos/values.sh <<'END_OF_RUNTIME_FILE'
 master_endpoints=()
 flags=()
 draining=()
+deployed_attribute='' apps_require_attribute=''
 package_source='' package_key=''
 host_count=0 host_index=0 host_flags=()
 END_OF_RUNTIME_FILE

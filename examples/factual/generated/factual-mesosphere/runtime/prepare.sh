@@ -700,8 +700,8 @@ WantedBy=multi-user.target
 END
 }
 
-# Prints the lines of the .peers file. A host that has left the cluster stays until the keys are exchanged, because it
-# may still have to hand its work over.
+# Prints the lines of the .peers file. A retired host stays until a deployment revokes its key, because it may still
+# have to hand its work over.
 print_wanted_peers() {
   local name
   {
@@ -709,8 +709,14 @@ print_wanted_peers() {
       echo "$name ${host_address[$name]}"
     done
     tunnel_file peers
-    print_files "$REPLY"
+    print_files "$REPLY" | awk -v retired=" ${retired_addresses[*]} " 'index(retired, " " $2 " ")'
   } | awk -v own="$address" 'NF && !seen[$1]++ && !seen[$2]++ && $2 != own' | sort
+}
+
+# Tests whether WireGuard has the key of an address that is a peer of no deployment.
+has_stray_key() {
+  [[ -n $(awk 'FILENAME ~ /peers$/ { is_peer[$2]; next } NF && !($1 in is_peer)' \
+    "$tunnel_directory"/{*.peers,public.keys}) ]]
 }
 
 # prepare_tunnel SETTINGS
@@ -721,7 +727,7 @@ prepare_tunnel() {
   peers=$(print_wanted_peers)
   if ! read_tunnel; then
     begin_change "add: the tunnel, on UDP port $tunnel_port" || return 0
-  elif ! has_contents "${prefix}peers" "$peers"; then
+  elif ! has_contents "${prefix}peers" "$peers" || has_stray_key; then
     begin_change "update in place: the peers of the tunnel" || return 0
   elif ! has_contents "${prefix}conf" "$settings"; then
     begin_change "update in place: the settings of the tunnel" || return 0
@@ -746,7 +752,7 @@ add_runtime_file prepare/firewall.sh <<'END_OF_RUNTIME_FILE'
 # The firewall rules that belong to the host and not to a service: who may connect to the port of its agent, and the
 # addresses behind `allow_from = "cluster"`.
 import common/files common/messages common/paths common/this_host
-import host/firewall host/ownership prepare/hosts_file prepare/steps
+import host/firewall host/ownership prepare/hosts_file prepare/packages prepare/steps
 
 # Set by the script, if the port of the agent is restricted.
 agent_clients=()             # who may connect
@@ -772,6 +778,27 @@ prepare_firewall() {
   fi
   begin_change "update in place: load the firewall rules" || return 0
   with_network_lock activate_firewall || die "$failed" "failed to load the firewall rules"
+}
+
+# The firewall examines only new connections, so this makes it examine the open ones of an evicted host again.
+forget_evicted_connections() {
+  local addresses evicted
+  is_block_current && return 0
+  addresses=$(print_evicted_addresses)
+  [[ -n $addresses ]] || return 0
+
+  if ! command -v conntrack >/dev/null; then
+    uses_cluster_clients || return 0
+    begin_change "add: the package conntrack" || return 0
+    if ! install_package conntrack; then # the eviction must go on without it
+      manual_step "failed to install conntrack; reboot this host to close the connections from ${addresses//$'\n'/, }"
+      return 0
+    fi
+  fi
+  [[ -z $is_dry_preparation ]] || return 0
+  for evicted in $addresses; do
+    conntrack --delete --src "$evicted" &>/dev/null || true # it fails if there is none
+  done
 }
 
 # restrict_agent RULES: replaces the rules of the agent's port. Empty RULES lift the restriction.
@@ -860,7 +887,8 @@ find_desired_block() {
     fi
   done
 
-  desired_block=("# herd begin $deployment" "${entries[@]}" "# herd end $deployment")
+  desired_block=("# herd begin $deployment" "${entries[@]}")
+  desired_block+=("${retired_addresses[@]/#/# retired }" "# herd end $deployment") # see host/load_firewall.sh
   desired_names=" ${entries[*]#* } "
   desired_names=${desired_names,,}
 }
@@ -928,6 +956,14 @@ add_loopback_entry() {
 is_block_current() {
   local IFS=$'\n'
   [[ ${present_block[*]} == "${desired_block[*]}" ]]
+}
+
+# Prints the addresses that prepare_hosts_file has removed from the block.
+print_evicted_addresses() {
+  printf '%s\n' "${desired_block[@]}" previous "${present_block[@]}" | awk '
+    $0 == "previous" { is_previous = 1 }
+    { sub(/^# retired /, "") }
+    $1 ~ /^[0-9.]+$/ && !seen[$1]++ && is_previous { print $1 }'
 }
 
 write_hosts_file() {
@@ -1192,6 +1228,7 @@ prepare_host() {
   # These follow Docker, which brings iptables. A new host's cleartext is dropped before `allow_from` admits the host.
   prepare_encryption "$group"
   prepare_firewall
+  forget_evicted_connections
   prepare_isolation
   apply_log_limits
   prepare_clock

@@ -304,7 +304,7 @@ import service/containers service/description service/settings service/volumes
 
 # Adds "SERVICE port NUMBER/PROTOCOL" or "SERVICE volume NAME" for each to the report.
 report_blockers() {
-  local id
+  local id giver resource
   local -a blockers=()
   for id in "${!service_of[@]}"; do
     if [[ ${service_of[$id]} != "$service" ]] && is_running_state "${container[$id.state]}"; then
@@ -316,6 +316,10 @@ report_blockers() {
     fi
   done
   report_list blockers "${blockers[@]}"
+  if ((${#blockers[@]} > 0)); then
+    read -r giver resource <<<"${blockers[0]}"
+    report_needs_planner "it takes $resource from $giver; to split this change, first make $giver give that up"
+  fi
 }
 
 # --- Ports ---
@@ -707,7 +711,7 @@ require_managed() {
   inspect_role "$1"
   is_managed "$REPLY" ||
     die "$could_not_run" "container ${renamed:-$1} is not managed by service $service of cluster $cluster;" \
-      "rename or remove it, or use --adopt"
+      "rename or remove it, or use $(adopt_option)"
 }
 
 # --- States ---
@@ -733,6 +737,13 @@ describe_state() {
 }
 
 # --- Containers to adopt ---
+
+# Prints the option that adopts the container of this service, together with the rest of its Compose project.
+adopt_option() {
+  local IFS=,
+  local -a services=("${adopts[@]##* }")
+  advice --adopt "--adopt=${services[*]:-$service}"
+}
 
 # find_unmanaged NAME|PROJECT/[SERVICE]: prints the IDs of those containers that no deployment owns.
 find_unmanaged() {
@@ -1252,6 +1263,15 @@ require_declared_data() {
   done
 }
 
+# Fails the probe of a caller without a planner if require_kept_data would refuse the update. The caller judges
+# `abandoned` itself.
+require_data_in_place() {
+  [[ -z $is_run_by_herdc ]] || return 0
+  require_valid_copies
+  require_declared_data
+  require_filled_volumes
+}
+
 # die_of_state STORAGE: explains why the service cannot use a volume.
 die_of_state() {
   local storage=$1 name=${state_of[$1.name]}
@@ -1414,7 +1434,7 @@ require_unshared_mount() {
     if [[ $ours == "$their_volume" ]] || { [[ -n $theirs ]] && paths_overlap "$ours" "$theirs"; }; then
       die "$could_not_run" "the running container $name writes to ${their_volume:-$theirs}, so $service cannot use" \
         "$ours; nothing was changed. Stop that container, or replace it: run \`docker rename $name $service\` and" \
-        "use --adopt. If both may write there, set \`shared = true\` in the volume"
+        "use $(adopt_option). If both may write there, set \`shared = true\` in the volume"
     fi
   done
 }
@@ -3313,7 +3333,7 @@ Options:
   --skip-gate=$service
                   Bypass the rolling-update gate, for example when the other members are permanently lost
   --break-lock    Release a stale rolling-update lock, forget removed hosts and exit
-  --init-volume=VOLUME
+  --init-volume=[HOST:]VOLUME
                   Start with an empty VOLUME after its data on this host has been lost
   --allow-data-change=VOLUME
                   Replace the container even if the new one does not have the data that is in VOLUME now, or
@@ -3592,6 +3612,7 @@ run_members() {
   fi
   if ((${#lines[@]} > 0)); then
     report_string action update
+    report_needs_planner 'its members change'
   else
     report_string action keep
   fi
@@ -3806,7 +3827,7 @@ restrict() {
   local -a clients=("${@:5}")
   if is_listed cluster "${clients[@]}"; then
     find_cluster_blocks # so that the rules also work on a host whose /etc/hosts lacks the cluster
-    clients+=("${cluster_blocks[@]}")
+    clients+=("${cluster_blocks[@]/#/cluster:}")
   fi
   if [[ ${flag_value[network]-} == host ]]; then
     restrict_host_port "${at:+-d $at }-p $protocol --dport $port" "${clients[@]}"
@@ -4001,7 +4022,7 @@ add_runtime_file service/options.sh <<'END_OF_RUNTIME_FILE'
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
 #   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
-import common/lists common/messages common/report
+import common/lists common/messages common/report common/this_host
 
 declare -gA options=(
   # The other modes are help, plan, status, describe, print, images, pull, surge, end_surge, execute, stop, leave,
@@ -4137,11 +4158,14 @@ name_storage() {
   fi
 }
 
-# init_option STORAGE: prints the option that accepts the loss of this volume, and of no other.
-init_option() { printf -- '--init-volume=%q' "${storage_names[$1]-$1}"; }
+# init_option STORAGE: prints the option that accepts the loss of this volume on this host, and of no other.
+init_option() { printf -- '--init-volume=%q' "$host:${storage_names[$1]-$1}"; }
 
-# is_given_up STORAGE: tests whether --init-volume names a volume.
-is_given_up() { is_listed "$1" "${empty_volumes[@]}" || is_listed "${storage_names[$1]-$1}" "${empty_volumes[@]}"; }
+# is_given_up STORAGE: tests whether --init-volume names a volume, either with this host or without one.
+is_given_up() {
+  local -a names=("${empty_volumes[@]#"$host:"}")
+  is_listed "$1" "${names[@]}" || is_listed "${storage_names[$1]-$1}" "${names[@]}"
+}
 
 # may_be_empty STORAGE: tests whether the user knows that a volume has lost its data.
 may_be_empty() {
@@ -5333,9 +5357,10 @@ describe_service() {
   decide
   if is_adopting_project; then
     report_flag adopts
+    report_needs_planner 'it replaces a Compose project'
   fi
   if [[ -n ${HERD_SECRETS-} ]]; then # a deployment is about to follow
-    require_declared_data
+    require_data_in_place
     refuse_if_kept_stopped
     require_safe_start
   elif is_kept_stopped; then

@@ -15,32 +15,26 @@ def is_below($paths): . + "/" | any(startswith($paths[] + "/"); .);
 
 # --- On the array of ansible/cluster.json and the files in ansible/cluster.d/, one for each service ---
 
-# Sorts services topologically by `after`, and then by name.
-def ordered:
-  map(.resources[0].name) as $waiting
-  | map(select(.after - $waiting == .after)) as $ready
-  | if $ready == [] then . else ($ready | sort_by(.resources[0].name)) + (. - $ready | ordered) end;
-
-# Merges the files into one object, whose resources are in start order.
+# Merges the files into one object. The resources of a service receive the other members of its file, such as `after`.
 def merged:
-  (map(select(.after)) | ordered) + map(select(.name))
-  | {name: last.name, identity: last.identity, resources: map(.resources[])};
+  first(.[] | select(.name) | {name, identity})
+  + {resources: map((if .name then {} else del(.resources) end) + .resources[])};
 
 # --- On the result of `merged` ---
 
 # Outputs the resources of a host.
 def resources_of($host; $group): .resources[] | select(.group == $group or any(.hosts[]; . == $host));
 
-# Outputs "KIND NAME IS_ENSEMBLE BLOCKER" for each service and agent pool among the resources `own`.
-def steps(own):
+# Outputs "NAME AFTER..." for each service of the cluster.
+def dependencies: .resources[] | select(.kind == "service") | [.name] + .after | join(" ");
+
+# Outputs the reason why a service or an agent pool is left to a deployment, if the generated files show one.
+def blocker($resource):
   [.resources[].before[]?] as $after_job
-  | [own | select(.kind == "secrets").secrets[]] as $agent_secrets
-  | own | select(.claim)
-  | "\(.kind) \(.name) \(.ensemble) " +
-    if .unpinned then "herd.lock does not pin \(.unpinned)"
+  | $resource
+  | if .unpinned then "herd.lock does not pin \(.unpinned)"
     elif .secrets != [] then "it needs a secret"
-    elif .kind == "agent" and $agent_secrets != [] then "the agent or one of its apps needs a secret"
-    elif .keeps_data then "its data may need to be restored first"
+    elif .keeps_data or .awaits_data then "its data may need to be moved or restored first"
     elif .job == "once" then "only a deployment runs this job"
     elif IN(.name; $after_job[]) then "it waits for a job"
-    else "" end;
+    else empty end;

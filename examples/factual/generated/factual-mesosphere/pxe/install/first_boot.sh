@@ -6,7 +6,7 @@
 #   bash first_boot.sh deploy HOST GROUP        Deploy those files; the installed system downloads none
 #
 # `deploy` runs the steps of `herdc deploy` that concern only this host and need no secret, through machines/deploy.sh.
-# It never passes --force and never changes the members of an ensemble, so the gates decide whether a member may start.
+# It overrides no safeguard and never changes the members of an ensemble, so the gates decide whether one may start.
 #
 # Exit status: 0 if it has finished, or 1 if it should run again.
 # shellcheck disable=SC2016 # jq expands these variables
@@ -33,7 +33,7 @@ evaluate() {
   jq --raw-output --arg host "$host" --arg group "$group" "$functions $own $1" "${@:2}"
 }
 
-query() { evaluate "$1" cluster.json; } # FILTER
+query() { evaluate "$@" cluster.json; } # FILTER [ARG...]
 
 get() { # URL FILE
   curl --silent --show-error --fail --location --connect-timeout 10 --max-time 300 --create-dirs --output "$2" "$1"
@@ -70,18 +70,67 @@ download() {
   evaluate 'files(is_below($wanted))' --argjson wanted "$wanted" manifest.json | fetch "$url" tree >tree/SHA256SUMS
 }
 
-# start KIND NAME IS_ENSEMBLE: starts a service or an agent. Prints the reason if it is not healthy afterwards.
+# with_runtime MODULE CODE [ARG...]: runs CODE in another shell, because the runtime has its own `die` and `host`.
+with_runtime() { bash -euo pipefail -c "source tree/runtime/import.sh; import $1; $2" "$0" "${@:3}"; }
+
+# Prints the names of all services of the cluster, in start order.
+start_order() {
+  local -a dependencies
+  mapfile -t dependencies < <(query dependencies)
+  call order "${dependencies[@]}"
+}
+
+member() { evaluate "$2" <<<"$1"; } # RESOURCE FILTER
+
+# has_running_peers RESOURCE: tests whether a replicated service runs on at least half of its hosts, so that there is
+# data to copy, and new members cannot outvote those that have it.
+has_running_peers() {
+  local peer port running=0
+  for peer in $(member "$1" '.hosts - [$host] | .[]'); do
+    for port in $(member "$1" '.peer_ports[]'); do
+      if with_runtime common/waiting 'accepts_connection 2 "$@"' "$peer" "$port"; then
+        running=$((running + 1))
+        break
+      fi
+    done
+  done
+  ((2 * running >= $(member "$1" '.hosts | length')))
+}
+
+# attempt OPERATION [ARG...]: prints the reason if the operation does not succeed.
+attempt() { call "$@" >report || jq --raw-output --slurp 'add.waiting // "its script failed"' report; }
+
+# start_service NAME RESOURCE: prints the reason if the service is not healthy afterwards.
+start_service() {
+  local name=$1 resource=$2
+  local -a options=(--wait=120)
+  if [[ $(member "$resource" .ensemble) == true ]]; then
+    options+=(--require-peers)
+  fi
+  if [[ $(member "$resource" 'has("peer_ports")') == true ]] && ! has_running_peers "$resource"; then
+    echo "too few of its other hosts respond, so it may have no data to copy"
+  elif ! call pull "$release" "$name" >/dev/null; then
+    echo "its image is not available from a registry"
+  else
+    attempt update "$release" "$name" "${options[@]}"
+  fi
+}
+
+# start KIND NAME: starts a service or an agent if it belongs on this host, or prints why it is incomplete.
 start() {
-  local -a operation=(update "$release" "$2" --wait=120)
-  if [[ $3 == true ]]; then
-    operation+=(--require-peers)
+  local kind=$1 name=$2 resource blocker
+  resource=$(query 'own | select(.kind == $kind and .name == $name)' --arg kind "$kind" --arg name "$name")
+  [[ -n $resource ]] || return 0
+
+  blocker=$(query 'blocker($resource)' --argjson resource "$resource")
+  if [[ -z $blocker && $kind == agent ]]; then
+    blocker=$(attempt run "$release" "slaves/$name/provision.sh" --join)
+  elif [[ -z $blocker ]]; then
+    blocker=$(start_service "$name" "$resource")
   fi
-  if [[ $1 == agent ]]; then
-    operation=(run "$release" "slaves/$2/provision.sh")
-  elif ! call pull "$release" "$2" >/dev/null; then
-    echo "its image is not available from a registry" && return
+  if [[ -n $blocker ]]; then
+    echo "$name is incomplete: $blocker"
   fi
-  call "${operation[@]}" >report || jq --raw-output --slurp 'add.waiting // "its script failed"' report
 }
 
 if [[ $1 == fetch ]]; then
@@ -116,12 +165,9 @@ call run "$release" "machines/$group/prepare.sh" >/dev/null || (($? == waiting))
 if [[ -e tree/machines/$group/encryption.conf ]]; then # the other hosts do not have its key yet
   finish "first boot has started no service; run \`herdc deploy --accept-new-host $host\`"
 fi
-query 'steps(own)' | while read -r kind name is_ensemble blocker; do
-  if [[ -z $blocker ]]; then
-    blocker=$(start "$kind" "$name" "$is_ensemble")
-  fi
-  if [[ -n $blocker ]]; then
-    echo "$name is incomplete: $blocker"
-  fi
+services=$(start_order)
+for name in $services; do
+  start service "$name"
 done
+start agent "$group"
 finish "first boot has finished; run \`herdc deploy --accept-new-host $host\`"

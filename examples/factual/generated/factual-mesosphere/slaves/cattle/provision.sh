@@ -56,6 +56,10 @@ draining=(
   work_dir
 )
 
+# The attribute that a deployment adds, with reconfiguration_policy=additive, and whether apps with secrets need it.
+deployed_attribute=herd_deployed:true
+apps_require_attribute=yes
+
 # The Mesos package. If the name is empty, Mesos must already be installed.
 package_name=aventer-mesos
 package_version=''

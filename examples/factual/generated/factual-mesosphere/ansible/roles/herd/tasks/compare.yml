@@ -22,9 +22,9 @@
   changed_when: false
   no_log: true # the archive would fill the journal
 
-- name: Take the deployment lock, by force with herd_break_lock
+- name: Take the deployment lock, or break the one whose ID is in herd_break_lock
   ansible.builtin.command:
-    argv: "{{ herd_call + ['lock'] + herd_claim + [herd_owner | to_json, 'any' if herd_break_lock | bool else ''] }}"
+    argv: "{{ herd_call + ['lock'] + herd_claim + [herd_owner | to_json, herd_break_lock | string] }}"
   vars:
     herd_host: "{{ item }}"
     herd_owner:
@@ -72,7 +72,7 @@
         chdir: "{{ herd_directory }}/secrets"
         stdin: |
           {% for name in herd_secret_names %}
-          {{ name }} {{ herd_secrets[name] | string | b64encode }}
+          {{ name }} {{ (herd_stored.herd_secrets if name in herd_stored_names else herd_secrets)[name] | string | b64encode }}
           {% endfor %}
         stdin_add_newline: false
       when: herd_secret_names | length > 0
@@ -91,10 +91,58 @@
       register: herd_probe
       changed_when: false
 
+    - name: Put the services in start order
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['order'] + herd_cluster.dependencies }}"
+      when: "'service' in herd_resources | map(attribute='kind')"
+      register: herd_order
+      changed_when: false
+
+- name: Collect what the other hosts need to know
+  become: true
+  check_mode: false
+  vars:
+    herd_host: "{{ item }}"
+  block:
+    - name: Examine the hosts that --limit excludes
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['probe'] + herd_claim + ['', '', '-'] }}"
+      loop: "{{ herd_targets[1:] }}"
+      delegate_to: "{{ item }}"
+      register: herd_other_probes
+      changed_when: false
+
+    - name: Fetch the deployment record
+      ansible.builtin.command:
+        argv: "{{ herd_call + ['record'] + herd_claims }}"
+        strip_empty_ends: false
+      loop: "{{ herd_targets | select('in', herd_inventory.record_keepers) | list }}"
+      delegate_to: "{{ item }}"
+      register: herd_record_files
+      changed_when: false
+      no_log: true # it may have all sources
+
 - name: Read the reports
   ansible.builtin.set_fact:
     herd_reports: >-
       {{ (herd_identity.results[0].stdout_lines | default([]) + herd_probe.stdout.splitlines()) | select('match', '[{]') | map('from_json') | list }}
+
+# A record is the line "SERIAL DIGEST", and a JSON object with that digest. A damaged one counts as missing.
+- name: Read the records
+  ansible.builtin.set_fact:
+    herd_examined: >-
+      {%- set hosts = {inventory_hostname: {'reports': herd_reports}} -%}
+      {%- for probe in herd_other_probes.results -%}
+        {%- set _ = hosts.update({probe.item: {'reports': probe.stdout_lines | select('match', '[{]') | map('from_json') | list}}) -%}
+      {%- endfor -%}
+      {%- for file in herd_record_files.results if file.stdout -%}
+        {%- set first_line = file.stdout_lines[0] -%}
+        {%- set body = file.stdout[first_line | length + 1:] -%}
+        {%- if first_line.endswith(body | hash('sha256')) -%}
+          {%- set _ = hosts[file.item].update(record=dict(body | from_json, versions=[], serial=first_line.split()[0] | int)) -%}
+        {%- endif -%}
+      {%- endfor -%}
+      {{ hosts }}
 
 - name: Compare the tunnel with the source
   ansible.builtin.set_fact:
@@ -120,14 +168,8 @@
       {% if report.get('error') and (report.kind in ['setup', 'service', 'agent', 'app', 'job'] or not herd_is_machine) %}
       {{ report.get('resource', report.kind) }}: {{ report.error }}
       {% endif %}
-      {% for volume in report.get('abandons', []) | difference([herd_allow_data_change] | flatten) %}
-      {{ report.resource }} would run without the data in the volume {{ volume }}. Move the data, or add the volume to herd_allow_data_change.
       {% endfor %}
-      {% if report.get('joining') or report.get('leaving') %}
-      The members of {{ report.resource }} change, which requires `herdc deploy`.
-      {% endif %}
-      {% endfor %}
-      {% if herd_changes_tunnel | bool and groups.herd_hosts | difference(herd_selected + groups.herd_schedulers | default([])) %}
+      {% if herd_changes_tunnel | bool and herd_unselected %}
       This run changes the encryption, which would cut off the hosts that --limit excludes. Only `herdc deploy` can add a host while another is down.
       {% endif %}
       {{ ' ' }}
@@ -137,8 +179,9 @@
   ansible.builtin.set_fact:
     herd_steps: >-
       {{ herd_steps + [dict(item, host=inventory_hostname, release=herd_release.stdout, report=herd_report, healthy=herd_healthy,
-                            is_leader='leader' in herd_report)] }}
+                            is_leader='leader' in herd_report, is_verified=herd_verified)] }}
   vars:
+    herd_verified: "{{ item.kind != 'service' or item.name not in herd_reports | map(attribute='unverified', default=[]) | flatten }}"
     herd_report: >-
       {{ herd_reports | selectattr('kind', '==', item.kind) | selectattr('resource', '==', item.name)
          | first | default({'action': 'add', 'needs_image': item.kind == 'service'}) }}
@@ -153,7 +196,7 @@
   loop: "{{ herd_resources | selectattr('kind', 'in', ['setup', 'service', 'agent', 'launcher']) | list }}"
   loop_control:
     label: "{{ item.kind }} {{ item.name }}: {{ ([herd_report.get('action', 'launch')] + herd_report.get('changes', []) + herd_launches) | join(', ') }}"
-  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or (herd_launches + herd_report.get('restarts', [])) | length > 0
+  when: herd_report.get('action', 'keep') != 'keep' or not herd_healthy or not herd_verified or (herd_launches + herd_report.get('restarts', [])) | length > 0
   changed_when: ansible_check_mode
 
 - name: List the changes of the host's records
@@ -184,6 +227,9 @@
       {% if report.get('action') == 'remove' or report.get('service') and report.service not in herd_claims %}
       {{ report.resource }} is no longer declared here; `herdc deploy --prune` removes it.
       {% endif %}
+      {% endfor %}
+      {% for entry in herd_cluster.resources if entry.kind == 'retired' and herd_is_first %}
+      {{ entry.name }} is listed in `retired`; only `herdc deploy` stops its services and deletes its secrets.
       {% endfor %}
       {% for name, pins in herd_cluster.unpinned.items() if herd_is_first %}
       {{ name }} is skipped, because herd.lock does not pin {{ pins }}.

@@ -11,14 +11,59 @@
   changed_when: true
   ignore_errors: true
 
-# The first host also cleans up those that are not in the play. An empty `record` marks the sources in herdc's
-# record of the previous deployment as stale.
-- name: Release the lock, and remove the files and secrets of this run
+# A service keeps its recorded locations until it has been deployed to all of its hosts. The new record has no sources, so
+# it replaces that of herdc only if something has changed.
+- name: Record where the data is
+  ansible.builtin.set_fact:
+    herd_next_record: >-
+      {%- set latest, deployed = herd_survey.latest, herd_survey.deployed + herd_done -%}
+      {%- set locations, completed = [], [] -%}
+      {%- for service in herd_services -%}
+        {%- set hosts = deployed | selectattr('0', '==', service.name) | map('last') | intersect(service.hosts) | sort -%}
+        {%- set _ = completed.extend([] if service.hosts | difference(hosts) else [service.name]) -%}
+        {%- for host in hosts if 'volumes' in service and ('keeps_data' in service or 'replicated' in service) -%}
+          {%- set _ = locations.append({'service': service.name, 'host': host, 'volumes': service.volumes}) -%}
+        {%- endfor -%}
+      {%- endfor -%}
+      {%- set data = (latest.data | rejectattr('service', 'in', completed) | list + locations) | unique -%}
+      {%- set used_intent = latest.used_intent if herd_has_failed or herd_unselected else
+            latest.used_intent | reject('match', 'previous ') | list + herd_relocations | map(attribute='intent') | list -%}
+
+      {#- A missing record shows that a host has lost its data, so it gets none until its services have been deployed. -#}
+      {%- set declared = herd_cluster.resources | selectattr('kind', '==', 'service') | map(attribute='name') | list -%}
+      {%- set awaiting = latest.data | selectattr('service', 'in', declared | difference(completed)) | map(attribute='host')
+                         | reject('in', herd_survey.records) | list -%}
+      {%- set keepers = herd_inventory.record_keepers | intersect(herd_connected) | difference(awaiting) -%}
+
+      {#- An evicted host stays in the record until all others have locked it out. -#}
+      {%- set holders = herd_secret_holders -%}
+      {%- set still_admitted = holders.evicted if herd_has_failed or herd_unselected else [] -%}
+      {%- set has_other_secrets = holders.has_new_secrets or still_admitted != holders.evicted -%}
+
+      {#- herdc records no replicas, so those are no reason. -#}
+      {%- set sole_copies = locations | selectattr('service', 'in', herd_services | selectattr('keeps_data', 'defined') | map(attribute='name') | list) -%}
+      {%- set has_other_data = sole_copies | reject('in', latest.data) | list or latest.data | reject('in', data) | list -%}
+      {%- set is_needed = herd_updated or has_other_data or keepers | reject('in', herd_survey.records) | list
+                          or has_other_secrets or used_intent | symmetric_difference(latest.used_intent) -%}
+      {%- set body = {'versions': [], 'data': data, 'secrets': holders.present + still_admitted, 'used_intent': used_intent} | to_json -%}
+      {{ {'hosts': keepers if is_needed else [], 'first_line': '%d %s' % (latest.serial + 1, body | hash('sha256')), 'body': body} }}
+  when: herd_accepted and not ansible_check_mode
+
+- name: List the secrets of the evicted hosts
+  ansible.builtin.debug:
+    msg: "{{ item.host }}: it has left the source; unless you trust it, rotate the secrets that it had: {{ item.names | join(', ') }}"
+  loop: "{{ herd_secret_holders.evicted | selectattr('names') | list if herd_accepted else [] }}"
+  loop_control:
+    label: "{{ item.host }}"
+
+# The first host also cleans up those that are not in the play.
+- name: Store the record, release the lock, and remove the files and secrets of this run
   ansible.builtin.shell: |
     test -d {{ herd_directory | quote }} || exit 0
     trap "rm -rf {{ herd_directory | quote }}" EXIT
-    {% if hostvars[herd_selected[0]].herd_updated %}
-    touch {{ herd_directory | quote }}/record
+    {% set record = hostvars[herd_selected[0]].herd_next_record %}
+    {% if herd_host in record.hosts %}
+    printf '%s\n%s' {{ record.first_line | quote }} {{ record.body | quote }} >{{ herd_directory | quote }}/record
     {% endif %}
     {% if herd_is_machine and not ansible_check_mode %}
     {{ herd_call | map('quote') | join(' ') }} unlock

@@ -24,7 +24,7 @@
         msg: "{{ herd_pulled.stdout_lines | select | map('from_json') | selectattr('kind', '==', 'image') | map(attribute='summary') | list }}"
       when: herd_missing | length > 0
 
-    - name: Send the other images, which `images/build.sh --bundle` saves
+    - name: Send the other images, which `herdc build --images` saves
       ansible.builtin.copy:
         src: "{{ herd_bundles }}/{{ item }}{{ herd_bundle_suffix | default('') }}.tar"
         dest: "{{ herd_incoming }}/"

@@ -6,6 +6,15 @@ ansible_pipelining: true # noqa: var-naming
 herd_tree: "{{ role_path | dirname | dirname | dirname }}"
 herd_is_first: "{{ inventory_hostname == ansible_play_hosts[0] }}"
 herd_has_failed: "{{ 'herd_failed' in groups or ansible_play_hosts | length < herd_selected | length }}"
+herd_machines: "{{ groups.herd_hosts | reject('in', groups.herd_schedulers | default([])) | list }}"
+herd_unselected: "{{ herd_machines | difference(herd_selected) }}"
+herd_services: "{{ herd_cluster.resources | selectattr('kind', '==', 'service') | rejectattr('unpinned', 'defined') | list }}"
+herd_relocations: "{{ herd_cluster.resources | selectattr('kind', '==', 'previous') | list }}"
+herd_data_options: "{{ [herd_allow_data_change] | flatten | map('regex_replace', '^', '--allow-data-change=') | list }}"
+# The hosts and the routes whose servers may be down.
+herd_excused: "{{ (herd_unselected + herd_cluster.resources | selectattr('kind', '==', 'idle_route') | map(attribute='name') | list) | join(',') }}"
+# The secrets whose values come from the secrets file, and not from `herd_secrets`.
+herd_stored_names: "{{ herd_stored.herd_secrets | default({}) | reject('in', herd_cluster.get('secrets_with_source', [])) | list }}"
 herd_tunnel_hosts: "{{ herd_selected | reject('in', groups.herd_schedulers | default([])) | list }}"
 
 # The remaining variables describe `herd_host`, which a task sets if it acts on another host.
@@ -26,12 +35,15 @@ herd_declared: >-
     {%- if entry.get('group') == group or herd_host in hosts -%}
       {%- set _ = found.append(dict(entry, hosts=[],
             active='unpinned' not in entry and (entry.kind != 'launcher' or (hosts | select('in', herd_selected) | list)[:1] == [herd_host]),
-            options=[{'service': herd_service_options.get(entry.name, []), 'agent': herd_provision_options.get(herd_host, []),
-                      'launcher': [herd_claim, herd_launch_options.get(entry.get('engine'), [])]}.get(entry.kind, [])] | flatten)) -%}
+            options=[{'service': [herd_data_options, herd_service_options.get(entry.name, [])],
+                      'agent': herd_provision_options.get(herd_host, []),
+                      'launcher': [herd_data_options, herd_launch_options.get(entry.get('engine'), [])]}.get(entry.kind, [])] | flatten)) -%}
     {%- endif -%}
   {%- endfor -%}
   {{ found }}
 herd_claims: "{{ herd_declared | selectattr('claim', 'defined') | map(attribute='claim') | list }}"
+herd_own_proxies: "{{ herd_declared | selectattr('proxy', 'defined') | map(attribute='name') | list }}"
+herd_changed_services: "{{ hostvars[herd_host].herd_steps | default([]) | selectattr('kind', '==', 'service') | map(attribute='name') | list }}"
 herd_paths: >-
   {{ herd_manifest | select('match', '(%s)(/|$)' % herd_declared | map(attribute='files') | flatten | map('regex_escape') | join('|'))
      | sort(case_sensitive=true) }}
@@ -45,3 +57,13 @@ herd_apply: >-
        'agent': ['run', herd_step.release] + herd_step.command,
        'launcher': ['launch', herd_step.release, herd_step.name] + herd_step.command,
      }[herd_step.kind] + herd_step.options }}
+
+# In a `rescue`: a line for each failed check or command of the task, which has looped over hosts.
+herd_failure: |
+  {% for result in ansible_failed_result.get('results', []) if result is failed %}
+  {%   for check in result.get('stdout_lines', []) | select('match', '[{]"kind":"check"') | map('from_json') %}
+  {{ check.resource }} on {{ result.item }} fails the check {{ check.name }}: {{ check.summary }}
+  {%   else %}
+  {{ result.item }}: {{ result.get('stderr_lines', []) | last | default(result.get('msg')) }}
+  {%   endfor %}
+  {% endfor %}
