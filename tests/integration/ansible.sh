@@ -56,7 +56,7 @@ assert_empty "the connections" cat contacted
 log "a run without hosts is no success"
 expect 2 play --inventory own.ini --limit stranger
 assert_output 'No host of the cluster is selected'
-expect 2 play "${ours[@]}" --limit localhost,elsewhere
+expect 2 play "${ours[@]}" --inventory localhost, --limit localhost,elsewhere
 assert_output 'No host of the cluster is selected'
 
 log "ansible-pull is refused"
