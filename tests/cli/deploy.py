@@ -38,6 +38,7 @@ from archives import BASE, docker_archive
 state, words = pathlib.Path(os.environ["STATE"]), sys.argv[1:]
 def path(name): return state / "images" / name.replace("/", "_")
 def load(name): return pickle.loads(path(name).read_bytes()) if path(name).exists() else sys.exit("No such image")
+def pushed(image): return state / f"pushed-{image.id}"
 def option(name): return words[words.index(name) + 1]
 def tag(image, name): path(name).write_bytes(pickle.dumps(image))
 print(*words, file=open(state / "docker.log", "a"))
@@ -47,8 +48,11 @@ match words:
     case ["version", *_]: print("20.10.24")
     case ["image", "inspect", _, "{{.Id}}", name]: print(load(name).id)
     case ["image", "inspect", _, template, *names] if template.startswith("id "):
-        print(*(f"id {load(name).id}" for name in names), sep="\\n")
-    case ["image", "inspect", *_] | ["push", _] | ["info", *_]: pass
+        for image in map(load, names):
+            print("id", image.id)
+            if pushed(image).exists(): print("digests", pushed(image).read_text())
+    case ["push", name]: pushed(load(name)).write_text(f"{name.rpartition(':')[0]}@sha256:{'d' * 64}")
+    case ["image", "inspect", *_] | ["info", *_]: pass
     case ["tag", source, name]: tag(load(source), name)
     case ["save", name]: sys.stdout.buffer.write(docker_archive(load(name)))
     case ["build", *_] if "BROKEN_BUILD" not in os.environ:
