@@ -166,7 +166,7 @@ log "a pull request with outdated generated files fails"
 change cluster.herd '"v1"' '"v2"'
 propose outdated
 ((code != 0)) || fail "the workflow has passed"
-assert_output "changed  generated/e2e/core/web.sh"
+assert_output HERD7028 "outdated or edited: core/web.sh"
 on workstation git switch --quiet main
 
 log "a blank host replaces a dead one, once its key is pinned"
