@@ -11,7 +11,7 @@ commit() { echo "$3" >"$1/$2" && git -C "$1" add --all && git -C "$1" commit --q
 check() {
   rm -rf call && mkdir call && cp -r hosts call/deployed
   (cd "$1" && find app -type f) >call/inputs
-  run bash "$program" call --override=--replace= "${@:2}" -- git -C "$1"
+  BASH_ENV=$BATS_TEST_DIRNAME/tracing.bash run bash "$program" call --override=--replace= "${@:2}" -- git -C "$1"
   echo "$output"
 }
 

@@ -19,7 +19,7 @@ DEFINITION = re.compile(r"^([\w-]+)\(\) ", re.MULTILINE)
 
 
 def entered_functions(test_files):
-    """Returns (FOLDER/FILE, FUNCTION) for each function that the tests enter. stubs.bash writes the log."""
+    """Returns (FOLDER/FILE, FUNCTION) for each function that the tests enter. tracing.bash writes the log."""
     with tempfile.NamedTemporaryFile("r") as log:
         result = subprocess.run(["bats", *test_files], env={**os.environ, "RUNTIME_COVERAGE": log.name})
         if result.returncode != 0:

@@ -92,12 +92,5 @@ ip6tables-restore() { fake_iptables_restore ip6tables; }
 # shellcheck source=/dev/null # the stubs of one test
 source "$FAKE/stubs"
 
-# For coverage.py: logs each function when it is first entered.
-if [[ -n ${RUNTIME_COVERAGE-} ]]; then
-  declare -A entered_functions=()
-  set -o functrace
-  trap 'if [[ -z ${entered_functions[${BASH_SOURCE-}:${FUNCNAME-}]-} ]]; then
-    entered_functions[${BASH_SOURCE-}:${FUNCNAME-}]=yes
-    echo "${BASH_SOURCE-} ${FUNCNAME-}" >>"$RUNTIME_COVERAGE"
-  fi' DEBUG
-fi
+# shellcheck source=tests/runtime/tracing.bash
+source "${BASH_SOURCE[0]%/*}/tracing.bash"
