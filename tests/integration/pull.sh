@@ -158,6 +158,26 @@ logs server "invalid entry in the manifest"
 stop "${pid[server]}"
 server
 
+log "a mirror that moves on during the download causes no rejection"
+cat >moving.conf <<END
+daemon off;
+pid $WORK/moving.pid;
+events {}
+http {
+  access_log off;
+$(printf "  %s_temp_path $WORK/temporary;\n" client_body fastcgi proxy scgi uwsgi)
+  map \$request_method \$revision { HEAD "98 aaaa"; default "99 bbbb"; }
+  server { listen 8184; add_header Herd-Revision \$revision; return 200 "{}"; }
+}
+END
+start moving nginx -e stderr -c "$WORK/moving.conf"
+stop "${pid[server]}"
+server http://127.0.0.1:8184
+refuses server "postponing commit aaaa" two
+! grep "rejected commit aaaa" server.log || fail "a commit was rejected for the files of another"
+stop "${pid[server]}"
+server
+
 log "the mirrors reject manual edits, unsigned commits, other signers and force pushes"
 echo edited >"$tree/dns/zone" && commit && push
 refuses mirror1 "rejected commit $commit: dns/zone is missing or does not match" two
