@@ -86,6 +86,7 @@ nav:
           - how-to/deploy.md
           - how-to/operations.md
           - how-to/move-data.md
+          - how-to/dead-server.md
           - how-to/alerts.md
           - how-to/replace-machine.md
           - how-to/break-in.md

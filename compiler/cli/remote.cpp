@@ -213,9 +213,13 @@ Status Remote::resolve_overrides() {
 std::optional<deploy::Identities> Remote::identify(const deploy::Names& dispensable, bool has_limit_option,
                                                    const deploy::Names& lost) {
   const auto emit_with_hint = [&](deploy::Event event) {
-    if (has_limit_option && scope_.hosts.size() > 1 &&
-        event.message.starts_with(remote::unreachable_prefix)) {
-      event.details.push_back(fmt::format("To continue without it, pass `--limit '!{}'`.", event.host));
+    if (event.message.starts_with(remote::unreachable_prefix)) {
+      if (has_limit_option && scope_.hosts.size() > 1) {
+        event.details.push_back(fmt::format("To continue without it, pass `--limit '!{}'`.", event.host));
+      }
+      if (auto offer = deploy::offer_restore(cluster_, event.host); !offer.empty()) {
+        event.details.push_back(std::move(offer));
+      }
     }
     emit(event);
   };

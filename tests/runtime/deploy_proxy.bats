@@ -219,6 +219,8 @@ check_drain() { # SETTINGS STATUS CHANGES [TEXT]
 END
   stub sleep 'SECONDS=$((SECONDS + 30))'
   check_drain web/ops1.busy=99 0 'web/ops1 state drain' 'from route web of proxy lb after 30 s'
+  check_drain 'web/ops1.busy=99 web/ops1.health=DOWN' 0 'web/ops1 state drain'
+  refute_called 'sleep *' # its requests only hang
   : >"$FAKE/stubs"
   write_config "$CONFIG" 80 'cookie server insert'
   check_drain web/ops1.busy=2 0 'web/ops1 state maint'

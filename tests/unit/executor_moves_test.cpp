@@ -90,6 +90,97 @@ TEST_CASE("a move precedes its clients, and removes the old container last") {
         "copy db@h2; switch over db@h2; add db@h2; update in place web@h3; add fill@h2; remove db@h1");
 }
 
+TEST_CASE("the clients of a move follow it, also those that are not selected") {
+  MovingShop shop;
+  shop.scope.moved_volumes = {"rows"};
+  shop.scope.only = {"db", "fill"};
+  shop.cluster.hosts[1].address = "10.0.0.2";
+  shop.service("web").links = {{.target = "db", .shares_network = true}};
+  shop.service("edge").links = {{.target = "web"}};
+  shop.report_container("h1", "edge");
+  for (const auto* host : {"h1", "h2"}) shop.report_container(host, "web");
+
+  std::vector<std::string> entries;
+  const auto plan = shop.plan(shop.record);
+  for (const auto& step : plan.stages | std::views::join) {
+    if (!step.is<SwitchData>()) continue;
+    for (const auto& [host, clients] : step.as<SwitchData>()->move.clients) {
+      for (const auto& client : clients) {
+        entries.push_back(client.name + "@" + host + " " + join(client.entries, " "));
+      }
+    }
+  }
+  CHECK(join(entries, "; ") == "web@h1 db:10.0.0.2; web@h2 db:");
+}
+
+TEST_CASE("a client does not get the new address before the move") {
+  MovingShop shop;
+  shop.scope.only = {"web"};
+  shop.service("web").links = {{.target = "db"}};
+  CHECK_THAT(shop.refusals(), ContainsSubstring("web would look for db on h2, where it does not run yet"));
+  shop.report_container("h2", "db");
+  CHECK(shop.refusals() == "");
+}
+
+TEST_CASE("a repair precedes the chores, but not its dependencies") {
+  Shop shop(1);
+  shop.cluster.services.insert(
+      shop.cluster.services.begin() + 1,
+      {{.name = "backup", .hosts = {"h1"}, .job = model::JobMode::once, .after = {"db"}},
+       {.name = "cache", .hosts = {"h1"}}});
+  shop.service("migrate").after = {"db"};
+  shop.service("web").after = {"migrate"};
+  for (const auto* job : {"backup", "migrate"}) shop.report("h1", job, Action::run);
+  for (const auto* service : {"db", "cache"}) shop.report("h1", service, Action::restart);
+  auto& web = shop.report("h1", "web", Action::restart);
+  Record record;
+  std::string expected = "db migrate web cache backup";
+  SECTION("nothing is down") {
+    expected = "db backup cache migrate web";
+  }
+  SECTION("the container is unhealthy") {
+    web.health = "unhealthy";
+  }
+  SECTION("the route has no server") {
+    shop.add<RoutesReport>("h1", "edge").notes = {"www"};
+    expected = "db migrate web cache edge backup";
+  }
+  SECTION("the service has never been deployed") {
+    shop.report("h1", "web", Action::add);
+    expected = "db backup cache migrate web";
+  }
+  SECTION("its only container was on a lost host") {
+    shop.report("h1", "web", Action::add);
+    record.versions.push_back({.names = {"web"}});
+  }
+
+  std::vector<std::string> names;
+  const auto plan = shop.plan(record);
+  for (const auto& step : plan.stages | std::views::join) {
+    if (step.is<UpdateService>()) names.push_back(step.name());
+  }
+  CHECK(join(names, " ") == expected);
+}
+
+TEST_CASE("each refusal about a lost host offers the restore") {
+  MovingShop shop;
+  shop.lose("h1");
+  shop.scope.absent = {"h1"};
+  CHECK_THAT(shop.refusals(), ContainsSubstring(R"(previous { at = ["h1:/srv"], data = "restore" })"));
+  CHECK_THAT(shop.refusals(), !ContainsSubstring("--move"));
+
+  CHECK_THAT(offer_restore(shop.cluster, "h1"), ContainsSubstring("`--restore VOLUME`"));
+  shop.declare_previous(model::Relocation::Action::move);
+  CHECK_THAT(offer_restore(shop.cluster, "h1"), ContainsSubstring("`--restore rows`"));
+  CHECK(offer_restore(Shop().cluster, "h1") == "");
+
+  shop.scope.absent = {};
+  shop.declare("fill", "h1");
+  shop.restart_web();
+  shop.reports.erase("h1");
+  CHECK_THAT(shop.refusals(), ContainsSubstring("--only migrate` first\nIf h1 is lost"));
+}
+
 TEST_CASE("a move relaxes the dry run only for its own services") {
   MovingShop shop;
   shop.scope.moved_volumes = {"rows"};
@@ -183,7 +274,9 @@ TEST_CASE("a restore replaces only what is lost") {
     CHECK(shop.refusals() == "");
     shop.lose("h3");
     shop.scope.absent.insert("h3");
-    CHECK(shop.refusals() == "h3 cannot be reached; list it in `retired`, or pass `--limit '!h3'`");
+    CHECK_THAT(shop.refusals(),
+               Catch::StartsWith(
+                   "h3 cannot be reached; list it in `retired`, or pass `--limit '!h3'`\nIf h3 is lost"));
   }
   SECTION("a move has completed it") {
     shop.report_state("h2", "complete", {"h1"});

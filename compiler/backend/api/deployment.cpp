@@ -17,6 +17,7 @@
 #include "compiler/model/topology/engines/marathons.h"
 #include "compiler/model/topology/ensemble.h"
 #include "compiler/model/topology/launchers.h"
+#include "compiler/model/topology/links.h"
 #include "compiler/model/topology/logins.h"
 #include "compiler/model/topology/overlap.h"
 #include "compiler/model/topology/ports.h"
@@ -191,6 +192,10 @@ class DeploymentBuilder {
       service.replica_of = model_[original->second].name;
     }
     service.adopts = bool(view.adopts());
+    for (const auto& link : topology::links_of(model_, view)) {
+      if (!link.required) continue;
+      service.links.push_back({link.target->name, topology::shares_network(model_, view, link.target)});
+    }
     for (const auto& [name, check] : model::checks_of(model_, *view)) {
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     }

@@ -86,6 +86,12 @@ struct Deployment {
     bool is_writable = false;
   };
 
+  /// The name of a service that another one uses; see model/topology/links.h.
+  struct Link {
+    std::string target;
+    bool shares_network = false;  ///< on a host of the target, the name leads to its container
+  };
+
   /// A service, a proxy or a job on a host. Its script is core/NAME.sh.
   struct Service {
     std::string name;
@@ -120,6 +126,7 @@ struct Deployment {
     Names restores = {};                                    ///< the volumes that this job fills from a backup
     std::vector<std::string> subjects = {};                 ///< see `model::subjects_of`
     std::string image = {};  ///< the name of the image of its own container, if herdc builds that
+    std::vector<Link> links = {};
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }

@@ -192,6 +192,7 @@ struct Container {
   std::vector<Word> networks;  ///< The others, each as `own:NAME`, `internal:NAME` or `external:NAME`.
   std::vector<Word> aliases;
   std::vector<Word> adopts;  ///< "ADOPTS SERVICE" of this service, and then of the same Compose project.
+  std::vector<Word> linked_services;  ///< Those whose names it uses.
   std::vector<RemoteName> remote_names;
   std::vector<Restriction> restrictions;
   std::vector<Word> host_network_ports;  ///< Each as "FIRST[-LAST]/PROTOCOL".

@@ -74,6 +74,8 @@ void add_remote_names(ContainerBuilder& builder) {
   const auto& model = builder.model();
   for (const auto& [target, span, required] : topology::links_of(model, builder.service())) {
     if (!required) continue;
+    builder.container.linked_services.push_back(
+        {ShellWord::literal(target->name), {span, target->span, target.name().span()}});
     const auto hosts = model.hosts_of(model.id_of(target));
     std::vector<std::string> except;
     if (topology::shares_network(model, builder.service(), target)) {

@@ -109,6 +109,9 @@ class CommandBuilder {
     for (const auto& pool : container_.agent_pools) {
       result_.host_groups.push_back({pool.text.text(), pool.origins});
     }
+    for (const auto& service : container_.linked_services) {
+      result_.linked_services.push_back({service.text.text(), service.origins});
+    }
   }
 
   /// Returns the column that is set on the hosts where a linked service is remote, or "" if it is on all.

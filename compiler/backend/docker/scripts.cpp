@@ -258,6 +258,7 @@ void add_definition(artifact::Lines& lines, const Container& container, const Ru
   }
   add_array(lines, "host_names", command.host_names);
   add_array(lines, "host_name_groups", command.host_groups);
+  add_array(lines, "linked_services", command.linked_services);
   std::vector<RunCommand::Line> ports;
   for (const auto& port : container.host_network_ports) ports.push_back({port.text.text(), port.origins});
   add_array(lines, "host_network_ports", ports);

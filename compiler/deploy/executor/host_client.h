@@ -182,6 +182,8 @@ class HostClient {
   Answer test_service(const Service& service) const;
   Answer discard_test(const Service& service) const;
   Answer open_volumes(const DataMove& move) const;
+  /// Points the clients of a move on this host at the new host.
+  Answer follow(const DataMove& move) const;
   Answer forget_lost_host(const std::string& host, const std::string& storage) const;
   Answer delete_copy(const std::string& storage) const;
 

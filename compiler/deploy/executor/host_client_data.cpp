@@ -136,6 +136,14 @@ Answer HostClient::open_volumes(const DataMove& move) const {
   return call(Duration::change, {with_storage({"open_volumes", lost_hosts}, new_storage(move))});
 }
 
+Answer HostClient::follow(const DataMove& move) const {
+  Words words = {"follow_move"};
+  for (const auto& client : move.clients.at(name())) {
+    words.push_back(client.name + " " + join(client.entries, " "));
+  }
+  return call(Duration::query, {std::move(words)});
+}
+
 Answer HostClient::forget_lost_host(const std::string& host, const std::string& storage) const {
   return call(Duration::change, {{"forget_lost_host", host, storage}});
 }

@@ -6,6 +6,7 @@
 #include <functional>
 #include <ranges>
 
+#include "compiler/deploy/planner/moved_names.h"
 #include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
@@ -469,6 +470,7 @@ class MoveFinder {
     }
     move.lost_hosts.erase(move.to);
     move.stopped = users_of(draft_, move.from, move.frozen_storage());
+    if (move.from != move.to) move.clients = find_clients(move, draft_);
 
     for (const auto& stopped : move.stopped) {
       const auto* container = draft_.find<ContainerReport>(move.from, stopped);
@@ -586,10 +588,7 @@ Names moving_services(const Draft& draft) {
       if (!service->job) names.insert(service->name);
     }
   }
-  for (const auto& service : draft.scope.cluster.services | std::views::reverse) {
-    if (names.contains(service.name)) names.insert(service.after.begin(), service.after.end());
-  }
-  return names;
+  return with_dependencies(draft.scope.cluster, std::move(names));
 }
 
 std::vector<Stage> insert_switches(std::vector<Stage> stages, const Draft& draft) {

@@ -10,6 +10,7 @@
 #include "compiler/deploy/planner/eviction.h"
 #include "compiler/deploy/planner/handovers.h"
 #include "compiler/deploy/planner/intent.h"
+#include "compiler/deploy/planner/moved_names.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
@@ -29,7 +30,7 @@ enum class Phase {
   agents,
   launches,
   proxies,        ///< their new routes may need the new services and apps
-  late_jobs,      ///< after a move; a first backup must not prolong the outage
+  late_jobs,      ///< after a move or a repair; a first backup must not prolong the outage
   drained_hosts,  ///< a new proxy does not know them yet
   former_hosts,   ///< of routed services, once the new hosts have the traffic
   former_apps,    ///< once the proxies no longer use them
@@ -146,17 +147,55 @@ bool is_late_job(const Deployment& cluster, const std::string& name) {
   return is_job(name) && std::ranges::all_of(waiting_for(cluster, name), is_job);
 }
 
+/// Returns the services that the deployment repairs. One that has never been deployed is not down.
+Names services_that_are_down(const Draft& draft) {
+  const auto& cluster = draft.scope.cluster;
+  Names unreachable;  // those behind a route without a healthy server
+  for (const auto& report : draft.reports | std::views::values) {
+    for (const auto* routes : report.all<RoutesReport>()) {
+      for (const auto& backend : routes->notes) {
+        const auto targets = cluster.backends.find({routes->resource, backend});
+        if (targets != cluster.backends.end()) {
+          unreachable.insert(targets->second.begin(), targets->second.end());
+        }
+      }
+    }
+  }
+
+  Names down;
+  for (const auto& step : draft.steps) {
+    const auto* update = step.as<UpdateService>();
+    if (update == nullptr || update->service->job) continue;
+    const auto& service = *update->service;
+    const auto* line = draft.find<ServiceReport>(step.host, service.name);
+    const bool has_broken_container = update->is_urgent && line != nullptr && !line->image.empty();
+    const bool was_deployed = std::ranges::any_of(
+        draft.record.versions, [&](const auto& version) { return version.names.contains(service.name); });
+    const bool has_healthy_container = std::ranges::any_of(
+        service.hosts, [&](const auto& host) { return draft.is_healthy(host, service.name); });
+    if (has_broken_container || (was_deployed && !has_healthy_container) ||
+        unreachable.contains(service.declared_name())) {
+      down.insert(service.name);
+    }
+  }
+  return down;
+}
+
 std::vector<Stage> order_steps(Draft& draft) {
   drop_unconfirmed_removals(draft);
   const auto handovers = plan_handovers(draft);
   std::ranges::stable_sort(draft.steps, {}, [](const Step& step) { return step.work.index(); });
   std::map<StageKey, Stage> by_key;
   const auto& cluster = draft.scope.cluster;
-  const auto early = moving_services(draft);  // they precede all other services, and keep their own order
+  // The moves come first, and then the repairs. Each group keeps its start order.
+  const auto moving = moving_services(draft);
+  const auto repaired = with_dependencies(cluster, services_that_are_down(draft));
+  const bool has_outage = !draft.moves.empty() || !repaired.empty();
   for (const auto& step : draft.steps) {
     auto key = stage_of(cluster, step);
-    if (auto& phase = std::get<Phase>(key); phase == Phase::services && !draft.moves.empty()) {
-      if (early.contains(step.name())) std::get<std::ptrdiff_t>(key) -= std::ssize(cluster.services);
+    if (auto& [phase, position, name] = key; phase == Phase::services && has_outage) {
+      const int advance = moving.contains(step.name()) ? 2 : repaired.contains(step.name()) ? 1 : 0;
+      position -= advance * std::ssize(cluster.services);
       if (step.is<UpdateService>() && is_late_job(cluster, step.name())) phase = Phase::late_jobs;
     }
     by_key[key].push_back(step);
@@ -318,6 +357,12 @@ void guard_drained_hosts(const Deployment::Service& service, Draft& draft) {
   }
 }
 
+/// Appends the offer of a restore to a refusal about a host that does not answer.
+std::string with_restore_offer(const std::string& refusal, const Draft& draft, const std::string& host) {
+  const auto offer = offer_restore(draft.scope.cluster, host);
+  return offer.empty() ? refusal : refusal + "\n" + offer;
+}
+
 /// Refuses to update a service that waits for a job which has not succeeded, and which --limit excludes.
 void guard_excluded_jobs(Draft& draft) {
   const auto changes = [&](const auto& name) { return !hosts_with<UpdateService>(draft, name).empty(); };
@@ -325,10 +370,12 @@ void guard_excluded_jobs(Draft& draft) {
     const auto* line = draft.find<ServiceReport>(job->hosts.front(), job->name);
     const bool has_succeeded = line != nullptr && line->error.empty() && line->action != Report::Action::run;
     if (!has_succeeded && std::ranges::any_of(waiting_for(draft.scope.cluster, job->name), changes)) {
-      draft.plan.refusals.push_back(
-          fmt::format("job {0} must succeed first, but --limit excludes its host {1}; add that host, or run "
-                      "`herdc deploy --only {0}` first",
-                      job->name, job->hosts.front()));
+      const auto& host = job->hosts.front();
+      const auto refusal = fmt::format(
+          "job {0} must succeed first, but --limit excludes its host {1}; add that host, or run "
+          "`herdc deploy --only {0}` first",
+          job->name, host);
+      draft.plan.refusals.push_back(line == nullptr ? with_restore_offer(refusal, draft, host) : refusal);
     }
   }
 }
@@ -341,8 +388,9 @@ void guard_lost_hosts(Draft& draft) {
     const auto was_there = [&](const std::string& volume) { return draft.moved[host].contains(volume); };
     if (std::ranges::none_of(scope.restored_volumes, was_there) && !excused.contains(host) &&
         !scope.cluster.is_retired(host)) {
-      draft.refuse(
-          fmt::format("{0} cannot be reached; list it in `retired`, or pass `--limit '!{0}'`", host));
+      const auto refusal =
+          fmt::format("{0} cannot be reached; list it in `retired`, or pass `--limit '!{0}'`", host);
+      draft.refuse(with_restore_offer(refusal, draft, host));
     }
   }
 }
@@ -546,6 +594,7 @@ void Draft::guard_data(const std::string& host, Names volumes, const std::string
   std::erase_if(volumes, [&](const auto& volume) { return moved[host].contains(volume); });
   if (std::ranges::includes(scope.overrides.changeable_volumes, volumes)) return;
   const auto names = fmt::format("{}", fmt::join(volumes, ","));
+  if (remedy == Remedy::move && scope.absent.contains(host)) remedy = Remedy::restore;
   std::string advice;
   if (remedy == Remedy::move) {
     advice = fmt::format("To take the data along, pass `--move {}`.\n", names);
@@ -590,6 +639,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
     guard_new_hosts(service, draft);
     if (draft.plan.refusals.size() == refusals) guard_former_hosts(service, draft);  // one refusal per cause
     guard_drained_hosts(service, draft);
+    guard_linked_services(service, draft);
   }
   guard_excluded_jobs(draft);
   guard_lost_hosts(draft);

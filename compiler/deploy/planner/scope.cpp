@@ -4,6 +4,7 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/regex.h"
@@ -217,6 +218,31 @@ Names waiting_for(const Deployment& cluster, const std::string& name) {
     if (job.name == name || waiting.contains(job.name)) waiting.insert(job.before.begin(), job.before.end());
   }
   return waiting;
+}
+
+Names with_dependencies(const Deployment& cluster, Names names) {
+  for (const auto& service : cluster.services | std::views::reverse) {
+    if (names.contains(service.name)) names.insert(service.after.begin(), service.after.end());
+  }
+  return names;
+}
+
+std::string offer_restore(const Deployment& cluster, const std::string& host) {
+  Names restorable, volumes;
+  for (const auto& job : cluster.services) {
+    restorable.insert(job.restores.begin(), job.restores.end());
+    if (job.runs_on(host)) volumes.insert(job.restores.begin(), job.restores.end());
+  }
+  if (restorable.empty()) return "";
+  for (const auto& relocation : cluster.intent.relocations) {
+    const bool names_host = std::ranges::count(relocation.from, host, &model::DataLocation::host) > 0;
+    if (names_host && restorable.contains(relocation.volume)) volumes.insert(relocation.volume);
+  }
+  // Once the source has another host for a service, only the deployment record knows where its data was.
+  return fmt::format(
+      "If {} is lost, give its services another host, and pass `--restore {}`; see "
+      "docs/how-to/dead-server.md.",
+      host, volumes.empty() ? "VOLUME" : fmt::format("{}", fmt::join(volumes, ",")));
 }
 
 Result<Names> select_hosts(const Deployment& cluster, const std::vector<std::string>& patterns) {

@@ -82,6 +82,13 @@ bool holds_address(const Deployment& cluster, const Deployment::Service& service
 /// Returns the services and jobs that must not be deployed until the job `name` has succeeded.
 Names waiting_for(const Deployment& cluster, const std::string& name);
 
+/// Returns `names` and all services and jobs that start before them.
+Names with_dependencies(const Deployment& cluster, Names names);
+
+/// Returns the sentence with which a refusal offers the restore of a host's data, or "" if the cluster has no
+/// job that could do that.
+std::string offer_restore(const Deployment& cluster, const std::string& host);
+
 /// Returns the names of the hosts that `patterns` select, or of all hosts if there are no patterns. A
 /// scheduler whose launcher runs on the deploying machine counts as a host.
 ///

@@ -109,6 +109,13 @@ struct DataMove {
     const Deployment::Service* restorer = nullptr;  ///< the job that fills it; null if it is copied
   };
 
+  /// A running service whose /etc/hosts must follow the move.
+  struct Client {
+    std::string name;
+    /// "NAME:ADDRESS" for each host of each moved service, or "NAME:" if that leads to a container.
+    std::vector<std::string> entries = {};
+  };
+
   std::string from;  ///< the host of the containers to stop; empty if there are none
   std::string to;
   std::vector<Volume> volumes = {};
@@ -116,6 +123,7 @@ struct DataMove {
   std::vector<const Deployment::Service*> services = {};  ///< those that use them on `to`, in start order
   Names lost_hosts = {};      ///< those that do not know yet that their copies are outdated
   bool is_committed = false;  ///< an interrupted deployment has already marked the old copy
+  std::map<std::string, std::vector<Client>> clients = {};  ///< by their host
 
   bool is_restore() const;
   bool has_old_copy() const;
@@ -128,7 +136,8 @@ struct PrepareMove {
   DataMove move;
 };
 
-/// Stops the services, and makes the new copy the valid one. Starts them again on the old one if that fails.
+/// Stops the services, makes the new copy the valid one, and points their clients at it. Starts them again on
+/// the old copy if that fails.
 struct SwitchData {
   DataMove move;
 };

@@ -8,6 +8,8 @@ import deploy/checks deploy/diversion deploy/drain_files deploy/haproxy_api depl
 
 readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
 
+busy_servers=() # those whose requests in progress drain_servers waits for
+
 # --- Before the update ---
 
 # drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
@@ -15,7 +17,6 @@ readonly default_drain_seconds=30 # how long the requests in progress may take, 
 # PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations and maps.
 drain_servers() {
   local seconds=60 peers entry proxy server
-  local -a servers
   if [[ $1 == --wait=* ]]; then
     seconds=${1#*=}
     shift
@@ -34,14 +35,13 @@ drain_servers() {
     fi
   done
 
-  mapfile -t servers < <(print_files "$drained_list")
   # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
   for server in $(print_files "$watched_list"); do
     if [[ -n $(print_drain_seconds "$server") ]]; then
-      servers+=("$server")
+      busy_servers+=("$server")
     fi
   done
-  await_idle_servers "${servers[@]}"
+  await_idle_servers "${busy_servers[@]}"
 }
 
 # drain_server SECONDS PEERS SERVER[=ENDPOINTS]: drains one server and adds it to `drained_list`. The only healthy
@@ -69,6 +69,10 @@ drain_server() {
     return 0
   fi
   echo "$server" >>"$drained_list"
+  # The requests to a server that is down only hang, and waiting for them would delay its repair.
+  if ! has_server_status "$table" "$server" DOWN; then
+    busy_servers+=("$server")
+  fi
   # In the state `drain`, a server still receives the clients whose cookie names it. Neither state closes connections.
   if is_sticky_server "$server"; then
     set_server "$server" 'state maint'

@@ -89,6 +89,7 @@ declare -gA operations=(
   ['leave_volumes']='exclusive leave_volumes'
   ['thaw_volumes']='exclusive thaw_volumes'
   ['open_volumes']='exclusive open_volumes'
+  ['follow_move']='exclusive follow_move'
   ['forget_lost_host']='exclusive forget_lost_host'
   ['delete_copy']='exclusive delete_copy'
 

@@ -7,10 +7,12 @@
 #   4. on the old host   leave_volumes               The old copy is `old`.
 #   5. on the new host   core/SERVICE.sh --test      No client can reach that container.
 #   6. on the new host   open_volumes                The new copy is an ordinary volume.
+#   7. on all hosts      follow_move                 The clients resolve the service's name to its new host.
 #
 # Before step 4, the old copy is the valid one, and after it the new one. Until step 6 begins, thaw_volumes goes back.
 import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
-import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
+import host/data host/inventory host/moved_names host/names host/ownership host/records host/storage host/volume_states
+import deploy/releases deploy/scripts
 
 readonly max_start_seconds=120 # how long to wait for a service's script that started before the freeze
 
@@ -119,6 +121,22 @@ open_volumes() {
   done
   save_volume_states
   freeze_storage # a volume may have been restored in place
+}
+
+# follow_move "CLIENT NAME:[ADDRESS]..."...: changes those names in the /etc/hosts of each client that is deployed here.
+# host/moved_names.sh describes the entries.
+follow_move() {
+  local argument client deployed
+  local -a entries
+  for argument in "$@"; do
+    client=${argument%% *}
+    read -r -a entries <<<"${argument#* }"
+    [[ -f $names_root/$client ]] && owns "$client" || continue
+    if deployed=$(readlink -e -- "$releases/services/$client"); then
+      record_moved_names "$client" "$deployed" "${entries[@]}" || die "$failed" "cannot write to $state_root/state"
+    fi
+    redirect_names "$client" "${entries[@]}" || die "$failed" "cannot write $names_root/$client"
+  done
 }
 
 # forget_lost_host HOST STORAGE...: records that a host which was lost has marked its copies of restored volumes as old.

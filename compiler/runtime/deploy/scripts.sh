@@ -2,7 +2,8 @@
 # The operations that run the other generated scripts. Most take the directory of a release, which the scripts receive
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
-import common/entries deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
+import common/entries deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/moved_names
+import host/ownership
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -45,6 +46,7 @@ update_service() {
     require_new_servers "$name" "$release/haproxy/$name.cfg"
   fi
   deployed=$(readlink -- "$releases/services/$name") || deployed=$release
+  forget_moved_names "$name" "$release"
 
   run_script "$release" "core/$name.sh" "${@:3}" || status=$?
   if ((status == failed)) && [[ $deployed != "$release" ]] && has_new_secrets "$deployed" "$name"; then

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The parts of the script's `docker run` command on this host.
-import common/cluster_hosts common/lists common/paths host/ownership service/settings
+import common/cluster_hosts common/lists common/paths host/moved_names host/ownership service/settings
 
 flags=()                  # all flags but --detach and --name
 plain_flags=()            # the same without the variables that contain secrets
@@ -10,6 +10,7 @@ args=()                   # the arguments that follow it
 joined_networks=()        # Docker's names of the service's networks; the command has the first one
 host_entries=()           # NAME:ADDRESS for each name that the container resolves without DNS
 has_names_file=''         # `yes` if it mounts those as /etc/hosts; otherwise they are --add-host flags
+moved_names=()            # the entries that override those of this script; see host/moved_names.sh
 
 # Sets `joined_networks`. Their names depend on the deployment's first name on this host; see host/networks.sh.
 name_networks() {
@@ -37,6 +38,7 @@ load_definition() {
   image=${run_command[i]}
   args=("${run_command[@]:i+1}" "$@")
   add_group_entries
+  apply_moved_names
 }
 
 # add_flag FLAG
@@ -67,6 +69,19 @@ add_group_entries() {
   for name in "${cluster_hosts[@]}"; do
     if [[ -n ${host_address[$name]} ]] && is_listed "${host_group[$name]}" "${host_name_groups[@]}"; then
       host_entries+=("$name:${host_address[$name]}")
+    fi
+  done
+}
+
+# Sets `moved_names`, and applies them to `host_entries`.
+apply_moved_names() {
+  local entry
+  read_moved_names moved_names "$service" "$generated_directory"
+  ((${#moved_names[@]} > 0)) || return 0
+  drop_entries host_entries "${moved_names[@]}"
+  for entry in "${moved_names[@]}"; do
+    if [[ $entry != *: ]]; then
+      host_entries+=("$entry")
     fi
   done
 }

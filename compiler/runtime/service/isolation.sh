@@ -111,9 +111,11 @@ stale_access_files() {
   fi
 }
 
-# Unloads those rules, once that container cannot start again.
+# Unloads those rules, once that container cannot start again. They stay if this script is older than a move, because
+# they then open the new address.
 commit_access() {
   local -a files
+  ((${#moved_names[@]} == 0)) || return 0
   stale_access_files files
   if ((${#files[@]} > 0)); then
     with_network_lock drop_rules "${files[@]}"

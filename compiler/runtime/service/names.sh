@@ -3,11 +3,11 @@
 #
 # Docker applies `--add-host` only to a new container, so one more host in the cluster would replace them all. A service
 # mounts a file as /etc/hosts instead, which changes while it runs. Jobs and temporary containers use the flags.
-import common/files common/messages common/paths docker/networks host/names
+import common/files common/lists common/messages common/paths docker/networks host/names
 import service/changes service/definition service/settings
 
-# names_text NAME:ADDRESS...: returns the contents of the file in REPLY, without the part that a container with host
-# networking gets from its host.
+# names_text NAME:[ADDRESS]...: returns the contents of the file in REPLY, without the part that a container with host
+# networking gets from its host. A name without an address gets no line.
 names_text() {
   local entry at text='# Written by herdc.'
   if ((${#joined_networks[@]} > 0)); then
@@ -15,6 +15,7 @@ names_text() {
   fi
   for entry in "$@"; do
     at=${entry#*:}
+    [[ -n $at ]] || continue
     if [[ $at == host-gateway ]]; then
       at=$(print_bridge_address) || die "$failed" "host-gateway needs the default bridge of Docker"
     fi
@@ -24,21 +25,27 @@ names_text() {
 }
 
 # write_names keep|replace: updates the file, if the service has one. With `keep`, the names that are no longer needed
-# stay, for a container that may be rolled back.
+# stay, for a container that may be rolled back. The old address of a linked service never stays: it would hide the
+# container of a service that has moved to this host.
 write_names() {
   if [[ -n $has_names_file ]]; then
-    write_names_file "$1" "${host_entries[@]}"
+    write_names_file "$1" "${host_entries[@]}" "${linked_services[@]/%/:}"
   fi
 }
 
-# write_names_file keep|replace NAME:ADDRESS...
+# write_names_file keep|replace NAME:[ADDRESS]...
 write_names_file() {
-  local file=$names_root/$service text
-  names_text "${@:2}"
+  local others=$1 file=$names_root/$service text line
+  shift
+  names_text "$@"
   text=$REPLY
-  if [[ $1 == keep && -f $file ]]; then
+  if [[ $others == keep && -f $file ]]; then
     own_names "$file"
-    text=$(awk 'NR == FNR { known[$2]; print; next } !($2 in known)' <(printf '%s\n' "$text") - <<<"$REPLY")
+    while IFS= read -r line; do
+      if [[ $'\n'$text$'\n' != *$'\n'"$line"$'\n'* ]] && ! is_listed "${line#* }" "${@%%:*}"; then
+        text+=$'\n'$line
+      fi
+    done <<<"$REPLY"
   fi
   if ((${#joined_networks[@]} == 0)); then
     text=$(with_host_names "$text")

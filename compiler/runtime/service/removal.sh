@@ -92,6 +92,6 @@ release_claim() {
     rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
   done
   rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
-  rm -f -- "$state_root/state/$name"{,.updated} {"$names_root","$mounted_names_root"}/"$name"
+  rm -f -- "$state_root/state/$name"{,.updated,.moved} {"$names_root","$mounted_names_root"}/"$name"
   rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
 }

@@ -66,6 +66,7 @@ leader_check=() # the command that succeeds in the container of the leader; may 
 run_command=()      # `docker run`, flags of the form --NAME=VALUE, the image, and its arguments
 health_command=''   # a health check without a shell, as a JSON array; see docker/exec_check.sh
 host_names=()       # NAME:ADDRESS for each entry of the container's /etc/hosts; see names.sh
+linked_services=()  # the services whose names the container resolves, with or without such an entry
 host_name_groups=() # the groups in hosts.conf whose hosts are added to those
 secret_env=()       # VARIABLE=SECRET for each variable that holds a secret, and =SECRET for one in a template
 secret_env_files=() # their sources, as in `secret_files`

@@ -6,6 +6,8 @@
 source "$scenarios/deploy/fixtures.sh"
 # shellcheck source=tests/scenarios/deploy/machines.sh
 source "$scenarios/deploy/machines.sh"
+# shellcheck source=tests/scenarios/deploy/sftp.sh
+source "$scenarios/deploy/sftp.sh"
 
 # start_machines [blank]: starts the workstation, with the project in a Git repository, and the servers.
 start_machines() {
@@ -29,13 +31,18 @@ END
   log "the machines are up"
 }
 
-# Replaces the project with that of `herdc init` for the servers in $machines, and gives the workstation its images.
-init_starter() {
+# Replaces the project with that of `herdc init` for the servers in $machines.
+write_starter() {
   local host hosts=''
   for host in "${machines[@]}"; do hosts+=${hosts:+,}admin@$host=$(address_of "$host"); done
   rm -r "${source:?}"/{web,web.vault,generated,cluster.herd,herd.lock}
   expect 0 workstation herdc init . --hosts "$hosts"
   pin_to_mirror "$source"
+}
+
+# Also gives the workstation its images.
+init_starter() {
+  write_starter
   use_cached_images
 }
 

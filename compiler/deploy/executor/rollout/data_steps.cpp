@@ -76,7 +76,9 @@ class Mover {
       if (auto ended = host.end_surge({*service}); !ended.ok()) return ended;
     }
     const auto opened = host.open_volumes(move_);
-    return opened.ok() ? answer : opened;
+    if (!opened.ok()) return opened;
+    redirect_clients();
+    return answer;
   }
 
  private:
@@ -267,6 +269,19 @@ class Mover {
       result.notes.insert(result.notes.end(), answer.notes.begin(), answer.notes.end());
     }
     return result;
+  }
+
+  /// A failure is only noted, because the service is down until the next step, and a client's update repairs
+  /// its names too.
+  void redirect_clients() const {
+    Names hosts;
+    for (const auto& host : move_.clients | std::views::keys) hosts.insert(host);
+    const auto follow = [&](const HostClient& host) { return host.tolerating(1).follow(move_); };
+    for (const auto& [host, answer] : on_each(rollout_.hosts, hosts, follow)) {
+      if (answer.ok()) continue;
+      rollout_.progress.note(host,
+                             "its services have the old address until their update: " + answer.reason());
+    }
   }
 
   /// Makes the old copy the valid one again, and starts its services. Returns `failure`.

@@ -68,6 +68,8 @@ Traffic::Drained Traffic::drain(const Batch& batch, const Surges& surges) {
   for (const auto& [host, request] : requests) drained.proxy_hosts.insert(host);
 
   for (const auto* step : batch) {
+    const auto* update = step->as<UpdateService>();
+    if (update != nullptr && update->is_urgent) continue;  // no proxy waits for a server that is down
     progress_.tell(*step, Event::progress("draining, and waiting for the requests in progress"));
   }
   const auto answers = on_each(hosts_, drained.proxy_hosts, [&](const HostClient& host) {

@@ -8,7 +8,11 @@ namespace herdc::deploy {
 class Traffic {
  public:
   Traffic(const Hosts& hosts, const Plan& plan, Progress& progress)
-      : hosts_(hosts), scope_(hosts.scope), plan_(plan), progress_(progress) {}
+      : hosts_(hosts),
+        scope_(hosts.scope),
+        plan_(plan),
+        progress_(progress),
+        lost_proxy_hosts_(scope_.absent) {}
 
   /// The `endpoints` of the surge containers, by host.
   using Surges = std::map<std::string, Words>;

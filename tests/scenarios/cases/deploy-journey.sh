@@ -1,0 +1,27 @@
+# The whole life of the project of `herdc init`, as docs/how-to/dead-server.md and the guides before it describe it. A
+# client writes through the proxy throughout. The user's steps need no `ssh`: only faults touch the hosts.
+[[ ${HERDC_DEBIAN-} != bookworm ]] || skip "this scenario needs Debian 13"
+# shellcheck source=tests/scenarios/cases/deploy-journey/project.sh
+source "$scenarios/cases/deploy-journey/project.sh"
+# shellcheck source=tests/scenarios/cases/deploy-journey/client.sh
+source "$scenarios/cases/deploy-journey/client.sh"
+
+is_selected() { [[ " ${selected_sections[*]:-$1} " == *" $1 "* ]]; } # SECTION
+
+machines=(ops100 ops110)
+start_machines
+start debian-mirror python3 "$scenarios/deploy/debian_mirror.py" "$switch" "$network.1"
+write_starter
+follow_guides
+if ! is_selected move; then
+  place db ops110 # where that section leaves it
+fi
+if is_selected return; then
+  selected_sections+=(${selected_sections[0]:+death})
+fi
+use_cached_images
+release "Start the shop"
+start_client
+back_up
+
+sections code move death return disaster
