@@ -160,6 +160,7 @@ nav:
           - decisions/compiler.md
           - decisions/language.md
           - decisions/output.md
+          - decisions/runtime.md
           - decisions/containers.md
           - decisions/deployment.md
           - decisions/proxy.md

@@ -40,6 +40,7 @@ test_set=(
   iproute2 openssh-client # `herdc init` looks for an address and creates keys
   python3-yaml            # reads generated inventories and Compose files
   bats jq                 # the unit tests of the runtime
+  shfmt                   # the syntax trees for tests/architecture/modules.py and tests/style/check.py
 )
 
 integration_set=(
@@ -71,7 +72,6 @@ integration_set=(
   nginx-light                                      # serves dns/, dhcp/ and pxe/ from git
   containerd containernetworking-plugins conntrack # a Kubernetes node; tests/conda.sh installs the rest
   busybox-static                                   # small images for Nomad and Kubernetes
-  shfmt                                            # tests/style/check.py
   fdisk e2fsprogs dosfstools                       # disk images for the installer's decision about disks
 )
 

@@ -1,19 +1,23 @@
 #!/usr/bin/env python3
 """Checks that the Bash modules in compiler/runtime/ and compiler/backend/*/runtime/ follow the conventions of
 compiler/runtime/README.md: explicit imports without cycles, one owner for each name, no use of a caller's locals,
-and no unchecked output of a container.
+no unchecked output of a container, and no unchecked change of a file.
 
   modules.py [ROOT]           prints each violation; exits with status 1 if there are any
   modules.py --try ROOT       injects errors into the modules, one at a time, and fails if one is not detected
 """
 import functools
+import gc
 import graphlib
+import os
 import re
 import sys
 from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from bash_names import Script
+import bash_scopes
+from bash_scopes import Status
 
 ENTRY = "import"  # import.sh, which every module may use
 
@@ -26,12 +30,18 @@ CONTAINER_COMMANDS = r'attach|cp|diff|exec|export|logs|run|top|"\$\{\w+\[@\]\}"'
 # These functions stream such output to the user, and the runtime does not read it.
 UNREAD_OUTPUT = {("service/exec", "execute"), ("nomad/nodes", "engine_exec"), ("job/run", "conclude_run")}
 
+# The commands whose exit status must be checked, like that of a redirection. `rename_entry` is `mv` in Perl.
+# `rm` is not among them, because its failure loses no file.
+FILE_COMMANDS = {"chmod", "chown", "cp", "dd", "install", "ln", "mkdir", "mv", "rename_entry", "sync", "tee", "touch",
+                 "truncate"}
+NOT_A_FILE = r"/dev/(null|std\w+|tty)|>\(.*"
+
 
 class Module:
     def __init__(self, name, path, text):
         self.name, self.path, self.folder = name, path, name.partition("/")[0]
         try:
-            script = Script(text)
+            script = bash_scopes.parse(text)
         except SyntaxError as error:
             sys.exit(f"{path}:{error}")
         self.top, self.words = script.top, script.words
@@ -58,8 +68,10 @@ def read_modules(root):
     paths |= {f"{path.parts[-3]}/{path.stem}": path for path in root.glob("compiler/backend/*/runtime/*.sh")}
     paths[ENTRY] = runtime / "import.sh"
     texts = {name: path.read_text(encoding="utf-8") for name, path in sorted(paths.items())}
-    return {name: Module(name, paths[name].relative_to(root), text)
-            for name, text in texts.items() if not text.startswith("#!")}
+    names = [name for name, text in texts.items() if not text.startswith("#!")]
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        modules = pool.map(lambda name: Module(name, paths[name].relative_to(root), texts[name]), names)
+        return {module.name: module for module in modules}
 
 
 def reachable(start, successors):
@@ -112,13 +124,15 @@ class Runtime:
             or ('"$@"' in call.arguments and call.name != name and self.runs_arguments(call.name, owner))
             for call in owner.functions[name].calls)
 
+    def passed_functions(self, call, module):
+        """Returns the names of the functions that a call passes to another to be run."""
+        passed = [word for word in call.arguments if self.function(word, module)]
+        return passed if passed and self.runs_arguments(call.name, module) else []
+
     def called(self, scope, module):
         """Yields the name and the line of each command, and of each function that is passed to another to be run."""
         for call in scope.calls:
-            yield call.name, call.line
-            passed = [word for word in call.arguments if self.function(word, module)]
-            if passed and self.runs_arguments(call.name, module):
-                yield from ((word, call.line) for word in passed)
+            yield from ((name, call.line) for name in [call.name, *self.passed_functions(call, module)])
 
     def read(self, scope, module):
         """Yields the name and the line of each variable that a scope reads without having declared it."""
@@ -243,9 +257,68 @@ def container_problems(_, module):
                     yield f"{module.path}:{call.line}: runs `docker {command}` without docker/answers"
 
 
+class FileChanges:
+    """Finds the changes of files whose failure would go unnoticed. A function is a pair of its module and its name."""
+
+    def __init__(self, runtime):
+        self.runtime = runtime
+        self.targets = functools.cache(self.targets)
+        self.returns_failure = functools.cache(self.returns_failure)
+        self.visiting = set()
+
+        # For each function that can run without `set -e`, the location of one call that causes this.
+        self.without_errexit = {}
+        for module in runtime.modules.values():
+            for call in (call for scope in module.scopes for call in scope.calls):
+                names = [call.name] if call.ignores_errexit else []
+                for name in names + runtime.passed_functions(call, module):  # the receiver may test them
+                    self.add_without_errexit(name, module, f"{module.path}:{call.line}")
+
+    def targets(self, name, user):
+        """Returns the functions that a name may call. Each engine has its own definition of a launcher's hook."""
+        owners = self.runtime.owners["function"].get(name, [])
+        return [(owner, name) for owner in owners if owner in self.runtime.companions[user]]
+
+    def add_without_errexit(self, name, user, location):
+        for module, _ in self.targets(name, user):
+            if (module, name) not in self.without_errexit:
+                self.without_errexit[module, name] = location
+                for call in module.functions[name].calls:
+                    self.add_without_errexit(call.name, module, location)
+
+    def changes(self, scope, module):
+        """Returns the calls and redirections of a scope that fail if a file cannot be changed."""
+        found = [one for one in scope.redirections if not re.fullmatch(NOT_A_FILE, one.arguments[0])]
+        for call in scope.calls:
+            callees = set(self.targets(call.name, module)) - self.visiting
+            if call.name in FILE_COMMANDS or any(map(self.returns_failure, callees)):
+                found.append(call)
+        return found
+
+    def returns_failure(self, function):
+        """Tests whether a function leaves the failure of a change to its caller."""
+        module, name = function
+        scope = module.functions[name]
+        self.visiting.add(function)
+        statuses = {change.status for change in self.changes(scope, module)}
+        self.visiting.remove(function)
+        return Status.RETURNED in statuses
+
+    def problems(self):
+        for module in self.runtime.modules.values():
+            for scope in module.scopes:
+                for change in self.changes(scope, module):
+                    problem = f"{module.path}:{change.line}: a failure of `{change.name}` is ignored"
+                    location = self.without_errexit.get((module, scope.name))
+                    if change.status is Status.LOST or (change.status is Status.ERREXIT and change.ignores_errexit):
+                        yield problem
+                    elif change.status is Status.ERREXIT and location:
+                        yield f"{problem}, because {location} runs {scope.name} without `set -e`"
+
+
 def problems(modules):
     runtime = Runtime(modules)
-    found = list(graph_problems(runtime))
+    found = [*graph_problems(runtime), *FileChanges(runtime).problems()]
     for module in modules.values():
         for check in (import_problems, definition_problems, hiding_problems, container_problems):
             found += check(runtime, module)
@@ -261,6 +334,15 @@ declare -gA table=()
 look() { echo "${shared[0]}" "${table[key]}" '$nothing'; }
 run_it() { "$@"; }
 fill() { local -n target=$1; local i; target=(); }
+save() { echo >"$1.new" && mv "$1.new" "$1"; }
+careless() { cp a b; echo done; }
+careful() { cp a b || return; if ! ln a b; then exit 1; fi; mv a b; echo "$?"; : >/dev/null; save a; }
+tests() { if ! cp a b; then return 1; fi; :; }
+isolated() (cp a b || exit; :)
+handles() { cp a b || exit; ln a b || return 0; return 1; }
+test_it() { careful || exit; true && careless; }
+test_more() { handles; :; }
+test_all() { test_more || tests || isolated; }
 """,
     "lower/c": "far=1\nfar_away() { :; }\n",
 }
@@ -301,6 +383,16 @@ MISTAKES = [
     ("upper/a", "f() { local constant; }", "is a constant of lower/b"),
     ("upper/a", "f() { local i; fill i; }", "passes i by name to fill"),
     ("upper/a", "f() { REPLY=$(timeout 5 docker exec web id); }", "runs `docker exec` without docker/answers"),
+    *(("upper/a", f"f() {{ {caller}; }}", "`cp` is ignored, because upper/a:4 runs careless") for caller in (
+        "if careless; then :; fi", "until careless; do :; done", "careless || exit", "careless && :", "! careless",
+        "REPLY=$(careless)", "set +e; careless", "run_it careless", "g() { careless; }; g || exit")),
+    *(("upper/a", f"f() {{ {body}; }}; f || exit", f"a failure of `{command}` is ignored") for command, body in (
+        ("mv", "mv a b; :"), ("ln", "for _ in 1 2; do ln a b; done"), ("install", "true && install a b; :"),
+        (">", "echo >a; :"), (">>", "{ :; } >>a; :"), ("tee", "tee a | cat; :"), ("cp", "true || cp a b; :"),
+        ("save", "save a; :"), ("careful", "careful; :"), ("tests", "tests; :"), ("isolated", "isolated; :"))),
+    ("upper/a", "f() { cp a b && rm a; :; }", "a failure of `cp` is ignored"),
+    ("upper/a", "f() { { cp a b; :; } || exit; }", "a failure of `cp` is ignored"),
+    ("upper/a", 'f() { echo "$(save a)"; }', "a failure of `save` is ignored"),
 ]
 
 
@@ -319,6 +411,7 @@ def try_mistakes(root):
 
 
 def main(words):
+    gc.disable()  # it would scan the syntax trees again and again
     if words[:1] == ["--try"]:
         found = try_mistakes(Path(words[1]))
     else:

@@ -124,8 +124,8 @@ END
   assert_file "$private/secrets/key" one
   refute_file "$private/environment"
 
-  agent 'restore_agent_files; restore_agent_files || echo once'
-  assert_output 'rolled back to the previous secrets and variables' once
+  agent 'restore_agent_files; has_previous_agent_files || echo once'
+  assert_output once
   refute_file "$private/secrets/key"
   assert_file "$private/environment" "export GREETING='it'\\''s'"
 }

@@ -82,6 +82,16 @@ END
   assert_called 'sync -- new/.herd-new.*'
 }
 
+@test "a file stays as it is if its replacement fails, and no temporary file remains" {
+  write_file "$HERD_ROOT/files/key" old
+  write_file "$HERD_ROOT/files/.herd-new.99999999" 'left by a process that was killed'
+  run_bash common/files 'cd "$HERD_ROOT"
+    print_half() { echo half; stat --format=%a files/.herd-new.* >&2; false; }
+    replace_file files/key 0644 print_half || ls -A files'
+  assert_equal "$output" $'key\n600'
+  assert_file "$HERD_ROOT/files/key" old
+}
+
 @test "waiting" {
   modules=common/waiting
   write_file "$FAKE/reachable" 10.0.0.2:80

@@ -1,8 +1,12 @@
 #!/usr/bin/env python3
 """Runs the runtime's unit tests, and prints how many of its functions they enter.
 
-    tests/runtime/coverage.py          Run all tests, and fail if they enter less than 85 % of the functions
-    tests/runtime/coverage.py FILE…    Run only these tests, and accept any figure
+    tests/runtime/coverage.py                    Run all tests, and fail if they enter less than 85 % of the functions
+    tests/runtime/coverage.py FILE…              Run only these tests, and accept any figure
+    tests/runtime/coverage.py --record LOG FILE  Run these tests, and only write their log
+    tests/runtime/coverage.py --judge LOG…       Evaluate the logs of all tests, instead of running them again
+
+The figures for compiler/backend/*/runtime/ are only printed. Tests with real schedulers cover most of that code.
 """
 import os
 import re
@@ -13,24 +17,30 @@ import textwrap
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent
-RUNTIME = TESTS.parents[1] / "compiler/runtime"
+COMPILER = TESTS.parents[1] / "compiler"
 REQUIRED_PERCENT = 85
 DEFINITION = re.compile(r"^([\w-]+)\(\) ", re.MULTILINE)
 
 
-def entered_functions(test_files):
-    """Returns (FOLDER/FILE, FUNCTION) for each function that the tests enter. tracing.bash writes the log."""
-    with tempfile.NamedTemporaryFile("r") as log:
-        result = subprocess.run(["bats", *test_files], env={**os.environ, "RUNTIME_COVERAGE": log.name})
-        if result.returncode != 0:
-            sys.exit("the tests have failed")
-        entries = (line.rstrip("\n").rpartition(" ") for line in log)
-        return {("/".join(Path(path).parts[-2:]), name) for path, _, name in entries}
+def record(log, test_files):
+    """Runs tests, and exits if they fail. tracing.bash writes the log."""
+    log.write_text("")
+    if subprocess.run(["bats", *test_files], env={**os.environ, "RUNTIME_COVERAGE": str(log.resolve())}).returncode:
+        sys.exit("the tests have failed")
 
 
-def defined_functions(folder):
-    scripts = sorted(folder.glob("*.sh"))
-    return [(f"{folder.name}/{path.name}", name) for path in scripts for name in DEFINITION.findall(path.read_text())]
+def entered_functions(logs):
+    """Returns (FOLDER/FILE, FUNCTION) for each function in the logs."""
+    entered = set()
+    for line in {line for log in logs for line in log.read_text().splitlines()}:
+        names, _, paths = line.partition(" : ")
+        entered.update(("/".join(path.split("/")[-2:]), name) for name, path in zip(names.split(), paths.split()))
+    return entered
+
+
+def defined_functions(name, directory):
+    return [(f"{name}/{path.name}", function)
+            for path in sorted(directory.glob("*.sh")) for function in DEFINITION.findall(path.read_text())]
 
 
 def print_share(subject, functions, entered):
@@ -40,18 +50,36 @@ def print_share(subject, functions, entered):
     return percent
 
 
-def main(test_files):
-    entered = entered_functions(test_files or [TESTS])
+def print_folders(subject, directories, entered):
+    """Prints the figures of the directories, which are given by their names in `import`. Returns the total in %."""
     all_functions = []
-    for folder in sorted(RUNTIME.iterdir()):
-        if functions := defined_functions(folder):
+    for name, directory in sorted(directories.items()):
+        if functions := defined_functions(name, directory):
             all_functions += functions
-            print_share(folder.name, functions, entered)
-            if missed := [name for path, name in functions if (path, name) not in entered]:
+            print_share(name, functions, entered)
+            if missed := [function for path, function in functions if (path, function) not in entered]:
                 print(textwrap.fill(" ".join(missed), 120, initial_indent="  missed: ", subsequent_indent="    "))
+    return print_share(subject, all_functions, entered)
 
-    if print_share("total", all_functions, entered) < REQUIRED_PERCENT and not test_files:
-        sys.exit(f"the tests must enter at least {REQUIRED_PERCENT} % of the functions")
+
+def report(logs, required_percent):
+    entered = entered_functions(logs)
+    print_folders("total of the backends", {path.parent.name: path for path in COMPILER.glob("backend/*/runtime")},
+                  entered)
+    if print_folders("total", {path.name: path for path in COMPILER.glob("runtime/*")}, entered) < required_percent:
+        sys.exit(f"the tests must enter at least {required_percent} % of the functions")
+
+
+def main(words):
+    match words:
+        case ["--record", log, *test_files]:
+            record(Path(log), test_files)
+        case ["--judge", *logs]:
+            report(map(Path, logs), REQUIRED_PERCENT)
+        case test_files:
+            with tempfile.NamedTemporaryFile() as log:
+                record(Path(log.name), test_files or [TESTS])
+                report([Path(log.name)], 0 if test_files else REQUIRED_PERCENT)
 
 
 if __name__ == "__main__":

@@ -37,12 +37,16 @@ new_host() {
 
 # Writes a file for each folder, as herdc does. These files read the sources instead of containing them.
 link_runtime() {
-  local sources=$repository/compiler/runtime
+  local sources=$repository/compiler
   mkdir -p "$linked_runtime"
-  cp "$sources/import.sh" "$linked_runtime/"
-  find "$sources" -mindepth 2 -type f -printf '%P\n' |
-    FROM=${sources@Q} TO=$linked_runtime \
-      awk -F / '{ print "add_runtime_file", $0, "<" ENVIRON["FROM"] "/" $0 >(ENVIRON["TO"] "/" $1 ".sh") }'
+  cp "$sources/runtime/import.sh" "$linked_runtime/"
+  {
+    find "$sources/runtime" -mindepth 2 -type f -printf '%P runtime/%P\n'
+    find "$sources/backend" -type f -path "$sources/backend/*/runtime/*" -printf '%P backend/%P\n' | sed 's|/runtime||'
+  } | FROM=${sources@Q} TO=$linked_runtime awk '{
+    split($1, name, "/")
+    print "add_runtime_file", $1, "<" ENVIRON["FROM"] "/" $2 >(ENVIRON["TO"] "/" name[1] ".sh")
+  }'
 }
 
 # The stubs are functions, which `exec` and `xargs` cannot run. These programs keep those from finding the real ones.

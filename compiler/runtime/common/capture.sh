@@ -73,7 +73,7 @@ redact_report() {
 # read_captured PREFIX: sets `captured_reports` and `captured_log` from the files PREFIX.reports and PREFIX.log. Lines
 # that are not reports move to the log.
 read_captured() {
-  local prefix=$1 line text
+  local prefix=$1 line text other_lines=''
   local -a parts
   captured_reports=''
   while IFS= read -r line; do
@@ -81,13 +81,13 @@ read_captured() {
       redact_report "$line"
       captured_reports+=$REPLY$'\n'
     else
-      printf '%s\n' "$line" >>"$prefix.log"
+      other_lines+=$line$'\n'
     fi
   done <"$prefix.reports"
 
   mapfile -d '' parts <"$prefix.log" # drops NUL bytes
   printf -v text %s "${parts[@]}"
-  redact "$text"
+  redact "$text$other_lines"
   captured_log=$REPLY
 }
 

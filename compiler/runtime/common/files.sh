@@ -11,20 +11,43 @@ has_contents() {
   fi
 }
 
-# write_durably FILE MODE TEXT: replaces a file with TEXT and a newline, so that a power failure leaves either the old
-# or the new contents. Creates a missing directory.
-write_durably() {
-  local file=$1 mode=$2 text=$3
+# replace_file FILE MODE COMMAND...: replaces a file with the output of a command, so that a failure or a power failure
+# leaves either the old or the new contents. Creates a missing directory. The command runs in a subshell. Until the new
+# file has its mode, only its owner can open it.
+replace_file() {
+  local file=$1 permissions=$2
   local directory=${file%/*}
   local temporary=$directory/.herd-new.$$
   if [[ ! -d $directory ]]; then
     install -d -m 0755 -- "$directory" || return
   fi
-  printf '%s\n' "$text" >"$temporary" &&
-    chmod "$mode" "$temporary" &&
+  remove_abandoned_files "$directory"
+
+  if (umask 077 && "${@:3}" >"$temporary") &&
+    chmod "$permissions" "$temporary" &&
     sync -- "$temporary" &&
-    mv -T -- "$temporary" "$file" &&
+    mv -T -- "$temporary" "$file"; then
     sync -- "$directory"
+  else
+    rm -f -- "$temporary"
+    return 1
+  fi
+}
+
+# remove_abandoned_files DIRECTORY: deletes the temporary files of processes that were killed in replace_file.
+remove_abandoned_files() {
+  local file
+  for file in "$1"/.herd-new.*; do
+    if [[ -f $file ]] && ! kill -0 "${file##*.}" 2>/dev/null; then
+      rm -f -- "$file"
+    fi
+  done
+}
+
+# write_durably FILE MODE TEXT: like replace_file, with TEXT and a newline.
+write_durably() {
+  local file=$1 mode=$2 text=$3
+  replace_file "$file" "$mode" printf '%s\n' "$text"
 }
 
 # overwrite FILE TEXT: changes a file that a container has mounted, which would not see a renamed one. The new contents

@@ -68,7 +68,7 @@ digest_entries() {
 # digest_commit COMMIT PATHS
 digest_commit() { run_git ls-tree -r -z "$1" | paths_to_lines | sed -E 's/ [a-z]+ / /' | digest_entries "$2"; }
 
-# select_files PATHS: prints those of the files that git does not ignore. A submodule stands for the files in it.
+# select_files PATHS: prints those of the files that git does not ignore. A submodule includes the files in it.
 select_files() {
   run_git ls-files -z --cached --others --exclude-standard | paths_to_lines | awk '
     FILENAME == ARGV[1] { do wanted[$0]; while (sub("/[^/]*$", "")); next }

@@ -18,21 +18,22 @@ log_command() (
     remove_old_sources "$commands"
   fi
 
-  print_files "$commands/log" "$work/entry" | tail -n "$kept_log_lines" >"$commands/new" &&
-    sync -- "$commands"/* &&
-    mv -T -- "$commands/new" "$commands/log"
+  replace_file "$commands/log" 0600 print_newest_entries "$commands/log" "$work/entry"
 )
+
+# print_newest_entries FILE...
+print_newest_entries() { print_files "$@" | tail -n "$kept_log_lines"; }
 
 # store_sources DIRECTORY
 store_sources() {
   local commands=$1 digest
   read -r digest _ < <(sha256sum <"$work/sources")
-  cp -- "$work/sources" "$commands/new" && mv -T -- "$commands/new" "$commands/$digest"
+  replace_file "$commands/$digest" 0600 cat -- "$work/sources"
 }
 
 # remove_old_sources DIRECTORY: keeps those that were stored last.
 remove_old_sources() {
-  local commands=$1 long_name='????????*' # neither `log` nor `new`
+  local commands=$1 long_name='????????*' # not `log`
   find "$commands" -type f -name "$long_name" -printf '%T@ %p\n' |
     sort -rn |
     tail -n "+$((kept_sources + 1))" |

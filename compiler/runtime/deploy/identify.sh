@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
-import common/paths common/project common/report common/this_host
+import common/files common/paths common/project common/report common/this_host
 import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
@@ -68,10 +68,7 @@ store_record() {
     find_conflict
     [[ -z $conflict ]] || return 0 # the run has ended before its take-over
   fi
-  claim &&
-    install -m 0600 -- "$work/record" "$file.herd-new" &&
-    sync -- "$file.herd-new" &&
-    mv -T -- "$file.herd-new" "$file"
+  claim && replace_file "$file" 0600 cat -- "$work/record"
 }
 
 # find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for

@@ -78,8 +78,9 @@ has_new_secrets() {
 run_earlier_version() {
   local release=$1 name=$2 copy status=0
   for copy in "$state_root"/{env-secrets,secrets}/"$name"/*; do # the source may no longer have each of its secrets
-    if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]]; then
-      cp -- "$copy" "$work/secrets/"
+    if [[ -f $copy && ! -e $work/secrets/${copy##*/} ]] && ! cp -- "$copy" "$work/secrets/"; then
+      log_error "cannot copy the secret ${copy##*/}, so the previous version of $name was not deployed"
+      return "$failed"
     fi
   done
   begin_capture "$work" # to redact those too

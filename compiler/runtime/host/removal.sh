@@ -43,7 +43,7 @@ write_log() (
   make_state_directory logs && mkdir -p -- "$directory" || return 1
   if ! print_log_to_keep "$id" | accept_message "$max_log_bytes" >"$temporary"; then
     status=1
-    : >"$temporary" # the deployment needs the remaining space
+    : >"$temporary" || return 1 # the deployment needs the remaining space
   fi
   mv -T -- "$temporary" "$directory/$(print_log_time "$id")-$id" && return "$status"
 )

@@ -90,7 +90,7 @@ write_builds() {
   if has_contents "$builds_file" "$text"; then
     return 0
   fi
-  if ! { printf '%s\n' "$text" >"$builds_file.herd-new" && mv -T -- "$builds_file.herd-new" "$builds_file"; }; then
+  if ! write_durably "$builds_file" 0644 "$text"; then
     die "$failed" "the images were built, but $builds_file could not be written"
   fi
   has_written_builds=yes

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Passing the selected image on to the hosts, through the registry or in a bundle.
-import common/lists common/messages docker/bundles docker/client docker/fetch docker/images
+import common/files common/lists common/messages docker/bundles docker/client docker/fetch docker/images
 import images/built images/catalog images/engine images/options images/progress
 
 # Tests whether the build in herd.lock lacks the digest that --push gives it, or the file of --bundle=IMAGE.
@@ -60,7 +60,6 @@ bundle_image() {
   docker_quiet save --output "$file.herd-new" "$selected_reference" ||
     die "$failed" "failed to save $selected_reference"
   checksum=$(sha256sum <"$file.herd-new")
-  printf '# %s\n%s  %s\n' "$description" "${checksum%% *}" "${file##*/}" >"$file.sha256.herd-new"
   mv -T -- "$file.herd-new" "$file"
-  mv -T -- "$file.sha256.herd-new" "$file.sha256"
+  replace_file "$file.sha256" 0644 printf '# %s\n%s  %s\n' "$description" "${checksum%% *}" "${file##*/}"
 }

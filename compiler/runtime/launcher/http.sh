@@ -103,7 +103,7 @@ send() {
 # request METHOD PATH [BODY]: sends one request with the file $work/BODY. Fails if its outcome is unknown.
 request() {
   local verb=$1 path=$2 body=${3-}
-  : >"$work/response"
+  : >"$work/response" || abort_unwritable
   status=$(limit_download send "$path" --max-time 60 --request "$verb" --header 'Accept: application/json' \
     --header 'Content-Type: application/json' ${body:+--data-binary "@$work/$body"} \
     --output "$work/response" --write-out '%{http_code}' 2>"$work/stderr") || status=000
@@ -152,9 +152,9 @@ fetch() {
   local file=$1 path=$2 condition=${3:-true}
   api GET "$path"
   if [[ $status == 404 ]]; then
-    echo null >"$work/response"
+    echo null >"$work/response" || abort_unwritable
   elif ! holds response --slurp "length == 1 and (.[0] | $condition)" 2>/dev/null; then
     abort "$could_not_run" "unexpected response to $path from ${addresses[0]}, which may not be $server"
   fi
-  mv -- "$work/response" "$work/$file"
+  mv -- "$work/response" "$work/$file" || abort_unwritable
 }

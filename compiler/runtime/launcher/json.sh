@@ -42,7 +42,7 @@ holds() { query "$1" -e "${@:2}" >/dev/null; }
 # edit FILE [OPTION]... FILTER: replaces $work/FILE with the result of jq.
 edit() {
   query "$@" >"$work/edited" || abort "$failed" "cannot process the state of $id"
-  mv -- "$work/edited" "$work/$1"
+  mv -- "$work/edited" "$work/$1" || abort_unwritable
 }
 
 # digest_of FILE PROGRAM: prints a digest of the result. Adding 0 makes all versions of jq print a number alike.

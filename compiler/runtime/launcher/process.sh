@@ -25,7 +25,7 @@ print_error() { print_lines "$script_name: " <<<"$*" >&2; }
 record_error() {
   print_error "$@"
   if [[ -n $work ]]; then
-    printf '%s\n' "$*" >>"$work/error"
+    printf '%s\n' "$*" >>"$work/error" || print_error "cannot add this error to the report"
   fi
 }
 
@@ -34,6 +34,8 @@ abort() {
   record_error "${@:2}"
   exit "$1"
 }
+
+abort_unwritable() { abort "$could_not_run" "cannot write to the temporary directory $work"; }
 
 # raise STATUS: records a result that does not stop the script. The lowest status wins, so a failure outranks a timeout.
 raise() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Memory accounting, without which Docker cannot enforce `memory`. Only cgroup v1 needs options on the kernel's command
 # line for it.
-import common/messages common/paths prepare/steps
+import common/files common/messages common/paths prepare/steps
 
 readonly accounting_options='cgroup_enable=memory swapaccount=1'
 readonly grub_file=$system_root/etc/default/grub
@@ -20,17 +20,19 @@ prepare_kernel() {
   fi
 }
 
+# print_edited_grub FILE
+print_edited_grub() { cat -- "$1" && printf '\n%s\n' "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX $accounting_options\""; }
+
 # Appends a line instead of editing one. A shell reads the file, so this works with any existing quoting. The backup
 # exists until update-grub has succeeded.
 edit_grub() {
-  local old=$grub_file.herd-old new=$grub_file.herd-new
+  local old=$grub_file.herd-old permissions
   if [[ -e $old ]]; then # left by an interrupted run
     mv -T -- "$old" "$grub_file"
   fi
   cp -p -- "$grub_file" "$old"
-  cp -p -- "$grub_file" "$new"
-  printf '\n%s\n' "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX $accounting_options\"" >>"$new"
-  mv -T -- "$new" "$grub_file"
+  permissions=$(stat --format=%a -- "$old")
+  replace_file "$grub_file" "$permissions" print_edited_grub "$old"
 
   if ! update-grub; then
     mv -T -- "$old" "$grub_file" # so that the next run tries again

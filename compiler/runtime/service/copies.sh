@@ -186,19 +186,28 @@ commit_inputs() {
   fi
 }
 
-# Brings back the previous files, if new ones have been installed but not committed.
+# Brings back the previous files, if new ones have been installed but not committed. If that fails, logs an error and
+# keeps the backup, from which the next rollback starts again.
 restore_inputs() {
-  local kind copies
+  local kind copies status=0
   has_previous_copies || return 0
   log_error "restoring the previous files"
-  remove_copies .next
+  remove_copies .next || log_error "cannot remove the staged files of $service"
   for kind in "${all_kinds[@]}"; do
     copies=$state_root/$kind/$service
-    if [[ -d $copies.prev ]]; then
-      sync_files "$copies.prev" "$copies" && rm -rf -- "$copies.prev"
+    [[ -d $copies.prev ]] || continue
+    if sync_files "$copies.prev" "$copies"; then
+      remove_backup "$copies" || log_error "cannot remove the backup of $copies"
+    else
+      log_error "cannot restore $copies (see the error above); the previous files are in $copies.prev"
+      status=1
     fi
   done
+  return "$status"
 }
+
+# remove_backup COPIES: renames it first, because a later rollback would take a part of the files for the whole.
+remove_backup() { rm -rf -- "$1.aside" && mv -T -- "$1.prev" "$1.aside" && rm -rf -- "$1.aside"; }
 
 # --- Changing a mounted directory ---
 
@@ -223,7 +232,7 @@ sync_files() (
 
   for file in "$to"/*; do
     if [[ ! -e $from/${file##*/} ]]; then
-      rm -rf -- "$file"
+      rm -rf -- "$file" || return 1
     fi
   done
 )

@@ -4,7 +4,8 @@
 # Before a running container is stopped, the `gate` command must confirm that all other members are healthy and that
 # none is being replaced. The gate takes a cluster-wide lock that outlives this script. A container that is not running
 # is started without the gate. docs/concepts/rolling-updates.md describes the operations of the command.
-import common/messages common/paths common/report common/this_host docker/answers docker/containers docker/fetch
+import common/files common/messages common/paths common/report common/this_host
+import docker/answers docker/containers docker/fetch
 import service/containers service/definition service/isolation service/options service/peers service/settings
 
 # One file per service records this host's progress: `waits` from just before the lock is taken, and afterwards the
@@ -15,12 +16,7 @@ readonly roll_state_directory=$state_root/roll
 roll_digest='' # identifies the desired definition; the same on all hosts
 
 # write_roll_state STATE
-write_roll_state() {
-  local temporary=$roll_state_directory/.$service.herd-new
-  mkdir -p -- "$roll_state_directory" &&
-    printf '%s\n' "$1" >"$temporary" &&
-    mv -T -- "$temporary" "$roll_state_directory/$service"
-}
+write_roll_state() { write_durably "$roll_state_directory/$service" 0644 "$1"; }
 
 # Returns the state in REPLY, which is empty if there is none.
 read_roll_state() {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The image of the service on this host.
-import common/messages common/paths common/report common/this_host
+import common/files common/messages common/paths common/report common/this_host
 import docker/answers docker/client docker/fetch docker/images service/definition service/settings
 
 image_id=''     # the engine's ID; the recorded one, or empty, if the image is missing
@@ -77,9 +77,7 @@ record_image() {
   if [[ $image =~ :[0-9a-f]{32}$ ]]; then
     tag_image "$image_id" "$image-${image_id:7:12}" || true
   fi
-  make_state_directory state &&
-    printf '%s\n' "${ids[@]}" >"$file.herd-new" &&
-    mv -T -- "$file.herd-new" "$file"
+  make_state_directory state && replace_file "$file" 0644 printf '%s\n' "${ids[@]}"
 }
 
 # Prints the UID that the container starts with: that of the service's `user`, else of the image's, else 0.

@@ -3,7 +3,7 @@
 #
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
-import common/lists common/messages common/paths common/this_host host/volume_files
+import common/files common/lists common/messages common/paths common/this_host host/volume_files
 import service/changes service/containers service/phase service/secrets service/settings
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
@@ -168,11 +168,8 @@ print_salted_input() {
 
 # Records that the service has loaded the desired inputs.
 record_inputs() {
-  local temporary=$state_root/state/.$service.herd-new
   has_inputs || return 0
-  make_state_directory state &&
-    (umask 077 && printf '%s\n' "$desired_inputs" >"$temporary") &&
-    mv -T -- "$temporary" "$state_root/state/$service"
+  make_state_directory state && write_durably "$state_root/state/$service" 0600 "$desired_inputs"
 }
 
 # --- Comparing ---

@@ -12,7 +12,7 @@
 #   adopting     The same for an unmanaged container, which is renamed to SERVICE.pre-herd.
 #
 # The last two outlive the script. recovery.sh recognizes them by the containers' names and by the adoption file.
-import common/paths service/settings
+import common/files common/paths service/settings
 
 phase=unchanged
 
@@ -40,10 +40,8 @@ is_adoption_unfinished() { [[ -r $state_root/state/$service.adoption ]]; }
 
 # begin_adoption RESTART_POLICY
 begin_adoption() {
-  local file=$state_root/state/$service.adoption
   make_state_directory state
-  printf '%s\n' "$1" >"$file.herd-new"
-  mv -T -- "$file.herd-new" "$file"
+  write_durably "$state_root/state/$service.adoption" 0644 "$1"
   begin_phase adopting
 }
 

@@ -48,10 +48,11 @@ abort_on_exit() {
 
 # undo_phase REASON
 undo_phase() {
+  local has_wrong_files=''
   [[ $phase != unchanged && $phase != approved ]] || return 0
-  restore_inputs
+  restore_inputs || has_wrong_files=yes
   if ! has_two_containers; then
-    restore_settings "${id_of[$service]-}"
+    restore_settings "${id_of[$service]-}" || log_error "failed to restore these settings of $service"
   fi
   case $phase in
     starting | restarting)
@@ -60,7 +61,9 @@ undo_phase() {
       fi
       ;;
     reloading)
-      if reload_service; then
+      if [[ -n $has_wrong_files ]]; then
+        log_error "$service was not reloaded with the previous files; $run_again"
+      elif reload_service; then
         log "reloaded with the previous files"
       else
         log_error "could not verify that the service reloaded the previous files"
@@ -129,7 +132,7 @@ try_restore_previous() {
   require_managed "$service"
   applied_setting "$REPLY" restart
   local policy=${REPLY:-always}
-  restore_inputs
+  restore_inputs || log_error "the previous container does not have all its previous files; $run_again"
   change_container update --restart="$policy" "$service" || true
   if is_finished; then
     log "the previous container is back; it had completed"

@@ -350,7 +350,8 @@ test_slow_start() {
 test_full_disk_after_it_works() {
   description="the disk fills up after the new container is healthy: the script warns, and reports success to the gate"
   run_variant old keeper
-  mkdir /var/lib/herd/state/keeper.images.herd-new
+  rm /var/lib/herd/state/keeper.images
+  mkdir /var/lib/herd/state/keeper.images # no file can replace it
   local image
   image=$(script_image "$trees/old/generated/faults/core/keeper.sh")
   edited keeper keeper-image "s|^    $image\$|    tool:2|; s/LEVEL=old/LEVEL=new/"

@@ -22,7 +22,8 @@ fetch_jobs() {
 
 # Reads the job from the last list. Its description holds the launch record.
 engine_fetch() {
-  query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live"
+  query jobs --arg name "$name" 'map(select(.name == $name))[0]' >"$work/live" ||
+    abort "$failed" "cannot process the state of $id"
   load live --arg cluster "$cluster" '(.description | parse_record | record_variables) + {exists: (. != null),
     marker: (if . then (.ownerName | capture("^herdc cluster (?<name>.+)").name) // "" else $cluster end)}'
 }

@@ -27,9 +27,9 @@ last_task() {
   local master
   for master in ${masters//,/ }; do
     limit_download curl --disable --silent --fail --globoff --max-time 10 \
-      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" &&
-      query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
-        | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
+      "http://$master/master/tasks?limit=1000&order=des" >"$work/tasks" || continue
+    query tasks --arg name "ChronosTask:$name" '.tasks | map(select(.name == $name))
+      | max_by(.id | split(":")[1]) | values | .state' 2>/dev/null | grep . && return 0
   done
   return 0
 }

@@ -7,7 +7,8 @@ import launcher/state
 fetch_pods() {
   fetch pods get pods,replicasets,controllerrevisions --selector "$(pod_selector)" ||
     abort "$could_not_run" "cannot list the pods of $id"
-  query pods --slurpfile live "$work/live" 'revisions($live[0] | workload)' >"$work/revisions"
+  query pods --slurpfile live "$work/live" 'revisions($live[0] | workload)' >"$work/revisions" ||
+    abort "$failed" "cannot process the state of $id"
 }
 
 fetch_runs() {

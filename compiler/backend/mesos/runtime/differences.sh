@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The desired, the present and the running flags of the agent, and their differences.
-import agent/address agent/log agent/values common/messages common/this_host mesos/values
+import agent/address agent/log agent/values common/files common/messages common/this_host mesos/values
 
 # Flag values by file name, plus two pseudo-flags: `zk-address` (/etc/mesos/zk) and `package-version`.
 declare -gA desired=() present=() running=()
@@ -127,12 +127,15 @@ work_directory() { printf '%s\n' "${baseline[work_dir]:-/var/lib/mesos}"; }
 # Prints the path of the agent's checkpoint, from which it recovers its tasks at startup.
 checkpoint() { printf '%s\n' "$(work_directory)/meta/slaves/latest"; }
 
-write_running() {
+print_desired() {
   local name
   for name in "${!desired[@]}"; do
     printf '%s=%s\n' "$name" "${desired[$name]}"
-  done | sort >"$store/running.new"
-  mv -T "$store/running.new" "$store/running"
+  done | sort
+}
+
+write_running() {
+  replace_file "$store/running" 0644 print_desired
   rm -f "$store/untried"
 }
 

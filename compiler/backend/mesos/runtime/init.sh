@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Starting and disabling services, with systemd or Upstart.
-import agent/log agent/private_files agent/services agent/values common/messages mesos/package
+import agent/log agent/private_files agent/services agent/values common/files common/messages mesos/package
 
 settle_seconds=5 # how long the agent must stay up after a restart
 
@@ -83,22 +83,15 @@ disable_systemd_service() {
 }
 
 disable_upstart_service() {
-  local override=/etc/init/$1.override
+  local override=/etc/init/$1.override text=''
   if [[ -f $override ]] && grep -qx manual "$override"; then
     return 0
   fi
   begin_change "add: disable the service $1" || return 0
-  mkdir -p /etc/init
-  {
-    if [[ -f $override ]]; then
-      cat "$override"
-    fi
-    if [[ -s $override && -n $(tail -c 1 "$override") ]]; then
-      printf '\n' # the file has no final newline
-    fi
-    printf 'manual\n'
-  } >"/etc/init/.$1.herd-new"
-  mv -T "/etc/init/.$1.herd-new" "$override"
+  if [[ -s $override ]]; then
+    text=$(<"$override")$'\n'
+  fi
+  write_durably "$override" 0644 "${text}manual"
   if is_active "$1"; then
     stop_service "$1"
   fi

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installing the Mesos package.
-import agent/log agent/values common/apt common/messages mesos/differences mesos/values
+import agent/log agent/values common/apt common/files common/messages mesos/differences mesos/values
 
 # installed_version PACKAGE
 installed_version() {
@@ -24,30 +24,22 @@ require_mesos() {
 
 # put_file PATH CONTENT: writes a file atomically. apt ignores the temporary name.
 put_file() {
-  local directory=${1%/*} name=${1##*/}
   if [[ -f $1 && $(cat "$1") == "$2" ]]; then
     return 0
   fi
   begin_change "update in place: $1" || return 0
-  mkdir -p "$directory"
-  printf '%s\n' "$2" >"$directory/.$name.herd-new"
-  chmod 0644 "$directory/.$name.herd-new"
-  mv -T "$directory/.$name.herd-new" "$1"
+  write_durably "$1" 0644 "$2"
 }
 
 same_bytes() { [[ -f $2 && $(sha256sum <"$1") == "$(sha256sum <"$2")" ]]; }
 
 put_key() {
-  local directory=/${package_key%/*}
   if same_bytes "$tree/$package_key" "/$package_key"; then
     return 0
   fi
   begin_change "update in place: /$package_key" || return 0
-  mkdir -p "$directory"
-  cp "$tree/$package_key" "$directory/.key.herd-new"
-  chmod 0644 "$directory/.key.herd-new"
-  apt_supports_signed_by || apt-key add "$directory/.key.herd-new" >/dev/null
-  mv -T "$directory/.key.herd-new" "/$package_key"
+  apt_supports_signed_by || apt-key add "$tree/$package_key" >/dev/null
+  replace_file "/$package_key" 0644 cat "$tree/$package_key"
 }
 
 # Tests whether apt supports `signed-by`. Versions before 1.1, such as Ubuntu 14.04's, do not.

@@ -175,15 +175,17 @@ stagger_restart() {
 }
 
 roll_back() {
-  local before
+  local before rejected
   if ! before=$(readlink "$store/previous"); then
     log_error "no previous flags to roll back to; the new flags remain in /etc/$program"
     return 0
   fi
-  log_error "rolled back to the previous flags; the failed ones are in $store/$(readlink "$store/current")"
+  set_step "rolling back to the previous flags in $store/$before"
+  rejected=$(readlink "$store/current")
   replace_link "$before" "$store/current"
   link
   rm -f "$store/untried"
+  log_error "rolled back to the previous flags; the failed ones are in $store/$rejected"
   start_agent || true
 }
 
@@ -204,7 +206,8 @@ restart_agent() {
     log_error "$program did not stay up; see its log"
   fi
   local restored=''
-  if restore_agent_files; then
+  if has_previous_agent_files && restore_agent_files; then
+    log_error "rolled back to the previous secrets and variables"
     restored=yes
   fi
   if [[ -n $changed || -e $store/untried ]]; then

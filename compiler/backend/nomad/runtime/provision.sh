@@ -2,8 +2,8 @@
 # The code of slaves/POOL/provision.sh for a Nomad client.
 #
 # The configuration and the start script are in $private beside the secrets, so that they are rolled back together.
-import agent/address agent/log agent/private_files agent/services agent/values common/apt common/messages
-import common/project common/report common/this_host
+import agent/address agent/log agent/private_files agent/services agent/values common/apt common/files
+import common/messages common/project common/report common/this_host
 
 # The script sets these, in addition to those of agent/values.sh.
 http_port='' certificate='' directories=() host_config=''
@@ -86,6 +86,9 @@ install_tools() {
   apt_get install --yes curl jq # curl recommends ca-certificates
 }
 
+# print_binary PACKAGE
+print_binary() { dpkg-deb --fsys-tarfile "$1" | tar --extract --to-stdout --wildcards '*usr/bin/nomad'; }
+
 # Installs only the binary from the package, under the package's checksum, so that a rollback needs no download.
 install_binary() {
   if [[ -x $binary ]] || ! begin_change "add: $package_name $package_version"; then
@@ -98,10 +101,7 @@ install_binary() {
     rm -f "$binary.deb"
     abort "$failed" "$package_url does not match its checksum in herd.lock, so it was not installed"
   fi
-  dpkg-deb --fsys-tarfile "$binary.deb" | tar --extract --to-stdout --wildcards '*usr/bin/nomad' >"$binary.new"
-  chmod 0755 "$binary.new"
-  sync "$binary.new"
-  mv -T "$binary.new" "$binary"
+  replace_file "$binary" 0755 print_binary "$binary.deb"
   rm "$binary.deb"
 }
 
@@ -197,8 +197,7 @@ install_unit() {
   if [[ ! -f $unit || $(<"$unit") != "$(print_unit)" ]]; then
     mark_private_changed
     begin_change "add: $unit" || return 0
-    print_unit >"$unit.herd-new"
-    mv -T "$unit.herd-new" "$unit"
+    replace_file "$unit" 0644 print_unit
     systemctl daemon-reload
   fi
   if ! systemctl is-enabled --quiet nomad.service && begin_change "update in place: start nomad at boot"; then
@@ -240,7 +239,7 @@ restart_client() {
   fi
   log_error "the client stopped, or did not register with the servers within $wait_seconds s; its log ends with:"
   journalctl --unit nomad.service --output cat --lines 15 --no-pager | log_quoted || true
-  if [[ -e $private/previous/start ]] && restore_agent_files 2>/dev/null; then
+  if [[ -e $private/previous/start ]] && restore_agent_files; then
     log_error "rolled back to the previous configuration, secrets and binary"
     systemctl restart nomad.service || true
   fi

@@ -70,7 +70,7 @@ run_probe() {
     entries+=("agent:$group=slaves/$group/provision.sh --status")
   fi
 
-  ln -s -- "$generated_directory" "$scratch/tree"
+  ln -s -- "$generated_directory" "$scratch/tree" || return
   HERD_WORK=$scratch HERD_CALLER=herdc bash "$scratch/tree/machines/deploy.sh" "$deployment" "$identity" "$host" \
     report probe '' '' "${generated_directory##*/}" --checks "${entries[@]}"
 }
