@@ -21,7 +21,9 @@ prepare_kernel() {
 }
 
 # print_edited_grub FILE
-print_edited_grub() { cat -- "$1" && printf '\n%s\n' "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX $accounting_options\""; }
+print_edited_grub() {
+  cat -- "$1" && printf '\n%s\n' "GRUB_CMDLINE_LINUX=\"\$GRUB_CMDLINE_LINUX $accounting_options\""
+}
 
 # Appends a line instead of editing one. A shell reads the file, so this works with any existing quoting. The backup
 # exists until update-grub has succeeded.
