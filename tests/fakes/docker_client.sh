@@ -148,6 +148,17 @@ inspect_image() {
   esac
 }
 
+# An image counts as untagged unless it has the field `tag`.
+list_images() {
+  for image in ${db[images]-}; do
+    if [[ ${flag[--format]-} == '{{.ID}} {{.Tag}}' ]]; then
+      echo "$image ${db[$image.tag]:-<none>}"
+    else
+      echo "$image"
+    fi
+  done
+}
+
 remove_image() {
   find_image "$1" || return
   put "ref.$1" ''
@@ -559,7 +570,7 @@ apply_rules() {
 run_command() {
   local command=$1
   shift
-  if [[ $command =~ ^(container|image|network|volume|system|context|fake)$ ]]; then
+  if [[ $command =~ ^(builder|container|image|network|volume|system|context|fake)$ ]]; then
     command+=" $1"
     shift
   fi
@@ -597,7 +608,8 @@ run_command() {
     cp) find_container "${operands[0]%%:*}" && echo "${db[${db[$id.image]}.passwd]-}" ;;
     stats) for_each_operand print_statistics ;;
     'image inspect') for_each_operand inspect_image ;;
-    'image ls') printf '%s\n' ${db[images]-} ;;
+    'image ls') list_images ;;
+    'builder prune') ;;
     'image rm' | rmi) for_each_operand remove_image ;;
     tag) find_image "${operands[0]}" && put "ref.${operands[1]}" "$image" ;;
     pull)

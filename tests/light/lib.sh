@@ -52,7 +52,9 @@ start_light_hosts() {
 boot_light_host() {
   local host=$1
   if [[ ! -d $disks/$host ]]; then
-    mkdir -p "$WORK/$host" "$disks/$host"
+    mkdir -p "$WORK/$host"
+    make_disk "$host" "$disks/$host"
+    make_disk "$host" "$disks/$host-root"
     copy_images "$disks/$host"
   fi
   start "$host" "$here/machine.sh" --name "$host" --address "$(address_of "$host")/24" --switch "$switch" \
@@ -67,6 +69,7 @@ boot_light_host() {
     'Description: none' | write_file "$host" /var/lib/dpkg/status
   write_file "$host" /etc/docker/daemon.json <<<'{ "live-restore": true, "log-opts": { "max-size": "10m" } }'
   write_file "$host" /root/environment <<<"export PATH=/run/bin:\$PATH"
+  flush_disks "$host"
   on "$host" sh -c '[ ! -e /etc/herd/firewall/load ] || /etc/herd/firewall/load' # as Docker's unit does
   on "$host" sh -c '[ ! -e /etc/herd/wireguard/tunnel ] || /etc/herd/wireguard/tunnel start'
   start "$host-dockerd" on "$host" dockerd --insecure-registry "$network.1:5000" --cgroup-parent "/${WORK##*/}"

@@ -70,13 +70,51 @@ booted() {
   machine_pid[$1]=$(pgrep -P "${machine_process[$1]}") && on "$1" test -e /run/booted
 }
 
-# power_off HOST: simulates a power failure.
+# power_off HOST: simulates a power failure. Only a host in `hosts_with_real_disks` loses what it has not flushed.
 power_off() {
+  local disk
+  local -a loop_disks
+  read -r -a loop_disks <<<"${loop_disks_of[$1]-}"
+  if ((${#loop_disks[@]} > 0)); then
+    "$scenarios/shut_down_disks.py" "${loop_disks[@]}" || fail "cannot shut down the disks of $1"
+  fi
   kill -KILL "${machine_process[$1]}"
   wait "${machine_process[$1]}" 2>/dev/null || true
   wait_for 20 "$1 to power off" test ! -e "/proc/${machine_pid[$1]}"
   at_switch ip link delete "$1" 2>/dev/null || true
+  for disk in "${loop_disks[@]}"; do
+    umount "$disk"
+    wait_for 30 "the release of $disk.img" is_detached "$disk.img" # otherwise `mount` would reuse the stopped one
+    mount -o loop "$disk.img" "$disk"
+  done
 }
+
+hosts_with_real_disks=()    # set it before the hosts start
+declare -A loop_disks_of=() # the mount points of each of those hosts, separated by spaces
+
+# make_disk HOST DIRECTORY: creates a directory for a host's files. For a host in `hosts_with_real_disks`, it is an ext4
+# file system on a loop device, which is released with the test's mount namespace.
+make_disk() {
+  local host=$1 disk=$2
+  mkdir -p "$disk"
+  if [[ " ${hosts_with_real_disks[*]} " == *" $host "* ]]; then
+    require mkfs.ext4 losetup python3
+    truncate --size=8G "$disk.img"
+    mkfs.ext4 -q "$disk.img"
+    mount -o loop "$disk.img" "$disk" || skip "cannot mount a loop device"
+    loop_disks_of[$host]+=" $disk"
+  fi
+}
+
+# flush_disks HOST: makes the files that the test itself has written survive `power_off`.
+flush_disks() {
+  local disk
+  for disk in ${loop_disks_of[$1]-}; do
+    sync --file-system "$disk"
+  done
+}
+
+is_detached() { [[ -z $(losetup --associated "$1") ]]; }
 
 # on HOST COMMAND…: runs a command as root on the host, in /srv/herd and with the variables that
 # /root/environment exports.

@@ -442,6 +442,14 @@ LayersAnswer HostClient::count_layers(const Words& layers) const {
   return {answer, std::min<std::size_t>(parse_integer(trim(answer.text, "\n")).value_or(0), layers.size())};
 }
 
+Answer HostClient::begin_build() const {
+  return call(Duration::change, {{"begin_build"}});
+}
+
+Answer HostClient::end_build() const {
+  return call(Duration::change, {{"end_build"}});
+}
+
 Answer HostClient::load_image(ByteStream archive) const {
   return call(Duration::change, {.words = {"load", hosts_.release(name())}, .input = std::move(archive)});
 }

@@ -79,6 +79,18 @@ Status install_docker(const Hosts& hosts, const std::string& host) {
   return Failure{fmt::format("cannot install Docker on {}: {}", host, answer.reason())};
 }
 
+Status begin_build(const Hosts& hosts, const std::string& host) {
+  const auto answer = HostClient(hosts, host).begin_build();
+  if (answer.ok()) return success();
+  return Failure{fmt::format("cannot build on {}: {}", host, answer.reason())};
+}
+
+Status end_build(const Hosts& hosts, const std::string& host) {
+  const auto answer = HostClient(hosts, host).end_build();
+  if (answer.ok()) return success();
+  return Failure{fmt::format("cannot write the images to the disk of {}: {}", host, answer.reason())};
+}
+
 /// Loads the parents that the script would not find. `variables` select the engine.
 Status provide_parents(const Hosts& hosts, const ImageBuild& build, const Words& variables,
                        const EventSink& emit) {
@@ -184,6 +196,8 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
 
   auto status = write_build_directory(tree, build.directory, copy.path());
   if (status && !build.host.empty()) status = install_docker(*hosts, build.host);
+  if (status && !build.host.empty()) status = begin_build(*hosts, build.host);
+  const bool has_begun_on_host = status && !build.host.empty();
   const auto variables =
       status ? write_build_environment(hosts, build, environment.path(), copy.path()) : status.failure();
   if (!variables) status = variables.failure();
@@ -202,6 +216,9 @@ bool build_images(const artifact::Tree& tree, const Hosts* hosts, const ImageBui
     if (result.exit_code != 0) {
       status = Failure{"the images were not built; --verbose shows the whole log\n" + result.errors};
     }
+  }
+  if (has_begun_on_host) {
+    if (auto ended = end_build(*hosts, build.host); status) status = std::move(ended);
   }
   if (!status) emit(Event::error(status.failure().message, {log.begin(), log.end()}));
   return status.ok();

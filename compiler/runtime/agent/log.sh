@@ -26,9 +26,13 @@ add_restart() {
   fi
 }
 
-# finish STATUS: exits deliberately. The script's EXIT trap reports any other exit with log_failed_step.
+# finish STATUS: writes the changes to the disk, and exits deliberately. The script's EXIT trap reports any other exit
+# with log_failed_step.
 finish() {
   trap - EXIT
+  if [[ $mode == up ]] && ((${#changes[@]} > 0)); then
+    sync -f "$state_root" "$system_root/etc" 2>/dev/null || sync # an old agent's sync has no options
+  fi
   exit "$1"
 }
 

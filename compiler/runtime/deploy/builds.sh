@@ -4,7 +4,7 @@
 #
 # /var/lib/herd/owners/DEPLOYMENT/builds has one signed build on each line, the last one to be deployed at the end.
 import common/files common/messages common/project common/report deploy/session docker/client docker/images
-import host/ownership host/records
+import host/ownership host/records docker/receive
 
 readonly kept_builds=1000
 
@@ -38,3 +38,7 @@ save_image() {
   find_local_image "$id" "$id" || die "$failed" "this host does not have image $id"
   docker save "$REPLY" | gzip --fast | base64 --wrap=65536 >&"$report_fd"
 }
+
+# Enclose a build that the caller runs in this host's engine. The end writes its images to the disk.
+begin_build() { begin_arrival "build.for-$token"; }
+end_build() { end_arrival "build.for-$token"; }

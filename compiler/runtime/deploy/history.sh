@@ -20,7 +20,8 @@ log_command() (
 
   print_files "$commands/log" "$work/entry" | tail -n "$kept_log_lines" >"$commands/new" &&
     sync -- "$commands"/* &&
-    mv -T -- "$commands/new" "$commands/log"
+    mv -T -- "$commands/new" "$commands/log" &&
+    sync -- "$commands"
 )
 
 # store_sources DIRECTORY

@@ -71,7 +71,8 @@ store_record() {
   claim &&
     install -m 0600 -- "$work/record" "$file.herd-new" &&
     sync -- "$file.herd-new" &&
-    mv -T -- "$file.herd-new" "$file"
+    mv -T -- "$file.herd-new" "$file" &&
+    sync -- "${file%/*}"
 }
 
 # find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for

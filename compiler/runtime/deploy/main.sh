@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The command line of machines/deploy.sh. docs/reference/host-reports.md describes the operations.
-import common/messages host/adoptions
+import common/flush common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
@@ -12,9 +12,9 @@ import deploy/revision deploy/usage deploy/verification
 #   claiming    The same, and the first argument may be --take-over.
 #   admitted    The host does not belong to another deployment.
 #   locked      The caller holds the lock. The function checks that it is admitted.
-#   exclusive   Both `locked` and `admitted`.
-#   shared      The same, but several such operations may run at once.
-#   release     Like `exclusive`, and the first argument is the ID of a release. The function receives its directory.
+#   exclusive   Both `locked` and `admitted`. The host's files are flushed afterwards.
+#   shared      Both, but several such operations may run at once.
+#   release     Both too, and the first argument is the ID of a release. The function receives its directory.
 #   concurrent  The same, but several such operations may run at once.
 declare -gA operations=(
   ['identify']='claiming identify'
@@ -31,6 +31,8 @@ declare -gA operations=(
   ['builds']='none print_signed_builds'
   ['find_images']='none find_images'
   ['save_image']='none save_image'
+  ['begin_build']='none begin_build'
+  ['end_build']='none end_build'
   ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
   ['order']='none print_start_order'
@@ -151,4 +153,7 @@ run_operation() {
       ;;
   esac
   "$handler" "$@"
+  if [[ $precondition == exclusive ]]; then
+    flush_host_files
+  fi
 }

@@ -7,7 +7,7 @@
 #   former/NAME    a link to the release of the version before that
 #   launched-NAME  exists once the operation `launch` has succeeded here for that scheduler
 #   unverified-NAME  see verification.sh
-import common/files common/messages common/paths common/project deploy/session host/ownership
+import common/files common/messages common/paths common/project deploy/session host/ownership common/flush
 
 releases='' # that directory
 current=''  # the link to the current release
@@ -47,6 +47,7 @@ deliver() {
   for name in "${@:2}"; do
     replace_link "$release" "$releases/services/$name"
   done
+  flush_host_files
   remove_unused_releases
 }
 

@@ -3,6 +3,7 @@
 # as HERD_RELEASE.
 import common/apt common/capture common/files common/lists common/messages common/paths common/report
 import common/entries deploy/proxy deploy/releases deploy/session docker/containers host/inventory host/ownership
+import common/flush docker/flush docker/receive
 
 # run_with_json SCRIPT [ARG...]: /run may be mounted with noexec, so the script is passed to bash.
 run_with_json() { bash "$1" --json "${@:2}"; }
@@ -151,6 +152,7 @@ find_own_container() {
 # stop_for_good NAME: stops a container so that Docker does not start it again.
 stop_for_good() {
   { change_container update --restart=no "$1" && change_container stop "$1"; } || die "$failed" "failed to stop $1"
+  flush_host
 }
 
 # remove_service RELEASE GROUP SERVICE [OPTION...]
@@ -161,6 +163,7 @@ remove_service() {
   fi
   run_script "$release" "$script" --remove "$name" "${@:4}"
   rm -f -- "$releases"/{services/,former/,unverified-}"$name"
+  flush_host_files
 }
 
 # pull_for_services RELEASE [SERVICE [OPTION...]]...: fetches their images, and then repeats the dry run of each
@@ -247,7 +250,7 @@ launch() {
 # --- Images that the caller sends ---
 
 # load_sent_image RELEASE: loads the archive on the standard input.
-load_sent_image() { docker load --quiet; }
+load_sent_image() { receive_images fetch docker load --quiet; }
 
 # count_layers DIGEST...: prints the number of these layers, from the bottom up, that an image on this host starts with.
 count_layers() {

@@ -31,6 +31,7 @@ verify_services() {
     fi
     if ! wait_until "$seconds" has_no_new_failure "$name" check_deployed_service "$name"; then
       printf %s "$new_failures" >>"$releases/unverified-$name"
+      sync -- "$releases/unverified-$name" "$releases"
       die_of_new_failures "$name"
     fi
     rm -f -- "$releases/unverified-$name"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Fetching images. An image that herd.lock records is looked up by ID: locally, then in the registry by digest, then in
 # its bundle. An image that is not recorded yet is looked up by tag, locally and in its bundle.
-import common/logins common/messages common/waiting docker/bundles docker/images
+import common/logins common/messages common/waiting docker/bundles docker/images docker/receive
 
 declare -gA fetch_failure=() # why the `registry` and the `bundle` could not provide the last image
 
@@ -9,6 +9,7 @@ declare -gA fetch_failure=() # why the `registry` and the `bundle` could not pro
 # ID and DIGEST may be empty. Logs an error if it fails.
 fetch_image() {
   local reference=$1 id=$2 digest=$3 image_architecture=$4
+  settle_arrivals
   find_local_image "$reference" "$id" "$digest" ||
     pull_image "$reference" "$id" "$digest" ||
     load_image "$reference" "$id" "$image_architecture" ||
@@ -91,7 +92,7 @@ pull_image() {
   fi
 
   log "image: pull $name"
-  if ! error=$(with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
+  if ! error=$(receive_images fetch with_login "${name%%/*}" docker pull --quiet "$name" 2>&1 >/dev/null); then
     fetch_failure[registry]="$name: ${error##*$'\n'}"
     return 1
   elif ! find_local_image "$name"; then
@@ -130,7 +131,7 @@ load_image() {
 
   log "image: load $file"
   forget_image "$reference" # loading moves the tag
-  if ! output=$(docker load --input "$file" 2>&1); then
+  if ! output=$(receive_images fetch docker load --input "$file" 2>&1); then
     fetch_failure[bundle]="failed to load $file: ${output##*$'\n'}"
     return 1
   fi

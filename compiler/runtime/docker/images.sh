@@ -3,7 +3,7 @@
 #
 # herd.lock identifies an image by the digest of its configuration, which is its ID in Docker's classic image store. The
 # IDs of the containerd image store are digests of manifests, which depend on how the image was transferred.
-import common/paths docker/client
+import common/paths docker/arrivals docker/client
 
 declare -gA image_named=() # the engine's ID for each reference or ID that has been found
 
@@ -72,8 +72,12 @@ name_in_registry() {
 }
 
 # find_local_image REFERENCE [ID [DIGEST]]: returns the engine's ID in REPLY. Tags are mutable, so REFERENCE counts only
-# if herd.lock records no ID. DIGEST only helps to find the image, which must have that ID too.
-find_local_image() {
+# if herd.lock records no ID. DIGEST only helps to find the image, which must have that ID too. An image
+# that a power failure may have damaged counts as missing.
+find_local_image() { find_in_engine "$@" && ! may_be_damaged image "$REPLY"; }
+
+# find_in_engine REFERENCE [ID [DIGEST]]: does the same for any image.
+find_in_engine() {
   local reference=$1 id=${2-} digest=${3-}
   if image_id_of "${id:-$reference}"; then
     return 0

@@ -5,6 +5,7 @@
 # that container's successor. The deployment then either deletes these records, or restores all containers from them.
 # The record `replaced` keeps the IDs of those that were not restored, until the host is retired.
 import common/files common/lists common/paths common/project docker/containers host/inventory host/records host/removal
+import docker/flush
 
 # record_predecessor SERVICE ID: records an inspected container, unless an earlier run has done so.
 record_predecessor() {
@@ -27,6 +28,7 @@ end_adoptions() {
   if [[ $outcome != restore ]]; then
     write_record "$deployment/replaced" "$(print_predecessors)"
   fi
+  flush_host # the containers, before the records from which they could be restored
   rm -r -- "$records"
 }
 
@@ -98,6 +100,7 @@ prune_adopted() {
     name=${container[$id.name]}
     if is_listed "$name" "${@:-$name}" && can_be_pruned "$id"; then
       remove_container "$name" || return
+      flush_host
       echo "removed the adopted container $name" >&2
     fi
   done

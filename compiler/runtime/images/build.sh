@@ -2,7 +2,7 @@
 # images/build.sh, which builds the images of a cluster in dependency order.
 import common/messages common/pins common/project docker/client docker/fetch docker/images
 import images/builders images/built images/catalog images/checkout images/engine images/options images/progress
-import images/provide images/publish
+import images/provide images/publish docker/receive
 
 declare -gA is_image_needed=() # by name: the outdated images, their parents, and the builds to publish
 
@@ -16,6 +16,9 @@ build_main() {
   parse_build_options "$@"
 
   connect_to_engine
+  if [[ -z $is_dry_build ]]; then
+    settle_arrivals
+  fi
   read_builds
   locate_builds
   plan_builds
@@ -74,7 +77,7 @@ pull_bases() {
     print_line "$base: pull"
     report_build_step "$base" pull
     [[ -z $is_dry_build ]] || continue
-    with_login "${base%%/*}" docker_quiet pull "$base" ||
+    receive_images fetch with_login "${base%%/*}" docker_quiet pull "$base" ||
       die "$failed" "failed to pull $base (see Docker's error above)"
     report_build_done "$base" "$base"
   done

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Making the selected image available in the engine: an up-to-date build is reused or fetched, and otherwise the image
 # is built. Builds are looked up by ID only, because any user of the engine can move a tag.
-import common/messages docker/fetch docker/images
+import common/messages docker/fetch docker/images docker/receive
 import images/built images/catalog images/checkout images/engine images/options images/progress images/run_builder
 
 # The results of provide_image. In a dry run, the IDs may be empty.
@@ -78,7 +78,7 @@ provide_new_build() {
   log "build ($selected_reference)"
   report_build_step "$selected_name" build
   [[ -z $is_dry_build ]] || return 0
-  run_builder "$is_tag_foreign" || die "$failed" \
+  receive_images build run_builder "$is_tag_foreign" || die "$failed" \
     "failed to build image $selected_name (see the builder's error above); the images before it are available"
   provided_engine_id=$REPLY
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
-import common/messages common/outcomes common/paths common/pins common/project common/report
+import common/messages common/outcomes common/paths common/pins common/project common/report docker/flush
 import job/decision job/definition job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
@@ -141,6 +141,7 @@ deploy_job() {
   record_volumes rename
   if [[ $job_action != keep ]]; then
     install_job
+    flush_host
   fi
   if [[ $job_action == run ]]; then
     run_job

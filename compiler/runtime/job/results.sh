@@ -4,7 +4,7 @@
 # Each run gets a new container, which dockerd runs whatever happens to this script. The container stays until the next
 # run, so a later script can still record its result.
 import common/files common/waiting docker/containers host/inventory job/definition
-import service/containers service/description service/settings
+import service/containers service/description service/settings docker/flush
 
 # The results of inspect_run. `run_state` is one of these:
 #
@@ -105,6 +105,9 @@ focus_on_present_definition() {
 record_run() {
   local key=${last_run[key]} result=${last_run[result]} detail=${last_run[detail]} earlier=''
   if [[ $result == succeeded ]]; then
+    if [[ $job != scheduled ]]; then # nothing would make up for its lost results
+      flush_mounts "${last_run[id]}"
+    fi
     if [[ $job == once ]] && ! succeeded_at "$key"; then
       if [[ -e $job_directory/succeeded ]]; then
         earlier=$(<"$job_directory/succeeded")$'\n'

@@ -12,6 +12,7 @@ prepare_directories() {
       manual_step "$directory exists but is not a directory"
     elif begin_change "add: the directory $directory"; then
       mkdir -p -- "$directory"
+      sync -- "$directory" # the script's barrier leaves out the data disks
     fi
   done
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # machines/GROUP/prepare.sh, which prepares a host to run the containers of a cluster.
-import common/messages common/paths common/project common/report common/this_host
+import common/flush common/messages common/paths common/project common/report common/this_host
 import host/conflicts host/ownership host/takeover
 import prepare/boot prepare/clock prepare/daemon_json prepare/directories prepare/docker_package prepare/encryption
 import prepare/firewall prepare/hosts_file prepare/isolation prepare/kernel prepare/log_limits prepare/report_timer
@@ -81,6 +81,9 @@ prepare_main() {
     names) prepare_names ;;
     owner) prepare_owner "${service_names[@]}" ;;
   esac
+  if [[ ${#setup_changes[@]} != 0 && -z $is_dry_preparation ]]; then
+    flush_host_files "$system_root/boot"
+  fi
   report_preparation
 }
 

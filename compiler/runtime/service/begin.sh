@@ -3,6 +3,7 @@
 import common/messages common/this_host docker/client docker/containers host/ownership
 import service/adoptable service/blockers service/containers service/data_guards service/definition service/description
 import service/image service/inputs service/lock service/options service/settings service/stop service/volumes
+import service/damage
 
 # Finds this host and the deployment, and exits unless the deployment may run the service here.
 identify_service() {
@@ -36,6 +37,9 @@ lock_and_inspect() {
   local -a strangers
   lock_service
   find_inputs strict
+  if find_damaged_copy; then
+    die_of_damaged_copy "$REPLY"
+  fi
   read_service_containers
   # One call serves all later questions. Whatever fails here is asked for again when it is needed.
   running_strangers strangers

@@ -4,8 +4,8 @@
 # The originals cannot be mounted: the generated directory is replaced as a whole, and a bind-mounted file keeps its old
 # contents after a rename. New copies are first staged in SERVICE.next and validated. They are installed together with a
 # reload or a restart, and the previous ones stay in SERVICE.prev until the service is healthy.
-import common/messages common/paths docker/answers
-import service/definition service/image service/inputs service/isolation service/secrets service/settings
+import common/flush common/messages common/paths docker/answers
+import service/damage service/definition service/image service/inputs service/isolation service/secrets service/settings
 
 # Prints the kinds that the service uses. `secrets` exists even if empty, so adding the first one needs only a reload.
 used_kinds() {
@@ -51,6 +51,20 @@ stage_inputs() {
   stage_mount_points
   validate_inputs
   reserve_mounts
+  flush_staged_inputs
+}
+
+# Writes the staged files and their digests to the disk. They are installed as hard links, so a power failure cannot
+# leave an installed copy empty.
+flush_staged_inputs() {
+  local kind
+  local -a paths=()
+  for kind in $(used_kinds); do
+    paths+=("$state_root/$kind/$service.next")
+  done
+  record_staged_digests "$desired_inputs" || die "$failed" "cannot write to $state_root/state"
+  staged_digests_file
+  flush_trees "${paths[@]}" "$REPLY"
 }
 
 # is_private_input INDEX: tests whether only the container's user may read an input. A secret from a file of the host
@@ -161,6 +175,7 @@ install_inputs() {
     if [[ ! -d $copies.prev ]]; then
       rm -rf -- "$copies.aside"
       cp -a -- "$copies" "$copies.aside"
+      flush_trees "$copies.aside"
       mv -T -- "$copies.aside" "$copies.prev"
     fi
     sync_files "$copies.next" "$copies"
@@ -172,7 +187,8 @@ install_inputs() {
 commit_inputs() {
   local kind used
   has_inputs || [[ -e $state_root/state/$service ]] || return 0
-  record_inputs || log_error "cannot write to $state_root/state: the next run will treat these files as changed"
+  { record_inputs && staged_digests_file && rm -f -- "$REPLY"; } ||
+    log_error "cannot write to $state_root/state: the next run will treat these files as changed"
   remove_copies .prev
 
   used=$(used_kinds)
@@ -202,7 +218,7 @@ restore_inputs() {
 
 # --- Changing a mounted directory ---
 
-# sync_files FROM TO: copies each file below FROM to TO, and deletes all other files there. Existing directories are
+# sync_files FROM TO: links each file below FROM into TO, and deletes all other files there. Existing directories are
 # kept, because they may be mounted.
 sync_files() (
   local from=$1 to=$2 file copy
@@ -242,7 +258,7 @@ is_unit() {
 # sync_unit FROM TO: replaces a directory as a whole. sync_files deletes the previous one.
 sync_unit() {
   local from=$1 to=$2 temporary=${2%/*}/.${2##*/}
-  rm -rf -- "$temporary.herd-new" "$temporary.herd-old" && cp -a -- "$from" "$temporary.herd-new" || return 1
+  rm -rf -- "$temporary.herd-new" "$temporary.herd-old" && cp -al -- "$from" "$temporary.herd-new" || return 1
   if [[ -e $to ]]; then
     mv -T -- "$to" "$temporary.herd-old" || return 1
   fi
@@ -262,5 +278,6 @@ sync_file() {
     chown --reference="$from" -- "$to" && chmod --reference="$from" -- "$to" || return 1
     return 0
   done
-  cp -a -- "$from" "$temporary" && mv -T -- "$temporary" "$to"
+  [[ ! $from -ef $to ]] || return 0 # an interrupted run has linked it
+  ln -f -- "$from" "$temporary" && mv -T -- "$temporary" "$to"
 }

@@ -2,7 +2,7 @@
 # Creating and starting containers. Whatever is added to the script's `docker run` command is added here.
 import common/messages common/project docker/client docker/containers docker/exec_check host/inventory host/records
 import service/containers service/description service/image service/isolation service/names service/network
-import service/options service/secrets service/settings service/volumes
+import service/options service/secrets service/settings service/volumes docker/receive
 
 # create_container NAME FLAG...: creates a managed container with the service's image and arguments.
 create_container() {
@@ -17,6 +17,7 @@ create_container() {
     identity_flags added own
   fi
   prepare_network
+  flush_arrivals
 
   # The name is recorded first, so that the container has an owner even if this script is killed before it has the ID.
   record_containers "$name"

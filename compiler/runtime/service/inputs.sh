@@ -4,7 +4,7 @@
 # Containers mount copies of these files; see copies.sh. state/SERVICE has a salted digest of each file that the service
 # has loaded.
 import common/lists common/messages common/paths common/this_host host/volume_files
-import service/changes service/containers service/phase service/secrets service/settings
+import service/changes service/containers service/damage service/phase service/secrets service/settings
 
 # The kinds of inputs, each of which has its own directory of copies. `env-secrets` is not mounted.
 readonly all_kinds=(config secrets env-secrets)
@@ -18,7 +18,8 @@ input_is_delivered=()
 input_access=() # OWNER/MODE of a mounted secret that sets at least one of them
 
 # The contents for state/SERVICE: "salt SALT", and then "KIND NAME DIGEST" for each input. The line of one of the
-# `startup_secrets` ends with " startup", so that its removal is recognized too.
+# `startup_secrets` ends with " startup", so that its removal is recognized too. DIGEST is that of the contents, a
+# comma, and what decides the mode of the copy.
 desired_inputs=''
 
 needs_restart='' # a result of find_input_changes: whether a reload would leave the process with an old secret
@@ -127,10 +128,12 @@ die_without_input() {
 
 # Prints the contents for state/SERVICE. The salt prevents precomputed attacks on short secrets.
 describe_inputs() {
-  local word='' salt='' i digest
-  if [[ -r $state_root/state/$service ]]; then
-    read -r word salt <"$state_root/state/$service" || true
-  fi
+  local word='' salt='' i digest file
+  for file in "$state_root/state/$service"{,.staged}; do
+    if [[ -r $file && -z $salt ]]; then
+      read -r word salt <"$file" || true
+    fi
+  done
   if [[ $word != salt || ! $salt =~ ^[0-9a-f]{32}$ ]]; then
     salt=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
   fi
@@ -138,7 +141,8 @@ describe_inputs() {
   echo "salt $salt"
   for i in "${!input_sources[@]}"; do
     digest=$(print_salted_input "$i" "$salt" | sha256sum)
-    printf %s "${input_kinds[i]} ${input_names[i]} ${digest%% *}"
+    printf %s "${input_kinds[i]} ${input_names[i]} ${digest%% *},"
+    print_input_mode "$i"
     if is_startup_secret "$i"; then
       printf ' startup'
     fi
@@ -146,24 +150,47 @@ describe_inputs() {
   done
 }
 
-# print_salted_input INDEX SALT: prints what is hashed for an input. That includes what decides the mode of its copy.
+# print_salted_input INDEX SALT: prints what is hashed for an input.
 print_salted_input() {
-  local kind=${input_kinds[$1]} source=${input_sources[$1]} salt=$2
+  local source=${input_sources[$1]} salt=$2
   if ! is_present "$source"; then
     printf missing
     return 0
-  elif [[ $kind == secrets && -n ${input_is_delivered[$1]} ]]; then
-    printf delivered
-  elif [[ $kind == config && $source != */ && -x $source ]]; then
-    printf executable
   fi
 
-  printf %s "${input_access[$1]}$salt"
+  printf %s "$salt"
   if [[ $source == */ ]]; then
     (cd -- "$source" && find . -type f -print0 | sort -z | xargs -0r sha256sum)
   else
     cat -- "$source"
   fi
+}
+
+# print_input_mode INDEX: prints what decides the mode of an input's copy.
+print_input_mode() {
+  local kind=${input_kinds[$1]} source=${input_sources[$1]}
+  if [[ $kind == secrets && -n ${input_is_delivered[$1]} ]]; then
+    printf delivered
+  elif [[ $kind == config && $source != */ && -x $source ]]; then
+    printf executable
+  fi
+  printf %s "${input_access[$1]}"
+}
+
+# Returns in REPLY a source that is a damaged copy. Fails if there is none.
+find_damaged_copy() {
+  local i digest
+  local -a lines
+  [[ -n $desired_inputs ]] || return 1
+  mapfile -t -s 1 lines <<<"$desired_inputs" # without the salt
+  for i in "${!input_sources[@]}"; do
+    read -r _ _ digest _ <<<"${lines[i]}"
+    if is_damaged_copy "${input_sources[i]}" "$digest"; then
+      REPLY=${input_sources[i]}
+      return 0
+    fi
+  done
+  return 1
 }
 
 # Records that the service has loaded the desired inputs.
@@ -184,6 +211,10 @@ find_input_changes() {
   local kind name digest mark key count=${#changes[@]}
   needs_restart=''
   [[ -n $desired_inputs ]] || return 1
+  if find_damaged_copy; then
+    add_change "$REPLY is damaged"
+    return 0
+  fi
   if [[ -r $state_root/state/$service ]]; then
     while read -r kind name digest mark; do
       [[ $kind != salt ]] || continue

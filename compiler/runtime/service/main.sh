@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The command line of core/SERVICE.sh.
-import common/messages common/pins common/project common/this_host
+import common/messages common/pins common/project common/this_host docker/flush
 import service/begin service/definition service/exec service/gate service/image service/incoming
 import service/options service/print service/removal service/settings service/status service/stop service/surge
 import service/up
@@ -103,5 +103,8 @@ run_service_command() {
     stop) keep_stopped ;;
     break_lock) break_rolling_lock ;;
     leave) die "$could_not_run" "$host is still a host of $service; remove it from the source first" ;;
+  esac
+  case $mode in
+    end_surge | receive | stop | break_lock) flush_host ;;
   esac
 }

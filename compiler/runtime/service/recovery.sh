@@ -8,7 +8,7 @@
 #             new     old         Remove the new one, and restore the old one.
 #   new               old         If the new one is running and still desired, resume. Otherwise restore the old one.
 #                     old         A rollback was interrupted. Restore the old one.
-import common/messages docker/containers host/removal
+import common/messages docker/containers docker/flush host/removal
 import service/completion service/containers service/decision service/gate service/inputs service/limits
 import service/options service/phase service/rollback service/settings
 
@@ -37,6 +37,7 @@ recover() {
   if is_adoption_unfinished; then
     recover_adoption
   fi
+  flush_host
 
   find_service_containers
   if [[ -n $had_previous_copies ]]; then

@@ -3,7 +3,7 @@
 import common/messages common/paths common/project common/this_host docker/containers
 import host/inventory host/names host/networks host/ownership host/records host/removal
 import service/containers service/definition service/gate service/inputs service/lock service/network service/options
-import service/settings
+import service/settings common/flush docker/flush
 
 # Tests whether this host is one of `former_hosts`, and then sets `host`.
 is_former_host() {
@@ -77,6 +77,7 @@ remove_service_container() {
     drop_rules_of "$name" || die "$failed" "removed $name, but not its firewall rules"
   fi
   remove_unused_networks || die "$failed" "removed $name, but not its network"
+  flush_host
   print_line "$host $name: removed; data is kept${sources:+ in $sources}"
 }
 
@@ -92,6 +93,7 @@ release_claim() {
     rm -rf -- "$state_root/$kind/${name:?}"{,.next,.prev,.aside,.surge}
   done
   rm -rf -- "$state_root/data/$name"/{drained,held} # the container may have made them directories
-  rm -f -- "$state_root/state/$name"{,.updated} {"$names_root","$mounted_names_root"}/"$name"
+  rm -f -- "$state_root/state/$name"{,.staged,.updated} {"$names_root","$mounted_names_root"}/"$name"
   rm -f -- "$owners/$deployment"/{kept-stopped,services}/"$name"
+  flush_host_files
 }

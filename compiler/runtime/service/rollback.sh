@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Undoing a run that has failed or was interrupted by a signal. phase.sh tells what there is to undo.
-import common/messages common/this_host docker/client docker/containers host/adoptions host/removal
+import common/messages common/this_host docker/client docker/containers docker/flush host/adoptions host/removal
 import service/containers service/copies service/create service/gate service/health service/inputs service/limits
 import service/options service/phase service/reload service/settings
 
@@ -35,6 +35,7 @@ abort() {
   else
     leave_gate failed
   fi
+  (flush_host) # its failure must not change the status
   exit "$status"
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Making the service's container match the script. This is what the script does without options.
-import common/messages common/paths common/report common/waiting docker/containers
+import common/messages common/paths common/report common/waiting docker/containers docker/flush
 import host/adoptions host/removal host/timers
 import service/anonymous_volumes service/begin service/containers service/copies service/create service/data_guards
 import service/decision service/definition service/gate service/health service/image service/inputs service/limits
@@ -64,7 +64,8 @@ apply_action() {
 create_service_container() {
   local -a words=("${plain_flags[@]}")
   anonymous_mount_flags anonymous_volumes words
-  create_container "$1" "${words[@]}" "${@:2}"
+  create_container "$1" "${words[@]}" "${@:2}" || return
+  flush_host # while the previous container still runs, because this can take long
 }
 
 add() {
@@ -238,6 +239,7 @@ leave_on_trial() {
     commit_phase
   fi
   trap - EXIT
+  flush_host
   log "$reason"
   report_flag unfinished
   report_waiting "$reason"
@@ -252,6 +254,7 @@ wait_for_other_hosts() {
   else
     commit_phase
   fi
+  flush_host
 }
 
 # Gives up the ability to roll back.
@@ -271,7 +274,7 @@ commit_phase() {
 
 # commit_action ID: removes what only a rollback would have needed, and records the new state.
 commit_action() {
-  local id=$1
+  local id=$1 committed=$action:$phase
   if exists "$service.prev"; then
     trap '' INT TERM HUP
     remove_previous # before its files, because recovery.sh would restore it as long as it exists
@@ -293,8 +296,20 @@ commit_action() {
   record_volumes rename
   record_anonymous_volumes "$id"
   record_filled_volumes
+  if [[ $committed != keep:unchanged ]]; then
+    flush_action "$id"
+  fi
   report_process "$id"
   print_service_report "$action"
+}
+
+# flush_action ID: a service that has completed does not run again, so its results must be on the disk too.
+flush_action() {
+  local id=$1
+  if ! is_running "$id"; then
+    flush_mounts "$id"
+  fi
+  flush_host
 }
 
 remove_previous() {

@@ -384,6 +384,7 @@ create_directory() {
   mkdir -m "$3" -- "$temporary"
   chown -- "$2" "$temporary"
   mv -T -- "$temporary" "$path"
+  sync -- "${path%/*}/" # the barriers of a script leave out the data disks
 }
 
 # create_docker_volume NAME UID:GID DRIVER OPTIONS: if the image has a directory at the mount point, Docker later copies

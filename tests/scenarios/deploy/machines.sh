@@ -9,6 +9,7 @@ workstation_mirror=127.0.0.1:5000
 # save time, its disk already has the images from the standard library, unless it is `blank`.
 new_server() {
   local disk=$disks/$1 system=$disks/$1/root/upper
+  make_disk "$1" "$disk"
   mkdir -p "$WORK/$1" "$disk"/{data,containerd} "$system/etc/ssh"
   if [[ ${2-} == blank ]]; then mkdir "$disk/docker"; else cp -a "$images/docker" "$disk/"; fi
   tr -d - </proc/sys/kernel/random/uuid >"$system/etc/machine-id"
@@ -16,6 +17,7 @@ new_server() {
   echo "$1,$(address_of "$1") $(<"$system/etc/ssh/ssh_host_ed25519_key.pub")" >>"$home/.ssh/known_hosts"
   boot_server "$1"
   on "$1" runuser -u admin -- sh -c 'mkdir ~/.ssh && cat >~/.ssh/authorized_keys' <"$home/.ssh/id_ed25519.pub"
+  flush_disks "$1"
 }
 
 # boot_server HOST: powers on a server and waits for its SSH server.
