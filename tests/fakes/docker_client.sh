@@ -153,7 +153,7 @@ list_images() {
   for image in ${db[images]-}; do
     if [[ ${flag[--format]-} == '{{.ID}} {{.Tag}}' ]]; then
       echo "$image ${db[$image.tag]:-<none>}"
-    else
+    elif [[ ${flag[--filter]-} != label=* || -n ${db[$image.label.${flag[--filter]#label=}]-} ]]; then
       echo "$image"
     fi
   done
@@ -477,6 +477,7 @@ matches_filter() {
     label=*) label_of "$value" && [[ -n $REPLY ]] ;;
     network=*) [[ "${db[$id.networks]} " == *" $value "* ]] ;;
     publish=*) [[ "${db[$id.ports]} " == *" $value "* ]] ;;
+    ancestor=*) [[ ${db[$id.image]} == "$value" ]] ;;
     *) give_up ;;
   esac
 }

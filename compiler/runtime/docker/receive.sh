@@ -118,13 +118,11 @@ discard_arrivals() {
 
 # Repeats until nothing more can be removed, because the legacy builder's images must go before their parents.
 remove_damaged_images() {
-  local has_removed=yes listing id
+  local has_removed=yes id
   local -a ids
   while [[ -n $has_removed ]]; do
     has_removed=''
-    listing=$(docker image ls --all --no-trunc --format '{{.ID}} {{.Tag}}') ||
-      die_without_docker "cannot list the images"
-    select_damaged_images ids <<<"$listing"
+    list_damaged_images ids || die_without_docker "cannot list the images"
     for id in "${ids[@]}"; do
       if remove_damaged_image "$id"; then
         has_removed=yes
@@ -133,21 +131,19 @@ remove_damaged_images() {
   done
 }
 
-# select_damaged_images ARRAY_NAME: reads lines "ID TAG". Leaves out an image with a tag that herdc has not built,
-# because someone may have made it since the boot. herdc pulls by digest, which sets no tag.
-select_damaged_images() {
+# list_damaged_images ARRAY_NAME: leaves out an image that has a tag and was not built by herdc, because someone may have
+# made it since the boot. herdc pulls by digest, which sets no tag. Docker may be unable to inspect a damaged image.
+list_damaged_images() {
   local -n damaged_ids=$1
-  local id tag
+  local listing built id tag
+  listing=$(docker image ls --all --no-trunc --format '{{.ID}} {{.Tag}}') || return
+  built=$(docker image ls --all --no-trunc --quiet --filter label=org.herdc.built-for) || return
   damaged_ids=()
   while read -r id tag; do
-    if [[ -z $id ]] || ! may_be_damaged image "$id"; then
-      continue
-    elif [[ $tag == '<none>' ]]; then
-      damaged_ids+=("$id")
-    elif image_id_of "$id" && [[ -n ${image_details[$id.label.org.herdc.built-for]-} ]]; then
+    if [[ -n $id && ($tag == '<none>' || $built == *"$id"*) ]] && may_be_damaged image "$id"; then
       damaged_ids+=("$id")
     fi
-  done
+  done <<<"$listing"
 }
 
 # remove_damaged_image ID: fails if the image is gone already or in use, and exits on any other error. herdc creates a

@@ -79,7 +79,7 @@ for name in plain http shell; do
   : >"$calls"
   expect 0 ops100 "core/$name.sh"
   made=$(count '.*')
-  ((made <= 15)) || fail "the replacement of $name has made $made calls: $(cut -c -100 "$calls")"
+  ((made <= 16)) || fail "the replacement of $name has made $made calls: $(cut -c -100 "$calls")"
   assert_calls "the replacement" 1 '(container )?create'
   assert_equal "the page" v2 "$(on ops100 docker exec "$name" cat /www/index.html)"
   report "a replacement of $name makes $made calls"
