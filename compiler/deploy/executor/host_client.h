@@ -116,8 +116,8 @@ class HostClient {
   /// Counts how many of `layers`, from the bottom up, an image on the host starts with.
   LayersAnswer count_layers(const Words& layers) const;
   Answer load_image(ByteStream archive) const;
-  /// Enclose a build in the host's engine, without the lock. Its images are on the disk after end_build. If the
-  /// host reboots before that, it removes them.
+  /// Enclose a build in the host's engine, without the lock. Its images are on the disk after end_build. If
+  /// the host reboots before that, it removes them.
   Answer begin_build() const;
   Answer end_build() const;
   /// Selects the images that the host claims to have.

@@ -37,8 +37,9 @@ begin_arrival() {
   for directory in "${layers[@]}"; do
     text+=$'\n'"layer ${directory##*/}"
   done
-  { mkdir -p -- "$present_arrivals" && : >"$present_arrivals/$name" && write_durably "$arrivals/$name" 0644 "$text"; } ||
-    die "$could_not_run" "cannot write to $arrivals"
+  { mkdir -p -- "$present_arrivals" && : >"$present_arrivals/$name"; } ||
+    die "$could_not_run" "cannot write to $present_arrivals"
+  write_durably "$arrivals/$name" 0644 "$text" || die "$could_not_run" "cannot write to $arrivals"
 }
 
 # end_arrival NAME: writes the images to the disk, and then deletes the record. Exits if it cannot.
@@ -131,8 +132,8 @@ remove_damaged_images() {
   done
 }
 
-# list_damaged_images ARRAY_NAME: leaves out an image that has a tag and was not built by herdc, because someone may have
-# made it since the boot. herdc pulls by digest, which sets no tag. Docker may be unable to inspect a damaged image.
+# list_damaged_images ARRAY_NAME: leaves out an image that has a tag and was not built by herdc, because someone may
+# have made it since the boot. herdc pulls by digest, which sets no tag. Docker may fail to inspect a damaged image.
 list_damaged_images() {
   local -n damaged_ids=$1
   local listing built id tag

@@ -42,10 +42,12 @@ SCRIPT
 
 await_pause() { wait_for 120 "the call of Docker" test -e "$WORK/ops100/paused"; }
 
-# cut_deployment: cuts the power during the running deployment, and boots the host again. The names of Docker's new
-# files reach the disk first, as they do within five seconds. Their contents would take thirty.
+# Writes the names of Docker's new files to the disk, as Linux does within five seconds. Their contents take thirty.
+commit_journal() { dd if=/dev/zero of="$disks/ops100/commit" bs=1 count=1 conv=fsync status=none; }
+
+# Cuts the power during the running deployment, and boots the host again.
 cut_deployment() {
-  dd if=/dev/zero of="$disks/ops100/commit" bs=1 count=1 conv=fsync status=none
+  commit_journal
   power_off ops100
   wait "$deployment" || true
   power_on ops100

@@ -9,11 +9,13 @@ chmod +x "$home/bin/docker"
 rm -f "$WORK/ops100/paused"
 start_deployment --build-host ops100
 await_pause
-dd if=/dev/zero of="$disks/ops100/commit" bs=1 count=1 conv=fsync status=none
+unflushed=$(on ops100 docker image ls --quiet --no-trunc | sed -n 1p)
+commit_journal
 power_off ops100
 rm "$home/bin/docker" "$WORK/ops100/paused"
 wait "$deployment" || true
 power_on ops100
 deploy --build-host ops100
 assert_numbers
+refused --on ops100 "No such image" docker image inspect "$unflushed"
 assert_empty "the unfinished arrivals" on ops100 ls /var/lib/herd/arrivals

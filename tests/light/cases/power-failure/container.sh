@@ -1,4 +1,4 @@
-log "a container that was created but not flushed is replaced"
+log "a container that was created but not flushed does not block the next deployment"
 change cluster.herd '"v1"' '"v2"'
 pause_after_docker create
 start_deployment

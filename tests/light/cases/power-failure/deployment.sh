@@ -7,7 +7,7 @@ deploy
 before=$(instances web | cut -d ' ' -f 3)
 power_off ops100
 power_on ops100
-assert_equal "the copies" "second new value" "$(on ops100 cat /var/lib/herd/secrets/web/{token,added} | xargs)"
+assert_equal "the copies" "second new value" "$(on ops100 paste -d " " /var/lib/herd/secrets/web/{token,added})"
 assert_numbers
 expect 0 ops100 "${boot_script[@]}"
 assert_output "web: keep"
