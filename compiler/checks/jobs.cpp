@@ -71,6 +71,20 @@ void validate_restores(const model::Model& model, model::JobView job, Diagnostic
   }
 }
 
+void validate_guards(const model::Model& model, model::JobView job, DiagnosticSink& sink) {
+  if (!job->valid) return;
+  const bool runs_in_deployment = !job.schedule() && !model::scheduler_of(*job).valid();
+  for (const auto volume : job.guards()) {
+    bool is_mounted = false;
+    for (const auto& [target, mount] : job.mounts()) is_mounted |= *mount.volume() == *volume;
+    if (runs_in_deployment && is_mounted) continue;
+    sink.report(catalog::out_of_range, volume.span(), "guards",
+                "a volume that a job on a host mounts, if that has no schedule",
+                "`" + model[*volume].path + "`");
+    return;
+  }
+}
+
 /// Reports `entry` of an `after` or `before` if `earlier` is a job that no deployment runs.
 void validate_waiting(const model::Model& model, model::DeclId later, model::DeclId earlier, Span entry,
                       DiagnosticSink& sink) {
@@ -131,6 +145,7 @@ std::vector<model::DeclId> validate_jobs(const model::Model& model, DiagnosticSi
     validate_job_host(model, job, sink);
     report_scheduler_fields(job, sink);
     validate_restores(model, job, sink);
+    validate_guards(model, job, sink);
     validate_job_times(job, sink);
     if (sink.errors() != errors) invalid.push_back(id);
   }
@@ -138,6 +153,7 @@ std::vector<model::DeclId> validate_jobs(const model::Model& model, DiagnosticSi
     const auto errors = sink.errors();
     validate_scheduler(model, job, sink);
     validate_restores(model, job, sink);
+    validate_guards(model, job, sink);
     validate_job_times(job, sink);
     if (sink.errors() != errors) invalid.push_back(model.id_of(*job));
   }

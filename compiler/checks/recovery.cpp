@@ -79,7 +79,7 @@ class BackupCoverage {
   }
 
   void add_job(model::DeclId id, model::JobView job) {
-    if (job.backs_up().empty() && job.restores().empty()) return add_writer(id, job);
+    if (job.backs_up().empty() && job.restores().empty() && job.guards().empty()) return add_writer(id, job);
     for (const auto& [path, mount] : job.mounts()) of_backups_.insert(*mount.volume());
     for (const auto volume : job.restores()) {
       restored_.insert(*volume);

@@ -14,6 +14,6 @@ for name in restic ssh flock; do
   printf '%s\n' '#!/bin/sh' "exec /tools/lib/$loader --library-path /tools/lib /tools/libexec/$name \"\$@\"" |
     install /dev/stdin "/tools/bin/$name"
 done
-install /usr/local/lib/backup/{repository.sh,dump/*} /tools/dump/
+install /usr/local/lib/backup/{repository.sh,generations.sh,dump/*} /tools/dump/
 install /etc/ssl/certs/ca-certificates.crt /tools/
 sync --file-system /tools

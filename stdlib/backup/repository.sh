@@ -30,6 +30,9 @@ esac
 
 restic() { command restic "${options[@]}" "$@"; }
 
+# shellcheck source=/dev/null # generations.sh
+source "${BASH_SOURCE[0]%/*}/generations.sh"
+
 readonly containers=/runs/containers
 readonly locations=/runs/locations # those in which these jobs have used a repository
 readonly has_backed_up=/runs/has-backed-up
@@ -59,9 +62,9 @@ remove_stale_locks() {
 }
 
 has_backup() {
-  local snapshots
-  snapshots=$(restic snapshots --json) || exit
-  [[ $snapshots != '[]' ]]
+  local id
+  id=$(find_latest_backup) || exit
+  [[ -n $id ]]
 }
 
 open_repository() {
@@ -77,21 +80,22 @@ open_repository() {
 
 # Makes a snapshot, and deletes the expired ones.
 save() { # ARGUMENT...
-  restic backup --host="$BACKUP_NAME" "$@"
+  restic backup --host="$BACKUP_NAME" --tag="$(generation_tag)" "$@"
+  require_current_generation # it may have been raised meanwhile
   touch "$has_backed_up"
   restic forget --keep-within="${BACKUP_KEEP_DAYS}d" --prune
 }
 
 # Prints the time of the latest backup, as `herdc deploy --restore` expects it.
 print_backup_time() {
-  local time
-  has_backup || die "$BACKUP_NAME has no backup"
-  time=$(TZ=UTC restic snapshots --compact latest | grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
+  local id time
+  id=$(resolve_backup latest)
+  time=$(TZ=UTC restic snapshots --compact "$id" | grep -oE '[0-9]{4}-[0-9-]{5} [0-9:]{8}' | sort | tail -n 1)
   echo "backup-time $(date -u -d "$time" +%s)"
 }
 
-# run_job backup|first|test|restore|recover [ARGUMENT...] [--start-over|--print-time]: calls the function `back_up`,
-# `test_latest`, `restore` or `recover` of the entry point.
+# run_job backup|first|test|restore|recover|guard [ARGUMENT...] [--start-over|--print-time]: calls the function
+# `back_up`, `test_latest`, `restore`, `recover` or `guard` of the entry point.
 run_job() {
   local action=${1-}
   shift || true
@@ -104,11 +108,13 @@ run_job() {
   case $action in
     backup)
       open_repository
+      require_current_generation
       back_up "$@"
       ;;
     first)
       open_repository
       if ! has_backup; then
+        require_current_generation
         back_up "$@"
       fi
       ;;
@@ -129,6 +135,7 @@ run_job() {
         "$action" "$@"
       fi
       ;;
-    *) die "expected backup, first, test or restore" ;;
+    guard) guard "$@" ;;
+    *) die "expected backup, first, test, restore or guard" ;;
   esac
 }

@@ -9,6 +9,9 @@
 #   restic-job restore [ID]       Restore a backup into /data, which must be empty
 #   restic-job restore --print-time
 #                                 Print the time of the latest backup
+#   restic-job guard [--claim|--init]
+#                                 Fail if /data is empty, but has a backup. --init accepts that, and --claim makes this
+#                                 copy the current one. BACKUP_VOLUMES has the names of the volumes in /data.
 # shellcheck disable=SC2154 # variables are shared with repository.sh
 set -euo pipefail
 # shellcheck source=/dev/null # repository.sh
@@ -25,9 +28,10 @@ is_empty() { # DIRECTORY
 
 # An earlier version has backed up the marker too.
 latest_backup_has_files() {
-  local count
-  has_backup || return 1
-  count=$(restic ls --json latest |
+  local id count
+  id=$(find_latest_backup) || exit
+  [[ -n $id ]] || return 1
+  count=$(restic ls --json "$id" |
     awk '/"type":"(file|symlink)"/ && !/"path":"\/data\/\.herd-volume/ { ++count } END { print count + 0 }') || exit
   ((count > 0))
 }
@@ -46,16 +50,20 @@ back_up() { # FLAG...
 restore_to() { restic restore "$1" --target="$2/" --exclude="/data/$marker" --verify; } # ID TARGET
 
 test_latest() {
+  local id
+  id=$(resolve_backup latest)
   trap 'rm -rf /scratch/data' EXIT
-  restore_to latest /scratch
+  restore_to "$id" /scratch
 }
 
 require_empty_volume() { is_empty /data || die "the volume is not empty; stop its service, and move its files away"; }
 
 # The files get their places only when all are there, because a service may start as soon as its volume has any.
 restore() { # [ID]
-  local id=${1:-latest}
+  local id
   require_empty_volume
+  id=$(resolve_backup "${1:-latest}")
+  raise_generation "$id"
   trap 'rm -rf "$staging"' EXIT
   rm -rf "$staging"
   restore_to "$id" "$staging"
@@ -69,6 +77,48 @@ restore() { # [ID]
   fi
   find "$staging/data" -mindepth 1 -maxdepth 1 -exec mv --target-directory=/data {} +
   sync --file-system /data
+}
+
+# --- The guard ---
+
+# Has the latest backup at the time of --init. A later run accepts the empty volume until there is another backup.
+readonly given_up_backup=/runs/given-up
+
+# The guard of a dump has each volume in a subdirectory.
+has_data() { [[ -n $(find /data \( -name lost+found -o -name "$marker" \) -prune -o ! -type d -print -quit) ]]; }
+
+start_empty() {
+  starts_over=yes # the backups may have been lost too
+  open_repository
+  raise_generation
+  find_latest_backup >"$given_up_backup"
+  sync "$given_up_backup"
+}
+
+require_no_backup() {
+  local id
+  open_repository
+  id=$(find_latest_backup)
+  if [[ $id != "$(cat "$given_up_backup" 2>/dev/null)" ]] && latest_backup_has_files; then
+    die "volume $BACKUP_VOLUMES is empty, but $BACKUP_NAME has backups. Restore the latest one with" \
+      "\`herdc deploy --restore $BACKUP_VOLUMES\`, or start empty with \`herdc deploy --init-volume $BACKUP_VOLUMES\`"
+  fi
+  join_generations
+}
+
+# The update of a service that has its data does not depend on the destination.
+guard() { # [--claim|--init]
+  if [[ ${1-} == --claim ]]; then
+    open_repository
+    raise_generation
+  elif ! has_data && [[ ${1-} == --init ]]; then
+    start_empty
+  elif ! has_data; then
+    require_no_backup
+  elif [[ ! -e $own_generation_file ]]; then
+    open_repository
+    join_generations
+  fi
 }
 
 run_job "$@"

@@ -26,6 +26,7 @@ pg_upgrade --old-bindir="/usr/lib/postgresql/$old_version/bin" --old-datadir="$d
     die "the upgrade has failed, and the old data is unchanged"
   }
 cp "$data/postgresql.auto.conf" "$new_data/"
+read_generation "$data" >"$new_data/$generation_file"
 
 # The libraries of the new release may sort strings differently, and pg_upgrade copies no statistics.
 recover

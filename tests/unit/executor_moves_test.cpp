@@ -200,6 +200,48 @@ TEST_CASE("a restore replaces only what is lost") {
   }
 }
 
+TEST_CASE("the switch runs the guard of a volume, however early that is in the start order") {
+  MovingShop shop;
+  shop.cluster.services.insert(shop.cluster.services.begin(),
+                               {.name = "guard", .job = model::JobMode::once, .guards = {"rows"}});
+  shop.declare("guard", "h2");
+  shop.scope.moved_volumes = {"rows"};
+  CHECK(shop.steps() == "copy db@h2; switch over db@h2; add db@h2; add fill@h2; remove db@h1");
+}
+
+TEST_CASE("the plan names the migrations that a loss of data makes pending") {
+  MovingShop shop;
+  shop.lose("h1");
+  shop.service("migrate").hosts = {"h3"};
+  shop.service("migrate").after = {"db"};
+  shop.report("h3", "migrate", Action::keep).last_success = "2027-01-01 00:00:00 UTC (5 min ago)";
+  const auto notes = [&] { return join(shop.plan(shop.record).notes, "\n"); };
+
+  SECTION("a restore") {
+    shop.scope.restored_volumes = {"rows"};
+    CHECK(shop.steps() == "restore db@h2; switch over db@h2; add db@h2; run migrate@h3; add fill@h2");
+    SECTION("--only leaves it for later") {
+      shop.scope.only = {"db", "fill"};
+      shop.report_container("h3", "migrate");
+      CHECK_THAT(notes(), ContainsSubstring("a later deployment runs job migrate again"));
+    }
+    SECTION("its host is not selected") {
+      shop.lose("h3");
+      CHECK_THAT(notes(), ContainsSubstring("run `herdc run migrate`"));
+    }
+    SECTION("it belongs to other data") {
+      shop.service("migrate").after = {};
+      CHECK_THAT(shop.steps(), !ContainsSubstring("migrate"));
+    }
+  }
+  SECTION("an empty volume") {
+    shop.scope.overrides.changeable_volumes = {"rows"};
+    CHECK_THAT(shop.steps(), !ContainsSubstring("migrate"));
+    shop.scope.overrides.empty_volumes = {{"h2", "rows"}};
+    CHECK_THAT(shop.steps(), ContainsSubstring("add db@h2; run migrate@h3"));
+  }
+}
+
 TEST_CASE("a declared move never leads to an empty volume") {
   constexpr auto move = model::Relocation::Action::move;
   MovingShop shop;

@@ -220,6 +220,7 @@ class DeploymentBuilder {
     const auto job = model::job_of(model_, view);
     if (job) service.job = model::mode_of(job);
     for (const auto volume : job.restores()) service.restores.insert(model_[*volume].name);
+    for (const auto volume : job.guards()) service.guards.insert(model_[*volume].name);
     if (job && !job.schedule()) {
       for (const auto& edge : model_.edges) {
         if (edge.to == id && edge.kind == model::EdgeKind::starts) {

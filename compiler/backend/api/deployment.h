@@ -118,6 +118,7 @@ struct Deployment {
     std::vector<Port> ports = {};  ///< those that all of these hosts may connect to
     std::map<std::string, std::vector<Mount>> mounts = {};  ///< by host
     Names restores = {};                                    ///< the volumes that this job fills from a backup
+    Names guards = {};                                      ///< those whose writers wait for this job
     std::vector<std::string> subjects = {};                 ///< see `model::subjects_of`
     std::string image = {};  ///< the name of the image of its own container, if herdc builds that
 

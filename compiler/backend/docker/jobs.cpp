@@ -94,7 +94,7 @@ std::vector<std::string> on_calendar(const CronSchedule& schedule, const std::st
   return {event(weekdays, days)};
 }
 
-artifact::Lines job_settings(model::JobView job, const image::Contexts& images) {
+artifact::Lines job_settings(const model::Model& model, model::JobView job, const image::Contexts& images) {
   const auto quoted = [](const std::string& text) { return artifact::ShellWord::literal(text).text(); };
   const auto mode = model::mode_of(job);
   artifact::Lines lines(job->span);
@@ -110,6 +110,10 @@ artifact::Lines job_settings(model::JobView job, const image::Contexts& images) 
       events.push_back(quoted(event));
     }
     lines.add("calendar=(" + join(events, " ") + ")", {job.schedule().span(), job.time_zone().span()});
+  }
+  for (const auto volume : job.guards()) {
+    lines.add(fmt::format("guarded_volumes+=({})", quoted(model[*volume].name)),
+              {volume.span(), model[*volume].span});
   }
   if (const auto timeout = job.timeout()) {
     lines.add(fmt::format("timeout_seconds={}", timeout->milliseconds / 1000), timeout.span());

@@ -175,6 +175,8 @@ class HostClient {
   Answer seal_volumes(const DataMove& move) const;
   /// Fails if a volume is empty, although its restore job has succeeded.
   Answer require_restored(const std::string& storage) const;
+  /// Makes a job without a schedule pending if it has succeeded at or after a time, in seconds since 1970.
+  Answer forget_runs(const Service& job, std::int64_t since) const;
   Answer leave_volumes(const DataMove& move) const;
   Answer thaw_volumes(const DataMove& move) const;
   /// Starts a container that no client can reach. It runs until `end_surge` stops it or `discard_test` kills

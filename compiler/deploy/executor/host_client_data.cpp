@@ -111,6 +111,10 @@ Answer HostClient::seal_volumes(const DataMove& move) const {
   return call(Duration::change, {std::move(words)});
 }
 
+Answer HostClient::forget_runs(const Service& job, std::int64_t since) const {
+  return call(Duration::change, {{"forget_runs", job.name, std::to_string(since)}});
+}
+
 Answer HostClient::leave_volumes(const DataMove& move) const {
   Words words = {"leave_volumes", move.to};
   for (const auto& volume : move.volumes) {

@@ -39,7 +39,7 @@ const Service* writer_of(const Deployment& cluster, const std::string& volume, c
   for (const auto& service : cluster.services) {
     if (!service.volumes.contains(volume) || (!host.empty() && !service.runs_on(host))) continue;
     if (!service.job) return &service;
-    if (job == nullptr) job = &service;
+    if (job == nullptr && service.guards.empty()) job = &service;
   }
   return job;
 }
@@ -109,7 +109,8 @@ class MoveFinder {
     if (!mount.is_writable || (state != nullptr && state->state != "restored" && !is_committed)) return;
     if (was_restored_without(draft_, host, mount.resource)) return;
     const auto* service = cluster_.find_service(mount.service);
-    if (service == nullptr) service = writer_of(cluster_, mount.resource);  // it may have been renamed
+    // It may have been renamed. A guard has no step before which the switch could happen.
+    if (service == nullptr || !service->guards.empty()) service = writer_of(cluster_, mount.resource);
     if (service == nullptr || service->hosts.empty()) return;
 
     const auto to = service->runs_on(host) ? host : new_host_of(*service);
@@ -538,6 +539,9 @@ std::vector<std::string> describe(const DataMove& move) {
       lines.push_back(fmt::format("{}: the latest backup -> {}", volume.name, place));
     }
   }
+  for (const auto* job : move.services) {
+    if (!job->guards.empty()) lines.push_back(fmt::format("job {} runs before the start", job->name));
+  }
   if (move.is_restore()) {
     lines.emplace_back("what was written after the backup is lost; its time is shown first");
   }
@@ -570,7 +574,9 @@ void plan_moves(Draft& draft) {
       const auto step = std::ranges::find_if(draft.steps, [&](const Step& one) {
         return starts_user(one, move) && one.name() == service->name;
       });
-      if (step != draft.steps.end()) {
+      if (!service->guards.empty()) {
+        if (step != draft.steps.end()) draft.steps.erase(step);  // the switch runs it
+      } else if (step != draft.steps.end()) {
         step->as<UpdateService>()->stops = false;
       } else if (!service->job || service == move.volumes.front().service) {
         draft.steps.push_back({UpdateService{service}, move.to, "start"});

@@ -10,6 +10,7 @@
 #include "compiler/deploy/planner/eviction.h"
 #include "compiler/deploy/planner/handovers.h"
 #include "compiler/deploy/planner/intent.h"
+#include "compiler/deploy/planner/migrations.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
@@ -579,6 +580,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
   }
   plan_encryption(draft);
   note_evictions(draft);
+  plan_migrations(draft);
   plan_moves(draft);
   plan_old_copies(draft);
   plan_launchers(draft);
@@ -603,6 +605,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
 std::vector<const Deployment::Service*> excluded_jobs(const Scope& scope) {
   std::vector<const Deployment::Service*> jobs;
   for (const auto& job : scope.cluster.services) {
+    if (!job.guards.empty()) continue;  // its volumes are on its own host
     if (!job.before.empty() && scope.includes(job.name) && !scope.hosts.contains(job.hosts.front())) {
       jobs.push_back(&job);
     }

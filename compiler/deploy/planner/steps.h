@@ -57,6 +57,12 @@ enum class HealthWait {
   resumed,  ///< like `full`, for a container that is on trial
 };
 
+/// A job without a schedule that has to run again if the data loses its effects; see migrations.h.
+struct Migration {
+  const Deployment::Service* job;
+  std::string last_success;  ///< as its host reports it; empty if there is none
+};
+
 /// Runs the script of a service, a proxy or a job, and waits until it is healthy.
 struct UpdateService {
   const Deployment::Service* service;
@@ -72,6 +78,8 @@ struct UpdateService {
   std::string last_success = {};       ///< of a job, on its previous host
   bool adopts = false;                 ///< it replaces one of several containers of a Compose project
   HealthWait wait = HealthWait::full;  ///< set by the executor
+
+  std::vector<Migration> migrations = {};  ///< those that become pending, because it starts without its data
 };
 
 /// Waits until the deployed version of a service is healthy.
@@ -114,8 +122,9 @@ struct DataMove {
   std::vector<Volume> volumes = {};
   std::vector<std::string> stopped = {};                  ///< those that use them on `from`, in start order
   std::vector<const Deployment::Service*> services = {};  ///< those that use them on `to`, in start order
-  Names lost_hosts = {};      ///< those that do not know yet that their copies are outdated
-  bool is_committed = false;  ///< an interrupted deployment has already marked the old copy
+  Names lost_hosts = {};                   ///< those that do not know yet that their copies are outdated
+  bool is_committed = false;               ///< an interrupted deployment has already marked the old copy
+  std::vector<Migration> migrations = {};  ///< those that a restore may make pending
 
   bool is_restore() const;
   bool has_old_copy() const;

@@ -84,7 +84,24 @@ class EdgeBuilder {
     if (auto& use = model_.edges[entry->second].name_use; !use.known()) use = edge.name_use;
   }
 
-  /// Adds the edges to jobs that the `before` and `after` of a declaration create.
+  /// Returns the services and jobs that write to a volume, except the jobs that guard or restore volumes.
+  std::vector<DeclId> guarded_writers(DeclId volume) const {
+    const auto writes = [&](auto view) {
+      for (const auto& [target, mount] : view.mounts()) {
+        if (mount.volume() && *mount.volume() == volume && !mount.read_only().is_true()) return true;
+      }
+      return false;
+    };
+    std::vector<DeclId> writers;
+    for (DeclId id{0}; id.index < model_.declarations.size(); ++id.index) {
+      const auto job = model::as<model::JobView>(model_[id]);
+      if (!job.guards().empty() || !job.restores().empty()) continue;
+      if (writes(job) || writes(model::as<model::ServiceView>(model_[id]))) writers.push_back(id);
+    }
+    return writers;
+  }
+
+  /// Adds the edges to jobs that the `before`, `guards` and `after` of a declaration create.
   void add_waits_for_jobs(DeclId id) {
     const auto add_wait = [&](DeclId later, DeclId job, Span span) {
       if (model::scheduler_of(model_[later]) != model::scheduler_of(model_[job])) return;  // an error
@@ -93,6 +110,9 @@ class EdgeBuilder {
     };
     const auto job = model::as<model::JobView>(model_[id]);
     for (const auto entry : job.before()) add_wait(*entry, id, entry.span());
+    for (const auto volume : job.guards()) {
+      for (const auto writer : guarded_writers(*volume)) add_wait(writer, id, volume.span());
+    }
     for (const auto entry : job ? job.after() : model::as<model::ServiceView>(model_[id]).after()) {
       if (model_[*entry].kind == BlockType::job) add_wait(id, *entry, entry.span());
     }

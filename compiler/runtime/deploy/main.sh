@@ -4,7 +4,7 @@ import common/messages host/adoptions
 import deploy/builds deploy/drain deploy/drain_files deploy/history deploy/identify deploy/lock deploy/maintenance
 import deploy/moving_routes deploy/outcomes deploy/probe deploy/proxy deploy/reboot deploy/reinstall deploy/releases
 import deploy/alerts deploy/connections deploy/encryption deploy/moves deploy/scripts deploy/session deploy/transfer
-import deploy/revision deploy/usage deploy/verification
+import deploy/migrations deploy/revision deploy/usage deploy/verification
 
 # "PRECONDITION FUNCTION" for each operation. The preconditions are:
 #
@@ -91,6 +91,7 @@ declare -gA operations=(
   ['open_volumes']='exclusive open_volumes'
   ['forget_lost_host']='exclusive forget_lost_host'
   ['delete_copy']='exclusive delete_copy'
+  ['forget_runs']='exclusive forget_runs'
 
   ['mark']='exclusive mark_host'
   ['exclude']='exclusive exclude_hosts'

@@ -6,9 +6,10 @@
 #   3. on the new host   seal_volumes                The new copy is `complete`.
 #   4. on the old host   leave_volumes               The old copy is `old`.
 #   5. on the new host   core/SERVICE.sh --test      No client can reach that container.
-#   6. on the new host   open_volumes                The new copy is an ordinary volume.
+#   6. on the new host   core/JOB.sh --claim         The backups belong to the new copy; see job/guard.sh.
+#   7. on the new host   open_volumes                The new copy is an ordinary volume.
 #
-# Before step 4, the old copy is the valid one, and after it the new one. Until step 6 begins, thaw_volumes goes back.
+# Before step 4, the old copy is the valid one, and after it the new one. Until step 7 begins, thaw_volumes goes back.
 import common/messages common/paths common/project common/report docker/client docker/containers docker/volumes
 import host/data host/inventory host/ownership host/records host/storage host/volume_states deploy/scripts
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Deciding whether a job must be updated or run, and how healthy it is. Nothing here changes anything.
-import docker/containers docker/images host/inventory job/definition job/results job/timer
+import docker/containers docker/images host/inventory job/definition job/guard job/results job/timer
 import service/changes service/containers service/data_guards service/definition service/inputs service/isolation
 import service/options service/settings service/volumes
 
@@ -83,7 +83,10 @@ find_job_changes() {
 # A job without a schedule runs until its definition has succeeded once.
 decide_to_run() {
   focus_on_present_definition
-  if succeeded_at "$job_key"; then
+  if is_guard && { [[ $job_action != keep ]] || find_guard_argument; }; then
+    job_action=run
+    return 0
+  elif succeeded_at "$job_key"; then
     if [[ $job_action != keep ]]; then
       add_change "this definition has already succeeded, so the job does not run again"
     fi
@@ -93,6 +96,8 @@ decide_to_run() {
   job_action=run
   if [[ ($run_state == running || $run_state == ended) && $run_key == "$job_key" ]]; then
     add_change "an earlier deployment started this run; it is repeated only if it failed"
+  elif [[ ${last_run[result]} == succeeded ]]; then
+    add_change "the data is older than the last run, which ended ${last_run[detail]}"
   elif [[ ${last_run[key]} == "$job_key" ]]; then
     add_change "the last run failed ${last_run[detail]}"
   fi

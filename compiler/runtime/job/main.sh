@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The command line of core/JOB.sh.
 import common/messages common/outcomes common/paths common/pins common/project common/report
-import job/decision job/definition job/outcomes job/results job/run job/timer
+import job/decision job/definition job/guard job/outcomes job/results job/run job/timer
 import service/begin service/changes service/copies service/data_guards service/definition service/exec service/image
 import service/incoming service/inputs service/isolation service/network service/options service/print service/reports
 import service/settings service/status service/volumes
@@ -125,7 +125,7 @@ begin_job_changes() {
 
 deploy_job() {
   if [[ -n ${HERD_BOOT-} ]]; then
-    if [[ $job == once ]] && ! succeeded_at "$job_key"; then
+    if [[ $job == once ]] && ! is_guard && ! succeeded_at "$job_key"; then
       die "$failed" "job $service has not succeeded, and jobs do not run at boot"
     fi
     print_service_report ''
@@ -139,10 +139,16 @@ deploy_job() {
   decide_job
   log_action "$job_action"
   record_volumes rename
+  if is_guard && [[ $job_action == run ]]; then
+    write_job_file succeeded '' # otherwise, an earlier success would excuse a failure of this run
+  fi
   if [[ $job_action != keep ]]; then
     install_job
   fi
   if [[ $job_action == run ]]; then
+    if find_guard_argument; then
+      load_desired_state "$REPLY" # which keeps `job_key`
+    fi
     run_job
     conclude_run on_failure
   fi

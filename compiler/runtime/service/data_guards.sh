@@ -37,7 +37,7 @@ require_valid_copies() {
   case ${options[mode]}:${options[moving]}:${job:+job} in
     plan:yes:*) return 0 ;;
     test:*) accepted+=(complete) ;;
-    *:yes:job) accepted+=(incoming frozen) ;;
+    *:yes:job) accepted+=(incoming complete frozen) ;;
   esac
 
   read_volume_states

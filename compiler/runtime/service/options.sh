@@ -15,6 +15,7 @@
 #   --receive=PATH       Create the volume at PATH in the container, and keep the service from starting on it.
 #   --test               Start the service as SERVICE.surge, where no client can reach it.
 #   --moving             Let a dry run assume that the data will be in place, and a job fill incomplete volumes.
+#   --claim              Run a job with `guards` for data that has moved here; see job/guard.sh.
 #   --restoring=STORAGE  Accept that this directory or Docker volume has lost its data, and let --receive empty it.
 #   --abandon=STORAGE    Accept that the new container lacks the data in this directory or Docker volume.
 #   --last-success=TIME  Record that a job has succeeded on its previous host, unless it has done so here.
@@ -32,6 +33,7 @@ declare -gA options=(
   [receive]='' # the path in the container
   [last_success]=''
   [moving]=''
+  [claim]=''
   [skip_test]=''
   [start]=''
   [kill]=''
@@ -111,6 +113,7 @@ parse_option() {
       ;;
     --skip-test) options[skip_test]=yes ;;
     --moving) options[moving]=yes ;;
+    --claim) options[claim]=yes ;;
     --abandon=?*) left_storage+=("$value") ;;
     --restoring=?*) restored_storage+=("$value") ;;
     --last-success=*) options[last_success]=$value ;;

@@ -10,6 +10,8 @@ settle_seconds=3 # the uptime after which a container without a health check cou
 networks=()      # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
 init_env=()      # the variables that the image reads only when it initializes its data
 
+guarded_volumes=() # the names of the volumes whose writers wait for this job; see job/guard.sh
+
 # "VARIABLE LOCATION" for each such variable of data outside the volumes. The variable LOCATION locates that data.
 external_init_env=()
 

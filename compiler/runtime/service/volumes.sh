@@ -4,7 +4,7 @@
 import common/lists common/messages common/project docker/client docker/containers docker/images docker/volumes
 import host/data host/markers host/ownership host/records host/volume_files
 import service/adoptable service/containers service/definition service/disk_guards service/image service/markers
-import service/options service/settings
+import service/options service/settings service/unowned_volumes
 
 # The host path or the name of the Docker volume for each one, and its fields as ${volume[INDEX.FIELD]}:
 #
@@ -336,6 +336,9 @@ create_volumes() {
       named) remember_volume "${volume_storage[i]}" ;;
       directory) write_markers "${volume_storage[i]}" "$(first_writer "$i")" "${volume[$i.giver]}" ;;
     esac
+    if belongs_to_image_user "$i"; then
+      own_noted_volume "${volume_storage[i]}"
+    fi
   done
   data_paths paths
   for path in "${paths[@]}"; do
@@ -366,6 +369,8 @@ create_volume() {
   local i=$1 storage=${volume_storage[$1]} owner=${volume[$1.owner]}
   if belongs_to_image_user "$i"; then
     owner=$(container_uid):0 || exit "$could_not_run"
+  elif [[ ${volume[$i.mode]} == 0755 && ${#guarded_volumes[@]} != 0 && -z ${volume[$i.options]} ]]; then
+    note_unowned_volume "$storage"
   fi
   if [[ ${volume[$i.type]} == named ]]; then
     create_docker_volume "$storage" "$owner" "${volume[$i.driver]}" "${volume[$i.options]}"

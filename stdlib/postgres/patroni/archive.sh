@@ -21,12 +21,12 @@ is_of_earlier_timeline() {
 }
 
 push_as_primary() {
-  pgbackrest archive-push "$path" || { (($? == differs)) && is_of_earlier_timeline; }
+  postgres-pgbackrest "$path" || { (($? == differs)) && is_of_earlier_timeline; }
 }
 
 # The archive normally has the file by then, and pgBackRest only compares the checksum.
 push_after_primary() {
-  local status push="pgbackrest archive-push $path"
+  local status push="postgres-pgbackrest $path"
   if [[ $name == *.history ]]; then
     push="pgbackrest archive-get $name /tmp/$name || $push" # a restore reads the date of the file
   fi

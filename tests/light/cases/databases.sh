@@ -48,4 +48,4 @@ deploy "${slow[@]}"
 on_primary 'CREATE TABLE notes (number int)'
 sql ops100 solo 'CREATE TABLE notes (number int)'
 await_status 0
-sections settings replica failover single stores
+sections settings replica fallback failover single stores

@@ -45,7 +45,7 @@ sql "INSERT INTO notes VALUES ('only in the WAL')"
 
 log "the data is lost"
 on ops100 sh -c 'docker stop db && rm -r /srv/db/pgdata'
-refused 'the volume is empty, but db has backups' herdc deploy --yes --init-volume data-db "${slow[@]}"
+refused 'is empty, but db has backups' herdc run db-guard
 change cluster.herd 'backup = nearby' 'backup = nearby, restore = "latest"'
 deploy --init-volume data-db "${slow[@]}"
 assert_rows 1001

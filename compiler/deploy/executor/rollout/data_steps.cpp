@@ -35,6 +35,16 @@ std::string describe_backup_time(std::time_t time) {
   return fmt::format("{:%F %T} UTC, {} ago", fmt::gmtime(time), age);
 }
 
+/// Returns a line for each migration that has succeeded at or after `time`.
+std::vector<std::string> describe_newer(const std::vector<Migration>& migrations, std::time_t time) {
+  const auto limit = fmt::format("{:%F %T}", fmt::gmtime(time));
+  std::vector<std::string> lines;
+  for (const auto& [job, last_success] : migrations) {
+    if (last_success >= limit) lines.push_back(fmt::format("job {} is newer, so it runs again", job->name));
+  }
+  return lines;
+}
+
 /// Carries out one move. It keeps its own `DataMove`, in which `receive` fills in the storage of each volume,
 /// because only the new host can name an anonymous one.
 class Mover {
@@ -68,6 +78,7 @@ class Mover {
     auto answer = move_.is_committed ? Answer::success() : commit();
     if (answer.ok()) answer = test_services();
     if (!answer.ok()) return go_back(answer);
+    if (auto guarded = run_guards(); !guarded.ok()) return go_back(guarded);
 
     // There is no way back from here, because a test container that shuts down cleanly may have effects
     // outside its volumes. `go_back` kills it instead.
@@ -85,8 +96,8 @@ class Mover {
   HostClient old_host() const { return {rollout_.hosts, move_.from}; }
 
   /// Returns a client whose jobs may use the volumes before they are complete.
-  HostClient restoring_host() const {
-    return new_host_.with_options(rollout_.hosts.moving_options(move_.to));
+  HostClient restoring_host(const Words& options = {}) const {
+    return new_host_.with_options(concat({rollout_.hosts.moving_options(move_.to), options}));
   }
 
   void show(const std::string& activity) const {
@@ -184,21 +195,21 @@ class Mover {
 
   // --- Restoring ---
 
-  /// Deploys the job that restores a volume, and the jobs outside the move that it waits for.
-  Answer deploy_restorer(const Deployment::Service& restorer) const {
-    for (const auto& name : restorer.after) {
+  /// Deploys a job of the move with further `options`, and the jobs outside the move that it waits for.
+  Answer deploy_job(const Deployment::Service& job, const Words& options = {}) const {
+    for (const auto& name : job.after) {
       const auto& needed = rollout_.hosts.scope.service(name);
       if (!needed.job || !needed.runs_on(move_.to) || std::ranges::count(move_.services, &needed) > 0) {
         continue;
       }
       if (auto answer = new_host_.update({needed}, {}); !answer.ok()) return answer;
     }
-    return restoring_host().update({restorer}, {});
+    return restoring_host(options).update({job}, {});
   }
 
   Answer confirm_backup(const DataMove::Volume& volume) const {
     show("looking for the latest backup of " + volume.name);
-    if (auto answer = deploy_restorer(*volume.restorer); !answer.ok()) return answer;
+    if (auto answer = deploy_job(*volume.restorer); !answer.ok()) return answer;
     const auto answer = restoring_host().run_job({volume.restorer->name, {"--print-time"}});
     if (!answer.ok()) return answer;
     const auto time = parse_backup_time(answer.log);
@@ -208,7 +219,9 @@ class Mover {
     }
 
     rollout_.emit(Event::summary(
-        fmt::format("The latest backup of {} is from {}.", volume.name, describe_backup_time(*time))));
+        fmt::format("The latest backup of {} is from {}.", volume.name, describe_backup_time(*time)),
+        describe_newer(move_.migrations, *time)));
+    rollout_.backup_times[volume.name] = *time;
     return rollout_.hooks.ask("Restore it?") ? Answer::success()
                                              : Answer::failure("the restore was declined");
   }
@@ -221,6 +234,7 @@ class Mover {
     }
     for (const auto* job : jobs) {
       show("restoring the backup with job " + job->name);
+      may_have_claimed_ = true;
       if (auto answer = restoring_host().run_job({job->name}); !answer.ok()) {
         return as_failure(answer, "an earlier restore is still running");
       }
@@ -233,12 +247,57 @@ class Mover {
 
   // --- Switching ---
 
+  /// Makes the migrations pending that are newer than one of the backups. It precedes the end of the restore,
+  /// so that a deployment which is interrupted cannot skip them.
+  Answer forget_newer_migrations() const {
+    for (const auto& volume : move_.volumes | std::views::filter(std::not_fn(is_copied))) {
+      const auto time = rollout_.backup_times[volume.name];
+      if (auto answer = forget_migrations(move_.migrations, time, rollout_.hosts); !answer.ok())
+        return answer;
+    }
+    return Answer::success();
+  }
+
+  /// Runs the jobs that guard the volumes. They claim the backups for a copy; a restore has already done
+  /// that.
+  Answer run_guards() {
+    for (const auto* job : move_.services) {
+      if (job->guards.empty()) continue;
+      const bool has_copy = std::ranges::any_of(move_.volumes, [&](const auto& volume) {
+        return is_copied(volume) && job->guards.contains(volume.name);
+      });
+      show("running job " + job->name);
+      may_have_claimed_ = true;
+      if (auto answer = deploy_job(*job, has_copy ? Words{"--claim"} : Words{}); !answer.ok()) {
+        return as_failure(answer, "job " + job->name + " is still running");
+      }
+    }
+    return Answer::success();
+  }
+
+  /// Lets the guards on the old host claim the backups for the old copy again.
+  void reclaim_backups(const HostClient& host) const {
+    for (const auto* job : move_.services) {
+      if (job->guards.empty() || std::ranges::count(move_.stopped, job->name) == 0) continue;
+      if (!host.with_options({"--moving", "--claim"})
+               .update({.service = *job, .is_deployed = true}, {})
+               .ok()) {
+        rollout_.progress.note(
+            move_.from,
+            fmt::format("if its backups are refused from now on, undo the change and run `herdc run "
+                        "{} -- --claim`",
+                        job->name));
+      }
+    }
+  }
+
   /// Completes the new copy, and makes it the valid one.
   Answer commit() {
     for (const auto& volume : move_.volumes | std::views::filter(is_copied)) {
       if (auto answer = copy_last(volume); !answer.ok()) return answer;
     }
     if (auto answer = restore(); !answer.ok()) return answer;
+    if (auto answer = forget_newer_migrations(); !answer.ok()) return answer;
     if (auto answer = new_host_.seal_volumes(move_); !answer.ok()) return answer;
     return move_.has_old_copy() ? old_host().leave_volumes(move_) : Answer::success();
   }
@@ -292,6 +351,7 @@ class Mover {
       rollout_.progress.note(move_.from, answer.ok() ? name + " is running on its old copy again"
                                                      : name + " IS NOT RUNNING: " + answer.reason());
     }
+    if (may_have_claimed_ && move_.has_old_copy()) reclaim_backups(host);
     return failure;
   }
 
@@ -300,6 +360,7 @@ class Mover {
   Rollout& rollout_;
   const HostClient& new_host_;
   bool has_started_tests_ = false;
+  bool may_have_claimed_ = false;  ///< a job on the new host may have raised the generation of the backups
 };
 
 void note_old_copies(const DataMove& move, Rollout& rollout) {
@@ -329,6 +390,14 @@ Outcome run(const FenceData& fence, const Attempt& attempt) {
   }
   return Outcome::of(
       HostClient(attempt.rollout.hosts, move.to).forget_lost_host(move.from, fence.restored_storage));
+}
+
+Answer forget_migrations(const std::vector<Migration>& migrations, std::int64_t since, const Hosts& hosts) {
+  for (const auto& migration : migrations) {
+    const HostClient host(hosts, migration.job->hosts.front());
+    if (auto answer = host.forget_runs(*migration.job, since); !answer.ok()) return answer;
+  }
+  return Answer::success();
 }
 
 void conclude_moves(Rollout& rollout, bool has_succeeded) {

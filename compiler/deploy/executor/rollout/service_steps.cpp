@@ -82,6 +82,9 @@ void run_batch(const UpdateService&, const Batch& batch, Rollout& rollout) {
 
 /// The script itself restores the previous container if the new one does not become healthy.
 Outcome run(const UpdateService& update, const Attempt& attempt) {
+  if (auto answer = forget_migrations(update.migrations, 0, attempt.rollout.hosts); !answer.ok()) {
+    return Outcome::of(answer);
+  }
   const auto host = update.last_success.empty()
                         ? attempt.host
                         : attempt.host.with_options({"--last-success=" + update.last_success});

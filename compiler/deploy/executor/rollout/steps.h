@@ -22,6 +22,7 @@ struct Rollout {
   Updates updates{hosts, progress, traffic, routes};
   FailedLaunches failed_launches{hosts.scope};
   MoveTimes move_times = {};
+  std::map<std::string, std::int64_t> backup_times = {};  ///< those that the user has confirmed, by volume
 };
 
 /// One run of a step.
@@ -114,6 +115,9 @@ Outcome run(const PrepareMove& preparation, const Attempt& attempt);
 Outcome run(const SwitchData& change, const Attempt& attempt);
 Outcome run(const FenceData& fence, const Attempt& attempt);
 Outcome run(const DeleteCopy& deletion, const Attempt& attempt);
+
+/// Makes those of `migrations` pending that have succeeded at or after a time, in seconds since 1970.
+Answer forget_migrations(const std::vector<Migration>& migrations, std::int64_t since, const Hosts& hosts);
 
 /// Reports what the moves have cost and have left behind, or that their services may be down.
 void conclude_moves(Rollout& rollout, bool has_succeeded);
