@@ -3,8 +3,8 @@
 # Generations, which keep an outdated copy of the data from making the latest backup.
 #
 # Each move and each restore raises the generation. The repository gets a marker, which is a snapshot with the tags
-# `marker`, `generation-N` and `base-ID`, and the host of the current copy keeps N in /runs. Each backup has the tag of
-# its generation. Until the highest generation has a backup, its base is the latest one.
+# `generation-marker`, `generation-N` and `base-ID`, and the host of the current copy keeps N in /runs. Each backup has
+# the tag of its generation. Until the highest generation has a backup, its base is the latest one.
 
 readonly own_generation_file=/runs/generation
 
@@ -25,16 +25,18 @@ select_generation() { # GENERATION
 }
 
 # Reads snapshots, and prints those that a restore may choose by itself.
-select_backups() { grep -vF '"marker"' || true; }
+select_backups() { grep -vF '"generation-marker"' || true; }
+
+print_ids() { sed -n 's/.*"id":"\([0-9a-f]*\)".*/\1/p'; } # of the snapshots that it reads
 
 # Prints the ID of the latest backup, or nothing if there is none.
 find_latest_backup() {
   local snapshots id
   snapshots=$(list_snapshots) || exit
   snapshots=$(select_generation "$(highest_generation <<<"$snapshots")" <<<"$snapshots")
-  id=$(select_backups <<<"$snapshots" | sed -n 's/.*"id":"\([0-9a-f]*\)".*/\1/p' | tail -n 1)
+  id=$(select_backups <<<"$snapshots" | print_ids | tail -n 1)
   if [[ -z $id ]]; then
-    id=$(sed -n 's/.*"base-\([0-9a-f]*\)".*/\1/p' <<<"$snapshots" | tail -n 1)
+    id=$(sed -n 's/.*"base-\([0-9a-f]\{64\}\)".*/\1/p' <<<"$snapshots" | tail -n 1)
   fi
   printf %s "$id"
 }
@@ -45,7 +47,7 @@ resolve_backup() { # ID
   if [[ $1 == latest ]]; then
     id=$(find_latest_backup) || exit
   else
-    id=$(list_snapshots | grep -vF '"marker"' | grep -F "\"id\":\"$1" | sed 's/.*"id":"\([0-9a-f]*\)".*/\1/') || id=''
+    id=$(list_snapshots | grep -vF '"generation-marker"' | grep -F "\"id\":\"$1" | print_ids) || id=''
   fi
   [[ $id =~ ^[0-9a-f]+$ ]] || die "$BACKUP_NAME has no backup \`$1\`"
   echo "$id"
@@ -60,6 +62,7 @@ record_generation() { # GENERATION
 
 # Makes the copy on this host the current one. BASE is the backup that it continues, by default the latest one.
 # The marker comes first, so that no host has a generation which another one could also receive.
+# shellcheck disable=SC2120 # the entry points pass BASE
 raise_generation() { # [BASE]
   local base=${1-} generation
   if [[ -z $base ]]; then
@@ -69,7 +72,7 @@ raise_generation() { # [BASE]
   generation=$((generation + 1))
   # With this time, restic itself does not take the marker for the latest snapshot.
   restic backup --quiet --stdin --stdin-filename=generation --host="$BACKUP_NAME.marker" --time='2000-01-01 00:00:00' \
-    --tag="marker,generation-$generation${base:+,base-$base}" <<<"$generation"
+    --tag="generation-marker,generation-$generation${base:+,base-$base}" <<<"$generation"
   record_generation "$generation"
   echo "this copy has generation $generation of $BACKUP_NAME"
 }

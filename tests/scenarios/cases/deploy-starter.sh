@@ -134,7 +134,7 @@ log "an emptied data directory"
 rows=$(on ops100 docker inspect --format '{{range .Mounts}}{{if eq .Destination "/data"}}{{.Source}}{{end}}{{end}}' db)
 on ops100 sh -c "docker stop db && find $rows -mindepth 1 -delete"
 refused "which is now empty" herdc deploy --yes
-refused "the volume is empty, but db has backups" herdc deploy --yes --init-volume db-data
+refused "is empty, but db has backups" herdc run db-guard
 change cluster.herd '  backup   = backups' '  backup   = backups, restore = "latest"'
 deploy --wait 300 --init-volume db-data
 assert_site_works

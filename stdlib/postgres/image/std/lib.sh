@@ -127,6 +127,7 @@ initialize_database() {
 
 # Creates the database in a temporary directory and renames it, so that a partial database is never used. With
 # --beside-backups, a new database may replace one that has backups.
+# shellcheck disable=SC2120 # backup.sh passes the option
 create_data() { # [--beside-backups]
   local name
   rm -rf "$new_data"

@@ -8,7 +8,8 @@
 # Source of the options: https://pgbackrest.org/configuration.html
 
 readonly tls=/run/postgresql/tls certificate_user=herd_replicator
-readonly archived_time_file=archived-until # in the repository; see archive.sh
+# shellcheck disable=SC2034 # archive.sh writes this file of the repository, and backup.sh reads it
+readonly archived_time_file=archived-until
 
 # Under `herdc up`, a copy of the database must not touch the backups of production.
 if [[ -n ${HERD_LOCAL-} ]]; then
