@@ -111,6 +111,8 @@ guard() { # [--claim|--init]
   if [[ ${1-} == --claim ]]; then
     open_repository
     raise_generation
+  elif [[ -z $BACKUP_VOLUMES ]]; then
+    echo "the service has no declared volume"
   elif ! has_data && [[ ${1-} == --init ]]; then
     start_empty
   elif ! has_data; then

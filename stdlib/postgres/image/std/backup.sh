@@ -3,8 +3,7 @@
 #
 #   postgres-backup backup [OPTION...]  Back up the server in /data, or the primary among BACKUP_MEMBERS, and delete
 #                                       expired backups
-#   postgres-backup fallback ADDRESS    Do the same unless a member before the one at ADDRESS responds, whose host has
-#                                       a job too
+#   postgres-backup fallback            Do the same unless the first member responds, whose host has the usual job
 #   postgres-backup test                Restore the latest backup and the WAL to /data, check all tables and indexes,
 #                                       and delete them
 #   postgres-backup restore             Restore the point in PG_RESTORE, or else the latest one, to /data, which must be
@@ -67,18 +66,15 @@ back_up() {
   pgbackrest info
 }
 
-fall_back() { # ADDRESS
-  local deadline=$((SECONDS + fallback_seconds)) found status=0
-  local -a earlier
-  read -ra earlier <<<"${BACKUP_MEMBERS%% "$1":*}"
+fall_back() {
+  local deadline=$((SECONDS + fallback_seconds)) first=${BACKUP_MEMBERS%% *} status=0
   while ((SECONDS < deadline)); do
-    found=$(reachable_members "${earlier[@]}")
-    [[ -z $found ]] || { echo "the job on the host of ${found%%:*} makes the backup" && return; }
+    [[ -z $(reachable_members "$first") ]] || { echo "the job on ${first%:*} makes the backup" && return; }
     sleep 2
   done
   "$0" backup || status=$?
   ((status == status_locked)) || return "$status"
-  echo "the job on another host is making the backup"
+  echo "the job on ${first%:*} is making the backup"
 }
 
 test_restore() {
@@ -148,7 +144,7 @@ guard() { # [--claim|--init]
 [[ -n ${BACKUP_TYPE-} ]] || { echo "backups are turned off" && exit; }
 case ${1-} in
   backup) back_up "${@:2}" ;;
-  fallback) fall_back "$2" ;;
+  fallback) fall_back ;;
   test) test_restore ;;
   restore) restore "${@:2}" ;;
   guard) guard "${@:2}" ;;
