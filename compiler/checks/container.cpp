@@ -36,11 +36,20 @@ bool mounts_over_secrets(Workload service) {
 
 }  // namespace
 
-/// After a reboot, Docker starts only containers whose policy is `always` or `unless-stopped`.
+/// After a reboot, Docker starts only containers whose policy is `always` or `unless-stopped`. A
+/// service that `completes` needs one of the others.
 void check_restart_policy(const Model& model, DiagnosticSink& sink) {
   for (const auto service : all<ServiceView>(model)) {
     const auto policy = service.restart();
-    if (!policy || !policy->starts_with("on-failure")) continue;
+    if (!policy) continue;
+    if (const auto completes = service.completes(); completes.is_true()) {
+      if (*policy == "no" || policy->starts_with("on-failure")) continue;
+      sink.report(catalog::server_requirement, completes.span(), "service", service->path,
+                  "a `restart` policy that lets it complete")
+          .with_hint(
+              fmt::format(R"(with "{}", Docker restarts it after a success; set `restart = "no"`)", *policy));
+    }
+    if (!policy->starts_with("on-failure")) continue;
     sink.report(catalog::no_restart_after_reboot, policy.span(), service->path)
         .with_note(service->span, "the service is declared here")
         .with_hint(

@@ -15,4 +15,4 @@ percent=$(curl --silent --show-error --fail http://127.0.0.1:2381/metrics | awk 
   $1 == "etcd_mvcc_db_total_size_in_bytes" { size = $2 }
   $1 == "etcd_server_quota_backend_bytes" { quota = $2 }
   END { printf "%d", (quota > 0 ? 100 * size / quota : 0) }')
-((percent < 80)) || fail "etcd uses $percent% of its quota; $advice"
+((percent < 80)) || fail "warning: etcd uses $percent% of its quota; $advice"

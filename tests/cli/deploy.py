@@ -348,7 +348,7 @@ class Files(Remote):
         before = self.files()
         self.assertIn("No changes.", self.deploy().out)
         self.assert_no_change()
-        self.assert_only_the_host_script(self.calls("unlock"))
+        self.assertFalse([call for call in self.calls("unlock") if "record" in call["files"]])
         self.deploy("--locked")
         self.assertEqual(self.files(), before)
         self.assertEqual(self.docker(), [])

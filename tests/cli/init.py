@@ -157,6 +157,20 @@ class Init(Case):
         self.assertEqual((self.directory / "shop/.gitlab-ci.yml").read_text(), "mine\n")
         self.assertRegex((self.directory / "shop/herd.signers").read_text(), r"^# ours\nci \S+ ssh-ed25519 \S+\n$")
 
+    def test_a_cancelled_job_signals_herdc_and_keeps_the_key_until_it_ends(self):
+        self.write("home/config", "")
+        self.assert_code(self.init_ci("github", "shop", "--hosts=10.0.0.1"), 0)
+        self.write("bin/herdc", "#!/bin/bash\ntrap 'sleep 0.1; ssh-add -l && exit 130' TERM\necho started\n"
+                                "for _ in {1..50}; do sleep 0.1; done\n").chmod(0o755)
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.directory / "key"], check=True)
+        variables = {"PATH": f"{self.directory}/bin:/usr/bin:/bin", "HERD_SSH_KEY": (self.directory / "key").read_text()}
+        with subprocess.Popen(["bash", "ci/deploy.sh"], cwd=self.directory / "shop", env=variables,
+                              stdout=subprocess.PIPE, text=True) as script:
+            self.assertEqual(script.stdout.readline(), "started\n")
+            script.terminate()
+            self.assertIn("ED25519", script.stdout.read())
+        self.assertEqual(script.returncode, 130)
+
     def test_ci_needs_a_project_or_hosts(self):
         self.assert_code(self.init_ci("github", "shop"), 2)
         self.assertFalse((self.directory / "shop").exists())

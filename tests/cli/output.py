@@ -88,13 +88,40 @@ class Checks(Output):
         self.assertEqual(self.status_of("(host)", code=1)["failed_checks"],
                          [{"name": "space", "subject": "/docker", "message": self.MESSAGE}])
 
-    def test_a_deployment_reports_the_checks_of_what_it_has_changed(self):
+    def history(self):
+        return json.loads(self.run_command("history", "--format=json").out)["entries"]
+
+    def test_a_retry_fails_like_its_deployment(self):
         self.answer("probe", self.FAILED, {**self.FAILED, "resource": "other"})
         result = self.deploy(code=1)
         self.assertEqual(result.err.count("check `archive` failed"), 1, result.err)
         self.assertIn("ops1: site: check `archive` failed: the archive is", result.err)
         self.assertEqual(self.calls("revert"), [])
-        self.assertNotIn("unfinished", self.run_command("history").out)
+
+        self.assertIn("these failures were there before", self.deploy(code=1).err)
+        self.assertEqual(self.hosts("probe"), ["edge1.example.org", "ops1", "ops2"])
+        self.answer("probe", {**self.FAILED, "is_forecast": True})
+        self.assertIn("warning: ops1: site: check `archive` failed", self.deploy().err)
+        self.run_command("status", code=1)
+        self.assertEqual([entry["health"] for entry in self.history()], ["unhealthy", "unhealthy", "healthy"])
+
+    def test_an_unhealthy_version_is_a_target_of_a_rollback(self):
+        self.answer("probe", self.FAILED)
+        self.deploy(code=1)
+        self.replace("infinity", "12345")
+        for _ in range(2):
+            self.deploy(code=1)
+        self.assertIn("The working tree was not changed", self.run_command("rollback", "--yes", code=1).out)
+        self.assertEqual(self.history()[-1]["restores"], self.history()[0]["id"])
+
+    def test_a_dependent_on_an_excluded_host_is_judged(self):
+        self.source(more='service db { image = debian, on = edge, memory = 64MiB, cpus = 0.1 }\n')
+        self.replace("on = ops", "on = ops, after = [db]")
+        self.deploy()
+        self.answer("probe", self.FAILED)
+        self.assertIn("ops1: site: check `archive` failed", self.deploy("--limit=edge", code=1).err)
+        self.answer("identify", status=255)
+        self.deploy("--limit=edge")
 
     def test_usage(self):
         self.deploy()

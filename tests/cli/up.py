@@ -182,7 +182,7 @@ ports { redis = { listen = 6379, service = 10001 } } }
     def test_the_life_cycle_of_compose(self):
         self.cluster(more="".join([
             'secret key { command = ["printf", "a\\nb\\n"], mount_as = "KEY.pem" }',
-            service("init", 'restart = "no", secrets = [key]'),
+            service("init", 'restart = "no", completes = true, secrets = [key]'),
             service("one", 'health { command = ["true"] }'),
             service("client", "after = [one]"),
             service("two", "after_start = [one]")]))

@@ -131,14 +131,13 @@ assert_call_count() { assert_equal "$1: $(calls "$1" | wc -l)" "$1: $2"; }
   mkdir "$GENERATED/haproxy"
   touch "$GENERATED"/haproxy/{lb.cfg,lb.settings,stopped.cfg}
   use_fake_haproxy
-  set_haproxy servers=web/ops1 web/ops1.health=DOWN 'exec.haproxy-certificates=0 expired'
+  set_haproxy servers=web/ops1 web/ops1.health=DOWN
 
   probe
   assert_report files ops1 '"action":"keep","linked":["web"],"drained":["lb/web/ops2"],"is_drained":true'
   assert_report_has container store '"service":"store","volumes":["rows"],'
   assert_report container lb '"running":true,"health":"running","image":"app:1"'
   assert_report routes lb '"notes":["web"]'
-  assert_report check lb '"name":"certificate","failed":true,"summary":"expired"'
   refute_output mesos-1
   refute_output stopped
   assert_call_count 'docker container inspect *' 1

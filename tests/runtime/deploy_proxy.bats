@@ -193,6 +193,9 @@ END
   deploy certificates lb 0
   assert_report_has check lb '"summary":"a has expired"'
   assert_report_has check lb '"summary":"b is missing"'
+  start_proxy "'exec.haproxy-certificates=0 certificate a expires on Monday'"
+  deploy certificates lb 0
+  assert_report_has check lb '"is_forecast":true'
   start_proxy exec.haproxy-certificates=124
   deploy certificates lb 0
   assert_report_has check lb 'cannot be examined'
@@ -223,6 +226,31 @@ END
   write_config "$CONFIG" 80 'cookie server insert'
   check_drain web/ops1.busy=2 0 'web/ops1 state maint'
   assert_waited 2
+}
+
+# Lets the background process of a lease run 100 times as fast.
+shorten_leases() {
+  write_file "$FAKE/fast/sleep" '#!/bin/sh' 'exec /bin/sleep 0.01'
+  chmod +x "$FAKE/fast/sleep"
+  PATH=$FAKE/fast:$PATH
+}
+
+@test "a drained server returns by itself if the caller does not" {
+  start_proxy
+  shorten_leases
+  deploy drain --wait=1 '' lb/web/ops1
+  assert_status 0
+  for _ in {1..300}; do
+    [[ -e $DRAINED.lease ]] || break
+    /bin/sleep 0.1
+  done
+  assert_changes 'web/ops1 state drain; web/ops1 state ready'
+  refute_file "$DRAINED"
+  assert_file "$DRAINED.watched" lb/web/ops1
+
+  deploy drain '' lb/web/ops1
+  deploy resume 0
+  refute_file "$DRAINED.lease"
 }
 
 check_drain_time() { # PRESENT NEXT SETTINGS SECONDS

@@ -210,3 +210,13 @@ END
   assert_status 2
   assert_equal "$output" 'web on this host belongs to another deployment: shop ops1 shop::ID'
 }
+
+@test "the copies of secrets are reported as salted digests" {
+  local digest
+  write_file "$STATE/env-secrets/web/key" value
+  write_file "$STATE/secrets/web/key" 'another secret with this mount_as'
+  write_file "$STATE/agent/apps/api/secrets/key" value
+  digest=$(sha256sum <<<saltvalue | cut -d ' ' -f 1)
+  deploy digest_secrets salt service:web:key service:db:key agent:cattle:key app:api:key
+  assert_equal "$stdout" "service:web:key $digest"$'\n'"app:api:key $digest"
+}

@@ -33,6 +33,7 @@ setup() {
   # A public key is its private key in capitals.
   stub wg 'case $1 in genkey) cat "$FAKE/next-key" ;; pubkey) tr a-z A-Z ;; show) cat "$FAKE/handshakes" ;; esac'
   stub wireguard-go
+  stub perl
   stub nft 'return 127'
   stub sshd 'cat "$FAKE/sshd"'
   stub conntrack '[[ $1 != --dump ]] || cat "$FAKE/connections"'
@@ -110,6 +111,22 @@ END
   prepare
   assert_output 'the peers of the tunnel'
   assert_file "$files/public.keys" "10.0.0.2 $(key X)"
+}
+
+@test "a path that loses large packets stops the switch, and fails the status" {
+  connect
+  shake_hands X Y
+  stub ip 'echo "7: wg-herd: <UP> mtu 1420 qdisc noqueue"'
+  stub perl '[[ $5 != 1420 ]] || echo 10.0.0.3 1312'
+  operate await_handshakes ops1 ops2 ops3
+  assert_status 1
+  assert_output 'the path to ops3 loses the large packets' 'mtu = 1312'
+
+  echo enforced >"$files/shop.stage"
+  operate await_handshakes ops1 ops2 ops3
+  assert_status 0
+  operate report_tunnel --checks
+  assert_output '"name":"mtu","subject":"ops3","failed":true'
 }
 
 @test "a new key is used only once the peers get it" {

@@ -19,9 +19,11 @@ setup_file() {
 
 setup() { restore_host deployed; }
 
-# assert_check NAME SUBJECT MESSAGE: --status reports the check as text and as JSON. It has passed if MESSAGE is empty.
+# assert_check NAME SUBJECT MESSAGE [IS_FORECAST]: --status reports the check as text and as JSON. It has passed if
+# MESSAGE is empty.
 assert_check() {
-  local line="{\"kind\":\"check\",\"resource\":\"web\",\"name\":\"$1\"${2:+,\"subject\":\"$2\"}"
+  local line="{\"kind\":\"check\",\"resource\":\"web\"${4:+,\"is_forecast\":true}"
+  line+=",\"name\":\"$1\"${2:+,\"subject\":\"$2\"}"
   web --status --json --checks
   assert_status 0
   if [[ -z $3 ]]; then
@@ -35,10 +37,10 @@ assert_check() {
   assert_untouched
 }
 
-check_command() { # CODE MESSAGE
+check_command() { # CODE MESSAGE [IS_FORECAST]
   clear_docker_rules
   on_docker 'exec * /bin/check the archive' "$1"
-  assert_check archive '' "$2"
+  assert_check archive '' "$2" "${3-}"
   refute_output second
   ((${#output} < 2000))
 }
@@ -47,6 +49,7 @@ check_command() { # CODE MESSAGE
   each_row check_command <<'END'
     echo second; exit 0                        |
     echo; echo late; echo second; exit 1       | late
+    echo 'warning: nearly full'; exit 1        | nearly full | yes
     echo broken >&2; exit 2                    | broken
     exit 3                                     | it exited with status 3, and printed nothing
     echo second; exit 124                      | it was killed, or has not finished within 10 s

@@ -25,24 +25,17 @@ check_exit() { # WORDS STATUS [SETTINGS]
   assert_status "$2"
 }
 
-@test "only a service without a port and a health check can complete" {
+@test "only a service that declares it can complete" {
   each_row check_exit <<'END'
-    --restart=no --env=FAKE=exit-0 web:1                              | 0
-    --restart=on-failure:3 --env=FAKE=exit-0 web:1                    | 0
-    --restart=no --env=FAKE=exit-0 --no-healthcheck=true checked:1    | 0
-    --restart=no --env=FAKE=exit-1 web:1                              | 1
-    --restart=always --env=FAKE=exit-0 web:1                          | 1
-    --restart=no --env=FAKE=exit-0 checked:1                          | 1
-    --restart=no --env=FAKE=exit-0 --expose=80/tcp web:1              | 1
-    --restart=no --env=FAKE=exit-0 --publish=10.0.0.1:80:80/tcp web:1 | 1
-    --restart=no --env=FAKE=exit-0 web:1                              | 1 | host_network_ports=(80/tcp)
-    --restart=no --env=FAKE=exit-0 web:1                              | 0 | data_versions=('V . version')
-    --restart=no --env=FAKE=exit-0 --mount=source=db,target=/db web:1 | 1 | data_versions=('V . version')
+    --restart=no --env=FAKE=exit-0 web:1           | 0 | completes=yes
+    --restart=on-failure:3 --env=FAKE=exit-0 web:1 | 0 | completes=yes
+    --restart=no --env=FAKE=exit-1 web:1           | 1 | completes=yes
+    --restart=no --env=FAKE=exit-0 web:1           | 1
 END
 }
 
 @test "a service that has completed is up to date, and a rollback does not run it again" {
-  deploy '--restart=no --env=FAKE=exit-0 web:1'
+  deploy '--restart=no --env=FAKE=exit-0 web:1' completes=yes
   web
   assert_log keep completed
   assert_untouched
@@ -51,7 +44,7 @@ END
   web --status
   assert_status 0
 
-  write_service web '--restart=no --env=FAKE=exit-1 web:2'
+  write_service web '--restart=no --env=FAKE=exit-1 web:2' completes=yes
   web
   assert_status 1
   assert_equal "$(calls 'docker start *')" 'docker start web'
@@ -59,7 +52,7 @@ END
 }
 
 @test "a worker that was stopped has not completed" {
-  deploy '--restart=no web:1'
+  deploy '--restart=no web:1' completes=yes
   run_bash docker/containers 'docker stop web'
   web --status
   assert_status 1

@@ -90,6 +90,17 @@ TEST_CASE("a deployment survives a fault in any of its calls") {
                                         Fault::loses_answer, Fault::is_interrupted));
 }
 
+TEST_CASE("a deployment that is cancelled in any of its calls leaves no server drained") {
+  FakeCluster undisturbed;
+  deploy_to(undisturbed);
+  for (std::size_t i = 0; i < undisturbed.calls.size(); ++i) {
+    CAPTURE(undisturbed.calls[i]);
+    FakeCluster cluster;
+    deploy_to(cluster, {{i, Fault::is_cancelled}});
+    REQUIRE_THAT(join(cluster.outdated(), "\n"), !Catch::ContainsSubstring("is drained"));
+  }
+}
+
 TEST_CASE("a deployment that finds a drained server and a surge container survives a fault in any call") {
   FakeCluster cluster;
   deploy_to(cluster, {{index_of_call("--keep-surge") + 1, Fault::is_not_sent}});

@@ -5,7 +5,6 @@
 #include "compiler/deploy/executor/queries.h"
 #include "compiler/deploy/executor/rollout/rollout.h"
 #include "compiler/deploy/executor/rollout/traffic.h"
-#include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/support/base/text.h"
 #include "tests/unit/catch.h"
 #include "tests/unit/shop.h"
@@ -202,7 +201,8 @@ TEST_CASE("the check of a route or a server counts only if that should be up") {
     check.name = name;
     check.subject = subject;
     check.failed = true;
-    return !failed_checks(shop.scope, {{check}}, "edge").empty();
+    const auto rows = status_rows(shop.scope, "h1", {{check}});
+    return !std::ranges::find(rows, "edge", &StatusRow::service)->failed_checks.empty();
   };
   CHECK(counts("route", "web"));
   CHECK(counts("route", ""));

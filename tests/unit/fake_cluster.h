@@ -24,6 +24,7 @@ class FakeCluster : public remote::Transport {
     is_not_sent,   ///< the connection breaks before the operation starts
     loses_answer,  ///< it breaks afterwards
     is_interrupted,
+    is_cancelled,  ///< two signals arrive before the operation starts, as from a CI runner
   };
 
   static Deployment source() {
@@ -101,6 +102,9 @@ class FakeCluster : public remote::Transport {
     };
     calls.push_back(fmt::format("{} {} on {}", call.operation, join(call.arguments, " "), call.host));
 
+    if (has_fault(Fault::is_cancelled)) {
+      for (const int signal : {SIGTERM, SIGTERM}) std::raise(signal);
+    }
     if (is_cut_off() || has_fault(Fault::is_not_sent)) return Failure{"cannot connect"};
     if (has_fault(Fault::cannot_run)) return platform::ProgramResult{2, "", ""};
     // `resume` enables the servers even if it fails, and the other operations undo their changes.

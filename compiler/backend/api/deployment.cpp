@@ -117,6 +117,7 @@ class DeploymentBuilder {
     result_.intent = {model::relocations_of(model_), model_.plan_suppressions};
     for (const auto& delivery : topology::secret_deliveries(model_)) add_delivery(delivery);
     for (const auto& launcher : launchers_) add_launcher(launcher);
+    add_dependents();
     for (const auto secret : model::all<model::SecretView>(model_)) {
       if (const auto file = secret.file()) result_.secret_paths.insert(*file);
     }
@@ -192,6 +193,7 @@ class DeploymentBuilder {
     }
     service.adopts = bool(view.adopts());
     for (const auto& [name, check] : model::checks_of(model_, *view)) {
+      if (check.covers_peers().is_true()) service.peer_checks.emplace(name);
       service.check_seconds += check.timeout()->milliseconds / 1000 + 1;
     }
     if (const auto check = view.drift_check()) {
@@ -238,6 +240,33 @@ class DeploymentBuilder {
       service.after.insert(model_[id].name);
       if (!model::awaits_health(model::ServiceView(model_[service.id]), id)) {
         service.after_start.insert(model_[id].name);
+      }
+    }
+  }
+
+  /// Sets `dependents`. An app or a job also depends on its scheduler, and on the agents of that.
+  void add_dependents() {
+    const auto runs = [&](DeclId id) {
+      constexpr std::array kinds = {BlockType::service, BlockType::proxy, BlockType::job, BlockType::app};
+      return std::ranges::count(kinds, model_[id].kind) > 0;
+    };
+    const auto add = [&](DeclId needed, DeclId user) {
+      result_.dependents[model_[needed].name].insert(model_[user].name);
+    };
+    for (const auto& edge : model_.edges) {
+      if (runs(edge.from) && runs(edge.to)) add(edge.to, edge.from);
+    }
+    for (const auto& [route, targets] : result_.backends) {
+      for (const auto& target : targets) result_.dependents[target].insert(route.first);
+    }
+    for (const auto& launcher : launchers_) {
+      std::vector<DeclId> needed;
+      if (launcher.scheduler.valid() && runs(launcher.scheduler)) needed.push_back(launcher.scheduler);
+      for (const auto pool : model_.of_kind(BlockType::slaves)) {
+        if (topology::has_pool(model_, launcher, pool)) needed.push_back(pool);
+      }
+      for (const auto id : needed) {
+        for (const auto workload : launcher.workloads) add(id, workload);
       }
     }
   }

@@ -120,6 +120,7 @@ struct Deployment {
     Names restores = {};                                    ///< the volumes that this job fills from a backup
     std::vector<std::string> subjects = {};                 ///< see `model::subjects_of`
     std::string image = {};  ///< the name of the image of its own container, if herdc builds that
+    Names peer_checks = {};  ///< the names of its checks with `covers_peers`
 
     bool runs_on(const std::string& host) const;
     const std::string& declared_name() const { return replica_of.empty() ? name : replica_of; }
@@ -208,6 +209,8 @@ struct Deployment {
   std::optional<Alerts> alerts;
   std::optional<Encryption> encryption;
   Intent intent = {};
+  /// The services, jobs and apps that directly depend on each service, job, agent pool and app.
+  std::map<std::string, Names> dependents = {};
 
   /// Returns the service with a name, or null if there is none.
   const Service* find_service(const std::string& wanted) const;

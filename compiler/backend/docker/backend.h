@@ -111,6 +111,7 @@ inline constexpr std::array fields = {
     field::service::leader_check,
     field::leader_check::command,
     field::service::ready,
+    field::service::completes,
     field::volume::external,
 };
 }  // namespace honoured

@@ -94,7 +94,7 @@ class RollbackCommand {
     if (status) status = choose_version();
     if (!status) return report_fatal(status.failure().message, environment_);
     const int result = deploy_restored(restored_, restoration_, remote_, options_, environment_);
-    if (result == exit_success && !options_.dry_run) advise();
+    if (!options_.dry_run && (result == exit_success || has_completed_steps())) advise();
     return result;
   }
 
@@ -293,6 +293,13 @@ class RollbackCommand {
     remote_.emit(Event::phase(printable(
         fmt::format("Roll back to {}: `{}` by {}@{}", entry.id, entry.command, entry.user, entry.machine))));
     return success();
+  }
+
+  /// Returns whether the version is deployed, even if the cluster is unhealthy.
+  bool has_completed_steps() {
+    const auto own = deploy::LocalHistory(remote_.scope().cluster, environment_).entries();
+    return std::ranges::any_of(
+        own, [&](const auto& entry) { return entry.id == restoration_.entry.id && entry.has_succeeded(); });
   }
 
   /// Prints the commands that bring the working tree in line with the restored version.

@@ -70,7 +70,7 @@ void post_deployment(const Hosts& hosts, const HistoryEntry& entry, const Summar
   if (!alerts || !alerts->posts_deployments) return;
   auto text = fmt::format("{} {} after {:.0f} s", describe_command(entry),
                           entry.result == "interrupted" ? "was interrupted" : entry.result, ending.seconds);
-  if (ending.has_failed_checks) text += ", but not all checks have passed";
+  if (ending.is_unhealthy()) text += ", but the cluster is unhealthy";
   if (!entry.commit.empty()) {
     text += fmt::format(" (commit {}{})", entry.commit.substr(0, 12), entry.is_modified ? ", modified" : "");
   }

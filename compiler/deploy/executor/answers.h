@@ -48,6 +48,10 @@ struct NamesAnswer : Answer {
   std::set<std::string> names = {};  ///< only such as were asked for
 };
 
+struct CopiesAnswer : Answer {
+  std::vector<SecretCopy> copies = {};  ///< only such as were asked for
+};
+
 struct ServiceAnswer : Answer {
   std::optional<ServiceReport> service = {};
 };

@@ -8,6 +8,7 @@
 #include "compiler/model/topology/servers.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/text.h"
+#include "compiler/support/platform/random.h"
 
 namespace herdc::deploy {
 namespace {
@@ -81,8 +82,12 @@ std::string probe_entry(std::string_view kind, const std::string& resource, Word
   return fmt::format("{}:{}={}", kind, resource, join(command, " "));
 }
 
+bool is_for_plan(HostClient::ProbeMode mode) {
+  return mode == HostClient::ProbeMode::plan || mode == HostClient::ProbeMode::plan_and_checks;
+}
+
 std::string option_for(HostClient::ProbeMode mode) {
-  return mode == HostClient::ProbeMode::plan ? "--dry-run" : "--status";
+  return is_for_plan(mode) ? "--dry-run" : "--status";
 }
 
 std::string script_path(const Deployment::Service& service) {
@@ -295,14 +300,17 @@ Words HostClient::probe_entries(ProbeMode mode) const {
   if (host_.is_retired) return {};
   const auto& scope = hosts_.scope;
   const auto option = option_for(mode);
-  auto entries = word_if(mode == ProbeMode::checks, "--checks");
+  auto entries = word_if(mode == ProbeMode::checks || mode == ProbeMode::plan_and_checks, "--checks");
   entries.push_back(probe_entry("setup", host_.group, {setup_path(host_), "--dry-run"}));
   for (const auto* service : scope.services_on(name())) {
-    entries.push_back(probe_entry("service", service->name,
-                                  concat({{script_path(*service), option},
-                                          hosts_.service_options(service->name, name()),
-                                          hosts_.restoring_options(name())})));
-    if (mode == ProbeMode::plan && std::ranges::count(service->files, members_path(*service)) > 0) {
+    // An option such as --init-volume requests a change, which a status would report as a difference.
+    const auto options =
+        mode == ProbeMode::checks
+            ? Words{}
+            : concat({hosts_.service_options(service->name, name()), hosts_.restoring_options(name())});
+    entries.push_back(
+        probe_entry("service", service->name, concat({{script_path(*service), option}, options})));
+    if (is_for_plan(mode) && std::ranges::count(service->files, members_path(*service)) > 0) {
       entries.push_back(probe_entry("members", service->name, {members_path(*service), option}));
     }
   }
@@ -324,7 +332,7 @@ ReportAnswer HostClient::run_probe(const Words& entries) const {
 
 ReportAnswer HostClient::probe(ProbeMode mode, const std::optional<Locking>& locking) const {
   const auto& scope = hosts_.scope;
-  auto files = mode == ProbeMode::plan ? hosts_.secret_files(host_secrets(scope, host_)) : remote::Files{};
+  auto files = is_for_plan(mode) ? hosts_.secret_files(host_secrets(scope, host_)) : remote::Files{};
   if (!hosts_.is_machine(name())) {
     for (const auto& launcher : scope.cluster.launchers) {
       if (scope.host_of(launcher) == name()) {
@@ -357,10 +365,6 @@ ReportAnswer HostClient::probe_services(const Names& names) const {
   return run_probe(status_entries(names));
 }
 
-ReportAnswer HostClient::check(const Names& names) const {
-  return run_probe(concat({{"--checks"}, status_entries(names)}));
-}
-
 ReportAnswer HostClient::probe_launcher(const Launcher& launcher) const {
   if (launcher.is_local) return call_launcher(launcher, {"--status"}, {}, {});
   auto answer =
@@ -378,6 +382,27 @@ ReportAnswer HostClient::measure() const {
 NamesAnswer HostClient::find_secrets(const Names& names) const {
   const auto list = join({names.begin(), names.end()}, ",");
   return names_answer(read({concat({{"find_secrets", list}, hosts_.claims(name())})}), names);
+}
+
+CopiesAnswer HostClient::find_outdated(const std::vector<SecretCopy>& copies) const {
+  const auto salt = platform::random_hex(32);
+  Words words = {"digest_secrets", salt};
+  std::map<std::string, SecretCopy> asked;  // by their words
+  for (const auto& copy : copies) {
+    words.push_back(fmt::format("{}:{}:{}", copy.kind, copy.user, copy.secret));
+    asked[words.back()] = copy;
+  }
+
+  const auto answer = read({words});
+  CopiesAnswer outdated{answer};
+  for (const auto& line : split(answer.text, "\n")) {
+    const auto parts = split(line, " ");  // the word and its digest
+    const auto copy = parts.empty() ? asked.end() : asked.find(parts.front());
+    if (copy != asked.end() && parts.back() != hosts_.digest_secret(salt, copy->second.secret)) {
+      outdated.copies.push_back(copy->second);
+    }
+  }
+  return outdated;
 }
 
 NamesAnswer HostClient::find_filled(const Names& storage) const {

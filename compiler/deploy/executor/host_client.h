@@ -63,6 +63,7 @@ class HostClient {
 
   enum class ProbeMode {
     plan,
+    plan_and_checks,
     status,  ///< sends no secrets
     checks,  ///< like `status`, and runs the checks of outcomes
   };
@@ -72,14 +73,14 @@ class HostClient {
   ReportAnswer list_containers() const;
   /// Examines only these services or jobs.
   ReportAnswer probe_services(const Names& names) const;
-  /// Works like `probe_services`, and runs the checks of outcomes.
-  ReportAnswer check(const Names& names) const;
   /// Reports only the apps and jobs of a launcher.
   ReportAnswer probe_launcher(const Launcher& launcher) const;
   /// Reports the CPU, memory and disk use.
   ReportAnswer measure() const;
   /// Selects the secrets of which a service on the host has a copy.
   NamesAnswer find_secrets(const Names& names) const;
+  /// Selects the `copies` that exist, and have another value than this deployment. Sends no value.
+  CopiesAnswer find_outdated(const std::vector<SecretCopy>& copies) const;
   /// Selects the directories and Docker volumes that hold valid data, even if no container mounts them.
   NamesAnswer find_filled(const Names& storage) const;
   /// Selects each "ADDRESS:PORT" that accepts a TCP connection from the host.

@@ -138,6 +138,10 @@ remote::Files Hosts::secret_files(const Names& names) const {
   return files;
 }
 
+std::string Hosts::digest_secret(const std::string& salt, const std::string& name) const {
+  return sha256(salt + secrets_.at(name));
+}
+
 remote::Files Hosts::local_files(const Deployment::Launcher& launcher) const {
   return launcher_files(tree_, launcher.engine);
 }

@@ -76,6 +76,8 @@ class Hosts {
   remote::Files generated(const Names& paths, const std::string& prefix = "") const;
   /// Returns the values of secrets, below `secrets/`.
   remote::Files secret_files(const Names& names) const;
+  /// Returns the SHA-256 digest of `salt` followed by the value of a secret.
+  std::string digest_secret(const std::string& salt, const std::string& name) const;
   /// Returns the SHA256SUMS of generated files.
   std::string checksums(const Names& paths) const;
   /// Returns the files of a launcher that runs on this machine.

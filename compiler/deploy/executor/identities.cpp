@@ -82,6 +82,15 @@ Names KnownHosts::other_machines() const {
   return others;
 }
 
+Names KnownHosts::find_reachable(Names machines) {
+  std::erase_if(machines, [&](const auto& host) { return hosts_.scope.absent.contains(host); });
+  auto unknown = machines;
+  std::erase_if(unknown, [&](const auto& host) { return find(host) != nullptr; });
+  identify(unknown);
+  std::erase_if(machines, [&](const auto& host) { return find(host) == nullptr; });
+  return machines;
+}
+
 void KnownHosts::identify(Names others) {
   std::erase_if(others, [&](const auto& host) { return tried_.contains(host); });
   tried_.insert(others.begin(), others.end());

@@ -31,6 +31,8 @@ class KnownHosts {
   /// Identifies hosts outside the scope, each only once. A failure is a warning, because they may be down, or
   /// may not belong to this deployment yet.
   void identify(Names others);
+  /// Returns those of `machines` that answer and belong to this deployment. Identifies them if necessary.
+  Names find_reachable(Names machines);
 
  private:
   const Hosts& hosts_;

@@ -27,7 +27,11 @@ std::vector<StatusRow> query_status(const Hosts& hosts, StatusQuery query) {
     if (answer.ok()) {
       std::ranges::move(status_rows(reachable, host, answer.report), std::back_inserter(rows));
     } else if (!hosts[host].is_retired) {
-      rows.push_back({host, "(host)", answer.is_lost() ? "unreachable" : "unknown", {answer.reason()}});
+      rows.push_back({.host = host,
+                      .service = host_row,
+                      .health = answer.is_lost() ? "unreachable" : "unknown",
+                      .drift = {answer.reason()},
+                      .declaration = host_row});
     }
   }
   std::ranges::stable_sort(rows, NaturalLess(), &StatusRow::host);

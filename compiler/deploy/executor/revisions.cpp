@@ -4,13 +4,8 @@ namespace herdc::deploy {
 
 std::optional<Words> read_revisions(const Hosts& hosts, KnownHosts& known, const std::string& first_host,
                                     const EventSink& emit) {
-  const auto has_records = [&](const auto& entry) {
-    const auto& [host, identity] = entry;
-    return hosts.keeps_records(host) && !(identity.revision.empty() && identity.record.empty());
-  };
-  if (std::ranges::none_of(known.all(), has_records)) {
-    known.identify(known.other_machines());  // --limit may select only new hosts
-  }
+  // The selected hosts may be new, or may have been evicted by a deployment that only the others know.
+  known.identify(known.other_machines());
 
   Words revisions;
   for (const auto& [host, identity] : known.all()) {

@@ -5,8 +5,8 @@
 #include "compiler/deploy/executor/alerts.h"
 #include "compiler/deploy/executor/blocked_ports.h"
 #include "compiler/deploy/executor/display/summary.h"
+#include "compiler/deploy/executor/examination.h"
 #include "compiler/deploy/executor/images.h"
-#include "compiler/deploy/executor/outcomes.h"
 #include "compiler/deploy/executor/record_store.h"
 #include "compiler/deploy/executor/survey.h"
 #include "compiler/deploy/planner/intent.h"
@@ -92,21 +92,19 @@ class Session {
     emit_(Event::phase(request_.maintenance ? "Examine the hosts" : "Compare the hosts with the source"));
     ending_.has_succeeded = lock_.lock_first_host(known_, emit_) && make_plan() && present(plan_, emit_) &&
                             admit_images() && apply();
-    if (ending_.has_succeeded && ending_.has_applied && !request_.maintenance) {
-      ending_.has_failed_checks = !check_outcomes(plan_, hosts_, emit_with_cause_);
-    }
+    if (ending_.has_succeeded && is_judged()) judge_result();
     record_and_unlock();
     ending_.seconds = std::chrono::duration<double>(Clock::now() - start_).count();
-    if (is_in_history() && !request_.maintenance) {
-      post_deployment(hosts_, end_entry(history_entry(), ending_.has_succeeded), ending_, emit_);
-    }
+    if (is_in_history() && !request_.maintenance) post_deployment(hosts_, final_entry(), ending_, emit_);
     Summary(hosts_.scope, plan_, ending_, emit_).show();
-    return ending_.has_succeeded && !ending_.has_failed_checks;
+    return ending_.has_succeeded && (!is_judged() || (ending_.judgement && ending_.judgement->has_passed()));
   }
 
  private:
   using Clock = std::chrono::steady_clock;
   using ProbeMode = HostClient::ProbeMode;
+
+  bool is_judged() const { return !request_.is_dry_run && !request_.maintenance; }
 
   bool make_plan() { return request_.maintenance ? plan_change(*request_.maintenance) : plan_new_version(); }
 
@@ -148,12 +146,14 @@ class Session {
     // hosts.
     const auto& [relocations, suppressions] = scope_.cluster.intent;
     if ((!relocations.empty() || !suppressions.empty()) && !read_record()) return false;
-    if (!survey_.probe(lock_, ProbeMode::plan) || !read_record() || !survey_.find_relocated_data()) {
+    const auto mode = is_judged() ? ProbeMode::plan_and_checks : ProbeMode::plan;
+    if (!survey_.probe(lock_, mode) || !read_record() || !survey_.find_relocated_data()) {
       return false;
     }
     survey_.find_unrecorded_data(records_.record());
     survey_.find_firewalls();
     survey_.find_excluded_parties();
+    if (!survey_.find_outdated_secrets()) return false;
     plan_ = plan_deployment(hosts_.scope, survey_.reports(), records_.record(), request_.target);
     return true;
   }
@@ -181,6 +181,7 @@ class Session {
     if (request_.is_dry_run) return true;
     if (was_interrupted() || (!plan_.stages.empty() && !request_.confirm())) return false;
     const auto renewals = lock_.keep_renewing();
+    if (is_judged()) examination_.emplace(hosts_, known_, survey_.reports());
     if (!require_sendable_images(plan_, hosts_, archives_, emit_)) return false;
     if (!store_revision()) return false;
     ending_.has_applied = true;
@@ -193,6 +194,13 @@ class Session {
     auto result = execute_and_adopt(plan_, hosts_, archives_, emit_with_cause_, hooks_);
     ending_.abandoned = std::move(result.abandoned);
     return result.has_succeeded;
+  }
+
+  void judge_result() {
+    const auto renewals = lock_.keep_renewing();
+    ending_.judgement =
+        plan_.stages.empty() ? examination_->judge_unchanged() : examination_->judge_changed(emit_);
+    if (ending_.is_unhealthy()) report_blocked_ports(hosts_, emit_);
   }
 
   /// Deploys to one host, under the lock of this session. The host has kept its record, which is up to date.
@@ -223,9 +231,16 @@ class Session {
 
   HistoryEntry history_entry() const {
     auto entry = request_.entry;
-    if (request_.snapshot.empty()) return entry;
+    // Without changes, it is no version to which a rollback could return.
+    if (request_.snapshot.empty() || plan_.stages.empty()) return entry;
     entry.sources = sha256(request_.snapshot);
     entry.is_partial = hosts_.scope.is_limited() || !hosts_.scope.only.empty();
+    return entry;
+  }
+
+  HistoryEntry final_entry() const {
+    auto entry = end_entry(history_entry(), ending_.has_succeeded);
+    if (ending_.judgement) entry.health = ending_.is_unhealthy() ? "unhealthy" : "healthy";
     return entry;
   }
 
@@ -233,7 +248,7 @@ class Session {
   void record_and_unlock() {
     const bool has_record = ending_.has_applied && request_.target != nullptr;
     const auto record = has_record ? records_.next_record(plan_, request_.target->sources) : "";
-    const auto entry = end_entry(history_entry(), ending_.has_succeeded);
+    const auto entry = final_entry();
     if (is_in_history()) request_.on_recorded(entry);
 
     const auto failures = lock_.release([&](const std::string& host) {
@@ -243,9 +258,9 @@ class Session {
         records.builds = request_.builds;
         records.revision = revision_;
       }
-      if (is_in_history() && hosts_.keeps_records(host)) {
+      if ((is_in_history() || ending_.judgement) && hosts_.keeps_records(host)) {
         records.entry = entry;
-        records.sources = request_.snapshot;
+        if (!entry.sources.empty()) records.sources = request_.snapshot;
       }
       return records;
     });
@@ -265,6 +280,7 @@ class Session {
                      .ask = request_.ask};
   ImageArchives archives_{request_.directory, hosts_, request_.suppliers};
   Plan plan_;
+  std::optional<Examination> examination_;
   std::string revision_;  ///< for the hosts to store
   Clock::time_point start_ = Clock::now();
   Summary::Ending ending_{.is_dry_run = request_.is_dry_run};

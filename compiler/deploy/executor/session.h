@@ -22,10 +22,10 @@ struct Request {
   std::function<bool()> confirm = [] { return true; };
   /// Asks the user a question that arises during a step, such as whether to restore the backup that it found.
   std::function<bool(const std::string& question)> ask = [](const std::string&) { return true; };
-  HistoryEntry entry = {};    ///< is added to the history if the command changes something
+  HistoryEntry entry = {};    ///< is added to the history, unless a maintenance command changes nothing
   std::string snapshot = {};  ///< the result of `write_snapshot`, which is stored with the entry
   std::string builds = {};    ///< the lines of the signed builds, which are stored with the record
-  /// Receives the complete entry, if it is added to the history.
+  /// Receives the complete entry, if the command has started to change something.
   std::function<void(const HistoryEntry&)> on_recorded = [](const HistoryEntry&) {};
   std::optional<Maintenance> maintenance = {};  ///< is carried out instead of a deployment
   /// If set, receives the revisions of the hosts before any secret is sent. A failure refuses the deployment.
@@ -34,7 +34,7 @@ struct Request {
 
 /// Locks and examines the hosts, plans, executes, updates the deployment record and unlocks, the last two
 /// also after a failure or an interrupt. Returns whether the hosts match the source, or could for a dry run,
-/// and the services that it has updated pass their checks.
+/// and a deployment has passed its judgement; see planner/judgement.h.
 bool deploy(const Hosts& hosts, const Request& request, const EventSink& emit);
 
 }  // namespace herdc::deploy

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "compiler/deploy/planner/route_moves.h"
+#include "compiler/deploy/planner/secret_users.h"
 
 namespace herdc::deploy {
 
@@ -81,6 +82,20 @@ void Survey::find_excluded_parties() {
   for (const auto& [host, names] : targets) target_hosts.insert(host);
   const auto probe = [&](const HostClient& host) { return host.probe_services(targets.at(host.name())); };
   add_optional<ServiceReport>(on_each(hosts_, target_hosts, probe), "the new targets of routes");
+}
+
+bool Survey::find_outdated_secrets() {
+  Names delivered, holders;
+  for (const auto& [name, source] : needed_secrets(hosts_.scope)) delivered.insert(name);
+  const auto copies = excluded_copies(hosts_.scope, delivered);
+  for (const auto& [host, own_copies] : copies) holders.insert(host);
+
+  const auto compare = [&](const HostClient& host) { return host.find_outdated(copies.at(host.name())); };
+  const auto answers = on_each(hosts_, known_.find_reachable(holders), compare);
+  for (const auto& [host, answer] : answers) {
+    if (!answer.copies.empty()) reports_[host].outdated_copies = answer.copies;
+  }
+  return require_all(answers, emit_);
 }
 
 void Survey::find_firewalls() {

@@ -26,6 +26,9 @@ class Survey {
   /// route.
   void find_excluded_parties();
 
+  /// Compares the `excluded_copies` of secrets on the reachable hosts with the values of this deployment.
+  bool find_outdated_secrets();
+
   /// Identifies the machines outside the scope if a host is new, or is joining the tunnel, because their
   /// firewalls and tunnels must admit it.
   void find_firewalls();

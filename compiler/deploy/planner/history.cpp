@@ -15,7 +15,8 @@ constexpr std::pair<const char*, std::string HistoryEntry::*> entry_strings[] = 
     {"id", &HistoryEntry::id},           {"user", &HistoryEntry::user},
     {"machine", &HistoryEntry::machine}, {"command", &HistoryEntry::command},
     {"commit", &HistoryEntry::commit},   {"result", &HistoryEntry::result},
-    {"sources", &HistoryEntry::sources}, {"restores", &HistoryEntry::restores}};
+    {"sources", &HistoryEntry::sources}, {"restores", &HistoryEntry::restores},
+    {"health", &HistoryEntry::health}};
 constexpr std::pair<const char*, bool HistoryEntry::*> entry_flags[] = {
     {"is_modified", &HistoryEntry::is_modified}, {"is_partial", &HistoryEntry::is_partial}};
 

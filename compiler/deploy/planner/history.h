@@ -14,9 +14,11 @@ struct HistoryEntry {
   std::string commit = {};    ///< empty without git
   bool is_modified = false;   ///< the working tree differed from the commit
   std::string result = {};    ///< "succeeded", "failed" or "interrupted"; empty until the command has ended
-  std::string sources = {};   ///< for a deployment, the SHA-256 digest of its `Snapshot`
+  std::string sources = {};   ///< for a deployment, the SHA-256 digest of its `Snapshot`, if it had changes
   bool is_partial = false;    ///< the deployment left out hosts or services
   std::string restores = {};  ///< for a rollback, the `id` of the deployment that it repeats
+  /// For a deployment whose steps have succeeded, its judgement: "healthy" or "unhealthy".
+  std::string health = {};
 
   bool has_succeeded() const { return result == "succeeded"; }
 };

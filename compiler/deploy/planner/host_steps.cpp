@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "compiler/deploy/planner/data_moves.h"
-#include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/deploy/planner/route_names.h"
 #include "compiler/model/topology/ports.h"
 #include "compiler/support/base/text.h"
@@ -140,10 +139,6 @@ class HostPlanner {
     const bool is_healthy = service.job || line->is_healthy(), is_running = !service.job && line->running;
     if (action == keep && is_healthy && !line->unfinished) {
       in_sync_.push_back(name);
-      // The only checks in this report are those of certificates.
-      for (const auto& check : failed_checks(scope_, report_, name)) {
-        note(fmt::format("proxy {}: {}", name, check.summary));
-      }
       if (const auto* routes = report_.find<RoutesReport>(name)) {
         plan_dead_routes(service, routes->notes);
       }
@@ -182,9 +177,6 @@ class HostPlanner {
     for (const auto& backend : dead) {
       if (draft_.scope.deploys_route(proxy.name, backend)) {
         awaited.push_back(describe_route(backend) + " has no healthy server");
-      } else if (draft_.scope.cluster.needs_server(proxy.name, backend)) {
-        note(fmt::format("proxy {}: {} had no healthy server before this deployment", proxy.name,
-                         describe_route(backend)));
       }
     }
     if (awaited.empty()) return;

@@ -10,6 +10,7 @@
 #include "compiler/deploy/planner/eviction.h"
 #include "compiler/deploy/planner/handovers.h"
 #include "compiler/deploy/planner/intent.h"
+#include "compiler/deploy/planner/secret_users.h"
 #include "compiler/support/base/assert.h"
 #include "compiler/support/base/numbered_name.h"
 #include "compiler/support/base/text.h"
@@ -595,6 +596,7 @@ Plan plan_deployment(const Scope& scope, const HostReports& reports, const Recor
   guard_lost_hosts(draft);
   guard_firewalls(draft);
   guard_names(draft);
+  guard_secret_users(draft);
   if (target != nullptr) run_plan_checks(*target, draft);
   draft.plan.stages = merge_independent_starts(order_steps(draft), scope.cluster);
   return std::move(draft.plan);

@@ -147,6 +147,7 @@ void read_members(MemberReader& read, CheckReport& line) {
   read("subject", line.subject);
   read("summary", line.summary);
   read("failed", line.failed);
+  read("is_forecast", line.is_forecast);
 }
 
 void read_members(MemberReader& read, UsageReport& line) {

@@ -110,6 +110,7 @@ struct VolumeReport : Report {
 struct CheckReport : Report {
   std::string name, subject, summary;
   bool failed = false;
+  bool is_forecast = false;  ///< the failure only announces a future one, as a nearly full disk does
 };
 
 /// A measurement. `resource` is the service, or empty for the host itself.
@@ -160,11 +161,19 @@ using ReportLine = std::variant<IdentityReport, LockReport, FilesReport, OsRepor
 const Report& common_part(const ReportLine& line);
 Report& common_part(ReportLine& line);
 
+/// The copy of a secret that one of its users has on a host.
+struct SecretCopy {
+  std::string kind;  ///< of the user: "service", "agent" or "app"
+  std::string user, secret;
+};
+
 /// Everything that one host has reported.
 struct HostReport {
   std::vector<ReportLine> lines;
   /// The directories and Docker volumes that hold valid data, among those of the pending `previous` blocks.
   std::set<std::string> filled_storage = {};
+  /// Those of the `excluded_copies` whose value differs from the one that the deployment delivers.
+  std::vector<SecretCopy> outdated_copies = {};
 
   /// Returns the last line of a kind, about `resource` unless that is empty. Returns null if there is none.
   template <class Kind>

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "compiler/deploy/planner/failed_checks.h"
 #include "compiler/deploy/planner/route_names.h"
+#include "compiler/support/base/text.h"
 
 namespace herdc::deploy {
 namespace {
@@ -26,8 +26,19 @@ std::string version_of(const std::string& image) {
   return image.starts_with(prefix) ? image.substr(prefix.size(), 12) : "";
 }
 
+/// Returns whether a check is about a route that needs no server, or about a server outside `scope`.
+bool may_be_down(const Scope& scope, const CheckReport& check) {
+  if (check.subject.empty() || (check.name != "route" && check.name != "server")) return false;
+  const auto parts = split(check.subject, "/");  // BACKEND, or BACKEND/[TARGET:]HOST
+  if (!scope.cluster.needs_server(check.resource, parts.front())) return true;
+  const auto host = split(parts.back(), ":").back();
+  return check.name == "server" && !scope.hosts.contains(host) &&
+         std::ranges::count(scope.cluster.hosts, host, &Deployment::Host::name) > 0;
+}
+
 /// Each overload copies the members that are specific to its kind of line into a row.
 void add_details(const ServiceReport& line, StatusRow& row) {
+  row.needs_deployment |= line.unfinished;
   if (line.unfinished) row.drift.emplace_back("the last update is unfinished");
   if (line.action == Report::Action::keep) {
     for (const auto& image : line.missing_images) row.drift.push_back("image " + image + " is missing");
@@ -68,11 +79,11 @@ class StatusTable {
       }
     } else if (host != cluster_.hosts.end()) {
       for (const auto& service : cluster_.services) {
-        if (service.runs_on(host_)) add_service(service);
+        if (service.runs_on(host_)) add_rows_of(service.name, [&] { add_service(service); });
       }
       add_strays(host->is_agent);
-      if (host->is_agent) add_agent(host->group);
-      add_host();
+      if (host->is_agent) add_rows_of(host->group, [&] { add_agent(host->group); });
+      add_rows_of(host_row, [&] { add_host(); });
       if (host->os) add_os(*host->os);
     }
     for (const auto& launcher : cluster_.launchers) {
@@ -82,6 +93,14 @@ class StatusTable {
   }
 
  private:
+  /// Sets the `declaration` of the rows that `add_rows` adds.
+  template <class Function>
+  void add_rows_of(const std::string& declaration, const Function& add_rows) {
+    const auto first = rows_.size();
+    add_rows();
+    for (auto i = first; i < rows_.size(); ++i) rows_[i].declaration = declaration;
+  }
+
   StatusRow& add_problem(const std::string& name, const std::string& health, const std::string& problem) {
     return rows_.emplace_back(StatusRow{host_, name, health, {problem}});
   }
@@ -93,6 +112,7 @@ class StatusTable {
     }
     auto& row = rows_.emplace_back(StatusRow{host_, name, line->health, drift_of(*line)});
     row.is_healthy = line->is_healthy();
+    row.needs_deployment = line->action != Report::Action::keep;
     add_details(*line, row);
     return row;
   }
@@ -100,8 +120,10 @@ class StatusTable {
   /// Adds the failed checks, the unreferenced connections and the usage of a service to its row, or those of
   /// the host if `service` is empty.
   void add_outcomes(const std::string& service, StatusRow& row) const {
-    row.failed_checks = failed_checks(scope_, report_, service);
     for (const auto* check : report_.all<CheckReport>()) {
+      if (check->resource == service && check->failed && !may_be_down(scope_, *check)) {
+        row.failed_checks.push_back(*check);
+      }
       if (check->resource == service && check->name == "connection" && !check->failed &&
           !check->subject.empty()) {
         row.unreferenced.push_back(*check);
@@ -179,6 +201,8 @@ class StatusTable {
     if (files->action != Report::Action::keep) drift.emplace_back("the generated files differ");
     StatusRow row{host_, "(host)", files->is_drained ? "drained" : "", std::move(drift)};
     row.is_healthy = true;
+    row.needs_deployment = setup->action != Report::Action::keep || files->action != Report::Action::keep ||
+                           !files->drained.empty();
     add_outcomes("", row);
     if (!row.is_fine() || files->is_drained || !row.usage.empty()) rows_.push_back(std::move(row));
   }
@@ -208,6 +232,7 @@ class StatusTable {
       if (line != nullptr && !line->is_healthy()) {
         std::ranges::copy(line->notes, std::back_inserter(row.drift));
       }
+      row.declaration = name;
       row.scheduler = launcher.name;
       row.is_job = launcher.workloads.at(name).is_job;
     }

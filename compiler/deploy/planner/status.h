@@ -5,6 +5,9 @@
 
 namespace herdc::deploy {
 
+/// The name of the row about a host itself.
+inline constexpr const char* host_row = "(host)";
+
 /// One row of `herdc status`. docs/reference/deployment.md describes the members.
 struct StatusRow {
   std::string host, service, health;
@@ -15,6 +18,10 @@ struct StatusRow {
   std::vector<CheckReport> failed_checks = {};
   std::vector<UsageReport> usage = {};
   std::vector<CheckReport> unreferenced = {};  ///< the connections that the isolation has recorded
+  /// The name of the service, agent pool, app or job in the source, or `host_row`. Empty for anything that a
+  /// deployment leaves alone, such as an undeclared container or the operating system.
+  std::string declaration = {};
+  bool needs_deployment = false;  ///< `drift` has more than manual steps
 
   bool is_fine() const { return is_healthy && drift.empty() && failed_checks.empty(); }
 };

@@ -22,6 +22,13 @@ report_check() {
   print_report check "$resource"
 }
 
+# report_forecast SERVICE NAME SUBJECT MESSAGE: reports a failed check that only announces a future problem. It fails
+# the status, but not a deployment.
+report_forecast() {
+  report_flag is_forecast
+  report_check "$@"
+}
+
 # report_note SERVICE NAME SUBJECT MESSAGE: reports a finding that fails neither the status nor a deployment.
 report_note() {
   local resource=$1 name=$2 subject=$3 message=$4

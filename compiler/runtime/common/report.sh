@@ -65,7 +65,11 @@ report_flag() { report_members+=",\"$1\":true"; }
 
 # report_needs_planner REASON: marks a change that only `herdc deploy` can make safely, and that every other caller must
 # refuse. A line keeps its first reason.
-report_needs_planner() { [[ $report_members == *,\"needs_planner\":* ]] || report_string needs_planner "$1"; }
+report_needs_planner() {
+  if [[ $report_members != *,\"needs_planner\":* ]]; then
+    report_string needs_planner "$1"
+  fi
+}
 
 # report_member_of OBJECT NAME: adds the member NAME of a JSON object, if it is a string. A new host has no jq.
 report_member_of() {

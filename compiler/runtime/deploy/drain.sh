@@ -4,15 +4,18 @@
 #   1. drain_servers   before the update
 #   2. end_draining    after it, to wait for new results of the health checks, and to send requests again
 import common/files common/messages common/waiting docker/containers
-import deploy/checks deploy/diversion deploy/drain_files deploy/haproxy_api deploy/proxy deploy/routes deploy/session
+import deploy/checks deploy/diversion deploy/drain_files deploy/drain_lease deploy/haproxy_api deploy/proxy
+import deploy/routes deploy/session
 
 readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
+readonly stop_seconds=60 # what the lease allows for an update, besides the wait for its health
 
 # --- Before the update ---
 
 # drain_servers [--wait=SECONDS] PEERS SERVER[=ENDPOINTS]...: stops sending requests to the SERVERs, and waits for those
 # in progress. The surge container at ENDPOINTS takes over first. Exits with status 3 if a SERVER is up while one of the
 # PEERS, a comma-separated list of hosts, is not. The caller's haproxy/ may hold the next configurations and maps.
+# Without end_draining, the servers return after SECONDS and `stop_seconds`.
 drain_servers() {
   local seconds=60 peers entry proxy server
   local -a servers
@@ -22,7 +25,9 @@ drain_servers() {
   fi
   peers=$1
 
+  lock_drain
   resume_servers 0 || true # those of an interrupted deployment
+  start_drain_lease "$((seconds + stop_seconds))"
   install -d -m 0700 -- "$next_routes"
   for entry in "${@:2}"; do
     proxy=${entry%%/*}
@@ -33,6 +38,7 @@ drain_servers() {
       drain_server "$seconds" "$peers" "$entry"
     fi
   done
+  unlock_drain
 
   mapfile -t servers < <(print_files "$drained_list")
   # The only healthy server keeps receiving requests and may never be idle, so only a time from the user applies.
@@ -108,6 +114,7 @@ await_idle_servers() {
 # results of earlier health checks.
 end_draining() {
   local seconds=$1 result=${2-}
+  lock_drain
   # The servers must be enabled again even if this fails.
   case $result in
     updated) recheck_servers '' || true ;;
@@ -144,7 +151,7 @@ resume_servers() {
   done
 
   remove_surge_servers
-  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes"
+  rm -rf -- "$drained_list" "$watched_list" "$surge_list" "$next_routes" "$drain_lease"
   return "$status"
 }
 

@@ -1,14 +1,15 @@
 # shellcheck shell=bash
 # The operations that exchange the public keys of the hosts and switch the encryption on and off, and its reports.
 # The caller runs each operation on all hosts before it starts the next one.
-import common/files common/messages common/outcomes common/report common/this_host common/waiting
+import common/files common/lists common/messages common/outcomes common/report common/this_host common/waiting
 import encryption/files encryption/stages host/ownership
 
 readonly handshake_wait_seconds=30
 # WireGuard renews a handshake after two minutes, and rejects its keys after three. Source: its white paper, section 6.
 readonly max_handshake_age_seconds=180
 
-silent_peers=() # the result of find_silent_peers
+silent_peers=()           # the result of find_silent_peers
+declare -gA fitting_mtu=() # the result of find_narrow_paths, by the name of the peer
 
 # Reads the files of this deployment's tunnel, and fails if it has none.
 has_tunnel() {
@@ -40,6 +41,31 @@ has_handshakes() {
   ((${#silent_peers[@]} == 0))
 }
 
+# find_narrow_paths NAME...: sets `fitting_mtu` for those of the peers that small packets reach through the tunnel, but
+# not those of its MTU. A handshake is a small packet. Needs find_silent_peers.
+find_narrow_paths() {
+  local name mtu peer size
+  local -A name_of=()
+  fitting_mtu=()
+  for name in "$@"; do
+    if [[ -n ${peer_address[$name]-} ]] && ! is_listed "$name" "${silent_peers[@]}"; then
+      name_of[${peer_address[$name]}]=$name
+    fi
+  done
+  ((${#name_of[@]} > 0)) && [[ $(ip -o link show dev "$tunnel_interface") =~ \ mtu\ ([0-9]+) ]] || return 0
+  mtu=${BASH_REMATCH[1]}
+
+  while read -r peer size; do
+    fitting_mtu[${name_of[$peer]}]=$size
+  done < <(perl -e "${runtime_files['deploy/tunnel_mtu.pl']}" "$tunnel_interface" "$tunnel_address" "$mtu" \
+    "${!name_of[@]}")
+}
+
+# describe_narrow_path NAME
+describe_narrow_path() {
+  echo "the path to $1 loses the large packets of the tunnel; set \`encryption { mtu = ${fitting_mtu[$1]} }\`"
+}
+
 # report_tunnel [--checks]: reports nothing if this deployment has no tunnel.
 report_tunnel() {
   local name
@@ -60,6 +86,10 @@ report_tunnel() {
   [[ ${1-} == --checks ]] || return 0
   for name in "${silent_peers[@]}"; do
     report_check '' encryption "$name" "no handshake with $name; it is down, or UDP port $tunnel_port is blocked"
+  done
+  find_narrow_paths "${names[@]}"
+  for name in "${!fitting_mtu[@]}"; do
+    report_check '' mtu "$name" "$(describe_narrow_path "$name")"
   done
 }
 
@@ -99,13 +129,20 @@ set_peers() {
   print_report tunnel "$host"
 }
 
-# await_handshakes NAME...
+# await_handshakes NAME...: also verifies the MTU, unless the tunnel already carries the traffic.
 await_handshakes() {
+  local name
   require_tunnel
   if ! wait_until "$handshake_wait_seconds" has_handshakes "$@"; then
     die "$failed" "no WireGuard handshake with ${silent_peers[*]}. Open UDP port $tunnel_port between the hosts, in" \
       "their firewalls and in those of their provider, and $run_again. With ufw: ufw allow $tunnel_port/udp"
   fi
+
+  [[ $tunnel_stage == listening ]] || return 0
+  find_narrow_paths "$@"
+  for name in "${!fitting_mtu[@]}"; do
+    die "$failed" "$(describe_narrow_path "$name"), and $run_again"
+  done
 }
 
 # These two follow once all hosts have their handshakes. A stateful firewall between two hosts may drop the connections

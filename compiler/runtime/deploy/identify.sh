@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The operations that tell the caller which host this is, and the deployment record that herdc keeps here.
-import common/paths common/project common/report common/this_host
+import common/messages common/paths common/project common/report common/this_host
 import deploy/revision deploy/session host/conflicts host/firewall host/ownership host/records host/takeover
 
 # identify SERVICE...: prints the report `host`, or exits if this deployment may not run the services here.
@@ -72,6 +72,28 @@ store_record() {
     install -m 0600 -- "$work/record" "$file.herd-new" &&
     sync -- "$file.herd-new" &&
     mv -T -- "$file.herd-new" "$file"
+}
+
+# digest_secrets SALT KIND:USER:SECRET...: prints each argument with the SHA-256 digest of SALT and that user's copy of
+# the secret, if it has one. KIND is `service`, `agent` or `app`.
+digest_secrets() {
+  local salt=$1 entry kind user name copy digest
+  local -a copies
+  for entry in "${@:2}"; do
+    IFS=: read -r kind user name <<<"$entry"
+    case $kind in # `env-secrets` comes first, because a `mount_as` may have the same name
+      service) copies=("$state_root"/{env-secrets,secrets}/"$user/$name") ;;
+      agent) copies=("$state_root/agent"/{env-secrets,secrets}/"$name") ;;
+      app) copies=("$state_root/agent/apps/$user"/{env-secrets,secrets}/"$name") ;;
+      *) die "$could_not_run" "invalid user of a secret: $entry" ;;
+    esac
+    for copy in "${copies[@]}"; do
+      [[ -f $copy ]] || continue
+      digest=$({ printf %s "$salt" && cat -- "$copy"; } | sha256sum) || die "$failed" "cannot read $copy"
+      echo "$entry ${digest%% *}" >&"$report_fd"
+      break
+    done
+  done
 }
 
 # find_secrets NAMES SERVICE...: prints those of the comma-separated secrets of which this host has a copy, either for

@@ -33,6 +33,7 @@ declare -gA operations=(
   ['save_image']='none save_image'
   ['find_filled']='none print_filled_storage'
   ['find_secrets']='none find_secrets'
+  ['digest_secrets']='none digest_secrets'
   ['order']='none print_start_order'
 
   ['run']='release run_script'

@@ -60,13 +60,20 @@ check_certificates() {
   case $status in
     0)
       while read -r problem; do
-        report_check "$proxy" certificate '' "$problem"
+        if is_future_expiry "$problem"; then
+          report_forecast "$proxy" certificate '' "$problem"
+        else
+          report_check "$proxy" certificate '' "$problem"
+        fi
       done < <(printf %s "$captured_log")
       ;;
     126 | 127) ;; # the image lacks the command
     *) report_check "$proxy" certificate '' "its certificates cannot be examined; see \`herdc logs $proxy\`" ;;
   esac
 }
+
+# is_future_expiry PROBLEM: tests for a certificate that is still valid; see `report` in stdlib/haproxy/certificates.sh.
+is_future_expiry() { [[ $1 =~ ^(the\ )?certificate\ (for\ )?[^\ ]+\ expires\ on\  ]]; }
 
 # print_certificate_problems PROXY SECONDS
 print_certificate_problems() {

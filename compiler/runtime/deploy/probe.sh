@@ -285,13 +285,9 @@ report_proxies() {
     proxy=${proxy%.cfg}
     [[ -f $file ]] || continue
     was_proxy_running "$proxy" || continue
-    if [[ -z $probe_runs_checks ]]; then
-      report_routes "$proxy"
-    elif is_listed "$proxy" "${probed_names[@]}"; then
-      check_routes "$proxy"
-    else
-      continue
-    fi
+    report_routes "$proxy"
+    [[ -n $probe_runs_checks ]] && is_listed "$proxy" "${probed_names[@]}" || continue
+    check_routes "$proxy"
     if [[ -f haproxy/$proxy.settings ]]; then
       check_certificates "$proxy" 0
     fi

@@ -106,13 +106,14 @@ check_backends() {
 
 # --- Comparing the results ---
 
-# print_failures COMMAND...: runs a function that reports checks, and prints the failed ones. Returns its status.
+# print_failures COMMAND...: runs a function that reports checks, and prints the failed ones, except the forecasts.
+# Returns its status.
 print_failures() {
   (
     stop_reports
     start_reports
     "$@"
-  ) | sed -n '/^{"kind":"check",.*,"failed":true/p'
+  ) | sed -n '/,"is_forecast":true,/d; /^{"kind":"check",.*,"failed":true/p'
 }
 
 # has_failed_before SERVICE MEMBERS: tests whether note_failures has seen a check with these members before `failed`.

@@ -33,8 +33,16 @@ check_space() {
   elif is_nearly_full inodes; then
     message="the disk of $path uses $REPLY% of its inodes; delete some files, or enlarge it"
   fi
-  report_check "$resource" space "$path" "$message"
+
+  if [[ -n $message && $status == 0 ]] && ! is_full bytes && ! is_full inodes; then
+    report_forecast "$resource" space "$path" "$message"
+  else
+    report_check "$resource" space "$path" "$message"
+  fi
 }
+
+# is_full bytes|inodes
+is_full() { is_nearly_full "$1" && ((REPLY >= 100)); }
 
 # is_nearly_full bytes|inodes: tests an element of `space`, and returns its percentage in REPLY.
 is_nearly_full() {

@@ -4,9 +4,9 @@
 # There are three kinds of checks. Docker runs a `command` check and knows its result. This host sends a `request` over
 # HTTP or TCP, which needs no program in the image, and which the label org.herdc.check describes. With `none`, the
 # container only has to keep running, or to complete; see completion.sh.
-import common/messages common/this_host common/waiting docker/answers docker/containers
-import service/completion service/containers service/create service/definition service/options service/peers
-import service/secrets service/settings
+import common/messages common/this_host common/waiting docker/answers docker/containers docker/images
+import service/completion service/containers service/create service/definition service/image service/options
+import service/peers service/secrets service/settings
 
 readonly max_image_start_period=1800 # in seconds; an image must not be able to delay a deployment for good
 readonly brief_trial_seconds=10
@@ -14,6 +14,14 @@ readonly brief_trial_seconds=10
 # The results of check_health.
 health=''       # healthy, unhealthy, starting, or none if there is no check
 check_output='' # why the last request has failed
+
+# The next two functions tell the kind of the check from the definition and the image.
+has_request_check() { [[ " ${flags[*]}" == *' --label=org.herdc.check='* ]]; }
+
+has_command_check() {
+  [[ -z ${flag_value['no-healthcheck']-} ]] &&
+    [[ -n $health_command${flag_value['health-cmd']-}${image_details[$image_id.has_check]-} ]]
+}
 
 # request_check_of ID: returns in REPLY "PROTOCOL PORT TIMEOUT_MS START_PERIOD RETRIES HOST PATH" for an inspected
 # container. Fails if its check is of another kind, or if it has only inherited the label from its image.

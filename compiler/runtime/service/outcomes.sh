@@ -34,7 +34,11 @@ check_volume_space() {
 # run_check NAME SECONDS COMMAND...: reports an entry of `checks`. The script's `declared_checks` calls this.
 run_check() {
   execute_check "${@:2}" || true
-  report_check "$service" "$1" '' "$check_message"
+  if [[ $check_message == 'warning: '?* ]]; then
+    report_forecast "$service" "$1" '' "${check_message#warning: }"
+  else
+    report_check "$service" "$1" '' "$check_message"
+  fi
 }
 
 # Works like execute_check for the `drift_check`, and succeeds if there is none.

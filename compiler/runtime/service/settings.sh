@@ -7,6 +7,7 @@ hosts=()         # the hosts that run it
 former_hosts=()  # the hosts that were removed from it
 ready_port=''    # the port that accepts connections once the service is up; may be empty
 settle_seconds=3 # the uptime after which a container without a health check counts as healthy
+completes=''     # `yes` if it runs once, so that it may exit with status 0
 networks=()      # `default` for the cluster's network, own:NAME, internal:NAME or external:NAME
 init_env=()      # the variables that the image reads only when it initializes its data
 

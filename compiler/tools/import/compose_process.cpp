@@ -87,6 +87,12 @@ void ServiceConverter::add_restart_policy() {
   } else if (restart != "always") {
     block_.set("restart", restart, service_["restart"].path());
   }
+
+  const bool stays_exited = restart == "no" || restart.starts_with("on-failure");
+  const bool has_ports = !service_["ports"].items().empty() || !service_["expose"].items().empty();
+  if (!is_job() && running_ == nullptr && stays_exited && !has_ports) {
+    block_.completion_source = service_.path();
+  }
 }
 
 void ServiceConverter::add_process() {

@@ -48,6 +48,9 @@ struct Block {
   std::map<std::string, std::string> files = {};  ///< to create with it, by relative path
   std::string secret_value = {};                  ///< for the secrets file
 
+  /// The path in the input of a service that may run once. See `declare_completions`.
+  std::string completion_source = {};
+
   std::string dockerfile = {}, context = {};  ///< the relative paths of an image that the input builds
   std::set<std::string> tags = {};  ///< the normalized references under which the input knows such an image
 

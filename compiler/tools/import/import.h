@@ -92,4 +92,8 @@ bool is_resolved_by_lock(const diagnostics::Diagnostic& diagnostic);
 /// other image is ignored.
 void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& tried);
 
+/// Sets `completes` in each block with a `completion_source`, unless `compilation` shows that the service has
+/// a port or a health check, or is a database with a volume. Call it once the images are pinned.
+void declare_completions(Draft& draft, const pipeline::Compilation& compilation);
+
 }  // namespace herdc::importer

@@ -40,6 +40,11 @@ class ProjectImporter {
       pin(compile(render(draft_), ignored));
       repair(draft_, compile, tried_);
     }
+    if (std::ranges::any_of(draft_.blocks,
+                            [](const auto& block) { return !block.completion_source.empty(); })) {
+      DiagnosticSink ignored;
+      declare_completions(draft_, compile(render(draft_), ignored));
+    }
     draft_.report_kept_values();
     // A suppression in a block does not cover a variable that has moved out of it.
     const auto count_findings = [&](const Draft& draft) {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "compiler/images/health.h"
 #include "compiler/images/third_party.h"
+#include "compiler/model/official_images.h"
 #include "compiler/support/base/text.h"
 #include "compiler/tools/import/import.h"
 
@@ -58,6 +60,27 @@ bool declare_publishers(Draft& draft, const pipeline::Compilation& compilation) 
     }
   }
   return cluster.fields.size() != before;
+}
+
+/// Returns whether a service has a port or a health check, or is a database with a volume.
+bool is_server(const pipeline::Cluster& cluster, const Block& block, model::ServiceView service) {
+  const bool has_inherited_check = !image::health_command(cluster.model, cluster.images, *service).empty() &&
+                                   !block.has_item("docker_flags", "--no-healthcheck");
+  bool writes_volume = false;
+  for (const auto& [path, mount] : service.mounts()) writes_volume |= !mount.read_only().is_true();
+  return !service.ports().empty() || service.health() || has_inherited_check ||
+         (writes_volume && model::official_database(cluster.model, *service));
+}
+
+/// Removes a suppression that has become unused from a block and from the summary.
+void withdraw_suppression(Draft& draft, Block& block, int code) {
+  block.allowed.erase(code);
+  for (auto& [remark, paths] : draft.remarks) {
+    if (remark.text.starts_with(fmt::format("HERD{}:", code))) paths.erase(block.name.text());
+  }
+  std::erase_if(draft.remarks, [](const auto& entry) {
+    return entry.first.kind == Remark::Kind::suppressed && entry.second.empty();
+  });
 }
 
 /// Applies the diagnostics of one compilation to the draft.
@@ -172,6 +195,19 @@ void repair(Draft& draft, const Compiler& compile, const std::set<std::string>& 
       if (!is_resolved_by_lock(diagnostic) || std::ranges::any_of(tried, is_named)) round.handle(diagnostic);
     }
     if (!round.finish()) return;
+  }
+}
+
+void declare_completions(Draft& draft, const pipeline::Compilation& compilation) {
+  for (const auto& one : compilation.clusters) {
+    for (const auto service : model::all<model::ServiceView>(one.model)) {
+      auto* block = draft.find(service->path);
+      if (block == nullptr || block->completion_source.empty() || is_server(one, *block, service)) continue;
+      block->set("completes", true, block->completion_source);
+      draft.approximate(block->completion_source,
+                        "it may exit with status 0; remove `completes` if it must keep running");
+      withdraw_suppression(draft, *block, catalog::no_restart_after_reboot.code.number);
+    }
   }
 }
 

@@ -180,21 +180,15 @@ class Generator {
     return model::awaits_health(model::as<model::ServiceView>(*unit.view), dependency);
   }
 
-  /// Returns whether a service has completed if it exits with status 0, as in runtime/service/completion.sh.
-  bool may_complete(const Unit& unit) const {
-    const auto service = model::as<model::ServiceView>(*unit.view);
-    const auto policy = service.restart().value_or("");
-    return (policy == "no" || policy.starts_with("on-failure")) && service.ports().empty() &&
-           !service.health() && !checked_.contains(unit.id);
-  }
-
   /// Adds the steps that start a unit. One that another unit has in `after_start` is awaited later.
   void add_start(const Unit& unit) {
     await_started(
         [&](DeclId id) { return std::ranges::count(unit.after, id) > 0 && awaits_health(unit, id); });
     if (unit.job) return add_step("run_job", unit);
     const auto joins = [&](const Unit& other) { return !awaits_health(other, unit.id); };
-    if (may_complete(unit)) return add_step("start_or_complete", unit);
+    if (model::as<model::ServiceView>(*unit.view).completes().is_true()) {
+      return add_step("start_or_complete", unit);
+    }
     if (std::ranges::none_of(selection_.units, joins)) return add_step("start", unit);
     add_step("launch", unit);
     unawaited_.push_back(unit.id);

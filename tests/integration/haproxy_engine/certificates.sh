@@ -18,7 +18,7 @@ herdc() { # STATUS VARIANT WORD...
 log "a certificate that does not cover a route is reported after a change, without a change, and by the status"
 # The certificate of machine.sh has only a common name.
 for changes in 1 0; do
-  herdc "$changes" first deploy --yes # only a deployment that changes the proxy fails
+  herdc 1 first deploy --yes
   [[ $(grep -c '^[+~] edge: ' "$WORK/out") == "$changes" ]] || fail "expected $changes changes of the proxy"
   assert_matches 'edge7: .*edge: .*no certificate covers wiki.test.example.com'
 done
@@ -37,11 +37,11 @@ start dns pebble-challtestsrv -defaultIPv4 "$address" -defaultIPv6 '' -http01 ''
 start pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config "$WORK/pebble.json" \
   -dnsserver 127.0.0.1:8053
 wait_for 60 pebble curl --fail --cacert /etc/herd/pebble.pem --output "$WORK/root.pem" "https://$address:15000/roots/0"
-herdc 0 acme deploy --yes
-! grep 'proxy edge: ' "$WORK/out" || fail "a problem was reported"
+herdc 1 acme deploy --yes # the host setup stays incomplete without systemd
+! grep 'edge: check' "$WORK/out" || fail "a problem was reported"
 [[ $(curl --silent --cacert "$WORK/root.pem" --resolve "wiki.test.example.com:443:$address" \
   https://wiki.test.example.com/) == wiki ]] ||
   fail "the certificate is not trusted"
-herdc 1 acme status # the host setup stays incomplete without systemd
+herdc 1 acme status
 assert_matches 'edge +healthy'
 ! grep certificate "$WORK/out" || fail "the status reports a problem"

@@ -32,7 +32,7 @@ component service member from small {
   env { ROLE = self.name }
 }
 
-service init from member { env { VERSION = version }, mounts { "/shared" = shared } }
+service init from member { completes = true, env { VERSION = version }, mounts { "/shared" = shared } }
 service one from member {
   env { VERSION = version }
   health { command = ["test", "-e", "/tmp/joined"], interval = 1s, start_period = 1s }
@@ -130,6 +130,23 @@ change cluster.herd '"updated"' '"broken"'
 refused "container one is unhealthy" herdc deploy --yes --wait 12 --only one,two
 assert_equal "one and two" "$before" "$(field one Id) $(variables_of two)"
 change cluster.herd '"broken"' '"updated"'
+
+log "a worker that exits with status 0 has not completed, whoever has stopped it"
+on ops100 kill "$(field worker State.Pid)"
+on ops100 docker wait worker >/dev/null
+assert_equal "its exit status" 0 "$(field worker State.ExitCode)"
+refused exited herdc status
+deploy
+assert_equal "its state" running "$(field worker State.Status)"
+
+log "a new secret must reach all of its users"
+change cluster.herd 'after = [one, init]' 'after = [one, init], secrets = [key]'
+deploy --only a-client
+change key hunter3 hunter4
+refused 'the secret key has changed, but worker would keep its old value; add worker to --only' \
+  herdc deploy --yes --only a-client
+inside a-client grep -q hunter3 /run/secrets/key
+deploy --only a-client,worker
 
 log "a run that fails is rolled back, and the previous one is not repeated"
 change cluster.herd 'mounts { "/shared"' 'env { STATUS = "3" }, mounts { "/shared"'

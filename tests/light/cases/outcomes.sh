@@ -57,16 +57,18 @@ assert_failed_checks() {
     "$(jq -r '.services[] | "\(.service) \(.failed_checks[]?.name)"' <<<"$output" | sort | xargs)"
 }
 
-log "a failed check fails the deployment that has changed its service, and restarts nothing"
+log "a failed check fails the deployment and its retry, and restarts nothing"
 refused "ops100: db: check \`archive\` failed: the archive is behind" herdc deploy --yes
-assert_output "Deployed to 1 host" "Nothing was rolled back"
+assert_output "Deployed to 1 host" "these failures are new" "Nothing was rolled back"
 before=$(instances db)
 refused "FAILED CHECK" herdc status
 assert_matches '^ops100 +db +archive +the archive is behind$'
 record_docker_calls ops100
-deploy
+refused "these failures were there before this deployment" herdc deploy --yes
 assert_output "No changes"
-assert_equal "the checks of a deployment without changes" 0 "$(grep -c HERD_CHECK "$WORK/ops100/calls")"
+assert_equal "the runs of that check" 1 "$(grep -c 'HERD_CHECK.*archived' "$WORK/ops100/calls")"
+expect 0 workstation herdc history
+assert_equal "the unhealthy deployments" 2 "$(grep -c ' unhealthy ' <<<"$output")"
 
 log "another command replaces no container"
 change cluster.herd /data/archived /data/row
@@ -89,6 +91,8 @@ on ops100 docker exec web-2 mv /www/away /www/index.html
 log "the disk is nearly full, and then read-only"
 on ops100 docker exec db dd if=/dev/zero of=/data/large bs=1k count=950
 assert_failed_checks "db space"
+deploy
+assert_output "warning: ops100: db: check \`space\` failed"
 on ops100 docker exec db rm /data/large
 on ops100 touch /srv/disk/data/small{1..90}
 refused --on ops100 "% of its inodes" /var/lib/herd/tree/e2e/core/db.sh --status
@@ -112,3 +116,29 @@ deploy
 expect 0 workstation herdc status
 expect 0 workstation herdc run backup
 assert_matches '^row$'
+
+is_drained() { on ops100 test -s /run/herd/e2e.drained; }
+has_ready_servers() { # the seventh column has the administrative state
+  on ops100 docker exec --interactive www socat - UNIX-CONNECT:/run/haproxy/admin.sock <<<'show servers state' |
+    awk '$4 ~ /^web/ { ++count; held += $7 != 0 } END { exit count != 2 || held }'
+}
+start_slow_update() { # OLD NEW
+  change cluster.herd "$1" "$2"
+  start_deployment --wait 10
+  wait_for 60 "the drained server" is_drained
+}
+
+log "a cancelled job, which gets several signals, leaves no server drained"
+start_slow_update 'replicas = 2' 'replicas = 2, ready = 8s, env { ROUND = "first" }'
+send TERM
+send HUP
+wait "$deployment" || true
+has_ready_servers || fail "a server is still drained"
+deploy
+
+log "neither does one that is killed"
+start_slow_update '"first"' '"second"'
+send KILL
+wait_for 20 "the server to be drained" eval '! has_ready_servers'
+wait_for 100 "the end of the lease" has_ready_servers
+deploy

@@ -125,8 +125,8 @@ deploy
 
 log "a new password for the database alone"
 new_password next-password # which the web service uses since the rotation
-refused "no server passes the health check of route" herdc deploy --yes --only db
-refused "has no healthy server" herdc status
+refused "would keep its old value" herdc deploy --yes --only db
+assert_site_works
 deploy
 assert_site_works
 

@@ -70,6 +70,11 @@ std::string with_suffix(const std::string& text, std::string_view suffix) {
   return text.empty() ? text : text + std::string(suffix);
 }
 
+std::string describe_result(const HistoryEntry& entry) {
+  if (entry.result.empty()) return "unfinished";
+  return entry.health == "unhealthy" ? entry.health : entry.result;
+}
+
 /// Returns the main table of `herdc status`, without the optional columns that no row needs.
 Table status_table(const std::vector<StatusRow>& rows) {
   Table table(rows.size() + 1);
@@ -373,13 +378,12 @@ void Renderer::print_history(const History& history) {
   Table table = {{"ENTRY", "USER", "COMMIT", "RESULT", "COMMAND"}};
   for (const auto& entry : history) {
     table.push_back({entry.id, entry.user + "@" + entry.machine,
-                     entry.commit.substr(0, 12) + (entry.is_modified ? "-dirty" : ""),
-                     entry.result.empty() ? "unfinished" : entry.result,
+                     entry.commit.substr(0, 12) + (entry.is_modified ? "-dirty" : ""), describe_result(entry),
                      entry.command + (entry.restores.empty() ? "" : " (to " + entry.restores + ")")});
   }
   const auto lines = lay_out(std::move(table), SIZE_MAX);
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    write(out_, lines[i], i == 0 || history[i - 1].has_succeeded() ? "" : yellow);
+    write(out_, lines[i], i == 0 || describe_result(history[i - 1]) == "succeeded" ? "" : yellow);
   }
 }
 

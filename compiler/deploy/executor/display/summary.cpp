@@ -80,8 +80,27 @@ void Summary::show_deployment() const {
     if (url.host.empty() || scope_.hosts.contains(url.host)) urls.push_back(url.text);
   }
   if (!urls.empty() && !ending_.is_dry_run) say("Routes:", urls);
-  if (ending_.has_failed_checks) {
-    say("Not all checks have passed. Nothing was rolled back; `herdc status` runs the checks again.");
+  if (!ending_.is_dry_run) show_judgement();
+}
+
+void Summary::show_judgement() const {
+  if (!ending_.judgement) return say("The result was not checked; run `herdc status`.");
+  Words new_failures, earlier_failures;
+  for (const auto& problem : ending_.judgement->problems) {
+    auto line = fmt::format("{}: {}: {}", problem.host, problem.service, problem.message);
+    if (problem.is_warning) {
+      emit_(Event::finding("warning: " + line));
+    } else {
+      (problem.is_new ? new_failures : earlier_failures).push_back(std::move(line));
+    }
+  }
+  if (!new_failures.empty()) emit_(Event::error("these failures are new:", new_failures));
+  if (!earlier_failures.empty()) {
+    emit_(Event::error("these failures were there before this deployment:", earlier_failures));
+  }
+  if (ending_.is_unhealthy()) {
+    say("The deployment is complete, but the cluster is unhealthy. Nothing was rolled back; see `herdc "
+        "status`.");
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "compiler/deploy/executor/rollout/rollout.h"
+#include "compiler/deploy/planner/judgement.h"
 
 namespace herdc::deploy {
 
@@ -11,10 +12,13 @@ class Summary {
   struct Ending {
     bool has_succeeded = false;
     bool is_dry_run = false;
-    bool has_applied = false;        ///< the plan was accepted, and its steps have started
-    double seconds = 0;              ///< since then
-    Names abandoned = {};            ///< see `RolloutResult`
-    bool has_failed_checks = false;  ///< after all steps have succeeded
+    bool has_applied = false;  ///< the plan was accepted, and its steps have started
+    double seconds = 0;        ///< since then
+    Names abandoned = {};      ///< see `RolloutResult`
+    /// Of a deployment whose steps have succeeded, unless it was interrupted afterwards.
+    std::optional<Judgement> judgement = {};
+
+    bool is_unhealthy() const { return judgement && !judgement->has_passed(); }
   };
 
   Summary(const Scope& scope, const Plan& plan, Ending ending, const EventSink& emit)
@@ -28,6 +32,7 @@ class Summary {
   void show_maintenance() const;
   void show_stopped_deployment() const;
   void show_deployment() const;
+  void show_judgement() const;
   /// Lists the hosts on which each service, pool and scheduler has and has not been updated.
   Words describe_state() const;
   /// Returns the hosts that the finished steps have drained and not put back.

@@ -109,14 +109,21 @@ Traffic::Resumed Traffic::resume(const Batch& batch, const Drained& drained) {
     resumption.awaits_checks = requires_health || drained.has_surges;
   }
   const auto answers = on_each(hosts_, drained.proxy_hosts, [&](const HostClient& host) {
-    return host.tolerating(drained.tolerated_interrupts()).resume(resumption);
+    // A cancelled CI job gets several signals, and they may also end ssh before the host has the command.
+    const int interrupts = platform::InterruptCounter::count();
+    const auto answer =
+        host.tolerating(std::max(interrupts, drained.tolerated_interrupts())).resume(resumption);
+    const int later_interrupts = platform::InterruptCounter::count();
+    if (!answer.is_lost() || later_interrupts == interrupts) return answer;
+    return host.tolerating(later_interrupts).resume(resumption);
   });
 
   Resumed resumed;
   for (const auto& [host, answer] : answers) {
     if (!answer.has_resumed()) {
       resumed.is_complete = false;
-      progress_.note(host, "a server may still be drained; the next deployment restores it");
+      progress_.note(host,
+                     "a server may still be drained; it returns by itself, or with the next deployment");
     }
     if (!requires_health || answer.ok()) continue;
     progress_.fail(host, batch.front()->name() + " receives no requests from this proxy", answer);

@@ -13,7 +13,7 @@ sql ops100 solo "ALTER SYSTEM SET work_mem = '1MB'" "ALTER SYSTEM SET archive_co
 await_status 1 'archive_command, work_mem'
 add_segments ops100 solo 1
 wait_for 120 "the archiver" has_archived ops100 solo
-refused 'Not all checks have passed' herdc deploy --yes "${slow[@]}"
+refused 'the cluster is unhealthy' herdc deploy --yes "${slow[@]}"
 assert_equal "work_mem" 8MB "$(sql ops100 solo 'SHOW work_mem')"
 
 log "that has left a gap in the archive"

@@ -33,6 +33,7 @@ on ops100 ip neighbor flush all
 
 log "the host returns"
 power_on ops110
+configure_link ops110
 wait_for 60 "the page" fetch ops100 ops110
 assert_connected "${machines[@]}"
 assert_no_marker

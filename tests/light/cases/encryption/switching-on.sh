@@ -7,8 +7,23 @@ refused 'no WireGuard handshake with ops120. Open UDP port 51820' herdc deploy -
 refused 'it still accepts cleartext' herdc status
 assert_equal "the stage of a host with all handshakes" listening "$(on ops110 cat /etc/herd/wireguard/e2e.stage)"
 on ops120 iptables -D INPUT -s "$(address_of ops100)" -p udp -j DROP
+
+log "a path with an MTU of 1400 is noticed before the tunnel carries traffic, and afterwards"
+narrow_path() { on ops120 iptables -t raw "$1" PREROUTING -i herd0 -p udp -m length --length 1401: -j DROP; } # -I|-D
+narrow_path -I
+refused 'encryption { mtu = 1328 }' herdc deploy --yes
+assert_equal "the stage" listening "$(on ops110 cat /etc/herd/wireguard/e2e.stage)"
+narrow_path -D
 deploy
 stop_clients
+narrow_path -I
+refused 'the path to ops120 loses' herdc status
+refused 'the path to ops120 loses' herdc deploy --yes
+set_encryption '{ mtu = 1328 }'
+deploy
+narrow_path -D
+set_encryption true
+deploy
 
 log "nothing is in the clear, and 50 MB arrive although the path drops ICMP"
 start_capture

@@ -22,7 +22,7 @@ deploy
 log "a proxy that is not running is reported"
 on ops120 docker stop edge >/dev/null
 change cluster.herd 'memory  = 128MiB' 'memory  = 128MiB, env { ROUND = "2" }'
-deploy --only web
+refused 'ops120: edge: its state is' herdc deploy --yes --only web
 assert_output 'ops120: proxy edge is not running, so its routes were not checked'
 change cluster.herd 'memory  = 128MiB, env { ROUND = "2" }' 'memory  = 128MiB'
 deploy

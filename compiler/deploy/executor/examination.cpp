@@ -1,0 +1,82 @@
+#include "compiler/deploy/executor/examination.h"
+
+#include "compiler/deploy/executor/queries.h"
+#include "compiler/deploy/executor/rollout/progress.h"
+
+namespace herdc::deploy {
+namespace {
+
+constexpr std::chrono::seconds pause_between_examinations(2);
+
+Scope scope_of_selection(const Scope& scope) {
+  Scope selection{.cluster = scope.cluster, .hosts = scope.hosts, .only = scope.only};
+  std::erase_if(selection.hosts, [&](const auto& host) { return scope.cluster.is_retired(host); });
+  return selection;
+}
+
+/// Returns the hosts that can report on the services, jobs and apps with these `names`.
+Names hosts_reporting(const Deployment& cluster, const Names& names) {
+  Names hosts;
+  for (const auto& service : cluster.services) {
+    if (names.contains(service.name)) hosts.insert(service.hosts.begin(), service.hosts.end());
+  }
+  for (const auto& launcher : cluster.launchers) {
+    const auto has_workload = [&](const auto& name) { return launcher.workloads.contains(name); };
+    if (std::ranges::any_of(names, has_workload)) hosts.insert(launcher.hosts.begin(), launcher.hosts.end());
+  }
+  return hosts;
+}
+
+/// It keeps the selected hosts, because a proxy's servers count only on the hosts of the scope.
+Scope scope_of_dependents(const Hosts& hosts, KnownHosts& known) {
+  auto scope = scope_of_selection(hosts.scope);
+  scope.only = dependents_of(hosts.scope);
+  const auto wanted = hosts_reporting(scope.cluster, scope.only);
+  Names machines;
+  for (const auto& host : wanted) {
+    (hosts.is_machine(host) ? machines : scope.hosts).insert(host);
+  }
+  scope.hosts.merge(known.find_reachable(machines));
+  return scope;
+}
+
+}  // namespace
+
+Examination::Examination(const Hosts& hosts, KnownHosts& known, const HostReports& reports)
+    : hosts_(hosts),
+      selection_(scope_of_selection(hosts.scope)),
+      dependents_(scope_of_dependents(hosts, known)) {
+  for (const auto& host : selection_.hosts) {
+    std::ranges::move(status_rows(selection_, host, reports.at(host)), std::back_inserter(before_));
+  }
+  add_dependents(before_);
+}
+
+/// Replaces the rows about the dependents, on which the probe of the selection does not report.
+void Examination::add_dependents(std::vector<StatusRow>& rows) const {
+  if (dependents_.only.empty()) return;
+  const auto is_dependent = [&](const StatusRow& row) { return dependents_.only.contains(row.declaration); };
+  std::erase_if(rows, is_dependent);
+  std::ranges::copy_if(query_status(Hosts(hosts_, dependents_)), std::back_inserter(rows), is_dependent);
+}
+
+Judgement Examination::judge_unchanged() const {
+  return judge(hosts_.scope, before_, before_);
+}
+
+std::optional<Judgement> Examination::judge_changed(const EventSink& emit) const {
+  using Clock = std::chrono::steady_clock;
+  const auto deadline = Clock::now() + std::chrono::seconds(hosts_.settings.wait_seconds);
+  for (bool is_first = true;; is_first = false) {
+    auto after = query_status(Hosts(hosts_, selection_));
+    add_dependents(after);
+    if (was_interrupted()) return std::nullopt;
+
+    auto judgement = judge(hosts_.scope, before_, after);
+    if (!judgement.may_improve() || Clock::now() >= deadline) return judgement;
+    if (is_first) emit(Event::phase("Wait until all services and routes are healthy"));
+    platform::pause(pause_between_examinations);
+  }
+}
+
+}  // namespace herdc::deploy

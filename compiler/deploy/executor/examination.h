@@ -1,0 +1,31 @@
+#pragma once
+
+#include "compiler/deploy/executor/identities.h"
+#include "compiler/deploy/planner/judgement.h"
+
+namespace herdc::deploy {
+
+/// Gathers the rows of `herdc status` before and after the steps of a deployment, and judges them.
+class Examination {
+ public:
+  /// Takes the rows of the selection from the `reports` of the plan, which must include the checks. Examines
+  /// the dependents, also on the reachable hosts outside the scope.
+  Examination(const Hosts& hosts, KnownHosts& known, const HostReports& reports);
+
+  /// Judges a deployment that has changed nothing. Contacts no host.
+  Judgement judge_unchanged() const;
+
+  /// Examines everything again, and judges that. Repeats this for `Settings::wait_seconds` while the
+  /// judgement may improve. Returns std::nullopt after an interrupt.
+  std::optional<Judgement> judge_changed(const EventSink& emit) const;
+
+ private:
+  void add_dependents(std::vector<StatusRow>& rows) const;
+
+  const Hosts& hosts_;
+  const Scope selection_;   ///< without the retired hosts and the overrides
+  const Scope dependents_;  ///< its `only` is empty if there are none
+  std::vector<StatusRow> before_;
+};
+
+}  // namespace herdc::deploy
