@@ -112,6 +112,17 @@ class Eviction(Checkouts):
         self.write("cluster.herd", "service {")  # HEAD, which a rollback then uses, still has the host
         self.assert_refused("HEAD has a host", "rollback", "--yes")
 
+    def test_an_outdated_checkout_cannot_select_only_the_evicted_host(self):
+        edge = 'machines edge { hosts = "edge1.example.org", address = "10.0.1.1" }\n'
+        self.replace(edge, "")  # so that the evicted host is also the one that each deployment locks
+        before = self.commit("Remove the edge")
+        self.deploy()
+        self.replace('"ops[1..2]"', '"ops2"')
+        self.commit("Evict ops1")
+        self.deploy()
+        self.use_clone(before)
+        self.assert_outdated("deploy", "--limit", "ops1")
+
     def test_a_rollback_contacts_a_former_host_only_by_name(self):
         for old, new in (("ops[1..2]", "ops2"), ('"ops[1..2]"', '"ops[1..2]", retired = ["ops1"]'),
                          ("host.number", "if host.number == 1 then 9 else 2")):

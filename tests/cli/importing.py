@@ -47,6 +47,21 @@ class Compose(Import):
         self.write("compose.yaml", json.dumps({"name": "shop", "services": services, **more}))
         return self.run_import("compose", "compose.yaml", "--hosts", "s1=10.0.0.1", *options)
 
+    def test_only_a_service_that_may_run_once_completes(self):
+        volume = [{"type": "bind", "source": "/srv/db", "target": "/var/lib/postgresql/data"}]
+        result = self.compose({
+            "once": {"image": "debian:13"},
+            "retried": {"image": "debian:13", "restart": "on-failure"},
+            "worker": {"image": "debian:13", "restart": "always"},
+            "web": {"image": "debian:13", "expose": ["80"]},
+            "checked": {"image": "debian:13", "healthcheck": {"test": ["CMD", "true"]}},
+            "db": {"image": "postgres:17", "volumes": volume}})
+        self.assert_code(result, 0)
+        blocks = self.source().split(" service ")[1:]
+        self.assertEqual([block.split()[0] for block in blocks if "completes = true" in block], ["once", "retried"])
+        self.assertRegex(" ".join(result.out.split()), "services.once, services.retried: it may exit with status 0")
+        self.assertNotIn("HERD4111", self.source() + result.out)
+
     def test_secrets_leave_the_source(self):
         result = self.compose({
             "db": {"image": "postgres", "environment": {"POSTGRES_PASSWORD": "Ohs8eiT$$a"}},

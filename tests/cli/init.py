@@ -163,7 +163,8 @@ class Init(Case):
         self.write("bin/herdc", "#!/bin/bash\ntrap 'sleep 0.1; ssh-add -l && exit 130' TERM\necho started\n"
                                 "for _ in {1..50}; do sleep 0.1; done\n").chmod(0o755)
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.directory / "key"], check=True)
-        variables = {"PATH": f"{self.directory}/bin:/usr/bin:/bin", "HERD_SSH_KEY": (self.directory / "key").read_text()}
+        variables = {"PATH": f"{self.directory}/bin:/usr/bin:/bin",
+                     "HERD_SSH_KEY": (self.directory / "key").read_text()}
         with subprocess.Popen(["bash", "ci/deploy.sh"], cwd=self.directory / "shop", env=variables,
                               stdout=subprocess.PIPE, text=True) as script:
             self.assertEqual(script.stdout.readline(), "started\n")

@@ -228,23 +228,17 @@ END
   assert_waited 2
 }
 
-# Lets the background process of a lease run 100 times as fast.
-shorten_leases() {
-  write_file "$FAKE/fast/sleep" '#!/bin/sh' 'exec /bin/sleep 0.01'
-  chmod +x "$FAKE/fast/sleep"
-  PATH=$FAKE/fast:$PATH
-}
-
 @test "a drained server returns by itself if the caller does not" {
   start_proxy
-  shorten_leases
-  deploy drain --wait=1 '' lb/web/ops1
+  deploy drain '' lb/web/ops1
+  [[ -e $DRAINED.lease ]] || fail "the drain has no lease"
+  run_bash 'common/project deploy/drain_lease' 'set_project shop shop::ID; locate_drain_files; start_drain_lease 1'
   assert_status 0
   for _ in {1..300}; do
     [[ -e $DRAINED.lease ]] || break
     /bin/sleep 0.1
   done
-  assert_changes 'web/ops1 state drain; web/ops1 state ready'
+  assert_changes 'web/ops1 state ready'
   refute_file "$DRAINED"
   assert_file "$DRAINED.watched" lb/web/ops1
 

@@ -116,7 +116,7 @@ END
 @test "a path that loses large packets stops the switch, and fails the status" {
   connect
   shake_hands X Y
-  stub ip 'echo "7: wg-herd: <UP> mtu 1420 qdisc noqueue"'
+  stub ip 'if [[ $2 == link ]]; then echo "7: wg-herd: <UP> mtu 1420"; else echo "2: eth0 inet 10.0.0.1/24"; fi'
   stub perl '[[ $5 != 1420 ]] || echo 10.0.0.3 1312'
   operate await_handshakes ops1 ops2 ops3
   assert_status 1

@@ -72,16 +72,17 @@ END
   assert_called 'df *'
 }
 
-check_space() { # CODE_OF_DF MESSAGE
+check_space() { # CODE_OF_DF MESSAGE [IS_FORECAST]
   stub df "$1"
-  assert_check space "$data" "${2:+the disk of $data $2}"
+  assert_check space "$data" "${2:+the disk of $data $2}" "${3-}"
 }
 
 @test "a volume is nearly full" {
   each_row check_space <<'END'
     echo 89 11 89 11 |
     echo 1 99 - -    |
-    echo 90 10 1 99  | is 90% full
+    echo 90 10 1 99  | is 90% full | yes
+    echo 100 0 1 99  | is 100% full
     echo 1 99 100 0  | uses 100% of its inodes
     return 124       | does not respond
 END

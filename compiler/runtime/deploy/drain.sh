@@ -8,7 +8,7 @@ import deploy/checks deploy/diversion deploy/drain_files deploy/drain_lease depl
 import deploy/routes deploy/session
 
 readonly default_drain_seconds=30 # how long the requests in progress may take, unless their route has `timeouts.drain`
-readonly stop_seconds=60 # what the lease allows for an update, besides the wait for its health
+readonly stop_seconds=60          # what the lease allows for an update, besides the wait for its health
 
 # --- Before the update ---
 

@@ -25,10 +25,11 @@ start_drain_lease() {
 
 # watch_drain_lease OWNER SECONDS
 watch_drain_lease() {
-  local owner=$1 seconds_left=$2
+  local owner=$1 seconds_left=$2 silence
   detach_from_caller
+  exec {silence}<> <(:) # reading from it waits without a process
   while ((seconds_left > 0)) && has_contents "$drain_lease" "$owner"; do
-    command sleep 1
+    read -r -t 1 -u "$silence" || true
     if [[ ! -d /proc/$owner ]]; then
       seconds_left=$((seconds_left - 1))
     fi

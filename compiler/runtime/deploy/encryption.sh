@@ -8,7 +8,7 @@ readonly handshake_wait_seconds=30
 # WireGuard renews a handshake after two minutes, and rejects its keys after three. Source: its white paper, section 6.
 readonly max_handshake_age_seconds=180
 
-silent_peers=()           # the result of find_silent_peers
+silent_peers=()            # the result of find_silent_peers
 declare -gA fitting_mtu=() # the result of find_narrow_paths, by the name of the peer
 
 # Reads the files of this deployment's tunnel, and fails if it has none.

@@ -286,7 +286,8 @@ report_proxies() {
     [[ -f $file ]] || continue
     was_proxy_running "$proxy" || continue
     report_routes "$proxy"
-    [[ -n $probe_runs_checks ]] && is_listed "$proxy" "${probed_names[@]}" || continue
+    [[ -n $probe_runs_checks ]] || continue
+    is_listed "$proxy" "${probed_names[@]}" || continue
     check_routes "$proxy"
     if [[ -f haproxy/$proxy.settings ]]; then
       check_certificates "$proxy" 0

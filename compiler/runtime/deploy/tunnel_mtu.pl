@@ -1,9 +1,9 @@
-# tunnel_mtu.pl INTERFACE OWN_ADDRESS MTU PEER_ADDRESS...: prints "PEER_ADDRESS SIZE" for each peer that answers ICMP echo
-# requests of SIZE bytes through the interface, but none of MTU bytes. One that answers none is left out, because its
-# firewall may drop them. Needs root.
+# tunnel_mtu.pl INTERFACE OWN_ADDRESS MTU PEER_ADDRESS...: prints "PEER_ADDRESS SIZE" for each peer that answers ICMP
+# echo requests of SIZE bytes through the interface, but none of MTU bytes. One that answers none is left out, because
+# its firewall may drop them. Needs root.
 #
-# The socket is bound to the interface, so this works before the routes exist. Every Debian system has perl-base, but not
-# ping. Source: raw(7), and RFC 792.
+# The socket is bound to the interface, so this works before the routes exist. Every Debian system has perl-base, but
+# not ping. Source: raw(7), and RFC 792.
 use strict;
 use Socket qw(AF_INET SOCK_RAW SOL_SOCKET inet_aton inet_ntoa pack_sockaddr_in unpack_sockaddr_in);
 

@@ -101,7 +101,7 @@ log "new secrets, of which one is wrong"
 store_secret alerts-login <<<new-password
 echo "http://$network.1:8025/gone-$secret_marker" >"$home/webhook"
 read -r lock_id _ < <(on ops100 cat /run/herd/e2e.deployment)
-deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --limit ops110 --break-lock "$lock_id"
+deploy --only alerts-node,alerts-prometheus,alerts-alertmanager --break-lock "$lock_id"
 refused "webhook: the receiver cannot be reached, or has rejected the message" herdc alerts test --limit ops110
 assert_output "slack: the receiver has accepted the message"
 for password in old-password ''; do

@@ -86,6 +86,8 @@ on ops100 sh -c 'find /srv/backups/db/backup -path "*/bundle/*" -type f -exec tr
 refused "job db-test-restore failed" herdc run db-test-restore
 refused failed herdc status
 assert_matches '^ops100 +db-test-restore +failed '
+expect 0 workstation herdc run db-backup -- --type=full
+expect 0 workstation herdc run db-test-restore
 
 log "the server becomes the first member of a cluster, with backups to S3"
 cat >>"$source/cluster.herd" <<'END'

@@ -55,6 +55,7 @@ for loss in 'DELETE FROM visits' 'DROP TABLE visits'; do
 done
 on ops110 umount /srv/shop
 on ops110 rm -r /var/lib/herd/volumes/.guards # otherwise the jobs would require that disk from now on
+expect 0 workstation herdc run backup         # its failed run would fail each deployment
 assert_site_works
 
 log "a new password"

@@ -20,7 +20,7 @@ log "a manual change that waits for a restart is reported, and restarts nothing"
 host=$(a_replica)
 sql "$host" db "ALTER SYSTEM SET shared_buffers = '32MB'" 'SELECT pg_reload_conf()'
 await_status 1 'wait for a restart: shared_buffers'
-deploy "${slow[@]}"
+refused 'wait for a restart: shared_buffers' herdc deploy --yes "${slow[@]}"
 assert_output 'No changes'
 sql "$host" db 'ALTER SYSTEM RESET shared_buffers' 'SELECT pg_reload_conf()'
 

@@ -27,8 +27,7 @@ assert_equal "the snapshots" "$before" "$(snapshots db && snapshots maria)"
 log "a server that has lost its data is not backed up, but restored"
 on ops100 sh -c 'docker stop db maria && find /srv/db /srv/maria -mindepth 1 ! -name ".herd-volume*" -delete'
 echo newer-db >"$home/db" # the backup has another password
-deploy --only db,db-backup-restore,maria --init-volume data-db,data-maria
-deploy
+deploy --init-volume data-db,data-maria
 for service in db maria; do
   refused "has no tables" herdc run "$service-backup"
   run_job "$service-backup-restore"
