@@ -19,9 +19,11 @@ setup_file() {
 
 setup() { restore_host deployed; }
 
-# assert_check NAME SUBJECT MESSAGE: --status reports the check as text and as JSON. It has passed if MESSAGE is empty.
+# assert_check NAME SUBJECT MESSAGE [IS_FORECAST]: --status reports the check as text and as JSON. It has passed if
+# MESSAGE is empty.
 assert_check() {
-  local line="{\"kind\":\"check\",\"resource\":\"web\",\"name\":\"$1\"${2:+,\"subject\":\"$2\"}"
+  local line="{\"kind\":\"check\",\"resource\":\"web\"${4:+,\"is_forecast\":true}"
+  line+=",\"name\":\"$1\"${2:+,\"subject\":\"$2\"}"
   web --status --json --checks
   assert_status 0
   if [[ -z $3 ]]; then
@@ -35,10 +37,10 @@ assert_check() {
   assert_untouched
 }
 
-check_command() { # CODE MESSAGE
+check_command() { # CODE MESSAGE [IS_FORECAST]
   clear_docker_rules
   on_docker 'exec * /bin/check the archive' "$1"
-  assert_check archive '' "$2"
+  assert_check archive '' "$2" "${3-}"
   refute_output second
   ((${#output} < 2000))
 }
@@ -47,6 +49,7 @@ check_command() { # CODE MESSAGE
   each_row check_command <<'END'
     echo second; exit 0                        |
     echo; echo late; echo second; exit 1       | late
+    echo 'warning: nearly full'; exit 1        | nearly full | yes
     echo broken >&2; exit 2                    | broken
     exit 3                                     | it exited with status 3, and printed nothing
     echo second; exit 124                      | it was killed, or has not finished within 10 s
@@ -69,16 +72,17 @@ END
   assert_called 'df *'
 }
 
-check_space() { # CODE_OF_DF MESSAGE
+check_space() { # CODE_OF_DF MESSAGE [IS_FORECAST]
   stub df "$1"
-  assert_check space "$data" "${2:+the disk of $data $2}"
+  assert_check space "$data" "${2:+the disk of $data $2}" "${3-}"
 }
 
 @test "a volume is nearly full" {
   each_row check_space <<'END'
     echo 89 11 89 11 |
     echo 1 99 - -    |
-    echo 90 10 1 99  | is 90% full
+    echo 90 10 1 99  | is 90% full | yes
+    echo 100 0 1 99  | is 100% full
     echo 1 99 100 0  | uses 100% of its inodes
     return 124       | does not respond
 END

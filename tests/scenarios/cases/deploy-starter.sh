@@ -55,6 +55,7 @@ for loss in 'DELETE FROM visits' 'DROP TABLE visits'; do
 done
 on ops110 umount /srv/shop
 on ops110 rm -r /var/lib/herd/volumes/.guards # otherwise the jobs would require that disk from now on
+expect 0 workstation herdc run backup         # its failed run would fail each deployment
 assert_site_works
 
 log "a new password"
@@ -125,8 +126,8 @@ deploy
 
 log "a new password for the database alone"
 new_password next-password # which the web service uses since the rotation
-refused "no server passes the health check of route" herdc deploy --yes --only db
-refused "has no healthy server" herdc status
+refused "would keep its old value" herdc deploy --yes --only db
+assert_site_works
 deploy
 assert_site_works
 
